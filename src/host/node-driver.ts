@@ -112,8 +112,8 @@ export class NodeDriver {
       leader: () => this.#core.leader,
       // Leaders write the time into commands, so that sessions end at the same entry on all replicas.
       commandOf: (atUs, { command }) => {
-        if (options.store.sessionExpiryUs !== undefined) return { ...command, atUs: ports.reading(atUs) };
-        return options.writesTime === true ? { ...command, atUs: this.#logTimeUs(atUs) } : command;
+        if (options.store.sessionExpiryUs !== undefined) return withTime(command, ports.reading(atUs));
+        return options.writesTime === true ? withTime(command, this.#logTimeUs(atUs)) : command;
       },
       refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options.quotaBytes),
       emit: ports.emit,
@@ -322,6 +322,16 @@ export class NodeDriver {
     this.#writing = write;
     this.#ports.startWrite(nowUs, write);
   }
+}
+
+/** Lists the fields, because a spread would give each command a hidden class of its own (docs/performance.md). */
+function withTime(command: LogCommand, atUs: number): LogCommand {
+  const { client } = command;
+  if (!('operation' in command)) return { type: 'open-session', client, atUs };
+  const { session, sequence, firstUnanswered, operation } = command;
+  return session === undefined
+    ? { client, sequence, firstUnanswered, operation, atUs }
+    : { client, session, sequence, firstUnanswered, operation, atUs };
 }
 
 /** Beyond the quota, client sessions may use this share of it before new clients cannot even delete keys. */

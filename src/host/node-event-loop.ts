@@ -242,14 +242,14 @@ export class NodeEventLoop {
     const messageId = `${from}.${startedMs}.${this.#messageCount}`;
     const delivery = send({ messageId, from, to, message });
     if (delivery === undefined) return;
-    const sent = { type: 'message-sent', messageId, to, dueUs: nowUs, delivery, isDuplicate: false } as const;
-    emit(nowUs, { ...sent, message: summarizeMessage(message) });
+    const summary = summarizeMessage(message);
+    emit(nowUs, { type: 'message-sent', messageId, to, dueUs: nowUs, delivery, isDuplicate: false, message: summary });
   }
 
   async #write(nowUs: number, write: Persist): Promise<void> {
     this.#options.emit(nowUs, { type: 'disk-write-started', sequence: write.sequence, dueUs: nowUs });
     try {
-      await this.#options.storage.write({ ...write, atUs: nowUs });
+      await this.#options.storage.write({ atUs: nowUs, ...write });
       this.#isWritten = true;
     } catch (error) {
       // The content of the disk is unknown now, so the write is not retried. The next turn stops the node.

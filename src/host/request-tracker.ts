@@ -63,7 +63,7 @@ export class ProposalTracker {
 
   accepted({ proposalId, index, term }: Accepted): void {
     const proposing = this.#proposing.get(proposalId);
-    if (proposing !== undefined) this.#pending.add(index, { ...proposing.requester, term });
+    if (proposing !== undefined) this.#pending.add(index, { term, ...proposing.requester });
   }
 
   refused(nowUs: number, refusal: Refused): void {

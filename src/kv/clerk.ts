@@ -319,7 +319,7 @@ export class Clerk {
     if (operation === undefined) return undefined;
     if (read !== undefined) return readMessage(requestId, read, this.#seenIndex);
     if (ownNumber !== undefined) {
-      const command = { ...ownNumber, operation: loggedOperation(operation) };
+      const command = { operation: loggedOperation(operation), ...ownNumber };
       return { type: 'client-request', requestId, command };
     }
     const client = this.#nameCommand(nowUs);

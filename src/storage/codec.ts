@@ -124,9 +124,9 @@ export function decodeIdentity(record: Uint8Array): Decoded<Identity> {
 }
 
 export function encodeHardState(state: HardState): Uint8Array {
-  const { base, snapshot, ...always } = state;
-  if (base === undefined && snapshot === undefined) return encodeRecord(always, RECORD_VERSION);
-  return encodeRecord({ ...always, ...(base && { base }), ...(snapshot && { snapshot }) }, SNAPSHOT_VERSION);
+  const { term, votedFor, atUs, lastIndex, base, snapshot } = state;
+  const fields = { term, votedFor, atUs, lastIndex, ...(base && { base }), ...(snapshot && { snapshot }) };
+  return encodeRecord(fields, (base ?? snapshot) === undefined ? RECORD_VERSION : SNAPSHOT_VERSION);
 }
 
 export function decodeHardState(record: Uint8Array): Decoded<HardState> {

@@ -177,9 +177,11 @@ export class JournaledDatabase implements RecordDatabase {
   async #writeToDatabase(writes: readonly (readonly RecordOperation[])[]): Promise<void> {
     // A chained batch takes each operation as it is. An array of them would be copied and validated first.
     const batch = this.#database.batch();
-    for (const operation of writes.flat()) {
-      if (operation.type === 'put') batch.put(operation.key, operation.value);
-      else batch.del(operation.key);
+    for (const operations of writes) {
+      for (const operation of operations) {
+        if (operation.type === 'put') batch.put(operation.key, operation.value);
+        else batch.del(operation.key);
+      }
     }
     await batch.write({ sync: true });
   }
