@@ -47,8 +47,8 @@ export class ProposalTracker {
 
   /** Accepts a command. Returns the input for the core; undefined if the command waits here already. */
   take(nowUs: number, from: ActorId, request: ClientRequest): Input | undefined {
-    const { requestId, forwardedFor, command } = request;
-    const requester = { requestId, from, forwardedFor, command };
+    const { requestId, forwardedFor } = request;
+    const requester = { requestId, from, forwardedFor, commandKey: commandKeyOf(request) };
     if (this.#pending.isRepeat(requester)) return undefined;
     const proposed = this.#ports.commandOf(nowUs, request);
     const full = this.#ports.refuseWithoutSpace(proposed);
@@ -129,7 +129,8 @@ export interface Requester {
   readonly requestId: string;
   readonly from: ActorId;
   readonly forwardedFor: ActorId | undefined;
-  readonly command: LogCommand;
+  /** The same for all retries of the command. */
+  readonly commandKey: string;
 }
 
 /** A proposal in the leader's log whose client waits. */
@@ -149,7 +150,7 @@ export class PendingProposals {
 
   add(index: number, proposal: PendingProposal): void {
     this.#byIndex.set(index, proposal);
-    this.#indexes.set(keyOf(proposal), index);
+    this.#indexes.set(proposal.commandKey, index);
   }
 
   /**
@@ -157,7 +158,7 @@ export class PendingProposals {
    * because the earlier one may be gone.
    */
   isRepeat(requester: Requester): boolean {
-    const index = this.#indexes.get(keyOf(requester));
+    const index = this.#indexes.get(requester.commandKey);
     const pending = index === undefined ? undefined : this.#byIndex.get(index);
     if (index === undefined || pending === undefined) return false;
     this.#byIndex.set(index, { ...requester, term: pending.term });
@@ -168,7 +169,7 @@ export class PendingProposals {
     const pending = this.#byIndex.get(index);
     if (pending === undefined) return undefined;
     this.#byIndex.delete(index);
-    this.#indexes.delete(keyOf(pending));
+    this.#indexes.delete(pending.commandKey);
     return pending;
   }
 
@@ -181,7 +182,7 @@ export class PendingProposals {
 }
 
 /** Identifies a command across retries: by its sequence number, or by the request if it opens a session. */
-function keyOf({ requestId, command }: Requester): string {
+export function commandKeyOf({ requestId, command }: Pick<ClientRequest, 'requestId' | 'command'>): string {
   if ('type' in command) return `open ${requestId.length} ${requestId} ${command.client}`;
   return `${command.sequence} ${command.session ?? ''} ${command.client}`;
 }
