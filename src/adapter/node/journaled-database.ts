@@ -1,4 +1,4 @@
-import type { ClassicLevel } from 'classic-level';
+import type { ChainedBatch, ClassicLevel } from 'classic-level';
 import { Buffer } from 'node:buffer';
 import { closeSync, existsSync, fdatasync, fdatasyncSync, fstatSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -19,9 +19,9 @@ const FILES = ['journal-0', 'journal-1'];
 const NUMBER_KEY = entryKey(0);
 const NUMBER_VERSION = 2;
 /** The database gets the operations in the journal when they have this size. */
-const CHECKPOINT_BYTES = 2 * 1_048_576;
+const CHECKPOINT_BYTES = 1_000_000;
 /** At this size, writes wait until the database has got the earlier ones, so that memory stays bounded. */
-const MAX_PENDING_BYTES = 16 * CHECKPOINT_BYTES;
+const MAX_PENDING_BYTES = 32 * CHECKPOINT_BYTES;
 /** A file grows by this much more than it needs, so that most syncs write no metadata. */
 const GROWTH_BYTES = 65_536;
 
@@ -31,6 +31,10 @@ const MAX_BLOCKING_BYTES = 65_536;
 const SLOW_SYNC_MS = 20;
 const MAX_SLOW_SYNCS = 2;
 const CAUTION_MS = 10_000;
+
+const SYNCED = { sync: true };
+
+type PendingBatch = ChainedBatch<ClassicLevel<string, Uint8Array>, string, Uint8Array>;
 
 /**
  * A LevelDB database behind a journal. A write is durable when it is in the journal, and the database gets many of them in one batch.
@@ -46,8 +50,8 @@ export class JournaledDatabase implements RecordDatabase {
   #current = 0;
   /** The number of the last record. */
   #number = 0;
-  /** The writes that are in the journal, but not in the database. */
-  #pending: (readonly RecordOperation[])[] = [];
+  /** The writes that are in the journal, but not in the database. LevelDB holds them, so they cost the garbage collector nothing. */
+  #pending: PendingBatch | undefined;
   #pendingBytes = 0;
   /** Resolves when the database has got the operations of a full file. Never rejects. */
   #checkpoint: Promise<void> | undefined;
@@ -76,7 +80,7 @@ export class JournaledDatabase implements RecordDatabase {
           throw new JournalError(`its journal lacks record ${this.#number + 1}`);
         }
         this.#number = number;
-        this.#pending.push(operations);
+        this.#addPending(operations);
       }
       if (missing.length > 0) await this.#writePending();
     } catch (error) {
@@ -114,8 +118,11 @@ export class JournaledDatabase implements RecordDatabase {
     };
   }
 
-  batch(operations: readonly RecordOperation[], { isUnordered, syncsInBackground }: WriteOptions): Promise<void> {
-    return isUnordered === true ? this.#writeToDatabase([operations]) : this.#append(operations, syncsInBackground);
+  batch(operations: RecordOperation[], { isUnordered, syncsInBackground }: WriteOptions): Promise<void> {
+    // An array, because classic-level 3.0 frees a written chained batch only at a full garbage collection.
+    return isUnordered === true
+      ? this.#database.batch(operations, SYNCED)
+      : this.#append(operations, syncsInBackground);
   }
 
   async #append(operations: readonly RecordOperation[], syncsInBackground = false): Promise<void> {
@@ -135,16 +142,25 @@ export class JournaledDatabase implements RecordDatabase {
       throw error;
     }
     this.#number += 1;
-    this.#pending.push(operations);
+    this.#addPending(operations);
     if (this.#pendingBytes >= CHECKPOINT_BYTES && this.#checkpoint === undefined) this.#startCheckpoint();
   }
 
-  #writePending(): Promise<void> {
+  #addPending(operations: readonly RecordOperation[]): PendingBatch {
+    this.#pending ??= this.#database.batch();
+    for (const operation of operations) {
+      if (operation.type === 'put') this.#pending.put(operation.key, operation.value);
+      else this.#pending.del(operation.key);
+    }
+    return this.#pending;
+  }
+
+  async #writePending(): Promise<void> {
     const number = { type: 'put', key: NUMBER_KEY, value: encodeRecord(this.#number, NUMBER_VERSION) } as const;
-    const writes = [...this.#pending, [number]];
-    this.#pending = [];
+    const batch = this.#addPending([number]);
+    this.#pending = undefined;
     this.#pendingBytes = 0;
-    return this.#writeToDatabase(writes);
+    await batch.write(SYNCED);
   }
 
   /** The last checkpoint must have ended, so that the other file is free. */
@@ -164,7 +180,7 @@ export class JournaledDatabase implements RecordDatabase {
   async #flush(): Promise<void> {
     await this.#checkpoint;
     this.#throwFailure();
-    if (this.#pending.length === 0) return;
+    if (this.#pending === undefined) return;
     this.#startCheckpoint();
     await this.#checkpoint;
     this.#throwFailure();
@@ -172,18 +188,6 @@ export class JournaledDatabase implements RecordDatabase {
 
   #throwFailure(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
-  }
-
-  async #writeToDatabase(writes: readonly (readonly RecordOperation[])[]): Promise<void> {
-    // A chained batch takes each operation as it is. An array of them would be copied and validated first.
-    const batch = this.#database.batch();
-    for (const operations of writes) {
-      for (const operation of operations) {
-        if (operation.type === 'put') batch.put(operation.key, operation.value);
-        else batch.del(operation.key);
-      }
-    }
-    await batch.write({ sync: true });
   }
 }
 
