@@ -58,7 +58,12 @@ async function buildChunks(input) {
       minify: false,
       rolldownOptions: {
         input,
-        output: { entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' },
+        // Each node keeps the whole text in memory.
+        output: {
+          entryFileNames: '[name].mjs',
+          chunkFileNames: '[name]-[hash].mjs',
+          comments: { jsdoc: false, annotation: false },
+        },
       },
     },
   });

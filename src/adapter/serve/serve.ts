@@ -26,7 +26,7 @@ export interface ServeFlags {
 /** Runs one node until it is asked to stop or fails. Resolves to the exit code. */
 export async function serve(flags: ServeFlags, version: string, terminal: Terminal): Promise<number> {
   // By default the heap may grow to four times of what is in use before garbage is collected.
-  setFlagsFromString('--heap-growing-percent=50');
+  setFlagsFromString('--heap-growing-percent=100');
   const { stopped, stop } = onStopSignal();
   const supervisor = SupervisedProcess.create(flags.supervised === true, stop);
   const failToStart = (message: string): number => {

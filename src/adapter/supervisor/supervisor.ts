@@ -158,8 +158,8 @@ export class Supervisor implements Supervision {
     const child = spawn(program?.path ?? process.execPath, argsOf(node, joins), {
       stdio: ['ignore', 'pipe', 'pipe', ...(program === undefined ? (['ipc'] as const) : [])],
       detached: true,
-      // The logs of all processes together would hide what matters.
-      env: program?.env ?? { WHITEWATER_LOG_LEVEL: 'error', ...process.env },
+      // The logs of all processes together would hide what matters. glibc would keep freed memory for each thread of a node.
+      env: program?.env ?? { WHITEWATER_LOG_LEVEL: 'error', MALLOC_ARENA_MAX: '1', ...process.env },
     });
     if (program !== undefined) endWithParent(child);
     let earlyOutput = '';
