@@ -69,6 +69,21 @@ function partsList(): Plugin {
   };
 }
 
+/** Fails the build if a module that should load later is also imported statically. */
+function lazyImportCheck(): Plugin {
+  const problems: string[] = [];
+  return {
+    name: 'lazy-import-check',
+    apply: 'build',
+    onLog(_level, { code, message }) {
+      if (code === 'INEFFECTIVE_DYNAMIC_IMPORT') problems.push(message);
+    },
+    closeBundle() {
+      if (problems.length > 0) this.error(problems.join('\n'));
+    },
+  };
+}
+
 const licenseFile = 'licenses.md';
 
 function licenseTexts(): Plugin {
@@ -85,7 +100,7 @@ function licenseTexts(): Plugin {
 export default defineConfig({
   // Relative addresses: the site works from any folder of any server.
   base: './',
-  plugins: [react(), contentSecurityPolicyTag(), partsList(), licenseTexts()],
+  plugins: [react(), contentSecurityPolicyTag(), partsList(), lazyImportCheck(), licenseTexts()],
   resolve: {
     // The policy forbids eval, and this build of msgpackr does not try it.
     alias: [{ find: /^msgpackr$/, replacement: 'msgpackr/index-no-eval' }],

@@ -6,7 +6,7 @@ import type { Breakpoint } from '../../timeline/breakpoint.ts';
 import { BreakMenu } from '../actions/action-menu.tsx';
 import { cellId, COLUMN_PX, columnLeft, type LogPlace, NAMES_PX, useLogPointing } from './log-details.tsx';
 import { LogRows } from './log-rows.tsx';
-import { logMarks, Swatch } from './log-key.tsx';
+import { logMarks, Swatch } from './log-marks.tsx';
 import { Tip } from '../explained-text.tsx';
 import { useScrolledSpan } from './scrolling.ts';
 import '../styles/panels.css';
