@@ -39,6 +39,8 @@ it('measures the settings of the cluster when it is opened from its timeouts', a
   const lab = page.getByRole('dialog', { name: 'Lab' });
   await lab.getByText('1000–2000 ms').first().waitFor();
   expect(await lab.getByLabel('Latency, one way (ms)').inputValue()).toBe('18');
+  expect(new URL(page.url()).searchParams.get('heartbeat')).toBe('100');
+  expect(await lab.getByLabel('Own heartbeat (ms)').inputValue()).toBe('100');
   // Also in this low window, the button is visible.
   const button = await lab.getByRole('button', { name: 'Stop' }).boundingBox();
   expect((button?.y ?? 640) + (button?.height ?? 0)).toBeLessThan(620);

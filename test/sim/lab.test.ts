@@ -13,6 +13,18 @@ function measure(one: LabCase | undefined, seeds: number) {
 }
 
 describe('The lab', () => {
+  it('measures the own heartbeat interval, also with a usual range of timeouts', () => {
+    const own = { ...slowNetwork, ownTimeoutMs: { min: 150, max: 300 }, ownHeartbeatMs: 20 };
+    const heartbeats = experiments.timeouts
+      .cases(own)
+      .slice(2)
+      .map((one) => {
+        const sample = playSample(one, 1);
+        return sample && runOfSample(one, sample)?.config.heartbeatMs;
+      });
+    expect(heartbeats).toEqual([75, 150, 20]);
+  });
+
   it('crashes a leader, and gives a run that shows the crash and the next election', () => {
     const [one] = experiments.timeouts.cases({ nodes: 3, latencyMs: 0.5, syncMs: 0.2 }).slice(2);
     const { samples } = measure(one, 1);

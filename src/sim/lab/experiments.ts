@@ -15,6 +15,8 @@ export interface LabSettings extends LabMachines {
   readonly nodes: number;
   /** Another range of election timeouts, virtual milliseconds, beside {@link timeoutRanges}. */
   readonly ownTimeoutMs?: { readonly min: number; readonly max: number };
+  /** The heartbeat interval that goes with `ownTimeoutMs`. */
+  readonly ownHeartbeatMs?: number | undefined;
 }
 
 /** One cluster that an experiment measures with many seeds. */
@@ -86,10 +88,14 @@ const readModes: readonly (readonly [string, ClientReadMode])[] = [
   ['lease', 'lease'],
 ];
 
-/** The usual ranges, and the own one if it is another. */
-function withOwn(own: LabSettings['ownTimeoutMs']): readonly { readonly min: number; readonly max: number }[] {
-  const isNew = own !== undefined && !timeoutRanges.some(({ min, max }) => min === own.min && max === own.max);
-  return isNew ? [...timeoutRanges, own] : timeoutRanges;
+/** The usual ranges, and the own timing if it is another. */
+function timeoutCases(settings: LabSettings): readonly LabCase[] {
+  const { ownTimeoutMs: own, ownHeartbeatMs: heartbeatMs } = settings;
+  const usual = timeoutRanges.map((range) => failoverCase(rangeName(range), settings, { electionTimeoutMs: range }));
+  if (own === undefined) return usual;
+  const name = `${rangeName(own)}${heartbeatMs === undefined ? '' : ' (own)'}`;
+  if (usual.some(({ series }) => series === name)) return usual;
+  return [...usual, failoverCase(name, settings, { electionTimeoutMs: own, heartbeatMs })];
 }
 
 export const experiments = {
@@ -98,11 +104,8 @@ export const experiments = {
     question: 'How long is there no leader after a crash?',
     remark:
       'Short timeouts have a price that this plot does not show. A processor or a disk that stalls for longer than the timeout ' +
-      'causes an unnecessary election. Timeouts of 150 ms and more are usual. Heartbeats come twice in the shortest timeout.',
-    cases: (settings) =>
-      withOwn(settings.ownTimeoutMs).map((range) =>
-        failoverCase(rangeName(range), settings, { electionTimeoutMs: range }),
-      ),
+      'causes an unnecessary election. Timeouts of 150 ms and more are usual. By default, heartbeats come twice in the shortest timeout.',
+    cases: timeoutCases,
   },
   thesis: {
     title: 'Randomness of the timeout',

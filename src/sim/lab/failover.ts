@@ -7,8 +7,10 @@ import { configOf, type LabMachines } from './load.ts';
 
 export interface FailoverSettings extends LabMachines {
   readonly nodes: number;
-  /** Each election timeout is drawn from this range, virtual milliseconds. The heartbeat interval is half of `min`, at least 1 ms. */
+  /** Each election timeout is drawn from this range, virtual milliseconds. */
   readonly electionTimeoutMs: { readonly min: number; readonly max: number };
+  /** Left out: half of the shortest election timeout. */
+  readonly heartbeatMs?: number | undefined;
   readonly preVote: boolean;
 }
 
@@ -74,11 +76,11 @@ function failoverConfig(settings: FailoverSettings): RunConfig {
 /** How the nodes of an experiment elect leaders. */
 export function electionSettings({
   electionTimeoutMs,
+  heartbeatMs = electionTimeoutMs.min / 2,
   preVote,
 }: FailoverSettings): Pick<RunConfig, 'electionTimeoutMs' | 'heartbeatMs' | 'preVote' | 'checkQuorum'> {
   // Runs have no shorter interval.
-  const heartbeatMs = Math.max(1, electionTimeoutMs.min / 2);
-  return { electionTimeoutMs, heartbeatMs, preVote, checkQuorum: preVote };
+  return { electionTimeoutMs, heartbeatMs: Math.max(1, heartbeatMs), preVote, checkQuorum: preVote };
 }
 
 /** Lets time pass in a simulator, and notices its leaders. */

@@ -190,7 +190,7 @@ function TimingForm({ onDone }: FormProps) {
     const { min, max } = present.electionTimeoutMs;
     const address = new URL(location.href);
     const settings = { lab: 'timeouts', nodes: world.nodes.length, latency: world.network.latency.meanMs };
-    const all = { ...settings, sync: config.disk.meanMs, timeout: `${min}-${max}` };
+    const all = { ...settings, sync: config.disk.meanMs, timeout: `${min}-${max}`, heartbeat: present.heartbeatMs };
     // The lab reads its settings from the address.
     for (const [name, value] of Object.entries(all)) address.searchParams.set(name, String(value));
     history.replaceState(history.state, '', address);

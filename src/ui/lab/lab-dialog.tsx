@@ -53,7 +53,11 @@ function experimentIn(search: string): LabAddress | undefined {
   const syncMs = numberIn('sync', 0, 1_000, defaults.syncMs);
   const [min = 0, max = 0] = (fields.get('timeout') ?? '').split('-').map(Number);
   const isRange = max >= Math.max(1, min) && min >= 0 && max <= 60_000;
-  return { name, settings: { nodes, latencyMs, syncMs, ...(isRange && { ownTimeoutMs: timeoutRange(min, max) }) } };
+  const ownHeartbeatMs = numberIn('heartbeat', 1, 60_000, 0) || undefined;
+  return {
+    name,
+    settings: { nodes, latencyMs, syncMs, ownHeartbeatMs, ...(isRange && { ownTimeoutMs: timeoutRange(min, max) }) },
+  };
 }
 
 /** No timer is shorter than a millisecond. */
@@ -64,14 +68,15 @@ function timeoutRange(one: number, other: number): NonNullable<LabSettings['ownT
 /** Writes the experiment into the address, or removes it. */
 function writeAddress(experiment?: LabAddress): void {
   const url = new URL(location.href);
-  for (const field of ['lab', 'nodes', 'latency', 'sync', 'timeout']) url.searchParams.delete(field);
+  for (const field of ['lab', 'nodes', 'latency', 'sync', 'timeout', 'heartbeat']) url.searchParams.delete(field);
   if (experiment !== undefined) {
-    const { nodes, latencyMs, syncMs, ownTimeoutMs } = experiment.settings;
+    const { nodes, latencyMs, syncMs, ownTimeoutMs, ownHeartbeatMs } = experiment.settings;
     url.searchParams.set('lab', experiment.name);
     url.searchParams.set('nodes', String(nodes));
     url.searchParams.set('latency', String(latencyMs));
     url.searchParams.set('sync', String(syncMs));
     if (ownTimeoutMs !== undefined) url.searchParams.set('timeout', `${ownTimeoutMs.min}-${ownTimeoutMs.max}`);
+    if (ownHeartbeatMs !== undefined) url.searchParams.set('heartbeat', String(ownHeartbeatMs));
   }
   history.replaceState(history.state, '', url);
 }
@@ -131,6 +136,7 @@ function LabForm({ session }: { readonly session: LabSession }) {
       nodes: valueOf('nodes') ?? settings.nodes,
       latencyMs: valueOf('latency') ?? settings.latencyMs,
       syncMs: valueOf('sync') ?? settings.syncMs,
+      ownHeartbeatMs: valueOf('heartbeat'),
       ...(ownTimeoutMs !== false && { ownTimeoutMs }),
     });
   };
@@ -156,7 +162,7 @@ function LabForm({ session }: { readonly session: LabSession }) {
         <NumberField name="nodes" label="Nodes" initial={settings.nodes} min={1} max={MAX_NODES} step={1} />
         <NumberField name="latency" label="Latency, one way (ms)" initial={settings.latencyMs} min={0} max={1_000} />
         <NumberField name="sync" label="Disk sync (ms)" initial={settings.syncMs} min={0} max={1_000} />
-        {name === 'timeouts' && <OwnTimeout range={settings.ownTimeoutMs} />}
+        {name === 'timeouts' && <OwnTiming settings={settings} />}
       </div>
       {/* One button, so that it keeps the focus. */}
       <Button
@@ -181,12 +187,14 @@ function settingsFor(name: ExperimentName, { name: last, settings }: LabSession)
   return isOwn ? settings : { ...settings, latencyMs: settingsOf(name).latencyMs };
 }
 
-function OwnTimeout({ range }: { readonly range: LabSettings['ownTimeoutMs'] }) {
+function OwnTiming({ settings }: { readonly settings: LabSettings }) {
+  const { ownTimeoutMs: range, ownHeartbeatMs } = settings;
   const field = { min: 0, max: 60_000, placeholder: 'none' };
   return (
     <>
       <NumberField name="min" label="Own timeout, least (ms)" initial={range?.min} {...field} />
       <NumberField name="max" label="Own timeout, most (ms)" initial={range?.max} {...field} />
+      <NumberField name="heartbeat" label="Own heartbeat (ms)" initial={ownHeartbeatMs} {...field} min={1} />
     </>
   );
 }
