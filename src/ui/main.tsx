@@ -40,6 +40,13 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     createOwn() {
       const own = createWorkerCluster();
       keepSpeed(own);
+      playground.actions.attempt(async () => {
+        if ((await own.run()).actions.at(-1)?.action.type !== 'power-return') return;
+        playground.actions.notify(
+          'info',
+          'Your cluster stopped when its page was closed or replaced. It restarts from its disks, as after a power failure.',
+        );
+      });
       return own;
     },
   });

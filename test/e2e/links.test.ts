@@ -61,6 +61,7 @@ describe('A copied link', () => {
     await waitForStatus(shared, 'the own cluster is restored', ({ seed, nodes }) =>
       nodes.some(({ store }) => seed === 4_711 && store['mine'] === 'kept'),
     );
+    await expect.poll(() => shared.getByText(/as after a power failure/).count()).toBeGreaterThan(0);
   });
 
   it('loses no change of its visitor when another link replaces it', async () => {
