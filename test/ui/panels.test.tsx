@@ -456,6 +456,17 @@ describe('the timeline', () => {
     expect(view.eventCount).toBe((cursor ?? 0) + 1);
   });
 
+  test('no other event is highlighted while a folded one is explained, and the up arrow skips none', async () => {
+    const drawn = await withKey(<TimelinePanel />);
+    const { actions, store } = drawn.playground;
+    const last = Number([...drawn.root.querySelectorAll('.event')].at(-1)?.getAttribute('data-position'));
+    await act(async () => actions.rewind(store.getState().timeline.length - 1));
+    expect(drawn.text('.explained')).toContain('Not in the list');
+    expect(drawn.root.querySelector('.events')?.getAttribute('aria-activedescendant')).toBeNull();
+    await drawn.press(drawn.root.querySelector('.events'), 'ArrowUp');
+    expect(store.getState().cursor).toBe(last);
+  });
+
   test('the event before a pause, a folded heartbeat, is explained, and leads to its cause', async () => {
     const drawn = await withKey(<TimelinePanel />);
     const { actions, store } = drawn.playground;

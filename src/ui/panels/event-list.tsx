@@ -39,8 +39,8 @@ export function EventList({ index }: { readonly index: EventIndex }) {
   const { count } = index;
   const live = cursor === undefined;
   const rows = useRows(scroller, index, cursor);
-  const shownRow = live ? undefined : Math.max(0, index.rowOf(cursor));
-  const shownPosition = shownRow === undefined ? undefined : index.at(shownRow);
+  const isListed = (position: number): boolean => index.at(index.rowOf(position)) === position;
+  const shownPosition = !live && isListed(cursor) ? cursor : undefined;
   const pointing = useEventTips();
   const onKeyDown = useEventKeys(index, rows.reveal);
   const actions = useActions();
@@ -76,13 +76,16 @@ export function EventList({ index }: { readonly index: EventIndex }) {
           {count === 0 && <p className="empty">{emptyWords(timeline, index.complete)}</p>}
           <div className="events-body" style={{ height: count * EVENT_PX }} role="presentation">
             <EventRows index={index} from={rows.from} to={rows.to} shownPosition={shownPosition} />
+            {!live && shownPosition === undefined && (
+              <div className="event-gap" style={{ top: (index.rowOf(cursor) + 1) * EVENT_PX }} />
+            )}
           </div>
         </div>
       </BreakMenu>
       <button type="button" className="to-end" onClick={rows.follow} hidden={rows.isFollowing || !live || count === 0}>
         Latest event
       </button>
-      <SelectedEvent timeline={timeline} isListed={(position) => index.at(index.rowOf(position)) === position} />
+      <SelectedEvent timeline={timeline} isListed={isListed} />
       <Tip tip={pointing.tip} />
     </div>
   );
@@ -319,7 +322,7 @@ function useEventKeys(index: EventIndex, reveal: (row: number) => void) {
     const last = index.count - 1;
     const row = cursor === undefined ? last + 1 : index.rowOf(cursor);
     const next = {
-      ArrowUp: row - 1,
+      ArrowUp: cursor === undefined ? last : index.rowOf(cursor - 1),
       ArrowDown: row + 1,
       PageUp: row - PAGE_ROWS,
       PageDown: Math.min(last, row + PAGE_ROWS),
