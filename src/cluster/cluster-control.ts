@@ -54,6 +54,8 @@ export interface ClockStatus {
   readonly progress?: BusyProgress | undefined;
   /** The action that {@link ClusterControl.undo} would undo. */
   readonly undoable?: Action | undefined;
+  /** The moment to which undo goes back, if that action has no inverse. */
+  readonly undoBackToUs?: number | undefined;
   readonly breakpoints?: readonly Breakpoint[];
   /** Set for an opened file, which is read-only. Its time has stopped at its last event. */
   readonly file?: OpenedFile;

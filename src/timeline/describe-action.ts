@@ -15,6 +15,7 @@ import {
   shownDelay,
   shownDrift,
   shownLateness,
+  secondsOf,
 } from './words.ts';
 
 type ActionByType = { readonly [One in Action as One['type']]: One };
@@ -237,4 +238,9 @@ export function describeDamage(node: NodeId, damage: DiskDamage): string {
 function nameRecord({ record, index }: Extract<DiskDamage, { readonly type: 'flip-byte' }>): string {
   if (record === 'entry') return index === undefined ? 'the last entry' : `entry ${index}`;
   return record === 'state' ? 'the term and vote' : `the ${record}`;
+}
+
+/** Names what undo does. `backToUs` is set if it goes back in time, which also discards everything after the action. */
+export function describeUndo(action: Action, backToUs: number | undefined): string {
+  return `${backToUs === undefined ? '' : `back to ${secondsOf(backToUs)} s, before: `}${describeAction(action)}`;
 }

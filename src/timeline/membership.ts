@@ -1,3 +1,4 @@
+import type { MembershipChange } from '../raft/membership-change.ts';
 import { type Configuration, configurationOf, type NodeId } from '../raft/types.ts';
 import { linkKey } from './links.ts';
 import type { Leadership, NodeView, View } from './view.ts';
@@ -133,4 +134,9 @@ function highest(nodes: readonly NodeView[], numbersOf: (node: NodeView) => read
     const place = numbersOf(node).findIndex((number, at) => number !== others[at]);
     return place >= 0 && (numbersOf(node)[place] ?? 0) > (others[place] ?? 0) ? node : best;
   }, undefined);
+}
+
+export function addedBy(change: MembershipChange): readonly NodeId[] {
+  if (change.type === 'set-voters') return [...new Set(change.voters)];
+  return change.type === 'add-voter' || change.type === 'add-learner' ? [change.node] : [];
 }

@@ -17,7 +17,7 @@ import { actionSchema, faultOf, MAX_NODES } from './run-schema.ts';
 import { isInFlight } from './fold-messages.ts';
 import { countOf, listed, listedLinks } from './words.ts';
 import { refusalSentence } from './describe-membership.ts';
-import { hasOtherDisk, missingVotes, obstacleOf, presentConfiguration } from './membership.ts';
+import { addedBy, hasOtherDisk, missingVotes, obstacleOf, presentConfiguration } from './membership.ts';
 import { type NodeView, tellsLog, termAt, type View } from './view.ts';
 import { changeWorld, runningMachine, type World } from './world.ts';
 
@@ -88,11 +88,6 @@ export function planStarts({ nodes, machines, newDisk }: World, change: Membersh
     return starts;
   }
   return [...starts, { type: 'set-disk', nodes: added, latency }];
-}
-
-function addedBy(change: MembershipChange): readonly NodeId[] {
-  if (change.type === 'set-voters') return [...new Set(change.voters)];
-  return change.type === 'add-voter' || change.type === 'add-learner' ? [change.node] : [];
 }
 
 function nodesOf(action: Action): readonly NodeId[] {

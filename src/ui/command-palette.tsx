@@ -2,7 +2,7 @@ import { Dialog } from 'radix-ui';
 import { type KeyboardEvent, useId, useState } from 'react';
 import { leaderOf } from '../cluster/cluster-control.ts';
 import { type Command, parseCommandLine } from '../cluster/commands/parse.ts';
-import { describeAction } from '../timeline/describe-action.ts';
+import { describeUndo } from '../timeline/describe-action.ts';
 import { defaultLoad } from '../timeline/load.ts';
 import { validateAction } from '../timeline/validate-action.ts';
 import type { View } from '../timeline/view.ts';
@@ -163,7 +163,7 @@ const screenItems: readonly PaletteItem[] = (
 /** Lists every action by name, the most frequent first. */
 function paletteItems({ view, clock, cursor, timeline, playback }: Playground): readonly PaletteItem[] {
   const { real, file, undoable } = clock;
-  const undo = undoable === undefined ? 'Undo' : `Undo: ${describeAction(undoable)}`;
+  const undo = undoable === undefined ? 'Undo' : `Undo: ${describeUndo(undoable, clock.undoBackToUs)}`;
   return [
     (playback?.isPlaying ?? clock.playing)
       ? playbackItem('Pause', ({ pause }) => pause())

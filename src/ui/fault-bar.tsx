@@ -4,7 +4,7 @@ import { leaderOf } from '../cluster/cluster-control.ts';
 import { clusterActions, withLimits } from './actions/cluster-actions.ts';
 import { useActions, usePlayground, usePlaygroundStore } from './hooks.ts';
 import { lazyPart } from './lazy-part.tsx';
-import { describeAction } from '../timeline/describe-action.ts';
+import { describeUndo } from '../timeline/describe-action.ts';
 import { commandKey } from './shortcuts.ts';
 
 const FaultForms = lazyPart('The forms for faults', async () => (await import('./dialogs/fault-forms.tsx')).FaultForms);
@@ -48,7 +48,8 @@ export function FaultBar() {
 export function UndoButton() {
   const actions = useActions();
   const undoable = usePlayground(({ clock }) => clock.undoable);
-  const name = undoable && describeAction(undoable);
+  const backToUs = usePlayground(({ clock }) => clock.undoBackToUs);
+  const name = undoable && describeUndo(undoable, backToUs);
   return (
     <Button
       look="quiet"

@@ -89,3 +89,16 @@ test('the header says that the clients of a load stop at a number of open reques
   expect(await adviceAfterKill(1_000)).not.toContain(limit);
   expect(await adviceAfterKill(5)).toContain(`24 requests waited. ${limit}`);
 });
+
+test('the page says before and after an undo that it goes back in time', async () => {
+  await import('../../src/ui/fault-bar.tsx');
+  drawn = await drawScreen(<Header />);
+  await drawn.playTo(1_000);
+  await act(() => drawn.control.removeNode('n2'));
+  await drawn.playTo(2_000);
+  const undo = await drawn.until(() => drawn.root.querySelector('.undo:not([disabled])'));
+  expect(undo.textContent).toContain('back to 1.000 s');
+  await drawn.click(undo);
+  const notice = await drawn.until(() => drawn.playground.store.getState().notices[0]);
+  expect(notice.message).toContain('went back to 1.000 s');
+});

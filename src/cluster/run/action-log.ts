@@ -1,3 +1,5 @@
+import type { NodeId } from '../../raft/types.ts';
+import { addedBy } from '../../timeline/membership.ts';
 import type { Action, TimedAction } from '../../timeline/action.ts';
 import { MAX_ACTIONS, type Run, RUN_VERSION, type RunConfig } from '../../timeline/run.ts';
 import { inverseOf } from '../../timeline/inverse.ts';
@@ -104,9 +106,31 @@ export class UndoStack {
     return this.#undoables.at(-1)?.action;
   }
 
+  /** The moment before the top action, if it has no inverse. */
+  get backToUs(): number | undefined {
+    const last = this.#undoables.at(-1);
+    return last?.inverse.length === 0 ? last.atUs : undefined;
+  }
+
   push(undoable: Undoable): void {
-    this.#undoables.push(undoable);
+    const { action, inverse } = undoable;
+    const starts = action.type === 'change-membership' ? this.#takeStarts(addedBy(action.change)) : [];
+    const stops = inverse.length === 0 ? [] : (starts[0]?.inverse ?? []);
+    this.#undoables.push({ ...(starts[0] ?? undoable), action, inverse: [...inverse, ...stops] });
     if (this.#undoables.length > MAX_UNDO) this.#undoables.shift();
+  }
+
+  /** Removes the actions on top that started these nodes and set their disks, because they are one step with the change. */
+  #takeStarts(added: readonly NodeId[]): readonly Undoable[] {
+    const all = this.#undoables;
+    let first = all.length;
+    for (let place = first - 1; ; place -= 1) {
+      const action = all[place]?.action;
+      if (action?.type === 'start-node' && added.includes(action.node)) first = place;
+      else if (action?.type !== 'set-disk' || action.nodes?.every((node) => added.includes(node)) !== true) {
+        return all.splice(first);
+      }
+    }
   }
 
   pop(): Undoable | undefined {

@@ -266,6 +266,8 @@ export abstract class ClusterBase {
         if (refusal?.reason === 'no-such-member' || refusal?.reason === 'nothing-changes') continue;
         if (refusal !== undefined) throw new ClusterError(await describeRefusal(refusal, leader.id));
         present.push({ ...action, from: leader.id });
+        // A leader must keep running to commit its own removal (thesis §4.2.2).
+        if (action.change.type === 'remove' && action.change.node === leader.id) break;
       }
       return present;
     } catch (error) {

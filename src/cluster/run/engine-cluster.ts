@@ -4,7 +4,7 @@ import type { TimelineEvent } from '../../timeline/event.ts';
 import { MAX_ACTIONS, MAX_SEED, type Run, type RunConfig } from '../../timeline/run.ts';
 import { inverseOf } from '../../timeline/inverse.ts';
 import type { View } from '../../timeline/view.ts';
-import { countOf, errorMessage } from '../../timeline/words.ts';
+import { countOf, errorMessage, secondsOf } from '../../timeline/words.ts';
 import type { World } from '../../timeline/world.ts';
 import {
   type ClockStatus,
@@ -222,6 +222,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     this.requests.abandon(REPLACED);
     await this.#loop.replace(actionLog.seed, actionLog.config, { untilUs: atUs, actions });
     await this.#loop.goTo(atUs, 'going back');
+    this.notify('info', `Undo went back to ${secondsOf(atUs)} s, because the action has no inverse.`);
   }
 
   protected get world(): World {

@@ -90,6 +90,7 @@ export class RunLoop {
       busy: this.#busy,
       progress: this.#progress,
       undoable: actionLog.undo.top,
+      undoBackToUs: actionLog.undo.backToUs,
       breakpoints: this.breakpoints,
     };
   }

@@ -157,12 +157,29 @@ describe('A membership change', () => {
     await advanceBy(cluster);
     expect(await cluster.undo()).toMatchObject({ type: 'change-membership', change: { type: 'add-learner' } });
     expect(memberships(await advanceBy(cluster))).toContain('n4 outsider');
-    expect(await cluster.undo()).toEqual({ type: 'start-node', node: 'n4' });
+    expect((await cluster.status()).clock.undoable).toBeUndefined();
     expect((await cluster.status()).nodes.at(-1)?.status).toBe('down');
     await cluster.removeNode('n2');
     await advanceBy(cluster);
     expect(await cluster.undo()).toMatchObject({ change: { type: 'remove', node: 'n2' } });
     expect(memberships(await cluster.status())).toBe('n1 voter,n2 voter,n3 voter,n4 outsider');
+  });
+
+  it('is undone in one step, also if the added node got a slow disk and leads', async () => {
+    const { cluster, leader } = await createSettledCluster();
+    await cluster.setDisk({ meanMs: 9, spreadMs: 0 }, ['n1', 'n2', 'n3']);
+    await cluster.addNode();
+    await advanceBy(cluster);
+    // A transfer would be on top of the undo stack.
+    for (let node = leader; node !== 'n4'; node = (await advanceBy(cluster, 1_500)).leader ?? node) {
+      await cluster.pauseNode(node);
+      await advanceBy(cluster, 1_500);
+      await cluster.undo();
+    }
+    await cluster.undo();
+    const status = await advanceBy(cluster, 2_000);
+    expect(memberships(status)).toBe('n1 voter,n2 voter,n3 voter,n4 outsider');
+    expect(status.clock.undoable).toMatchObject({ type: 'set-disk', nodes: ['n1', 'n2', 'n3'] });
   });
 
   it('is undone by the current leader', async () => {
@@ -179,7 +196,7 @@ describe('A membership change', () => {
     expect((await cluster.undo())?.type).toBe('kill');
     expect((await cluster.undo())?.type).toBe('change-membership');
     const { actions } = await cluster.run();
-    expect(actions.at(-1)?.action).toEqual({
+    expect(actions.at(-2)?.action).toEqual({
       type: 'change-membership',
       from: (await cluster.status()).leader,
       change: { type: 'remove', node: 'n4' },
