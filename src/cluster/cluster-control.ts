@@ -9,6 +9,7 @@ import type { Load } from '../timeline/load.ts';
 import type { Membership } from '../timeline/membership.ts';
 import type { Run, RunConfig } from '../timeline/run.ts';
 import type { Timeline } from '../timeline/timeline.ts';
+import type { AffectedRequest } from '../timeline/affected-requests.ts';
 import type { LeaderChange, View } from '../timeline/view.ts';
 import type { UnsupportedCommands } from './remote/attach-protocol.ts';
 
@@ -151,8 +152,8 @@ export interface ClusterStatus {
   /** The running leader of the highest term. */
   readonly leader: NodeId | undefined;
   readonly term: number;
-  /** The last elections, oldest first, and how long no write could be committed. */
-  readonly leaderChanges: readonly LeaderChange[];
+  /** The last elections, oldest first: how long no write could be committed, and which requests waited or failed. */
+  readonly leaderChanges: readonly (LeaderChange & { readonly requests: readonly AffectedRequest[] })[];
   readonly nodes: readonly NodeStatus[];
   /** The leader's configuration. Without a leader, that of the node with the most up-to-date log. */
   readonly configuration: Configuration;

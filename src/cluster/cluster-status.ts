@@ -1,11 +1,14 @@
+import { findAffectedRequests } from '../timeline/affected-requests.ts';
+import type { Timeline } from '../timeline/timeline.ts';
 import { membershipIn, presentConfiguration } from '../timeline/membership.ts';
 import type { RunConfig } from '../timeline/run.ts';
 import { presentTimingWarning } from '../timeline/diagnosis.ts';
-import { lastIndexOf, type View } from '../timeline/view.ts';
+import { lastIndexOf } from '../timeline/view.ts';
 import { type ClockStatus, type ClusterStatus, leaderOf, type NodeStatus } from './cluster-control.ts';
 
 /** The status after the last event of a timeline. */
-export function statusOf(view: View, clock: ClockStatus, seed: number, config: RunConfig): ClusterStatus {
+export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, config: RunConfig): ClusterStatus {
+  const { view } = timeline;
   const configuration = presentConfiguration(view);
   const nodes = view.world.nodes.flatMap((id): NodeStatus[] => {
     const node = view.nodes[id];
@@ -32,7 +35,11 @@ export function statusOf(view: View, clock: ClockStatus, seed: number, config: R
     ];
   });
   const term = Math.max(0, ...nodes.map((node) => node.term));
-  const { leaderChanges, world } = view;
+  const { world } = view;
+  const leaderChanges = view.leaderChanges.map((change) => ({
+    ...change,
+    requests: findAffectedRequests(timeline, change),
+  }));
   const cuts = [...world.cuts];
   const timingWarning = presentTimingWarning(world);
   const leader = leaderOf(view);

@@ -38,7 +38,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
 
   async status(): Promise<ClusterStatus> {
     const { seed, config } = this.#trace;
-    return statusOf(this.#timeline.view, this.clockStatus, seed, config);
+    return statusOf(this.#timeline, this.clockStatus, seed, config);
   }
 
   async events(): Promise<readonly TimelineEvent[]> {

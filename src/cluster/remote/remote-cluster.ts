@@ -149,7 +149,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const { timeline, introduction, view } = this.#open;
     // It would skip breakpoints.
     if (view.playing && view.breakpoints.length === 0) view.catchUp();
-    return statusOf(timeline.view, this.clockStatus, 0, introduction.config);
+    return statusOf(timeline, this.clockStatus, 0, introduction.config);
   }
 
   async events(): Promise<readonly TimelineEvent[]> {

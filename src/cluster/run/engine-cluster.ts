@@ -67,7 +67,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     const { statusOf } = await loadChunk(import('../cluster-status.ts'));
     await this.#idle;
     const { timeline, actionLog } = this.#session;
-    return statusOf(timeline.view, this.clockStatus, actionLog.seed, actionLog.config);
+    return statusOf(timeline, this.clockStatus, actionLog.seed, actionLog.config);
   }
 
   async events(): Promise<readonly TimelineEvent[]> {

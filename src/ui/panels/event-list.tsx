@@ -25,6 +25,7 @@ import type { Breakpoint } from '../../timeline/breakpoint.ts';
 import { ExplainedText, SectionLinks, Tip, type TipContent } from '../explained-text.tsx';
 import { useScrolledSpan } from './scrolling.ts';
 import { termColor } from '../../timeline/term-hues.ts';
+import { AffectedRequests } from './affected-requests.tsx';
 import { LeaderChangeCost, WatchAgain } from './leader-change.tsx';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { type LeaderChange, leaderChangeAt } from '../../timeline/view.ts';
@@ -163,6 +164,11 @@ function SelectedEvent({ timeline, isListed }: SelectedEventProps) {
   return (
     <p className="explained" role="status">
       {change !== undefined && <WatchAgain change={change} />} <WhatIfButton index={position} />{' '}
+      {change !== undefined && (
+        <>
+          <AffectedRequests change={change} />{' '}
+        </>
+      )}
       {!isListed(position) && 'Not in the list: '}
       <strong>{text}.</strong> {change !== undefined && `${describeLeaderChange(change)}. `}
       {cause !== undefined && causing !== undefined && (

@@ -7,6 +7,7 @@ import type { Timeline } from '../../timeline/timeline.ts';
 import { type LeaderChange, outagesIn } from '../../timeline/view.ts';
 import { capitalize, countOf, secondsOf } from '../../timeline/words.ts';
 import { useActions, useLayout, usePlayground, usePlaygroundStore, useThrottledSelector } from '../hooks.ts';
+import { AffectedRequests } from '../panels/affected-requests.tsx';
 import { LeaderChangeCost, stretchOf } from '../panels/leader-change.tsx';
 import { Tip, type TipContent } from '../explained-text.tsx';
 import { jumpKinds } from '../shortcuts.ts';
@@ -229,23 +230,40 @@ function LeaderMarks({ changes, share }: LeaderMarksProps) {
   const isNarrow = useLayout() === 'narrow';
   const termHues = usePlayground(({ liveTimeline }) => liveTimeline.view.termHues);
   const digits = String(changes.at(-1)?.term).length;
+  const marked = spaced(changes, (isNarrow ? 3 : 0.8) * Math.max(3, digits), share, ({ electedUs }) => electedUs);
+  const places = marked.map(({ electedUs }) => share(electedUs));
+  /** The width of the button for requests, in percent of the track. It goes to a side of the term that has room. */
+  const width = isNarrow ? 45 : 13;
+  const isFree = (from: number, to: number): boolean =>
+    from >= 0 && to <= 100 && !places.some((at) => at > from && at < to);
   return (
     <div className="leader-marks">
-      {spaced(changes, (isNarrow ? 3 : 0.8) * Math.max(3, digits), share, ({ electedUs }) => electedUs).map(
-        (change) => (
-          <button
-            key={change.term}
-            type="button"
-            tabIndex={-1}
-            style={{ left: `${share(change.electedUs)}%`, color: termColor(change.term, termHues) }}
-            title={`${change.leader} leads term ${change.term}. Click to watch the change of leader again, slowly.`}
-            aria-label={`Watch the change to term ${change.term} again, slowly`}
-            onClick={() => playback.watch(stretchOf(change))}
-          >
-            {change.term}
-          </button>
-        ),
-      )}
+      {marked.map((change) => {
+        const at = share(change.electedUs);
+        const style = isFree(at - width, at)
+          ? { right: `calc(${100 - at}% + 12px)` }
+          : isFree(at, Math.max(at + width, Math.min(100, at + 2 * width))) && { left: `calc(${at}% + 12px)` };
+        return (
+          style !== false && (
+            <div key={change.term} className="affected-mark" style={style}>
+              <AffectedRequests change={change} />
+            </div>
+          )
+        );
+      })}
+      {marked.map((change) => (
+        <button
+          key={change.term}
+          type="button"
+          tabIndex={-1}
+          style={{ left: `${share(change.electedUs)}%`, color: termColor(change.term, termHues) }}
+          title={`${change.leader} leads term ${change.term}. Click to watch the change of leader again, slowly.`}
+          aria-label={`Watch the change to term ${change.term} again, slowly`}
+          onClick={() => playback.watch(stretchOf(change))}
+        >
+          {change.term}
+        </button>
+      ))}
     </div>
   );
 }

@@ -1,0 +1,85 @@
+import type { TimelineEvent } from './event.ts';
+import type { Timeline } from './timeline.ts';
+import { type LeaderChange, leaderChangeAt, type RequestView } from './view.ts';
+
+/** A request that a {@link LeaderChange} counts as waiting or as failed. */
+export interface AffectedRequest
+  extends Pick<RequestView, 'requestId' | 'client' | 'operation' | 'submittedUs'>, RequestEnd {
+  /** The position of its first event on the timeline. */
+  readonly submittedIndex: number;
+}
+
+/** Empty while the request has no outcome. */
+interface RequestEnd extends Partial<Pick<RequestView, 'outcome' | 'endedUs'>> {
+  readonly endedIndex?: number;
+}
+
+/** Results that cannot change any more, because scripts ask for the status often. */
+const finished = new WeakMap<LeaderChange, readonly AffectedRequest[]>();
+
+/**
+ * The requests that a change of leader delayed or failed, oldest first. They are read from the events on demand, so that a load
+ * does not slow down the fold. Requests are missing if the timeline dropped their events before.
+ */
+export function findAffectedRequests(timeline: Timeline, change: LeaderChange): readonly AffectedRequest[] {
+  if (change.waiting + change.failed === 0) return [];
+  const known = finished.get(change);
+  if (known !== undefined) return known;
+  const requests = addLaterEnds(timeline, change, searchBackwards(timeline, change));
+  if (requests.every(({ outcome }) => outcome !== undefined)) finished.set(change, requests);
+  return requests;
+}
+
+/** Reads from the end of the change backwards, until it has found as many requests as the change counts. */
+function searchBackwards(timeline: Timeline, change: LeaderChange): readonly AffectedRequest[] {
+  const ends = new Map<string, RequestEnd>();
+  const found: AffectedRequest[] = [];
+  let { waiting, failed } = change;
+  let electedIndex = -1;
+  for (let index = endOf(timeline, change); waiting > 0 || failed > 0; index -= 1) {
+    const timed = timeline.at(index);
+    if (timed === undefined) break;
+    const { atUs, actor, event } = timed;
+    if (leaderChangeAt(timeline.view, timed)?.term === change.term) electedIndex = index;
+    if (event.type === 'request-ended') ends.set(keyOf(actor, event), requestEndOf(timed, index));
+    if (event.type !== 'request-submitted') continue;
+    const end = ends.get(keyOf(actor, event)) ?? {};
+    const hasWaited = index < electedIndex && (end.endedIndex ?? Infinity) > electedIndex;
+    const hasFailed = (end.endedUs ?? -1) >= change.lostUs && end.outcome?.type !== 'committed';
+    if (!hasWaited && !hasFailed) continue;
+    waiting -= Number(hasWaited);
+    failed -= Number(hasFailed);
+    const { requestId, operation } = event;
+    found.push({ requestId, client: actor, operation, submittedUs: atUs, submittedIndex: index, ...end });
+  }
+  return found.reverse();
+}
+
+function addLaterEnds(
+  timeline: Timeline,
+  change: LeaderChange,
+  requests: readonly AffectedRequest[],
+): readonly AffectedRequest[] {
+  const open = new Set(requests.flatMap((one) => (one.outcome === undefined ? keyOf(one.client, one) : [])));
+  const ends = new Map<string, RequestEnd>();
+  for (let index = endOf(timeline, change) + 1; open.size > 0 && index < timeline.length; index += 1) {
+    const timed = timeline.at(index);
+    if (timed?.event.type !== 'request-ended') continue;
+    const key = keyOf(timed.actor, timed.event);
+    if (open.delete(key)) ends.set(key, requestEndOf(timed, index));
+  }
+  return requests.map((one) => ({ ...one, ...ends.get(keyOf(one.client, one)) }));
+}
+
+function endOf(timeline: Timeline, { electedUs, committedUs }: LeaderChange): number {
+  return timeline.indexAt(committedUs ?? electedUs);
+}
+
+function requestEndOf({ atUs, event }: TimelineEvent, endedIndex: number): RequestEnd {
+  return event.type === 'request-ended' ? { outcome: event.outcome, endedUs: atUs, endedIndex } : {};
+}
+
+/** In traces of other programs, two clients can use the same id. */
+function keyOf(client: string, { requestId }: { readonly requestId: string }): string {
+  return `${client} ${requestId}`;
+}
