@@ -1,4 +1,4 @@
-import { Packr, RESERVE_START_SPACE } from 'msgpackr';
+import { Packr, RESERVE_START_SPACE, RESET_BUFFER_MODE } from 'msgpackr';
 import * as v from 'valibot';
 
 /** The outcome of decoding a record. `problem` continues a sentence that begins with "the record". */
@@ -19,14 +19,25 @@ interface Packing {
 // Without shared structures, so that each record can be read alone.
 const packr: Packing = new Packr({ useRecords: false });
 
-/** In Node.js, smaller records share the memory of the encoder. Browsers would store all of that memory with each record. */
+/** In Node.js, smaller records share blocks of memory. Browsers would store the whole block with each record. */
 const MAX_SHARED_BYTES = 2_048;
+const BLOCK_BYTES = 16_384;
+let block = new ArrayBuffer(BLOCK_BYTES);
+let usedBytes = 0;
+
+function allocate(length: number): Uint8Array {
+  if (nodeZlib === undefined || length > MAX_SHARED_BYTES) return new Uint8Array(length);
+  if (usedBytes + length > BLOCK_BYTES) [block, usedBytes] = [new ArrayBuffer(BLOCK_BYTES), 0];
+  usedBytes += length;
+  return new Uint8Array(block, usedBytes - length, length);
+}
 
 /** Encodes a plain value: four bytes of checksum over the rest (big-endian), one byte of `version`, then MessagePack. */
 export function encodeRecord(value: unknown, version: number): Uint8Array {
-  const packed = packr.pack(value, RESERVE_START_SPACE + HEADER_BYTES);
-  const isShared = nodeZlib !== undefined && packed.length <= MAX_SHARED_BYTES;
-  const record = isShared ? new Uint8Array(packed.buffer, packed.byteOffset, packed.length) : new Uint8Array(packed);
+  // The encoder uses its buffer again. New ones would be as large as the largest so far, and stay until a full garbage collection.
+  const packed = packr.pack(value, RESET_BUFFER_MODE + RESERVE_START_SPACE + HEADER_BYTES);
+  const record = allocate(packed.length);
+  record.set(packed);
   record[CHECKSUM_BYTES] = version;
   const checksum = crc32(record.subarray(CHECKSUM_BYTES));
   // A DataView would take longer, and this runs for each log entry.
