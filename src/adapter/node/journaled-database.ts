@@ -1,6 +1,16 @@
-import type { ChainedBatch, ClassicLevel } from 'classic-level';
+import type { ClassicLevel } from 'classic-level';
 import { Buffer } from 'node:buffer';
-import { closeSync, existsSync, fdatasync, fdatasyncSync, fstatSync, fsyncSync, openSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fdatasync,
+  fdatasyncSync,
+  fstatSync,
+  fsyncSync,
+  openSync,
+  readSync,
+  writeSync,
+} from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +21,7 @@ import type { RecordOperation } from '../../storage/damage.ts';
 import type { RecordDatabase, WriteOptions } from '../../storage/level-storage.ts';
 
 /** The names of the journal's files, in the folder of the database. LevelDB ignores them. */
-const FILES = ['journal-0', 'journal-1'];
+const FILES = ['journal-0', 'journal-1'] as const;
 /**
  * The database holds all operations up to the record with this number. {@link JournaledDatabase.iterator} leaves it out. Versions without
  * a journal take it for a log entry of a later format. So they refuse the database, and ask for a later version.
@@ -19,7 +29,7 @@ const FILES = ['journal-0', 'journal-1'];
 const NUMBER_KEY = entryKey(0);
 const NUMBER_VERSION = 2;
 /** The database gets the operations in the journal when they have this size. */
-const CHECKPOINT_BYTES = 1_000_000;
+const CHECKPOINT_BYTES = 1_048_576;
 /** At this size, writes wait until the database has got the earlier ones, so that memory stays bounded. */
 const MAX_PENDING_BYTES = 32 * CHECKPOINT_BYTES;
 /** A file grows by this much more than it needs, so that most syncs write no metadata. */
@@ -34,8 +44,6 @@ const CAUTION_MS = 10_000;
 
 const SYNCED = { sync: true };
 
-type PendingBatch = ChainedBatch<ClassicLevel<string, Uint8Array>, string, Uint8Array>;
-
 /**
  * A LevelDB database behind a journal. A write is durable when it is in the journal, and the database gets many of them in one batch.
  * A sync of LevelDB's own log takes several times as long, because that file grows with each write
@@ -45,14 +53,10 @@ export class JournaledDatabase implements RecordDatabase {
   readonly #database: ClassicLevel<string, Uint8Array>;
   readonly #folder: string;
   readonly #isRescue: boolean;
-  /** They take turns: while the database gets the operations of one, the other takes new ones. */
-  readonly #files: readonly JournalFile[];
-  #current = 0;
+  /** They take turns: the first one takes new records, while the database gets those of the second. */
+  #files: readonly [JournalFile, JournalFile];
   /** The number of the last record. */
   #number = 0;
-  /** The writes that are in the journal, but not in the database. LevelDB holds them, so they cost the garbage collector nothing. */
-  #pending: PendingBatch | undefined;
-  #pendingBytes = 0;
   /** Resolves when the database has got the operations of a full file. Never rejects. */
   #checkpoint: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -62,7 +66,7 @@ export class JournaledDatabase implements RecordDatabase {
     this.#database = database;
     this.#isRescue = isRescue;
     this.#folder = folder;
-    this.#files = FILES.map((name) => new JournalFile(folder, name));
+    this.#files = [new JournalFile(folder, FILES[0]), new JournalFile(folder, FILES[1])];
   }
 
   async open(): Promise<void> {
@@ -74,15 +78,11 @@ export class JournaledDatabase implements RecordDatabase {
         .flat()
         .filter(({ number }) => number > this.#number)
         .sort((one, other) => one.number - other.number);
-      for (const { number, operations } of missing) {
-        if (number !== this.#number + 1) {
-          if (this.#isRescue) break;
-          throw new JournalError(`its journal lacks record ${this.#number + 1}`);
-        }
-        this.#number = number;
-        this.#addPending(operations);
-      }
-      if (missing.length > 0) await this.#writePending();
+      const gap = missing.findIndex(({ number }, at) => number !== this.#number + 1 + at);
+      if (gap >= 0 && !this.#isRescue) throw new JournalError(`its journal lacks record ${this.#number + 1 + gap}`);
+      const records = gap < 0 ? missing : missing.slice(0, gap);
+      this.#number += records.length;
+      if (records.length > 0) await this.#writeToDatabase(records);
     } catch (error) {
       await this.#database.close();
       throw error;
@@ -119,55 +119,58 @@ export class JournaledDatabase implements RecordDatabase {
   }
 
   batch(operations: RecordOperation[], { isUnordered, syncsInBackground }: WriteOptions): Promise<void> {
-    // An array, because classic-level 3.0 frees a written chained batch only at a full garbage collection.
     return isUnordered === true
       ? this.#database.batch(operations, SYNCED)
       : this.#append(operations, syncsInBackground);
   }
 
   async #append(operations: readonly RecordOperation[], syncsInBackground = false): Promise<void> {
-    if (this.#pendingBytes >= MAX_PENDING_BYTES) await this.#checkpoint;
+    if (this.#files[0].usedBytes >= MAX_PENDING_BYTES) await this.#checkpoint;
     this.#throwFailure();
     try {
       if (this.#number === 0) {
         // Versions without a journal must refuse the database before it depends on the journal.
-        await this.#writePending();
+        await this.#writeToDatabase([]);
       }
       const record = encodeJournalRecord(this.#number + 1, operations);
-      const syncing = this.#files[this.#current]?.append(record, syncsInBackground);
+      const syncing = this.#files[0].append(record, syncsInBackground);
       if (syncing !== undefined) await syncing;
-      this.#pendingBytes += record.length;
     } catch (error) {
       this.#failure = { error };
       throw error;
     }
     this.#number += 1;
-    this.#addPending(operations);
-    if (this.#pendingBytes >= CHECKPOINT_BYTES && this.#checkpoint === undefined) this.#startCheckpoint();
+    if (this.#files[0].usedBytes >= CHECKPOINT_BYTES && this.#checkpoint === undefined) this.#startCheckpoint();
   }
 
-  #addPending(operations: readonly RecordOperation[]): PendingBatch {
-    this.#pending ??= this.#database.batch();
-    for (const operation of operations) {
-      if (operation.type === 'put') this.#pending.put(operation.key, operation.value);
-      else this.#pending.del(operation.key);
+  /**
+   * The batch must be short-lived, because classic-level frees its memory only when it is garbage collected
+   * (findings/classic-level-keeps-written-batches.sh).
+   */
+  async #writeToDatabase(records: readonly JournalRecord[]): Promise<void> {
+    // A chained batch takes each operation as it is. An array of them would be copied and validated first.
+    const batch = this.#database.batch();
+    for (const { bytes } of records) {
+      for (const operation of decodeOperations(bytes)) {
+        if (operation.type === 'put') batch.put(operation.key, operation.value);
+        else batch.del(operation.key);
+      }
     }
-    return this.#pending;
+    await batch.put(NUMBER_KEY, encodeRecord(this.#number, NUMBER_VERSION)).write(SYNCED);
   }
 
-  async #writePending(): Promise<void> {
-    const number = { type: 'put', key: NUMBER_KEY, value: encodeRecord(this.#number, NUMBER_VERSION) } as const;
-    const batch = this.#addPending([number]);
-    this.#pending = undefined;
-    this.#pendingBytes = 0;
-    await batch.write(SYNCED);
+  /** Reads the records from their file, because keeping them in memory costs more time in the garbage collector. */
+  async #emptyIntoDatabase(file: JournalFile): Promise<void> {
+    const records = file.takeRecords();
+    if (records.at(-1)?.number !== this.#number) throw new JournalError('its journal has changed since it was written');
+    await this.#writeToDatabase(records);
   }
 
   /** The last checkpoint must have ended, so that the other file is free. */
   #startCheckpoint(): void {
-    this.#current = 1 - this.#current;
-    this.#files[this.#current]?.rewind();
-    this.#checkpoint = this.#writePending().then(
+    const [full, free] = this.#files;
+    this.#files = [free, full];
+    this.#checkpoint = this.#emptyIntoDatabase(full).then(
       () => {
         this.#checkpoint = undefined;
       },
@@ -180,7 +183,7 @@ export class JournaledDatabase implements RecordDatabase {
   async #flush(): Promise<void> {
     await this.#checkpoint;
     this.#throwFailure();
-    if (this.#pending === undefined) return;
+    if (this.#files[0].usedBytes === 0) return;
     this.#startCheckpoint();
     await this.#checkpoint;
     this.#throwFailure();
@@ -219,9 +222,17 @@ class JournalFile {
     this.#name = name;
   }
 
-  /** Overwrites the records from the start. */
-  rewind(): void {
+  /** The size of the records since {@link takeRecords}. */
+  get usedBytes(): number {
+    return this.#offset;
+  }
+
+  /** Returns the records. The next ones overwrite them. */
+  takeRecords(): readonly JournalRecord[] {
+    const bytes = Buffer.allocUnsafe(this.#offset);
+    const length = readSync(this.#open(), bytes, 0, bytes.length, 0);
     this.#offset = 0;
+    return splitRecords(bytes.subarray(0, length));
   }
 
   /** Throws if the disk fails. The record is durable when it returns, or when its promise resolves. */
@@ -264,7 +275,7 @@ class JournalFile {
     if (this.#descriptor !== undefined) return this.#descriptor;
     const path = join(this.#folder, this.#name);
     const isNew = !existsSync(path);
-    this.#descriptor = openSync(path, isNew ? 'wx' : 'r+', 0o600);
+    this.#descriptor = openSync(path, isNew ? 'wx+' : 'r+', 0o600);
     this.#size = fstatSync(this.#descriptor).size;
     if (isNew) syncFolder(this.#folder);
     return this.#descriptor;
@@ -296,7 +307,7 @@ const OPERATION_BYTES = 6;
 
 interface JournalRecord {
   readonly number: number;
-  readonly operations: readonly RecordOperation[];
+  readonly bytes: Buffer;
 }
 
 function encodeJournalRecord(number: number, operations: readonly RecordOperation[]): Buffer {
@@ -322,15 +333,19 @@ function encodeJournalRecord(number: number, operations: readonly RecordOperatio
   return record;
 }
 
-/**
- * Reads the records of a file up to the first one that is torn or left from earlier. A damaged record looks like a torn one. The durability
- * marker of the node tells that writes are missing.
- */
 async function readJournal(path: string): Promise<readonly JournalRecord[]> {
   const bytes = await readFile(path).catch((error: unknown) => {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return Buffer.alloc(0);
     throw error;
   });
+  return splitRecords(bytes);
+}
+
+/**
+ * Reads the records of a file up to the first one that is torn or left from earlier. A damaged record looks like a torn one. The durability
+ * marker of the node tells that writes are missing.
+ */
+function splitRecords(bytes: Buffer): readonly JournalRecord[] {
   const records: JournalRecord[] = [];
   for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
     const record = bytes.subarray(at, at + bytes.readUInt32BE(at));
@@ -339,7 +354,7 @@ async function readJournal(path: string): Promise<readonly JournalRecord[]> {
     const number = record.readDoubleBE(CHECKED_FROM);
     const previous = records.at(-1);
     if (previous !== undefined && number !== previous.number + 1) break;
-    records.push({ number, operations: decodeOperations(record) });
+    records.push({ number, bytes: record });
     at += record.length;
   }
   return records;
