@@ -171,7 +171,7 @@ export function readMessage(requestId: string, read: PlannedRead, seenIndex: num
 /** The operation without the options that say how it is sent, which do not belong in the log. */
 export function loggedOperation(operation: Operation): Operation {
   if (operation.type === 'get') return { type: 'get', key: operation.key };
-  if (operation.node === undefined) return operation;
+  if (!('node' in operation)) return operation;
   const { node: _, ...logged } = operation;
   return logged;
 }

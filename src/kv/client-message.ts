@@ -100,13 +100,38 @@ export type ClientEvent = RequestEvent | SessionEvent;
 export function isClientRequest(value: unknown): value is ClientRequest {
   if (!isRecord(value) || value['type'] !== 'client-request') return false;
   const { requestId, command, forwardedFor } = value;
-  const isCommand = parseCommand(command) !== undefined || parseOpenSession(command) !== undefined;
-  return isRequestId(requestId) && isCommand && isOptionalName(forwardedFor);
+  if (!hasOnly(value, ['type', 'requestId', 'command', 'forwardedFor'])) return false;
+  return isRequestId(requestId) && isLogCommand(command) && isOptionalName(forwardedFor);
+}
+
+const operationFields: Readonly<Record<Operation['type'], readonly string[]>> = {
+  get: ['type', 'key'],
+  delete: ['type', 'key'],
+  set: ['type', 'key', 'value'],
+  append: ['type', 'key', 'value'],
+  'compare-and-set': ['type', 'key', 'value', 'expected'],
+};
+
+function isLogCommand(value: unknown): boolean {
+  const opening = parseOpenSession(value);
+  if (opening !== undefined) return hasOnly(opening, ['type', 'client', 'atUs']);
+  const command = parseCommand(value);
+  return (
+    command !== undefined &&
+    hasOnly(command, ['client', 'session', 'sequence', 'firstUnanswered', 'operation', 'atUs']) &&
+    hasOnly(command.operation, operationFields[command.operation.type])
+  );
+}
+
+/** Other fields would reach the log and the memory of all nodes, and no limit would count them. */
+function hasOnly(value: object, fields: readonly string[]): boolean {
+  return Object.keys(value).every((field) => fields.includes(field));
 }
 
 export function isClientRead(value: unknown): value is ClientRead {
   if (!isRecord(value) || value['type'] !== 'client-read') return false;
   const { requestId, key, mode, notBefore } = value;
+  if (!hasOnly(value, ['type', 'requestId', 'key', 'mode', 'notBefore'])) return false;
   return isRequestId(requestId) && isText(key) && fits(key, MAX_KEY_BYTES) && isReadVia(mode) && isCount(notBefore);
 }
 

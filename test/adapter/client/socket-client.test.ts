@@ -129,6 +129,18 @@ describe('An invalid client frame', () => {
       [[1]],
       [{ type: 'client-request' }],
       [{ type: 'client-request', requestId: 'r', command: { ...command, sequence: -1 } }],
+      // No limit would count unknown fields.
+      [{ type: 'client-request', requestId: 'r', command, note: 'n' }],
+      [{ type: 'client-request', requestId: 'r', command: { ...command, note: 'n' } }],
+      [
+        {
+          type: 'client-request',
+          requestId: 'r',
+          command: { ...command, operation: { type: 'delete', key: 'k', value: 'v' } },
+        },
+      ],
+      [{ type: 'client-request', requestId: 'r', command: { type: 'open-session', client: 'c', sequence: 1 } }],
+      [{ type: 'client-read', requestId: 'r', key: 'k', mode: 'stale', notBefore: 0, note: 'n' }],
       [{ type: 'client-read', requestId: 'r', key: 'k', mode: 'fast', notBefore: 0 }],
       [{ type: 'request-vote', term: 9, candidateId: 'n2', lastLogIndex: 9, lastLogTerm: 9 }],
       Array.from({ length: 1_025 }, () => ({ type: 'client-request', requestId: 'r', command })),
