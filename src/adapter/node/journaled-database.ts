@@ -118,9 +118,9 @@ export class JournaledDatabase implements RecordDatabase {
     };
   }
 
-  batch(operations: RecordOperation[], { isUnordered, syncsInBackground }: WriteOptions): Promise<void> {
+  batch(operations: readonly RecordOperation[], { isUnordered, syncsInBackground }: WriteOptions): Promise<void> {
     return isUnordered === true
-      ? this.#database.batch(operations, SYNCED)
+      ? this.#database.batch([...operations], SYNCED)
       : this.#append(operations, syncsInBackground);
   }
 

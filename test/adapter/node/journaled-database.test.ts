@@ -1,5 +1,5 @@
 import { ClassicLevel } from 'classic-level';
-import { cp, mkdtemp, open, readdir, readFile, rm } from 'node:fs/promises';
+import { cp, mkdtemp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -142,5 +142,18 @@ it('a write that syncs in another thread is durable when it resolves', async () 
   await database.close();
   const reopened = await openIn(copy);
   expect(await contentOf(reopened)).toEqual(['key 1', 'last = 2']);
+  await reopened.close();
+});
+
+it('a journal that is damaged before its checkpoint fails, and the database gets none of its records', async () => {
+  const path = join(folder, 'one');
+  const database = await openIn(path);
+  await writeNumbers(database, 1, 3);
+  const intact = await readFile(join(path, 'journal-0'));
+  await writeFile(join(path, 'journal-0'), Buffer.from(intact).fill(0, intact.indexOf('key 3')));
+  await expect(database.close()).rejects.toThrow('its journal has changed since it was written');
+  await writeFile(join(path, 'journal-0'), intact);
+  const reopened = await openIn(path);
+  expect(await contentOf(reopened)).toEqual(['key 3', 'last = 3']);
   await reopened.close();
 });
