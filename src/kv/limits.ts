@@ -31,8 +31,9 @@ export function utf8Length(text: string): number {
   if (text.length >= MIN_NATIVE_LENGTH && countBytes !== undefined) return countBytes(text);
   let bytes = text.length;
   for (let position = 0; position < text.length; position++) {
+    if (text.charCodeAt(position) < 0x80) continue;
     const codePoint = text.codePointAt(position) ?? 0;
-    if (codePoint >= 0x80) bytes += codePoint < 0x800 ? 1 : 2;
+    bytes += codePoint < 0x800 ? 1 : 2;
     // A surrogate pair has two units in UTF-16 and four bytes in UTF-8.
     if (codePoint > 0xffff) position += 1;
   }

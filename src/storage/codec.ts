@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { parseCommand } from '../kv/limits.ts';
 import { type Decoded, decodeRecord, encodeRecord } from '../kv/record.ts';
 import {
   type Configuration,
@@ -17,6 +18,8 @@ const RECORD_VERSION = 1;
 const IDENTITY_VERSION = 2;
 /** The version of the hard state of a disk with a snapshot, so that programs without snapshots reject that disk. */
 const SNAPSHOT_VERSION = 2;
+/** The version of an entry that is a list; see {@link flattenEntry}. */
+const FLAT_ENTRY_VERSION = 3;
 
 /** The owner of a disk. No other node reads it, nor does a node of another cluster. */
 export interface Identity {
@@ -133,12 +136,35 @@ export function decodeHardState(record: Uint8Array): Decoded<HardState> {
   return decodeRecord(record, hardStateSchema, [RECORD_VERSION, SNAPSHOT_VERSION]);
 }
 
+/**
+ * Returns the most frequent entry of a real cluster, a `set`, as a list without the names of its fields. Those take longer to encode than
+ * the values. Returns other entries as they are.
+ */
+export function flattenEntry(entry: Entry): unknown {
+  const command = entry.type === 'command' ? parseCommand(entry.command) : undefined;
+  if (command?.atUs === undefined || command.session !== undefined || command.operation.type !== 'set') return entry;
+  const { client, sequence, firstUnanswered, atUs, operation } = command;
+  return [entry.index, entry.term, client, sequence, firstUnanswered, atUs, operation.key, operation.value];
+}
+
+/** Reverses {@link flattenEntry}. The caller must validate the result. */
+export function expandEntry(flat: unknown): unknown {
+  if (!Array.isArray(flat) || flat.length !== 8) return flat;
+  const fields: readonly unknown[] = flat;
+  const [index, term, client, sequence, firstUnanswered, atUs, key, value] = fields;
+  const command = { client, sequence, firstUnanswered, operation: { type: 'set', key, value }, atUs };
+  return { type: 'command', index, term, command };
+}
+
+const storedEntrySchema = v.pipe(v.unknown(), v.transform(expandEntry), entrySchema);
+
 export function encodeEntry(entry: Entry): Uint8Array {
-  return encodeRecord(entry, RECORD_VERSION);
+  const flat = flattenEntry(entry);
+  return encodeRecord(flat, flat === entry ? RECORD_VERSION : FLAT_ENTRY_VERSION);
 }
 
 export function decodeEntry(record: Uint8Array): Decoded<Entry> {
-  return decodeRecord(record, entrySchema, [RECORD_VERSION]);
+  return decodeRecord(record, storedEntrySchema, [RECORD_VERSION, FLAT_ENTRY_VERSION]);
 }
 
 export function decodeSnapshotPart(record: Uint8Array): Decoded<SnapshotPart> {

@@ -1,8 +1,10 @@
-import { Packr } from 'msgpackr';
+import { Packr, RESET_BUFFER_MODE } from 'msgpackr';
 import * as v from 'valibot';
 import { parseLinkMessage } from '../../host/link-message.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
+import { isRecord } from '../../kv/limits.ts';
 import { configurationOf, type DiskId, type Disks, isConfiguration, isDiskId, type NodeId } from '../../raft/types.ts';
+import { expandEntry, flattenEntry } from '../../storage/codec.ts';
 import type { LinkMessage } from '../../timeline/event.ts';
 import { countOf } from '../../timeline/words.ts';
 import { areNodeAddresses, isNodeName } from '../config/cluster-config.ts';
@@ -40,9 +42,12 @@ const ADMISSION = 3;
  * MessagePack without shared structures: each frame can be read alone, and reading never generates code. The library's own
  * types use `any`.
  */
-export const packr: { pack(value: unknown): Buffer; unpack(data: Uint8Array): unknown } = new Packr({
-  useRecords: false,
-});
+const messagePack = new Packr({ useRecords: false });
+export const packr = {
+  // A copy, so that the encoder can use its buffer again.
+  pack: (value: unknown): Buffer => Buffer.from(messagePack.pack(value, RESET_BUFFER_MODE)),
+  unpack: (data: Uint8Array): unknown => messagePack.unpack(data),
+};
 
 /** Encodes an array of the frame's kind and its content. */
 export function encodeFrame(frame: Frame): Uint8Array {
@@ -73,7 +78,9 @@ let lastAppend: { readonly message: LinkMessage; readonly bytes: Buffer } | unde
 /** A leader sends the same append to several followers, so its encoding is kept. */
 function encodeMessage(message: LinkMessage): Buffer {
   if (message.type !== 'append-entries') return packr.pack(message);
-  if (lastAppend?.message !== message) lastAppend = { message, bytes: packr.pack(message) };
+  if (lastAppend?.message !== message) {
+    lastAppend = { message, bytes: packr.pack({ ...message, entries: message.entries.map(flattenEntry) }) };
+  }
   return lastAppend.bytes;
 }
 
@@ -112,8 +119,13 @@ function decodeEnvelope(item: unknown): NodeEnvelope | undefined {
   const [messageId, from, to, value] = item;
   if (typeof messageId !== 'string' || messageId.length > MAX_MESSAGE_ID_LENGTH) return undefined;
   if (!isNodeName(from) || !isNodeName(to)) return undefined;
-  const message = parseLinkMessage(value);
+  const message = parseLinkMessage(withExpandedEntries(value));
   return message && { messageId, from, to, message };
+}
+
+function withExpandedEntries(message: unknown): unknown {
+  if (!isRecord(message) || !isArray(message['entries'])) return message;
+  return { ...message, entries: message['entries'].map(expandEntry) };
 }
 
 function decodeAddressBook([, nodes, relayed]: readonly unknown[]): Frame | undefined {

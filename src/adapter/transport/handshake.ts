@@ -5,7 +5,7 @@ import { listed } from '../../timeline/words.ts';
 import { areNodeAddresses, isNodeName, MAX_ADDRESSES } from '../config/cluster-config.ts';
 
 /** Version of the peer protocol (docs/peer-protocol.md). Nodes with different versions do not connect. */
-export const PEER_PROTOCOL = 2;
+export const PEER_PROTOCOL = 3;
 export const PEER_PATH = '/peer';
 
 /** The identity that a node sends when it connects to a peer. */

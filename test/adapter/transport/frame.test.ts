@@ -33,6 +33,8 @@ const messages: readonly LinkMessage[] = [
       { type: 'no-op', index: 2, term: 2 },
       { type: 'configuration', index: 3, term: 2, configuration },
       { type: 'command', index: 4, term: 2, command },
+      { type: 'command', index: 5, term: 2, command: { ...command, sequence: 3, atUs: 7 } },
+      { type: 'command', index: 6, term: 2, command: { ...command, session: 4, atUs: 7 } },
     ],
   },
   {
@@ -81,7 +83,7 @@ const envelopeOf = (message: LinkMessage): NodeEnvelope => ({ messageId: 'n1.1.1
 /** A frame of one message that was changed on the way. */
 function altered(message: LinkMessage, change: Readonly<Record<string, unknown>>): ReturnType<typeof decodeFrame> {
   const changed = { ...message, ...change };
-  return decodeFrame(encodeFrame({ type: 'messages', envelopes: [envelopeOf(changed)] }));
+  return decodeFrame(pack([1, ['n1.1.1', 'n1', 'n2', changed]]));
 }
 
 describe('A frame', () => {

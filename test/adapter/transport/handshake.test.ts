@@ -38,7 +38,11 @@ describe('The peer handshake', () => {
   });
 
   it.each([
-    [426, { 'whitewater-protocol': String(PEER_PROTOCOL - 1) }, 'the other node uses version 1. Run the same version'],
+    [
+      426,
+      { 'whitewater-protocol': String(PEER_PROTOCOL - 1) },
+      `the other node uses version ${PEER_PROTOCOL - 1}. Run the same version`,
+    ],
     [426, { 'whitewater-protocol': undefined }, 'version'],
     [403, { 'whitewater-cluster': 'theirs' }, 'belongs to cluster'],
     [403, { 'whitewater-cluster-id': 'deadbeef' }, 'different clusters'],
