@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import react from '@vitejs/plugin-react';
 import { defineConfig, type Plugin } from 'vite';
+import { keepByteOrderMarks } from './.ci/byte-order-mark.mjs';
 import { completeLicenses } from './.ci/licenses.mjs';
 
 /**
@@ -100,12 +101,12 @@ function licenseTexts(): Plugin {
 export default defineConfig({
   // Relative addresses: the site works from any folder of any server.
   base: './',
-  plugins: [react(), contentSecurityPolicyTag(), partsList(), lazyImportCheck(), licenseTexts()],
+  plugins: [react(), contentSecurityPolicyTag(), partsList(), lazyImportCheck(), licenseTexts(), keepByteOrderMarks()],
   resolve: {
     // The policy forbids eval, and this build of msgpackr does not try it.
     alias: [{ find: /^msgpackr$/, replacement: 'msgpackr/index-no-eval' }],
   },
-  worker: { format: 'es', rolldownOptions: { output: { charset: 'ascii' } } },
+  worker: { format: 'es', plugins: () => [keepByteOrderMarks()], rolldownOptions: { output: { charset: 'ascii' } } },
   build: {
     target: 'es2022',
     sourcemap: true,

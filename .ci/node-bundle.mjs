@@ -1,5 +1,6 @@
 import { mkdir, readdir, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { relative } from 'node:path';
+import { keepByteOrderMarks } from './byte-order-mark.mjs';
 import { lastModifiedMs } from './last-modified.mjs';
 import { completeLicenses } from './licenses.mjs';
 import { root } from './root.mjs';
@@ -10,7 +11,7 @@ const bundle = `${folder}/whitewater.mjs`;
 const sourceList = `${folder}/sources.json`;
 
 /** Files that influence the bundle but are not part of it. */
-const buildFiles = ['.ci/node-bundle.mjs', 'package-lock.json', 'package.json'];
+const buildFiles = ['.ci/byte-order-mark.mjs', '.ci/node-bundle.mjs', 'package-lock.json', 'package.json'];
 
 /** Returns whether the command is built from the current sources. */
 export async function isBundleFresh() {
@@ -49,6 +50,7 @@ async function buildChunks(input) {
     root,
     configFile: false,
     logLevel: 'error',
+    plugins: [keepByteOrderMarks()],
     ssr: { noExternal: true, external, target: 'node' },
     build: {
       ssr: true,

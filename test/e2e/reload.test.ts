@@ -18,7 +18,9 @@ describe('A reload of the page', () => {
     await stopClock(page);
     await page.evaluate(() => whitewater.reset({ nodes: 5, seed: 77 }));
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
-    await writeKey(page, 'x', '5');
+    // The decoder of records must keep a byte order mark.
+    const value = '\ufeff'.padEnd(100, '5');
+    await writeKey(page, 'x', value);
     await page.evaluate(() => whitewater.kill('n4'));
     const before = await getStatus(page);
     const eventsBefore = toPlainData(await getEvents(page)) as unknown[];
@@ -40,7 +42,7 @@ describe('A reload of the page', () => {
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads again');
     await playUntil(
       page,
-      ({ nodes }) => nodes.filter((node) => node.store['x'] === '5').length === 4,
+      ({ nodes }) => nodes.filter((node) => node.store['x'] === value).length === 4,
       'four nodes store x',
     );
     await page.evaluate(() => whitewater.revive('n4'));
