@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import sirv from 'sirv';
+import { extname } from 'node:path';
 import { ATTACH_PATH } from '../../cluster/remote/attach-protocol.ts';
 import type { AttachableNode } from '../attach/attachable-cluster-node.ts';
 import { type AttachOptions, AttachServer, markServedPage } from '../attach/attached-page.ts';
@@ -13,11 +13,16 @@ const headers: Readonly<Record<string, string>> = {
   'content-security-policy': "frame-ancestors 'none'",
 };
 
-/**
- * The most files that are sent at once. Strangers may load the page, and each response keeps a file open until the client has read it.
- * One more ends the oldest response.
- */
-const MAX_OPEN_FILES = 128;
+const contentTypes: Readonly<Record<string, string>> = {
+  '.css': 'text/css',
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript',
+  '.json': 'application/json',
+  '.svg': 'image/svg+xml',
+};
+
+/** No part of the path starts with a dot, so it cannot leave the folder. */
+const FILE_PATH = /^(?:\/[\w-][\w.-]{0,99}){1,3}$/;
 
 /** Answers with a file of the playground. Returns false if there is no file for the path. */
 export type PageHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
@@ -26,36 +31,41 @@ export type PageHandler = (request: IncomingMessage, response: ServerResponse) =
 export function createPageHandler(folder: string, transform: (html: string) => string): PageHandler | undefined {
   if (!existsSync(`${folder}/index.html`)) return undefined;
   const html = Buffer.from(transform(readFileSync(`${folder}/index.html`, 'utf8')));
-  const serveFile = sirv(folder, {
-    etag: true,
-    // Looks each file up on each request, because a build may replace the files while the node runs.
-    dev: true,
-    setHeaders: (response, path) => {
-      for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-      // File names under assets contain a hash of the content.
-      const isHashed = path.startsWith('/assets/');
-      response.setHeader('cache-control', isHashed ? 'public, max-age=31536000, immutable' : 'no-cache');
-    },
-  });
-  const responses = new Set<ServerResponse>();
   return (request, response) => {
-    responses.add(response);
-    response.on('close', () => responses.delete(response));
-    const [oldest] = responses;
-    if (responses.size > MAX_OPEN_FILES) oldest?.destroy();
-    const path = request.url?.split('?')[0] ?? '';
-    if (path !== '/' && path !== '/index.html') {
-      let isFound = true;
-      serveFile(request, response, () => {
-        isFound = false;
-      });
-      return isFound;
-    }
-    const pageHeaders = { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-cache' };
-    response.writeHead(200, { ...headers, ...pageHeaders, 'content-length': html.length });
-    response.end(request.method === 'HEAD' ? undefined : html);
+    const [asked = ''] = request.url?.split('?') ?? [];
+    const path = asked === '/' ? '/index.html' : asked;
+    if (!FILE_PATH.test(path)) return false;
+    const body = path === '/index.html' ? html : readSharedFile(folder + path);
+    if (body === undefined) return false;
+    response.writeHead(200, {
+      ...headers,
+      'content-type': contentTypes[extname(path)] ?? 'text/plain; charset=utf-8',
+      'content-length': body.length,
+      // File names under assets contain a hash of the content.
+      'cache-control': path.startsWith('/assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
+    });
+    response.end(request.method === 'HEAD' ? undefined : body);
     return true;
   };
+}
+
+/** By inode and time of change, because a build may replace the files while the node runs. */
+const contents = new Map<string, WeakRef<Buffer>>();
+
+/**
+ * Returns undefined if the file cannot be read. Strangers may load the page and never read the response. So all responses share one
+ * copy of a file, and none keeps the file open.
+ */
+function readSharedFile(path: string): Buffer | undefined {
+  try {
+    const { ino, size, mtimeNs } = statSync(path, { bigint: true });
+    const version = `${ino} ${size} ${mtimeNs}`;
+    const content = contents.get(version)?.deref() ?? readFileSync(path);
+    contents.set(version, new WeakRef(content));
+    return content;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Serves the playground for one member of etcd, and lets pages attach to it while it runs. Pages need the token. */

@@ -1,0 +1,43 @@
+import { once } from 'node:events';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer, get, type IncomingMessage } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { afterAll, expect, it } from 'vitest';
+import { createPageHandler } from '../../../src/adapter/http/page.ts';
+
+const folder = await mkdtemp(join(tmpdir(), 'whitewater-page-'));
+const site = join(folder, 'site');
+await mkdir(join(site, 'assets'), { recursive: true });
+await writeFile(join(site, 'index.html'), 'page');
+await writeFile(join(folder, 'outside.txt'), 'outside');
+const handlePage = createPageHandler(site, (html) => html);
+const server = createServer((request, response) => {
+  if (handlePage?.(request, response) !== true) response.writeHead(404).end();
+}).listen(0, '127.0.0.1');
+await once(server, 'listening');
+afterAll(async () => {
+  server.close().closeAllConnections();
+  await rm(folder, { recursive: true });
+});
+
+function request(path: string): Promise<IncomingMessage> {
+  const { port } = server.address() as AddressInfo;
+  return new Promise((resolve) => void get({ host: '127.0.0.1', port, path }, resolve));
+}
+
+it('a response does not need its file any more once it has begun, and the next one has the new content', async () => {
+  const file = join(site, 'assets/large.js');
+  await writeFile(file, 'a'.repeat(20_000_000));
+  const first = await request('/assets/large.js');
+  await writeFile(file, 'b'.repeat(20_000_001), { flag: 'r+' });
+  expect(first.headers['content-type']).toBe('text/javascript');
+  expect((await text(first)).includes('b')).toBe(false);
+  expect((await text(await request('/assets/large.js'))).includes('a')).toBe(false);
+});
+
+it.each(['/../outside.txt', '/assets', '/index.html/more', '/absent.js'])('%s is not found', async (path) => {
+  expect((await request(path)).resume().statusCode).toBe(404);
+});
