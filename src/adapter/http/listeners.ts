@@ -162,7 +162,7 @@ const harmlessHeaders: ReadonlySet<string> = new Set([
   'user-agent',
 ]);
 const REQUEST_LINE = /^([A-Z]+) ([\x21-\x7e]+) HTTP\/1\.1$/;
-const HEADER_LINE = /^([A-Za-z-]+): *([\x20-\x7e]*)$/;
+const HEADER_LINE = /^([A-Za-z-]+):([\x20-\x7e]*)$/;
 const HEAD_END = '\r\n\r\n';
 /** Node.js has the same limit. */
 const MAX_HEAD_BYTES = 16_384;
@@ -178,7 +178,7 @@ function parseHeaders(lines: string): IncomingHttpHeaders | undefined {
     const [, name = '', value = ''] = HEADER_LINE.exec(line) ?? [];
     const key = name.toLowerCase();
     const isNew = headers[key] === undefined;
-    headers[key] = value;
+    headers[key] = value.trim();
     return isNew && harmlessHeaders.has(key);
   });
   lastHeaders = { lines, headers: isHarmless ? headers : undefined };
