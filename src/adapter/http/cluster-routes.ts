@@ -102,7 +102,11 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
 
   app.post('/members', (request, reply) => {
     const { node: added, role: wanted, address } = parseJsonBody(request.body, additionSchema);
-    if (address !== undefined) node.setAddresses(added, address.map(formatHostPort));
+    // The change may be refused. It must not replace an address that works, because forwarded requests contain the token.
+    const { configuration, peers } = node.status();
+    const isKnown =
+      membersOf(configuration).includes(added) || peers.some(({ id, connected }) => id === added && connected);
+    if (address !== undefined && !isKnown) node.setAddresses(added, address.map(formatHostPort));
     return change(request, reply, { type: wanted === 'voter' ? 'add-voter' : 'add-learner', node: added });
   });
   app.put('/members', (request, reply) => {

@@ -47,6 +47,14 @@ function request(
 }
 
 describe('A follower', () => {
+  it('keeps the address of a member that a client tries to add with another one', async () => {
+    const { leader, follower } = await findRoles();
+    const before = follower.server.node.peers();
+    const body = JSON.stringify({ node: leader.server.node.id, address: '127.0.0.1:9' });
+    expect((await request(follower, '/members', { method: 'POST', body })).status).toBe(409);
+    expect(follower.server.node.peers()).toEqual(before);
+  });
+
   it('forwards commands for the leader, with the token of the client', async () => {
     const { leader, follower } = await findRoles();
     const body = JSON.stringify({ node: 'n3', role: 'learner', address: '127.0.0.1:4103' });
