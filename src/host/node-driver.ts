@@ -238,9 +238,13 @@ export class NodeDriver {
     // If all writes were refused, the time in the log would stand still, and the store would never forget unused clients.
     const isOver = bytes >= quotaBytes && !this.#machine.forgetsClientsAt(command.atUs);
     if (!isOver && this.#ports.isDiskFull?.() !== true) return undefined;
-    // Even a delete takes space if it starts a session.
-    const startsSession = sessionBytes > quotaBytes * MAX_SESSION_SHARE && !this.#machine.hasSessionOf(command);
-    const takesSpace = 'value' in command.operation || startsSession;
+    const { operation, sequence, firstUnanswered } = command;
+    // Even a read or a delete takes space if it starts a session, or if the session keeps earlier results.
+    const growsSession = !this.#machine.hasSessionOf(command) || sequence > firstUnanswered;
+    const freesKey = operation.type === 'delete' && this.#machine.get(operation.key) !== undefined;
+    const reserveBytes = quotaBytes * MAX_SESSION_SHARE;
+    const hasRoomForSession = sessionBytes <= reserveBytes || (freesKey && bytes <= quotaBytes + reserveBytes);
+    const takesSpace = 'value' in operation || (growsSession && !hasRoomForSession);
     if (!takesSpace || this.#machine.hasResultOf(command)) return undefined;
     return { type: 'full', ...(isOver && { quotaBytes }) };
   }

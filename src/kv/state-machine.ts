@@ -175,7 +175,10 @@ export class KvStateMachine {
       );
     }
     const applied = this.#execute(command.operation);
-    session.remember(sequence, withoutWrittenValue(applied.result, command.operation));
+    const result = withoutWrittenValue(applied.result, command.operation);
+    if (this.#sessions.hasRoomFor(result)) session.remember(sequence, result);
+    // A read may be executed again. A write must not, so its repeat gets the outcome without the value.
+    else if (command.operation.type !== 'get') session.remember(sequence, result.type === 'ok' ? written : unmatched);
     return applied;
   }
 
@@ -267,6 +270,10 @@ function withWrittenValue(result: OperationResult, operation: Operation): Operat
 }
 
 const written: OperationResult = { type: 'ok', value: undefined };
+const unmatched: OperationResult = {
+  type: 'refused',
+  message: 'The key did not have the expected value. Nothing was changed.',
+};
 
 function succeeded(value: string | undefined, change?: Change): Applied & { readonly result: OperationResult } {
   return { result: { type: 'ok', value }, change, isDuplicate: false };

@@ -3,6 +3,7 @@ import { type DriverPorts, NodeDriver, raftConfigOf } from '../../src/host/node-
 import { StorageError } from '../../src/host/ports.ts';
 import type { Persist } from '../../src/host/ports.ts';
 import type { ClientRequest } from '../../src/kv/client-message.ts';
+import type { KvCommand } from '../../src/kv/command.ts';
 import { MAX_SESSIONS } from '../../src/kv/limits.ts';
 import { SESSION_RETENTION_US } from '../../src/kv/sessions.ts';
 import type { ActorId, LinkMessage } from '../../src/timeline/event.ts';
@@ -101,7 +102,7 @@ it('the driver does not use a failed disk again, and reports why it stopped', ()
   expect(driver.failure?.error.message).toContain('the cable fell out');
 });
 
-it('a store that is full of client sessions accepts writes again when it can forget them', () => {
+it('a store that is full of client sessions deletes keys, lets no read add results, and accepts writes again when it can forget them', () => {
   const outcomes: string[] = [];
   const ports: DriverPorts = {
     reading: (nowUs) => nowUs,
@@ -127,9 +128,9 @@ it('a store that is full of client sessions accepts writes again when it can for
   driver.handle(1, [{ type: 'time-out-now' }]);
   driver.written(2);
   driver.written(3);
-  const writeAs = (client: string, nowUs: number): string | undefined => {
+  const writeAs = (client: string, nowUs: number, change: Partial<KvCommand> = {}): string | undefined => {
     const { command } = write(1);
-    const message = { type: 'client-request', requestId: client, command: { ...command, client } } as const;
+    const message = { type: 'client-request', requestId: client, command: { ...command, client, ...change } } as const;
     driver.handle(nowUs, [{ type: 'received', from: 'c1', message }]);
     driver.written(nowUs);
     return outcomes.at(-1);
@@ -138,6 +139,10 @@ it('a store that is full of client sessions accepts writes again when it can for
   while (writeAs(`client${clients}`, 10 + clients) === 'applied') clients += 1;
   expect(clients).toBeGreaterThan(MAX_SESSIONS);
   expect(outcomes.at(-1)).toBe('full');
+  const read = { sequence: 2, operation: { type: 'get', key: 'absent' } } as const;
+  expect(writeAs('client999', 10_000, read)).toBe('full');
+  expect(writeAs('client999', 10_000, { ...read, firstUnanswered: 2 })).toBe('applied');
+  expect(writeAs('new', 10_000, { operation: { type: 'delete', key: 'x' } })).toBe('applied');
   expect(writeAs('later', SESSION_RETENTION_US - 1)).toBe('full');
   expect(writeAs('later', SESSION_RETENTION_US + 100)).toBe('applied');
 });
