@@ -7,7 +7,16 @@ import {
   type Operation,
   type OperationResult,
 } from './command.ts';
-import { fits, isCount, isRecord, MAX_CLIENT_BYTES, parseCommand, parseOpenSession } from './limits.ts';
+import {
+  checkOperation,
+  fits,
+  isCount,
+  isRecord,
+  isWellFormedText,
+  MAX_CLIENT_BYTES,
+  parseCommand,
+  parseOpenSession,
+} from './limits.ts';
 
 /** The maximum length of a request id in UTF-16 code units. */
 export const MAX_REQUEST_ID_LENGTH = 200;
@@ -114,12 +123,14 @@ const operationFields: Readonly<Record<Operation['type'], readonly string[]>> = 
 
 function isLogCommand(value: unknown): boolean {
   const opening = parseOpenSession(value);
-  if (opening !== undefined) return hasOnly(opening, ['type', 'client', 'atUs']);
+  if (opening !== undefined) return hasOnly(opening, ['type', 'client', 'atUs']) && isWellFormedText(opening.client);
   const command = parseCommand(value);
   return (
     command !== undefined &&
     hasOnly(command, ['client', 'session', 'sequence', 'firstUnanswered', 'operation', 'atUs']) &&
-    hasOnly(command.operation, operationFields[command.operation.type])
+    hasOnly(command.operation, operationFields[command.operation.type]) &&
+    isWellFormedText(command.client) &&
+    checkOperation(command.operation) === undefined
   );
 }
 

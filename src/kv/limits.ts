@@ -65,13 +65,18 @@ export function checkOperation(operation: Operation): string | undefined {
 }
 
 /** A lone surrogate has no UTF-8 form. Disks and sockets would change it silently, and the replicas would differ. */
+export function isWellFormedText(text: string): boolean {
+  // With the `u` flag a surrogate pair is one character, so this matches only lone ones.
+  return !/\p{Surrogate}/u.test(text);
+}
+
 function checkText(text: string, name: string, kind: string, maxBytes: number): string | undefined {
   if (!fits(text, maxBytes)) {
     return `The ${name} is ${utf8Length(text)} bytes long; a ${kind} may have at most ${maxBytes} bytes.`;
   }
-  // With the `u` flag a surrogate pair is one character, so this matches only lone ones.
-  const isValid = !/\p{Surrogate}/u.test(text);
-  return isValid ? undefined : `The ${name} holds half a character (a lone surrogate), which cannot be stored.`;
+  return isWellFormedText(text)
+    ? undefined
+    : `The ${name} holds half a character (a lone surrogate), which cannot be stored.`;
 }
 
 /** Returns the value itself if it is a command, without a check of its sizes. It never throws. */

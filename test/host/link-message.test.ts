@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fromJsonMessage, toJsonMessage } from '../../src/host/link-message.ts';
+import { fromJsonMessage, parseLinkMessage, toJsonMessage } from '../../src/host/link-message.ts';
 import { configurationOf } from '../../src/raft/types.ts';
 import type { LinkMessage } from '../../src/timeline/event.ts';
 
@@ -33,4 +33,13 @@ describe('A message between nodes as JSON', () => {
   ])('is rejected if it is invalid: %j', (value) => {
     expect(fromJsonMessage(value)).toBeUndefined();
   });
+});
+
+it('a request with half a character is not valid, because followers would store another text than the leader', () => {
+  const parse = (client: string, value: string): unknown => {
+    const command = { client, sequence: 1, firstUnanswered: 1, operation: { type: 'set', key: 'x', value } };
+    return parseLinkMessage({ type: 'client-request', requestId: 'r', command });
+  };
+  expect(parse('c', 'v')).toBeDefined();
+  expect([parse('c\ud800', 'v'), parse('c', 'v\ud800')]).toEqual([undefined, undefined]);
 });
