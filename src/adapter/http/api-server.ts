@@ -194,9 +194,14 @@ function createApp(
         }
         pipelined.set(socket, others + 1);
         response.on('close', () => pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1));
-        if (answerDirectly(request, response)) return;
-        for (const [name, value] of headerFields) response.setHeader(name, value);
-        handler(request, response);
+        const answer = (): void => {
+          if (answerDirectly(request, response)) return;
+          for (const [name, value] of headerFields) response.setHeader(name, value);
+          handler(request, response);
+        };
+        // A response that waits behind another one gets no `close` event if the connection ends, so it must not take a place yet.
+        if (response.socket === null) response.once('socket', () => setImmediate(() => socket.destroyed || answer()));
+        else answer();
       };
       const server =
         tls === undefined

@@ -73,7 +73,7 @@ export function addKvRoutes(app: FastifyInstance, node: ServedNode, client: Asyn
       return undefined;
     }
     const ownNumber = operation.type === 'get' ? undefined : options.ownNumber;
-    const result = resultOf(await client.submit(operation, ownNumber), node);
+    const result = resultOf(await client.submit({ ...operation, key: copyText(operation.key) }, ownNumber), node);
     reply.header(INDEX_HEADER, result.index);
     return result;
   };
@@ -163,7 +163,10 @@ export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
     const startedMs = performance.now();
     let answer: number | Problem;
     try {
-      answer = resultOf(await client.submit({ type: 'set', key, value: parseTextBody(body) }), node).index;
+      answer = resultOf(
+        await client.submit({ type: 'set', key: copyText(key), value: parseTextBody(body) }),
+        node,
+      ).index;
     } catch (error) {
       if (!(error instanceof Problem)) onFailure(error);
       answer = error instanceof Problem ? error : toProblem({ code: '' });
@@ -205,6 +208,11 @@ export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
       });
     },
   };
+}
+
+/** In V8, a part of a string keeps the whole string in memory. A stored key must not keep its request. */
+function copyText(text: string): string {
+  return Buffer.from(text).toString();
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

@@ -1,6 +1,5 @@
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-message.ts';
-import { checkOperation } from '../../kv/limits.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { UpgradeHandler } from '../http/api-server.ts';
 import { type AccessRules, checkCaller } from '../http/guards.ts';
@@ -67,10 +66,10 @@ export class ClientSockets {
       pending.set(requestId, this.#node.request(message, onReply, requester));
     };
     socket.on('message', (data: Buffer, isBinary) => {
+      if (socket.readyState !== socket.OPEN) return;
       const messages = isBinary ? decodeClientFrame(data) : { problem: 'the frame is text' };
       if ('problem' in messages) return socket.close(POLICY_VIOLATION, messages.problem);
-      // Clerks check the limits themselves, so a message beyond them is not from a clerk and gets no reply.
-      for (const message of messages) if (message.type !== 'client-reply' && isWithinLimits(message)) handle(message);
+      for (const message of messages) if (message.type !== 'client-reply') handle(message);
     });
     socket.on('error', () => socket.terminate());
     socket.on('close', () => {
@@ -97,20 +96,14 @@ export class ClientSockets {
   }
 }
 
-function isWithinLimits(message: ClientRequest | ClientRead): boolean {
-  if (message.type === 'client-read') return true;
-  const { command } = message;
-  return !('operation' in command) || checkOperation(command.operation) === undefined;
-}
-
-/** The largest WebSocket frame of a client connection. */
-export const MAX_CLIENT_FRAME_BYTES = 4_194_304;
+/** The largest WebSocket frame of a client connection. Decoded, a frame can need 60 times as much memory. */
+export const MAX_CLIENT_FRAME_BYTES = 524_288;
 const MAX_FRAME_MESSAGES = 1_024;
 /**
  * A frame is sent when its estimated size reaches this. The estimate counts characters, which have up to three bytes, so this is
  * well below {@link MAX_CLIENT_FRAME_BYTES}.
  */
-const TARGET_FRAME_BYTES = 1_048_576;
+const TARGET_FRAME_BYTES = 65_536;
 
 export type ClientMessage = ClientRequest | ClientRead | ClientReply;
 
@@ -154,7 +147,7 @@ export class ClientFrames {
   add(message: ClientMessage): void {
     this.#messages.push(message);
     this.#estimatedBytes += estimateMessageBytes(message);
-    if (this.#messages.length >= MAX_FRAME_MESSAGES || this.#estimatedBytes >= TARGET_FRAME_BYTES) this.#flush();
+    if (this.#estimatedBytes >= TARGET_FRAME_BYTES) this.#flush();
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     setImmediate(() => {

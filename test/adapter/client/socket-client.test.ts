@@ -129,6 +129,13 @@ describe('An invalid client frame', () => {
       [[1]],
       [{ type: 'client-request' }],
       [{ type: 'client-request', requestId: 'r', command: { ...command, sequence: -1 } }],
+      [
+        {
+          type: 'client-request',
+          requestId: 'r',
+          command: { ...command, operation: { ...command.operation, value: 'x'.repeat(65_537) } },
+        },
+      ],
       // No limit would count unknown fields.
       [{ type: 'client-request', requestId: 'r', command, note: 'n' }],
       [{ type: 'client-request', requestId: 'r', command: { ...command, note: 'n' } }],
@@ -148,7 +155,7 @@ describe('An invalid client frame', () => {
     for (const value of invalid) expect(await sendRaw(pack(value))).toBe(1008);
     expect(await sendRaw('text')).toBe(1008);
     for (let count = 0; count < 50; count++) expect(await sendRaw(randomBytes(40))).toBe(1008);
-    expect(await sendRaw(Buffer.alloc(4_194_305))).toBe(1009);
+    expect(await sendRaw(Buffer.alloc(524_289))).toBe(1009);
     expect(node.server.node.status().lastIndex).toBe(before);
   });
 });
