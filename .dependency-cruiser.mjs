@@ -80,7 +80,6 @@ const folders = {
       'msgpackr',
       'pino',
       'prom-client',
-      'sirv',
       'valibot',
       'ws',
       'yaml',

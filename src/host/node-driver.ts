@@ -338,7 +338,7 @@ function withTime(command: LogCommand, atUs: number): LogCommand {
     : { client, session, sequence, firstUnanswered, operation, atUs };
 }
 
-/** Beyond the quota, client sessions may use this share of it before new clients cannot even delete keys. */
+/** Beyond the quota, client sessions may use this share of it before the leader refuses commands that enlarge them. */
 const MAX_SESSION_SHARE = 0.25;
 
 /** The time between two slices of a snapshot, microseconds. The node handles other input in between. */

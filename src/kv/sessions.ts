@@ -8,9 +8,9 @@ export const SESSION_RETENTION_US = 300_000_000;
 /** The store refuses the names of the last clients that it has forgotten, at most this many. */
 export const MAX_FORGOTTEN_CLIENTS = 100_000;
 
-/** Beyond this size of all sessions, the store forgets unused clients however few they are, and keeps no long results. */
-export const MAX_SESSION_BYTES = 16 * 1_048_576;
-const LONG_RESULT_BYTES = 512;
+/** Beyond this size of all sessions, the store keeps no long results. */
+export const SESSIONS_SOFT_LIMIT_BYTES = 16 * 1_048_576;
+const LONG_RESULT_BYTES = 256;
 
 /** The approximate memory of a session and of a result without their texts. */
 const SESSION_OVERHEAD_BYTES = 400;
@@ -21,8 +21,7 @@ const RESULT_OVERHEAD_BYTES = 100;
  * the same entry.
  *
  * Without an expiry, a session begins with its client's first command. The store forgets clients that were unused for
- * {@link SESSION_RETENTION_US} if there are more than {@link MAX_SESSIONS}, or if they exceed {@link MAX_SESSION_BYTES}.
- * With an expiry, a client must open a session first. A
+ * {@link SESSION_RETENTION_US} if there are more than {@link MAX_SESSIONS}. With an expiry, a client must open a session first. A
  * session expires if it is unused for too long. Leaders write the time into the log for both. The store refuses commands of
  * forgotten clients and expired sessions, because it can no longer recognise repeats.
  */
@@ -72,7 +71,7 @@ export class Sessions {
     if (atUs === undefined || atUs <= this.#clockUs) return;
     this.#clockUs = atUs;
     // Asked for every entry, and most stores have few clients.
-    if (this.#expiryUs === undefined && !this.#isOverLimit) return;
+    if (this.#expiryUs === undefined && this.#sessions.size <= MAX_SESSIONS) return;
     for (const [key, session] of this.#sessions) {
       if (!this.#isExpired(session, atUs)) break;
       if (this.#expiryUs === undefined) this.#forget(session.client);
@@ -86,17 +85,13 @@ export class Sessions {
     return atUs !== undefined && oldest !== undefined && this.#isExpired(oldest, atUs);
   }
 
-  hasRoomFor(result: OperationResult): boolean {
-    return this.bytes <= MAX_SESSION_BYTES || bytesOf(result) < LONG_RESULT_BYTES;
-  }
-
-  get #isOverLimit(): boolean {
-    return this.#sessions.size > MAX_SESSIONS || this.bytes > MAX_SESSION_BYTES;
+  shouldKeep(result: OperationResult): boolean {
+    return this.bytes <= SESSIONS_SOFT_LIMIT_BYTES || bytesOf(result) < LONG_RESULT_BYTES;
   }
 
   #isExpired({ lastUsedUs }: Session, atUs: number): boolean {
     if (this.#expiryUs !== undefined) return lastUsedUs + this.#expiryUs <= atUs;
-    return this.#isOverLimit && lastUsedUs + SESSION_RETENTION_US <= atUs;
+    return this.#sessions.size > MAX_SESSIONS && lastUsedUs + SESSION_RETENTION_US <= atUs;
   }
 
   /** Opens a session with the entry at `index`. */

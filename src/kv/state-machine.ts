@@ -167,7 +167,7 @@ export class KvStateMachine {
     }
     const earlier = this.#rules.resultOfRepeat(session.resultOf(sequence));
     if (earlier !== undefined) {
-      return { result: withWrittenValue(earlier, command.operation), change: undefined, isDuplicate: true };
+      return { result: this.#resultOfRepeat(earlier, command.operation), change: undefined, isDuplicate: true };
     }
     if (sequence - firstUnanswered >= SESSION_WINDOW) {
       return refused(
@@ -176,10 +176,18 @@ export class KvStateMachine {
     }
     const applied = this.#execute(command.operation);
     const result = withoutWrittenValue(applied.result, command.operation);
-    if (this.#sessions.hasRoomFor(result)) session.remember(sequence, result);
+    if (this.#sessions.shouldKeep(result)) session.remember(sequence, result);
     // A read may be executed again. A write must not, so its repeat gets the outcome without the value.
     else if (command.operation.type !== 'get') session.remember(sequence, result.type === 'ok' ? written : unmatched);
     return applied;
+  }
+
+  /** Adds the value that the session has not kept. A compare-and-set that still does not match reports the current one. */
+  #resultOfRepeat(kept: OperationResult, operation: Operation): OperationResult {
+    const isUnmatched = kept.type === 'refused' && kept.message === unmatched.message;
+    if (!isUnmatched || operation.type !== 'compare-and-set') return withWrittenValue(kept, operation);
+    const actual = this.#map.get(operation.key);
+    return actual === operation.expected ? kept : { type: 'mismatch', actual };
   }
 
   #openSession(command: unknown): Applied {
@@ -270,10 +278,10 @@ function withWrittenValue(result: OperationResult, operation: Operation): Operat
 }
 
 const written: OperationResult = { type: 'ok', value: undefined };
-const unmatched: OperationResult = {
+const unmatched = {
   type: 'refused',
   message: 'The key did not have the expected value. Nothing was changed.',
-};
+} as const;
 
 function succeeded(value: string | undefined, change?: Change): Applied & { readonly result: OperationResult } {
   return { result: { type: 'ok', value }, change, isDuplicate: false };

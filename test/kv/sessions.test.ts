@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { LogCommand, Operation, OperationResult } from '../../src/kv/command.ts';
 import { MAX_SESSIONS } from '../../src/kv/limits.ts';
 import { KvStateMachine } from '../../src/kv/state-machine.ts';
-import { MAX_FORGOTTEN_CLIENTS, MAX_SESSION_BYTES, SESSION_RETENTION_US } from '../../src/kv/sessions.ts';
+import { MAX_FORGOTTEN_CLIENTS, SESSIONS_SOFT_LIMIT_BYTES, SESSION_RETENTION_US } from '../../src/kv/sessions.ts';
 import { readSnapshot, SnapshotWriter } from '../../src/kv/store-snapshot.ts';
 
 const EXPIRY_US = 1_000;
@@ -183,7 +183,7 @@ it('the memory of a store is 0 again after all keys are deleted and all results 
   expect(store.machine.bytes).toBe(empty);
 });
 
-it('sessions keep long results only up to a limit, still apply each write once, and free the memory when unused', () => {
+it('sessions keep long results only up to a limit, and still apply each write once', () => {
   const store = new Store();
   store.machine = new KvStateMachine();
   const put = (sequence: number, operation: Operation): ReturnType<Store['put']> =>
@@ -192,12 +192,13 @@ it('sessions keep long results only up to a limit, still apply each write once, 
   const read = { type: 'get', key: 'x' } as const;
   put(1, { type: 'set', key: 'x', value });
   for (let sequence = 2; sequence < 600; sequence++) put(sequence, read);
-  expect(store.machine.sessionBytes).toBeLessThan(MAX_SESSION_BYTES + 2 * value.length);
+  expect(store.machine.sessionBytes).toBeLessThan(SESSIONS_SOFT_LIMIT_BYTES + 2 * value.length);
   const swap = { type: 'compare-and-set', key: 'x', expected: `${value}.`, value: 'new' } as const;
   const append = { type: 'append', key: 'x', value: '.' } as const;
-  const results = [put(600, swap), put(601, append), put(601, append), put(600, swap)];
-  expect(results.map(({ result }) => result?.type)).toEqual(['mismatch', 'ok', 'ok', 'refused']);
+  const results = [put(600, swap), put(600, swap), put(601, append), put(601, append), put(600, swap)];
+  expect(results.map(({ result }) => result?.type)).toEqual(['mismatch', 'mismatch', 'ok', 'ok', 'refused']);
   expect(put(599, read).result).toEqual({ type: 'ok', value: `${value}.` });
   store.put({ client: 'c2', sequence: 1, firstUnanswered: 1, operation: read, atUs: SESSION_RETENTION_US + 1 });
-  expect(store.machine.sessionInfo).toEqual({ sessions: 1, results: 1 });
+  // Logs from before this limit must give the same keys, so it makes the store forget no client.
+  expect(put(602, append).result?.type).toBe('ok');
 });

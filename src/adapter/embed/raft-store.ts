@@ -235,8 +235,12 @@ export class RaftStore {
   /** Appends to the value of the key. Returns the new value. */
   async append(key: string, value: string): Promise<string> {
     const { result } = await this.#submit({ type: 'append', key, value });
+    if (result.type === 'ok' && result.value !== undefined) return result.value;
     // A store with very large sessions answers a retry without the value.
-    return (result.type === 'ok' ? result.value : undefined) ?? (await this.get(key)) ?? '';
+    throw new RaftStoreError(
+      'WHITEWATER_TIMEOUT',
+      'The text was appended, but the answer with the new value was lost.',
+    );
   }
 
   /** Sets the key if it has the expected value, or if `expected` is undefined and the key is absent. Returns true if it did. */

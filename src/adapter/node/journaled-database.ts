@@ -180,6 +180,7 @@ export class JournaledDatabase implements RecordDatabase {
     );
   }
 
+  /** No write may be in progress. */
   async #flush(): Promise<void> {
     await this.#checkpoint;
     this.#throwFailure();
