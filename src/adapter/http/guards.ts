@@ -1,11 +1,11 @@
 import type { FastifyBaseLogger, FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
-import { TLSSocket } from 'node:tls';
 import { type ClusterConfig, isLoopback, parseHostPort } from '../config/cluster-config.ts';
 import { matchesToken } from '../config/read-config.ts';
 import type { ConnectionLimiter } from './listeners.ts';
 import type { PageHandler } from './page.ts';
 import { Problem, problemTypes, sendProblem, tooManyConnections } from './problem.ts';
+import { hasVerifiedCertificate } from '../transport/handshake.ts';
 
 /** Routes that need no token. */
 const publicRoutes: ReadonlySet<string> = new Set(['/health', '/ready', '/openapi.json']);
@@ -152,7 +152,7 @@ export function checkCaller(request: Caller, { token, tls }: AccessRules): Probl
   const { socket } = request;
   if (token === undefined && tls === undefined) return undefined;
   if (token !== undefined && hasToken(request, token)) return undefined;
-  if (tls !== undefined && socket instanceof TLSSocket && socket.authorized) return undefined;
+  if (tls !== undefined && hasVerifiedCertificate(socket)) return undefined;
   const credentials = token === undefined ? 'a certificate signed by the cluster’s CA' : 'Authorization: Bearer TOKEN';
   return new Problem('unauthorized', `The request needs ${credentials}.`);
 }

@@ -1,5 +1,7 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
 import type { DiskId, NodeId } from '../../raft/types.ts';
 import { listed } from '../../timeline/words.ts';
 import { areNodeAddresses, isNodeName, MAX_ADDRESSES } from '../config/cluster-config.ts';
@@ -262,4 +264,14 @@ function checkCluster(self: PeerIdentity, peer: PeerIdentity): Rejection | undef
   if (!isCreating || one?.length === 0 || other?.length === 0 || String(one) === String(other)) return undefined;
   const message = `${self.id} would create cluster ${name} with ${listed(self.members)}, but ${peer.id} with ${listed(peer.members)}. Use the same members on both.`;
   return { status: 409, message };
+}
+
+/** Reading a certificate takes longer than a request. */
+const verifiedSockets = new WeakSet<Duplex>();
+
+/** Returns true if the other end has presented a certificate, and the cluster's CA has signed it. `authorized` alone does not prove both. */
+export function hasVerifiedCertificate(socket: Duplex): boolean {
+  if (!(socket instanceof TLSSocket && socket.authorized) || socket.destroyed) return false;
+  if (!verifiedSockets.has(socket) && 'raw' in socket.getPeerCertificate()) verifiedSockets.add(socket);
+  return verifiedSockets.has(socket);
 }

@@ -23,6 +23,7 @@ import {
   CONNECTED,
   Challenges,
   checkDialer,
+  hasVerifiedCertificate,
   OUTDATED,
   type PeerIdentity,
   type Rejection,
@@ -304,7 +305,7 @@ export class Transport {
   /** Returns undefined if the node is new and too many nodes are known already. */
   #linkTo(id: NodeId): PeerLink | undefined {
     const known = this.#links.get(id);
-    if (known !== undefined || this.#links.size >= MAX_NODES_IN_FRAME) return known;
+    if (known !== undefined || (this.#links.size >= MAX_NODES_IN_FRAME && !this.#forgetUnusedLink())) return known;
     const { id: own, self, secret, tls, onOutdated } = this.#options;
     const dialer = new Dialer({
       self,
@@ -323,17 +324,29 @@ export class Transport {
     return link;
   }
 
+  /** Refused additions leave links behind. Returns false if all links are in use. */
+  #forgetUnusedLink(): boolean {
+    const { addresses, shouldDial } = this.#options;
+    for (const [id, { connection, dialer }] of this.#links) {
+      if (connection !== undefined || addresses.has(id) || shouldDial(id)) continue;
+      dialer.stop();
+      this.#loggedFailures.delete(id);
+      return this.#links.delete(id);
+    }
+    return false;
+  }
+
   #checkRequest(request: IncomingMessage, socket: Duplex): PeerIdentity | Rejection {
     const { id, tls, secret } = this.#options;
     if (this.#isClosed) return { status: 503, message: `${id} is stopping.` };
-    if (tls !== undefined && !(socket instanceof TLSSocket && socket.authorized)) {
+    if (tls !== undefined && !hasVerifiedCertificate(socket)) {
       return { status: 401, message: `${id} requires a certificate from the cluster's authority.` };
     }
     const peer = checkDialer(request.headers, this.#options.self(), secret, this.#challenges);
     if ('status' in peer) return peer;
     const hosts = this.#links.get(peer.id)?.dialer.addresses ?? [];
     if (tls !== undefined && secret === undefined && !namesHost(socket, hosts.length > 0 ? hosts : peer.addresses)) {
-      const message = `The certificate of ${peer.id} does not name its host as a subjectAltName. Use one that does, or set peerSecret.`;
+      const message = `The certificate of ${peer.id} does not name its host as a subjectAltName, or is only for clients. Use another one, or set peerSecret.`;
       return { status: 401, message };
     }
     const objection = this.#options.objectTo(peer);
@@ -416,6 +429,8 @@ export class Transport {
 
   #mergeAddressBook(peer: NodeId, { addresses, relayed }: PeerAddressBook): void {
     for (const [id, known] of addresses) {
+      // Otherwise two nodes would give each other forgotten addresses without end.
+      if (!this.#links.has(id) && this.#links.size >= MAX_NODES_IN_FRAME) continue;
       // Addresses from the configuration or from the node itself are more reliable than a peer's.
       if ((this.#links.get(id)?.dialer.addresses ?? []).length === 0) this.setAddresses(id, known);
     }
@@ -477,13 +492,17 @@ export class Transport {
   }
 }
 
+/** The extended key usage of servers (RFC 5280, 4.2.1.12). */
+const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
+
 /**
- * Returns true if the certificate of the connection has the host of one of the addresses among its alternative names. Its common name
- * does not count, because clients have one too, and a peer chooses its addresses itself.
+ * Returns true if the certificate of the connection is valid for a server, and has the host of one of the addresses
+ * among its alternative names. Its common name does not count, because clients have one too, and a peer chooses its addresses itself.
  */
 function namesHost(socket: Duplex, addresses: readonly string[] = []): boolean {
   if (!(socket instanceof TLSSocket)) return false;
   const { subject, ...others } = socket.getPeerCertificate();
+  if (others.ext_key_usage?.includes(SERVER_AUTH) === false) return false;
   const certificate = { ...others, subject: { ...subject, CN: '' } };
   return addresses.some((address) => {
     const host = address.slice(0, address.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');

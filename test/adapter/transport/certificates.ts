@@ -12,6 +12,8 @@ export async function createCertificates(): Promise<{
   readonly client: Omit<PeerTls, 'ca'>;
   /** Signed by the same authority, without a name. */
   readonly nameless: PeerTls;
+  /** Signed by the same authority. It names the host, but is not valid for servers. */
+  readonly clientOnly: PeerTls;
 }> {
   const authority = await generate([{ name: 'commonName', value: 'the authority' }], {
     keyType: 'ec',
@@ -42,6 +44,10 @@ export async function createCertificates(): Promise<{
   return {
     client: { cert, key },
     nameless: await signed(undefined),
+    clientOnly: await signed('app', [
+      { name: 'subjectAltName', altNames },
+      { name: 'extKeyUsage', clientAuth: true },
+    ]),
     n1: await signed('n1'),
     n2: await signed('n2'),
     untrusted: { cert: untrusted.cert, key: untrusted.private, ca: untrusted.cert },

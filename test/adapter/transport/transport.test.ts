@@ -1,11 +1,13 @@
 import type { NodeEnvelope } from '../../../src/host/node-event-loop.ts';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { FaultLayer, MAX_DELAYED } from '../../../src/adapter/transport/fault-layer.ts';
-import { acceptHeaders } from '../../../src/adapter/transport/handshake.ts';
+import { MAX_NODES_IN_FRAME } from '../../../src/adapter/transport/frame.ts';
+import { acceptHeaders, hasVerifiedCertificate } from '../../../src/adapter/transport/handshake.ts';
 import { MAX_SILENT_PINGS, PING_MS } from '../../../src/adapter/transport/peer-connection.ts';
 import { MAX_QUEUED_OFFLINE } from '../../../src/adapter/transport/peer-link.ts';
 import type { TransportOptions } from '../../../src/adapter/transport/transport.ts';
@@ -368,4 +370,27 @@ describe('The fault layer', () => {
     }
     expect(n1.transport.send(createMessage('n1', 'n2', MAX_DELAYED))).toBe('lost');
   });
+});
+
+it('a connection without a certificate is not verified, whatever its socket says', () => {
+  const socket = Object.assign(new TLSSocket(new Socket()), { authorized: true });
+  expect(hasVerifiedCertificate(socket)).toBe(false);
+  socket.destroy();
+});
+
+it('a certificate that is only for clients does not make a peer, although it names the host', async () => {
+  const { n1: tls, clientOnly } = await createCertificates();
+  const node = await listen('n1', { tls });
+  const client = await listen('n9', { tls: clientOnly, addresses: new Map([['n1', [node.address]]]) });
+  open.push(node, client);
+  expect(await eventually('the attempt has ended', () => client.logged[0])).toContain('is only for clients');
+});
+
+it('a transport that knows the most nodes forgets an unused one for a new one', async () => {
+  const node = await listen('n1', { shouldDial: (id) => id === 'n2' });
+  open.push(node);
+  const last = MAX_NODES_IN_FRAME + 2;
+  for (let number = 2; number <= last; number++) node.transport.setAddresses(`n${number}`, ['127.0.0.1:9']);
+  const known = node.transport.status().map(({ id }) => id);
+  expect([known[0], known[1], known.at(-1)]).toEqual(['n2', 'n4', `n${last}`]);
 });
