@@ -99,7 +99,11 @@ export class SnapshotWriter {
     const room = this.#addKeys(SLICE_ITEMS);
     // A small store is complete after one step.
     if (this.#nextKey === keys.length && room > 0) this.#addSessions(room);
-    if (this.#nextSession === sessions.length && this.#nextForgotten < forgotten.length) {
+    if (
+      this.#nextKey === keys.length &&
+      this.#nextSession === sessions.length &&
+      this.#nextForgotten < forgotten.length
+    ) {
       const from = this.#nextForgotten;
       this.#nextForgotten = Math.min(from + SLICE_ITEMS, forgotten.length);
       this.#add({ forgotten: forgotten.slice(from, this.#nextForgotten) });

@@ -202,3 +202,9 @@ it('sessions keep long results only up to a limit, and still apply each write on
   // Logs from before this limit must give the same keys, so it makes the store forget no client.
   expect(put(602, append).result?.type).toBe('ok');
 });
+
+it('a snapshot with forgotten clients and many keys is readable although it has no session', () => {
+  const keys = Array.from({ length: 1_500 }, (_, at) => `key${at}`);
+  const state = { lastApplied: 9, keys, values: keys, sessions: [], forgotten: ['c1'] };
+  expect(readSnapshot(wholeSnapshot(KvStateMachine.restore(state)))).toEqual({ state });
+});
