@@ -214,7 +214,11 @@ export class NodeDriver {
     nowUs: number,
     { from, disk, message }: Extract<DriverInput, { readonly type: 'received' }>,
   ): Input | undefined {
-    if (message.type === 'client-request') return this.#proposals.take(nowUs, from, message);
+    if (message.type === 'client-request') {
+      // If sessions open by themselves, no clerk asks for one. It would only push out the session of another client.
+      const isNeedless = 'type' in message.command && this.#storeOptions.sessionExpiryUs === undefined;
+      return isNeedless ? undefined : this.#proposals.take(nowUs, from, message);
+    }
     if (message.type === 'client-read') return this.#reads.take(nowUs, from, message);
     if (message.type !== 'client-reply') return { type: 'message', from, disk, message };
     // The reply to a request that this node forwarded for a client.

@@ -146,3 +146,11 @@ it('a store that is full of client sessions deletes keys, lets no read add resul
   expect(writeAs('later', SESSION_RETENTION_US - 1)).toBe('full');
   expect(writeAs('later', SESSION_RETENTION_US + 100)).toBe('applied');
 });
+
+it('a leader appends no request for a session if sessions open by themselves', () => {
+  const { driver } = createDriver();
+  elect(driver);
+  const message = { type: 'client-request', requestId: 'r', command: { type: 'open-session', client: 'c1' } } as const;
+  driver.handle(5, [{ type: 'received', from: 'c1', message }]);
+  expect(driver.core.log.lastIndex).toBe(1);
+});
