@@ -157,7 +157,7 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   origins: 'Origins of other websites that may send requests. `*` allows all, if there is a token.',
   limits:
     'Limits of a node: largest request body, client connections, time to send a request or to continue reading a backup, waiting requests.',
-  faults: 'Allows the playground and the shell to cut and slow links.',
+  faults: 'Allows the playground and the shell to cut and slow links, and tabs to be members.',
   electionTimeoutMs: 'How long a node waits for a leader before it starts an election. Drawn at random from the range.',
   heartbeatMs: 'The interval of the leader’s heartbeats. It must be below `electionTimeoutMs.min`.',
   preVote: 'A node asks whether it could win before it starts an election.',

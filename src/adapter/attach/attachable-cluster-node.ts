@@ -47,6 +47,7 @@ export function outgoingLinks(node: Pick<AttachableNode, 'id' | 'peers'>): reado
 }
 
 const NOT_SUPERVISED = 'Only processes that whitewater cluster has started can be started and stopped from here.';
+const NO_TABS = 'A tab can be a member only with whitewater cluster, or with faults: true in cluster.yml.';
 const NO_FAULTS = 'This cluster was started without --faults, so its links cannot be changed.';
 
 /** A node of Whitewater, its outgoing links and the processes of its supervisor, for playgrounds. */
@@ -92,7 +93,9 @@ export class AttachableClusterNode implements AttachableNode {
     return this.#node.request(message, onReply, requester);
   }
 
-  openLink(id: NodeId, deliver: (envelope: NodeEnvelope) => void): OpenedLink {
+  openLink(id: NodeId, deliver: (envelope: NodeEnvelope) => void): OpenedLink | string {
+    // Raft trusts its members. So a page may be one only where the token may break the cluster anyway.
+    if (this.#supervision === undefined && this.#node.faults === undefined) return NO_TABS;
     return this.#node.transport.openLink(id, undefined, (envelope) => {
       const disk = envelope.from === this.id ? this.#node.core.disk : envelope.disk;
       deliver({ ...envelope, disk });

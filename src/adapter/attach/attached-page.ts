@@ -169,6 +169,7 @@ export class AttachedPage {
   }
 
   #greet({ version, nonce: pageNonce }: Frame<'hello'>): void {
+    if (this.#attempt !== undefined) return this.#reject('Only the first frame may be hello.');
     if (version !== ATTACH_VERSION) {
       const why = versionConflict(version, ATTACH_VERSION);
       return version === 1 ? this.#reject(why, { type: 'turned-away', why }) : this.#reject(why);

@@ -82,6 +82,12 @@ describe('AttachServer', () => {
     }
   });
 
+  it('gives a page only one challenge', async () => {
+    await startNode({ token: 'swordfish' });
+    const { received } = await sendFrames([text(hello), text(hello)]);
+    expect(received).toEqual(['challenge', 'rejected: Only the first frame may be hello.']);
+  });
+
   it('tells a page of version 1 which versions meet, in the frame that it knows', async () => {
     await startNode({ token: 'swordfish' });
     const why =
