@@ -14,7 +14,7 @@ export const MAX_ADDRESSES = 8;
 function isNodeAddress(value: unknown): value is string {
   if (typeof value !== 'string') return false;
   const port = Number(ADDRESS.exec(value)?.[1] ?? 0);
-  return port > 0 && port <= MAX_PORT;
+  return port > 0 && URL.canParse(`ws://${value}`);
 }
 
 /** Returns true for 1 to {@link MAX_ADDRESSES} addresses of the form `host:port`. */
@@ -124,7 +124,8 @@ export function parseHostPort(text: string): HostPort | undefined {
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([a-zA-Z0-9._-]+)):(\d{1,5})$/.exec(text);
   const host = match?.[1] ?? match?.[2];
   const port = Number(match?.[3]);
-  return host === undefined || !(port >= 1 && port <= MAX_PORT) ? undefined : { host, port };
+  // The pattern also matches hosts that cannot be dialled, such as 10.0.0.256.
+  return host === undefined || port < 1 || !URL.canParse(`ws://${text}`) ? undefined : { host, port };
 }
 
 export function formatHostPort({ host, port }: HostPort): string {

@@ -142,7 +142,7 @@ const paths: Readonly<Record<string, Readonly<Record<string, Json>>>> = {
   '/members': {
     get: query('Members of the cluster, as this node knows them', json(object), general),
     post: change(
-      'Add a node. It announces its address, unless address is given',
+      'Add a node. It announces its address, unless address is given before it connects',
       body({ node, role, address }, 'node'),
       membership,
       force,

@@ -109,6 +109,7 @@ export type ClientMessage = ClientRequest | ClientRead | ClientReply;
 
 /** Decodes a list of messages in MessagePack. `problem` is a clause such as "it is not a list". Never throws. */
 export function decodeClientFrame(data: Uint8Array): readonly ClientMessage[] | { readonly problem: string } {
+  if (hasExtension(data)) return { problem: 'it is not plain MessagePack' };
   let value: unknown;
   try {
     value = packr.unpack(data);
@@ -131,6 +132,30 @@ export function decodeClientFrame(data: Uint8Array): readonly ClientMessage[] | 
     }
   }
   return messages;
+}
+
+/** For the formats of MessagePack from 0xc4 on: the bytes of a length that as many bytes follow, and the bytes of other contents. */
+const lengthBytes: Readonly<Record<number, number>> = { 0xc4: 1, 0xc5: 2, 0xc6: 4, 0xd9: 1, 0xda: 2, 0xdb: 4 };
+// prettier-ignore
+const contentBytes: Readonly<Record<number, number>> = {
+  0xca: 4, 0xcb: 8, 0xcc: 1, 0xcd: 2, 0xce: 4, 0xcf: 8, 0xd0: 1, 0xd1: 2, 0xd2: 4, 0xd3: 8, 0xdc: 2, 0xdd: 4, 0xde: 2, 0xdf: 4,
+};
+
+/**
+ * Returns true if the frame uses an extension type other than 0, which is `undefined`. msgpackr has no option that turns them all off, and
+ * they decode to objects that are not plain data.
+ */
+function hasExtension(data: Uint8Array): boolean {
+  for (let at = 0; at < data.length;) {
+    const format = data[at++] ?? 0;
+    if (format >= 0xa0 && format <= 0xbf) at += format - 0xa0;
+    if (format < 0xc4 || format > 0xdf) continue;
+    const size = format === 0xd4 && data[at] === 0 ? 2 : (lengthBytes[format] ?? contentBytes[format]);
+    if (size === undefined) return true;
+    const length = format in lengthBytes ? data.subarray(at, at + size).reduce((sum, byte) => sum * 256 + byte, 0) : 0;
+    at += size + length;
+  }
+  return false;
 }
 
 /** Collects the messages of one turn of the event loop, and sends them in as few frames as possible. */

@@ -4,6 +4,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
+import { AttachableClusterNode } from '../../../src/adapter/attach/attachable-cluster-node.ts';
+import { packr } from '../../../src/adapter/transport/frame.ts';
 import { ClientFrames, decodeClientFrame } from '../../../src/adapter/serve/client-sockets.ts';
 import type { ClientReply } from '../../../src/kv/client-message.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -218,6 +220,46 @@ describe('A node', () => {
     expect(closed).toBe(false);
     socket.terminate();
     await node.close();
+  });
+
+  it('lets no tab join as a member unless the cluster is for experiments', async () => {
+    const node = await startServer();
+    const link = new AttachableClusterNode(node.server.node, undefined).openLink('n9', () => undefined);
+    expect(link).toMatch(/^A tab can be a member only/);
+    await node.close();
+  });
+
+  it('refuses to add a member whose address cannot be dialled', async () => {
+    const node = await startServer();
+    const body = JSON.stringify({ node: 'n2', address: '127.0.0.256:4102' });
+    expect((await fetch(`${node.url}/members`, { method: 'POST', body })).status).toBe(400);
+    await node.close();
+  });
+
+  it('refuses a client frame with an extension of MessagePack, and only such a frame', () => {
+    const refusal = { problem: 'it is not plain MessagePack' };
+    const long = [20, 100, 1_000, 40_000].flatMap((length) => [
+      '\u0516'.repeat(length),
+      Buffer.alloc(length, 0xd4),
+      Array(length).fill(0xd4),
+    ]);
+    for (const value of [
+      undefined,
+      null,
+      '\u0516',
+      0xd4d4,
+      0xd4d4d4d4,
+      -44,
+      -11_052,
+      -1e6,
+      0.1,
+      0xd4n,
+      { a: 1 },
+      ...long,
+    ]) {
+      expect(decodeClientFrame(packr.pack([value]))).not.toEqual(refusal);
+      expect(decodeClientFrame(packr.pack([value, new Date(0)]))).toEqual(refusal);
+    }
   });
 
   it('gives no place to backups that wait behind another response of their connection', async () => {
