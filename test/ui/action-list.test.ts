@@ -34,7 +34,7 @@ describe('The menu of a node', () => {
 
   it('refuses a transfer without a leader, and to the leader itself', () => {
     expect(transferTo(still, 'n4')?.reason).toBe('No leader, so there is no leadership to transfer.');
-    expect(transferTo(led, 'n2')?.reason).toBe('n2 is the leader already.');
+    expect(transferTo(led, 'n2')?.reason).toBe('n2 is the leader already. Choose this on the node that should lead.');
   });
 
   it('gives one reason if none of the links of the node is cut', () => {

@@ -65,7 +65,9 @@ function transferItem(view: View, node: NodeId): ActionItem {
   const leader = leaderOf(view);
   const item = actionItem(view, 'Transfer leadership', { type: 'transfer', from: leader ?? node, to: node }, 'L');
   if (leader === undefined) return { ...item, reason: NO_LEADER_TO_TRANSFER };
-  return leader === node ? { ...item, reason: `${node} is the leader already.` } : item;
+  return leader === node
+    ? { ...item, reason: `${node} is the leader already. Choose this on the node that should lead.` }
+    : item;
 }
 
 function healItem(view: View, node: NodeId): ActionItem {
