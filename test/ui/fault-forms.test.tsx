@@ -11,7 +11,7 @@ test('the form for disks shows no latency for all nodes if their disks differ, a
   drawn = await drawScreen(<FaultForms />);
   const openForm = async (): Promise<readonly (string | undefined)[]> => {
     const buttons = [...drawn.root.querySelectorAll('button')];
-    await drawn.click(buttons.find(({ textContent }) => textContent === 'Disks…') ?? null);
+    await drawn.click(buttons.find(({ textContent }) => textContent.startsWith('Disks…')) ?? null);
     return ['write', 'spread'].map((name) => document.querySelector<HTMLInputElement>(`input[name=${name}]`)?.value);
   };
   const submitForm = async (): Promise<void> => {
@@ -31,4 +31,14 @@ test('the form for disks shows no latency for all nodes if their disks differ, a
   const { machines } = drawn.playground.store.getState().view.world;
   expect(machines['n1']).toMatchObject({ disk: { meanMs: 3 }, handling: { meanMs: 40 } });
   expect(machines['n2']).toMatchObject({ disk: latency, handling: { meanMs: 40 } });
+});
+
+test('the buttons show the disks and timeouts that differ from the start of the run', async () => {
+  drawn = await drawScreen(<FaultForms />);
+  expect(drawn.text('.changed-setting')).toBeUndefined();
+  await drawn.control.act({ type: 'set-disk', nodes: undefined, latency: { meanMs: 100, spreadMs: 1 } });
+  await drawn.control.act({ type: 'set-timing', nodes: ['n2'], electionTimeoutMs: { min: 500, max: 1_000 } });
+  await drawn.playTo(100);
+  const labels = [...drawn.root.querySelectorAll('button')].map(({ textContent }) => textContent);
+  expect(labels).toEqual(['Network…', 'Disks…100 ms', 'Timeouts…n2: 0.5–1 s']);
 });

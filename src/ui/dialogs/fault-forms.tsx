@@ -5,13 +5,16 @@ import { unsupportedReason } from '../../cluster/remote/remote-actions.ts';
 import type { Action, Lateness, LinkQuality } from '../../timeline/action.ts';
 import { notLate } from '../../timeline/links.ts';
 import { validateAction } from '../../timeline/validate-action.ts';
-import { isSameData } from '../../timeline/world.ts';
+import { isSameData, type Machine } from '../../timeline/world.ts';
 import { useActions, useMedia, usePlayground, useShown } from '../hooks.ts';
 import type { ScreenRequest } from '../store.ts';
 import { NumberField, numbersOf, TimingFields, timingFrom } from './timing-fields.tsx';
 
 /** Buttons that open the forms for the network, disks and timeouts. */
 export function FaultForms() {
+  const disks = useChangedSetting(({ disk }) => [disk.meanMs]);
+  const timeout = useChangedSetting(({ timing }) => [timing.electionTimeoutMs.min, timing.electionTimeoutMs.max]);
+  const heartbeat = useChangedSetting(({ timing }) => [timing.heartbeatMs]);
   return (
     <>
       <FaultPopover
@@ -23,17 +26,35 @@ export function FaultForms() {
       <FaultPopover
         label="Disks…"
         request="disk"
+        changed={disks}
         example={{ type: 'set-disk', nodes: undefined, latency: { meanMs: 0, spreadMs: 0 } }}
         Form={DiskForm}
       />
       <FaultPopover
         label="Timeouts…"
         request="timing"
+        changed={timeout ?? (heartbeat && `${heartbeat} heartbeat`)}
         example={{ type: 'set-timing', nodes: undefined }}
         Form={TimingForm}
       />
     </>
   );
+}
+
+/** `100 ms` or `n2: 1–2 s`. Undefined while all nodes have the setting with which the run started. */
+function useChangedSetting(
+  readMs: (machine: Pick<Machine, 'disk' | 'timing'>) => readonly number[],
+): string | undefined {
+  const config = usePlayground((playground) => playground.config);
+  const machines = Object.entries(usePlayground(({ view }) => view.world.machines));
+  const normal = readMs({ disk: config.disk, timing: config });
+  const changed = machines.filter(([, machine]) => !isSameData(readMs(machine), normal));
+  if (changed.length === 0) return undefined;
+  const values = changed.flatMap(([, machine]) => readMs(machine));
+  const ends = [...new Set([Math.min(...values), Math.max(...values)])];
+  const range = ends.some((ms) => ms >= 1_000) ? `${ends.map((ms) => ms / 1_000).join('–')} s` : `${ends.join('–')} ms`;
+  if (changed.length === machines.length) return range;
+  return changed.length === 1 ? `${changed[0]?.[0]}: ${range}` : `${changed.length} × ${range}`;
 }
 
 interface FormProps {
@@ -42,6 +63,8 @@ interface FormProps {
 
 interface FaultPopoverProps {
   readonly label: string;
+  /** The present value, if it is not the normal one. */
+  readonly changed?: string | undefined;
   /** The request that also opens the form. */
   readonly request: ScreenRequest;
   /** An action of the form. If a real cluster does not support it, the form does not open and a notice says why. */
@@ -49,7 +72,7 @@ interface FaultPopoverProps {
   readonly Form: (props: FormProps) => ReactNode;
 }
 
-function FaultPopover({ label, request, example, Form }: FaultPopoverProps) {
+function FaultPopover({ label, changed, request, example, Form }: FaultPopoverProps) {
   const [isOpen, setOpen] = useState(false);
   const actions = useActions();
   const isNarrow = useMedia('(max-width: 740px)');
@@ -62,8 +85,9 @@ function FaultPopover({ label, request, example, Form }: FaultPopoverProps) {
   return (
     <Popover.Root open={isOpen} onOpenChange={change}>
       <Popover.Trigger asChild>
-        <Button aria-disabled={reason !== undefined} title={reason}>
+        <Button aria-disabled={reason !== undefined} title={reason ?? (changed && `Changed to ${changed}`)}>
           {label}
+          {changed !== undefined && <span className="changed-setting">{changed}</span>}
         </Button>
       </Popover.Trigger>
       <Popover.Portal>
