@@ -2,6 +2,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { leaderOf } from '../../src/cluster/cluster-control.ts';
 import { ClientPanel } from '../../src/ui/panels/client-panel.tsx';
+import { LogsPanel } from '../../src/ui/panels/logs-panel.tsx';
 import { TimelinePanel } from '../../src/ui/panels/timeline-panel.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
@@ -30,8 +31,26 @@ test('the switch starts a load with the numbers beside it, and a killed leader s
   await drawn.control.kill(leaderOf(view) ?? '');
   await drawn.playTo(3_000);
   expect(drawn.text('.load-strip')).toMatch(/median \d+ ms.*worst \d{3} ms.*0 unconfirmed/);
+  expect(drawn.text('.load-top')).toMatch(/^Latency in the last 5 s.*scale 0–\d/);
   const { leaderChanges } = await drawn.control.status();
   expect(leaderChanges).toHaveLength(2);
   expect(drawn.root.querySelectorAll('.no-commits')).toHaveLength(2);
   expect(drawn.text('.requests')).toContain('The plot above sums up the requests of the load.');
+});
+
+test('under load the logs follow the committed entries, and say where a shorter log ends', async () => {
+  const drawn = await drawScreen(<LogsPanel />);
+  screen = drawn;
+  await drawn.playTo(500);
+  await drawn.control.act({ type: 'set-disk', nodes: undefined, latency: { meanMs: 100, spreadMs: 1 } });
+  await drawn.control.setLoad({ clients: 10, intervalMs: 50, readShare: 0 });
+  await drawn.playTo(1_500);
+  const follower = (await drawn.control.status()).leader === 'n1' ? 'n2' : 'n1';
+  await drawn.control.kill(follower);
+  await drawn.playTo(2_500);
+  const countCommitted = (): number => drawn.root.querySelectorAll('.log-cell:not(.uncommitted)').length;
+  expect(countCommitted()).toBeGreaterThan(20);
+  expect(drawn.text(`[data-node=${follower}] .log-end`)).toMatch(/ends at index \d+/);
+  await drawn.click(drawn.root.querySelector('.log-newer'));
+  expect(countCommitted()).toBe(0);
 });

@@ -139,6 +139,10 @@ export function LoadStrip() {
   const topUs = roundUp(Math.max(...spans.map(({ worstUs }) => worstUs)));
   return (
     <figure className="load-strip">
+      <p className="load-top">
+        <span>{`Latency ${timeOf(column, cursor === undefined ? undefined : fromUs)}`}</span>
+        <span>{`scale 0–${countOf(topUs / 1_000)} ms`}</span>
+      </p>
       <svg
         viewBox={`0 0 ${SPANS} ${HEIGHT}`}
         preserveAspectRatio="none"
@@ -154,9 +158,6 @@ export function LoadStrip() {
         <LeaderChanges view={timeline.view} fromUs={fromUs} nowUs={nowUs} />
         {cursor !== undefined && <path className="shown" d={`M${(shownUs - fromUs) / SPAN_US} 0V${HEIGHT}`} />}
       </svg>
-      <span className="load-top">
-        {`${durationOf(topUs)}, ${timeOf(column, cursor === undefined ? undefined : fromUs)}`}
-      </span>
       <Caption spans={column === undefined ? spans : [column]} />
     </figure>
   );
@@ -165,7 +166,7 @@ export function LoadStrip() {
 /** The time of the column under the pointer, or what the strip shows. `fromUs` is its start if that is a past moment. */
 function timeOf(column: RequestSpan | undefined, fromUs: number | undefined): string {
   if (column !== undefined) return `at ${secondsOf(column.fromUs)} s`;
-  return fromUs === undefined ? 'last 5 s' : `5 s from ${secondsOf(Math.max(0, fromUs))} s`;
+  return fromUs === undefined ? 'in the last 5 s' : `from ${secondsOf(Math.max(0, fromUs))} s`;
 }
 
 function Latencies({ spans, topUs }: { readonly spans: readonly RequestSpan[]; readonly topUs: number }) {

@@ -133,6 +133,7 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
         activeIndex={props.activeIndex}
       />
       <LogSnapshot node={node} hues={hues} />
+      {isBehind(props) && <LogEnd index={lastIndexOf(node)} />}
       <div
         className="log-commit"
         style={{ left: NAMES_PX, width: node.commitIndex * COLUMN_PX }}
@@ -156,6 +157,22 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
     </div>
   );
 });
+
+/** The most columns that are drawn left of the visible ones. */
+const HIDDEN_COLUMNS = 4;
+
+/** Returns true if the log ends before the visible columns, so that it would look empty. */
+function isBehind({ node, from }: LogRowProps): boolean {
+  return from > 1 && lastIndexOf(node) < from + HIDDEN_COLUMNS && node.receiving === undefined;
+}
+
+function LogEnd({ index }: { readonly index: number }) {
+  return (
+    <div className="log-end" style={{ left: columnLeft(index + 1) }} aria-hidden="true">
+      <span>{index === 0 ? 'no entries' : `← ends at index ${index}`}</span>
+    </div>
+  );
+}
 
 type LogCellsProps = Pick<NodeView, 'id' | 'base' | 'log' | 'overwritten' | 'commitIndex' | 'durableIndex'> &
   Pick<LogRowProps, 'hues' | 'committed' | 'from' | 'to' | 'fadingAtUs' | 'activeIndex'>;

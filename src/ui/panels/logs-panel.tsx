@@ -72,12 +72,19 @@ function CommitIndexes({ reason }: { readonly reason: string }) {
 /** One row per node, one column per index. */
 function DetailedLogs({ toggle }: { readonly toggle: ReactNode }) {
   const entries = usePlayground((playground) => longestLog(playground.view));
+  const hasLoad = usePlayground(({ view }) => view.world.load !== undefined);
+  const [showsNewest, setShowsNewest] = useState(false);
+  // Under load the uncommitted entries alone would fill the panel.
+  const isShortened = hasLoad && !showsNewest;
+  const shown = usePlayground(({ view }) =>
+    Math.min(longestLog(view), isShortened ? findCommonCommit(view) + 1 : Infinity),
+  );
   const nodes = usePlayground((playground) => playground.view.world.nodes.length);
   const scroller = useRef<HTMLDivElement>(null);
   const { height } = useBoxSize(scroller);
-  const columns = useColumns(scroller, entries);
+  const columns = useColumns(scroller, shown);
   const { from, to, width, isFollowing, reveal } = columns;
-  const pointing = useLogPointing(scroller, entries, reveal);
+  const pointing = useLogPointing(scroller, shown, reveal);
   const hint = useId();
 
   return (
@@ -87,6 +94,7 @@ function DetailedLogs({ toggle }: { readonly toggle: ReactNode }) {
           ref={scroller}
           className="log-grid"
           data-low={height < HEADS_PX + nodes * ROW_PX ? '' : undefined}
+          data-shortened={isShortened ? '' : undefined}
           role="grid"
           aria-label="Logs: one row per node, one column per index"
           aria-describedby={hint}
@@ -109,6 +117,16 @@ function DetailedLogs({ toggle }: { readonly toggle: ReactNode }) {
         <button type="button" className="to-end" onClick={columns.follow} hidden={isFollowing}>
           Latest entry
         </button>
+        {hasLoad && isFollowing && (
+          <button
+            type="button"
+            className="to-end log-newer"
+            title="Under load the panel follows the commit index, or the end of the longest log"
+            onClick={() => setShowsNewest(!showsNewest)}
+          >
+            {showsNewest ? 'Show committed' : 'Show newest'}
+          </button>
+        )}
         {toggle}
       </div>
       <Tip tip={pointing.tip} />
@@ -141,6 +159,19 @@ function entryBreakpoints(target: Element, entries: number, active: LogPlace | u
   const next = { event: 'entries-appended', index: entries + 1 } as const;
   if (index === 0 || actor === undefined) return [next];
   return [{ event: 'commit-advanced', actor, index }, { event: 'entries-truncated', actor, index }, next];
+}
+
+/** Nodes whose commit index is further behind do not hold the panel back. */
+const MAX_COMMIT_LAG = 100;
+
+/** The median commit index, because followers learn of a commit later than the leader. */
+function findCommonCommit({ nodes, committed }: View): number {
+  const highest = committed.at(-1)?.to ?? 0;
+  const indexes = Object.values(nodes)
+    .map(({ commitIndex }) => commitIndex)
+    .filter((index) => index > Math.max(0, highest - MAX_COMMIT_LAG))
+    .sort((one, other) => one - other);
+  return indexes[Math.floor(indexes.length / 2)] ?? highest;
 }
 
 function longestLog({ world, nodes }: View): number {
