@@ -25,7 +25,11 @@ export function findAffectedRequests(timeline: Timeline, change: LeaderChange): 
   if (change.waiting + change.failed === 0) return [];
   const known = finished.get(change);
   if (known !== undefined) return known;
-  const requests = addLaterEnds(timeline, change, searchBackwards(timeline, change));
+  const earlier = searchBackwards(timeline, change);
+  const later = findRetried(timeline, change).filter((one) =>
+    earlier.every(({ submittedIndex }) => submittedIndex !== one.submittedIndex),
+  );
+  const requests = addLaterEnds(timeline, change, [...earlier, ...later]);
   if (requests.every(({ outcome }) => outcome !== undefined)) finished.set(change, requests);
   return requests;
 }
@@ -34,7 +38,8 @@ export function findAffectedRequests(timeline: Timeline, change: LeaderChange): 
 function searchBackwards(timeline: Timeline, change: LeaderChange): readonly AffectedRequest[] {
   const ends = new Map<string, RequestEnd>();
   const found: AffectedRequest[] = [];
-  let { waiting, failed } = change;
+  let { failed } = change;
+  let waiting = change.waiting - change.retried;
   let electedIndex = -1;
   for (let index = endOf(timeline, change); waiting > 0 || failed > 0; index -= 1) {
     const timed = timeline.at(index);
@@ -55,6 +60,27 @@ function searchBackwards(timeline: Timeline, change: LeaderChange): readonly Aff
   return found.reverse();
 }
 
+/** Reads from the election forwards, until it has found the requests that still went to the former leader. */
+function findRetried(timeline: Timeline, { term, electedUs, retried }: LeaderChange): readonly AffectedRequest[] {
+  const former = timeline.view.leaderChanges.filter((change) => change.term < term).at(-1)?.leader;
+  const candidates = new Map<string, AffectedRequest>();
+  const found: AffectedRequest[] = [];
+  for (let index = timeline.indexAt(electedUs - 1); found.length < retried; index += 1) {
+    const timed = timeline.at(index);
+    if (timed === undefined) break;
+    const { atUs, actor: client, event } = timed;
+    if (event.type === 'request-submitted' && atUs >= electedUs) {
+      const { requestId, operation } = event;
+      candidates.set(keyOf(client, event), { requestId, client, operation, submittedUs: atUs, submittedIndex: index });
+    }
+    if (event.type !== 'request-attempted') continue;
+    const request = candidates.get(keyOf(client, event));
+    if (event.attempt === 2 && request !== undefined) found.push(request);
+    if (event.node !== former) candidates.delete(keyOf(client, event));
+  }
+  return found.sort((one, other) => one.submittedIndex - other.submittedIndex);
+}
+
 function addLaterEnds(
   timeline: Timeline,
   change: LeaderChange,
@@ -62,7 +88,7 @@ function addLaterEnds(
 ): readonly AffectedRequest[] {
   const open = new Set(requests.flatMap((one) => (one.outcome === undefined ? keyOf(one.client, one) : [])));
   const ends = new Map<string, RequestEnd>();
-  for (let index = endOf(timeline, change) + 1; open.size > 0 && index < timeline.length; index += 1) {
+  for (let index = timeline.indexAt(change.electedUs) + 1; open.size > 0 && index < timeline.length; index += 1) {
     const timed = timeline.at(index);
     if (timed?.event.type !== 'request-ended') continue;
     const key = keyOf(timed.actor, timed.event);

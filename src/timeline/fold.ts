@@ -6,6 +6,8 @@ import {
   type Draft,
   type LeaderChange,
   MAX_LEADER_CHANGES,
+  MAX_MISDIRECTED,
+  MAX_MISDIRECTED_US,
   nodeDraft,
   openDraft,
   type View,
@@ -48,7 +50,7 @@ export function initialView(config: RunConfig, termHues = noTermHues): View {
     committed: [],
     leaderChanges: [],
     interruptions: [],
-    traffic: { pending: 0, failed: 0 },
+    traffic: { pending: 0, failed: 0, misdirected: [] },
     termHues,
   };
 }
@@ -198,8 +200,9 @@ function foldLeadership(draft: Draft, { actor, event }: TimelineEvent, before: W
   if (event.type === 'request-submitted') draft.traffic = { ...traffic, pending: traffic.pending + 1 };
   else if (event.type === 'request-ended') {
     const failures = event.outcome.type === 'committed' ? 0 : 1;
-    draft.traffic = { pending: traffic.pending - 1, failed: traffic.failed + failures };
-  } else if (event.type === 'commit-advanced') endChange(draft, actor);
+    draft.traffic = { ...traffic, pending: traffic.pending - 1, failed: traffic.failed + failures };
+  } else if (event.type === 'request-attempted') countRetry(draft, event);
+  else if (event.type === 'commit-advanced') endChange(draft, actor);
   else if (draft.world !== before || leadershipEvents.has(event.type)) {
     if (event.type === 'became-leader') addChange(draft, actor, event.term);
     // A leader that hears of a higher term steps down with the next event.
@@ -226,8 +229,28 @@ function addChange(draft: Draft, leader: string, term: number): void {
   if ((leaderChanges.at(-1)?.term ?? 0) > term) return;
   const { pending: waiting, failed } = draft.traffic;
   const lostUs = hasCommitted(draft) ? (leadership.lostUs ?? atUs) : (leaderChanges.at(-1)?.lostUs ?? 0);
-  const change = { term, leader, lostUs, electedUs: atUs, committedUs: undefined, waiting, failed };
+  const change = { term, leader, lostUs, electedUs: atUs, committedUs: undefined, waiting, retried: 0, failed };
+  draft.traffic = { ...draft.traffic, misdirected: [] };
   draft.leaderChanges = [...leaderChanges, change].slice(-MAX_LEADER_CHANGES);
+}
+
+/** Clients learn of an election only when the former leader refuses a request or does not answer. */
+function countRetry(
+  draft: Draft,
+  event: Extract<TimelineEvent['event'], { readonly type: 'request-attempted' }>,
+): void {
+  const { leaderChanges, traffic, atUs } = draft;
+  const last = leaderChanges.at(-1);
+  if (last === undefined) return;
+  const isMisdirected = event.node !== last.leader && event.node === leaderChanges.at(-2)?.leader;
+  if (event.attempt === 1 && isMisdirected && atUs < last.electedUs + MAX_MISDIRECTED_US) {
+    draft.traffic = { ...traffic, misdirected: [...traffic.misdirected, event.requestId].slice(-MAX_MISDIRECTED) };
+  } else if (event.attempt === 2 && traffic.misdirected.includes(event.requestId)) {
+    draft.leaderChanges = [
+      ...leaderChanges.slice(0, -1),
+      { ...last, waiting: last.waiting + 1, retried: last.retried + 1 },
+    ];
+  }
 }
 
 /** Returns false if the last elected leader has committed nothing. */

@@ -34,9 +34,9 @@ export interface View {
   readonly interruptions: readonly Outage[];
   /**
    * The requests of all clients: how many have no outcome, and how many failed or ended with an unknown outcome since the
-   * cluster last lost its leader.
+   * cluster last lost its leader. `misdirected` names the last {@link MAX_MISDIRECTED} that went to the former leader first.
    */
-  readonly traffic: { readonly pending: number; readonly failed: number };
+  readonly traffic: { readonly pending: number; readonly failed: number; readonly misdirected: readonly string[] };
 }
 
 /** Committed entries of the same term. */
@@ -74,13 +74,19 @@ export interface LeaderChange {
   readonly electedUs: number;
   /** When the new leader first committed an entry. Undefined before. */
   readonly committedUs: number | undefined;
-  /** The requests that had no outcome when the leader was elected. */
+  /** The requests that had no outcome when the leader was elected, and those in `retried`. */
   readonly waiting: number;
+  /** The requests that still went to the former leader, up to {@link MAX_MISDIRECTED_US} after the election, and were sent again. */
+  readonly retried: number;
   /** The requests that failed, or ended with an unknown outcome, from `lostUs` to `committedUs`. */
   readonly failed: number;
 }
 
 export const MAX_LEADER_CHANGES = 400;
+/** Later requests are no cost of a change of leader, because reads that ask all nodes in turn would count for ever. */
+export const MAX_MISDIRECTED_US = 5_000_000;
+/** As many as the largest load can have open. */
+export const MAX_MISDIRECTED = 400;
 
 /** A time in which no write could be committed. */
 export interface Outage {

@@ -22,7 +22,7 @@ test('status() names each request that waited for the next leader, also those of
   const { requests = [], waiting, electedUs = 0 } = (await drawn.control.status()).leaderChanges.at(-1) ?? {};
   expect(requests.length).toBeGreaterThan(10);
   expect(requests.length).toBe(waiting);
-  expect(requests.every(({ submittedUs, endedUs = 0 }) => submittedUs <= electedUs && endedUs > electedUs)).toBe(true);
+  expect(requests.every(({ endedUs = 0 }) => endedUs > electedUs)).toBe(true);
   expect(requests.filter(({ client }) => client === 'c1')).toMatchObject([
     { requestId: 'r1', operation: { key: 'x' }, submittedUs: 1_500_000, outcome: { type: 'committed' } },
   ]);
@@ -81,4 +81,56 @@ test('the list plays the run again if the timeline has dropped the requests', as
   await drawn.click(document.querySelector('.affected p button'));
   await drawn.until(() => document.querySelector('.affected li'));
   expect(document.querySelector('.affected')?.textContent).toContain('set x to 5answered after');
+});
+
+/** Kills the leader at 1.5 s under the default load of 200 requests a second, and plays to 5.5 s. */
+async function killWithTimeout(min: number): Promise<void> {
+  const { control } = drawn;
+  await drawn.playTo(500);
+  await control.act({ type: 'set-timing', nodes: undefined, electionTimeoutMs: { min, max: min + 300 } });
+  await control.setLoad({ clients: 10, intervalMs: 50, readShare: 0.8 });
+  await drawn.playTo(1_500);
+  await control.kill((await control.status()).leader ?? '');
+  await drawn.playTo(5_500);
+}
+
+test('requests that still go to the dead leader after the election are counted and listed', async () => {
+  drawn = await drawScreen(null);
+  await killWithTimeout(150);
+  const [former, change] = (await drawn.control.status()).leaderChanges;
+  const late = (await drawn.control.events()).flatMap(({ atUs, event }) => {
+    const isToFormer = event.type === 'request-attempted' && event.attempt === 1 && event.node === former?.leader;
+    return isToFormer && atUs > (change?.electedUs ?? 0) ? event.requestId : [];
+  });
+  expect(late.length).toBeGreaterThan(0);
+  expect(change?.requests.map(({ requestId }) => requestId)).toEqual(expect.arrayContaining(late));
+  expect(change?.requests.filter(({ outcome }) => outcome !== undefined).length).toBe(change?.waiting);
+});
+
+test.each([1_000, 2_000])(
+  'the count and the list say how many requests were never sent in %i ms, and why',
+  async (ms) => {
+    drawn = await drawScreen(<Scrubber />);
+    await killWithTimeout(ms);
+    const sent = (await drawn.control.events()).filter(({ event }) => event.type === 'request-submitted');
+    const unsent = Number(/~(\d+) unsent/.exec(drawn.text('.affected-button') ?? '')?.[1]);
+    expect(Math.abs(unsent / (1_000 - sent.length) - 1)).toBeLessThan(0.15);
+    await drawn.click(drawn.root.querySelector('.affected-button'));
+    const text = document.querySelector('.affected')?.textContent;
+    expect(text).toContain(`About ${unsent} more were never sent, because`);
+    expect(text).toContain('waits 400 ms');
+  },
+);
+
+test('the scrubber lists every change of leader, also those without room on the track', async () => {
+  drawn = await drawScreen(<Scrubber />);
+  await killLeaderUnderLoad();
+  await drawn.control.act({ type: 'set-load' });
+  await drawn.control.kill((await drawn.control.status()).leader ?? '');
+  await drawn.playTo(60_000);
+  await drawn.click(drawn.root.querySelector('[aria-label="Leader changes"]'));
+  const rows = document.querySelectorAll('.leader-changes li');
+  expect(rows).toHaveLength(3);
+  await drawn.click(rows[1]?.querySelector('.affected-button') ?? null);
+  expect(document.body.textContent).toContain('set x to 5');
 });

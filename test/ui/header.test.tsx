@@ -85,9 +85,9 @@ test('the header says that the clients of a load stop at a number of open reques
     await act(async () => cost.dispatchEvent(new Event('focusin', { bubbles: true })));
     return document.querySelector('.panel-tip')?.textContent ?? '';
   };
-  const limit = 'No more can wait: each of the 3 clients of the load sends none while 8 are open.';
+  const limit = 'more were never sent, because each client of the load stops at 8 open requests.';
   expect(await adviceAfterKill(1_000)).not.toContain(limit);
-  expect(await adviceAfterKill(5)).toContain(`24 requests waited. ${limit}`);
+  expect(await adviceAfterKill(5)).toContain(limit);
 });
 
 test('the page says before and after an undo that it goes back in time', async () => {

@@ -2,11 +2,11 @@ import { useMemo } from 'react';
 import { Button } from '../button.tsx';
 import type { NodeId } from '../../raft/types.ts';
 import { describeLeaderChange } from '../../timeline/describe.ts';
-import { MAX_PENDING_LOAD } from '../../timeline/load.ts';
+import { describeUnsent } from '../../timeline/unsent-requests.ts';
 import { type ActionMark, spanAt } from '../../timeline/outline.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { LeaderChange } from '../../timeline/view.ts';
-import { countOf, durationOf, pluralize } from '../../timeline/words.ts';
+import { countOf, durationOf } from '../../timeline/words.ts';
 import { hasLinkFault } from '../../timeline/world.ts';
 import { Explained } from '../explained-text.tsx';
 import { useActions, usePlayground } from '../hooks.ts';
@@ -70,20 +70,14 @@ interface LeaderChangeCostProps {
 
 /** Shows how long no write could be committed, and which settings shorten or prevent that. */
 export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
-  const { machines, load } = timeline.viewAfter(timeline.indexAt(change.electedUs)).world;
-  const { clients, maxPending = MAX_PENDING_LOAD } = load ?? { clients: 0 };
+  const { machines } = timeline.viewAfter(timeline.indexAt(change.electedUs)).world;
   const { min, max } = (machines[change.leader]?.timing ?? timeline.config).electionTimeoutMs;
   const waitMs = timeline.config.client.attemptTimeoutMs;
   const disruption = findDisruption(timeline, change);
   const planned = explainPlannedChange(timeline, change);
   return (
     <>
-      <span>
-        {`${describeLeaderChange(change)}.`}
-        {load !== undefined &&
-          change.waiting >= clients * maxPending &&
-          ` No more can wait: each of the ${pluralize(clients, 'client')} of the load sends none while ${maxPending} are open.`}
-      </span>
+      <span>{`${describeLeaderChange(change)}. ${describeUnsent(timeline, change)}`}</span>
       <span>
         {planned ??
           (disruption === undefined

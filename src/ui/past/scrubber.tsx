@@ -2,12 +2,13 @@ import { scaleLinear, type ScaleLinear } from 'd3-scale';
 import { memo, type PointerEvent, useRef, useState } from 'react';
 import { hasRun } from '../../cluster/cluster-control.ts';
 import { describeAction } from '../../timeline/describe-action.ts';
+import { MAX_PENDING_LOAD } from '../../timeline/load.ts';
 import type { Outline } from '../../timeline/outline.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { type LeaderChange, outagesIn } from '../../timeline/view.ts';
 import { capitalize, countOf, secondsOf } from '../../timeline/words.ts';
 import { useActions, useLayout, usePlayground, usePlaygroundStore, useThrottledSelector } from '../hooks.ts';
-import { AffectedRequests } from '../panels/affected-requests.tsx';
+import { AffectedRequests, LeaderChangeList } from '../panels/affected-requests.tsx';
 import { LeaderChangeCost, stretchOf } from '../panels/leader-change.tsx';
 import { Tip, type TipContent } from '../explained-text.tsx';
 import { jumpKinds } from '../shortcuts.ts';
@@ -37,6 +38,7 @@ export function Scrubber() {
   return (
     <div className="scrubber-row">
       <JumpButtons />
+      <LeaderChangeList />
       <div className="scrubber">
         <Track held={held} />
         <Thumb held={held} setHeld={setHeld} />
@@ -227,13 +229,15 @@ interface LeaderMarksProps {
 /** A button for each change of leader, with the number of the term. It plays the change again, slowly. */
 function LeaderMarks({ changes, share }: LeaderMarksProps) {
   const { playback } = useActions();
-  const isNarrow = useLayout() === 'narrow';
+  const layout = useLayout();
+  const isNarrow = layout === 'narrow';
   const termHues = usePlayground(({ liveTimeline }) => liveTimeline.view.termHues);
   const digits = String(changes.at(-1)?.term).length;
   const marked = spaced(changes, (isNarrow ? 3 : 0.8) * Math.max(3, digits), share, ({ electedUs }) => electedUs);
   const places = marked.map(({ electedUs }) => share(electedUs));
+  const canHaveUnsent = marked.some(({ waiting }) => waiting >= MAX_PENDING_LOAD);
   /** The width of the button for requests, in percent of the track. It goes to a side of the term that has room. */
-  const width = isNarrow ? 45 : 13;
+  const width = (canHaveUnsent ? { narrow: 100, medium: 32, wide: 19 } : { narrow: 50, medium: 15, wide: 13 })[layout];
   const isFree = (from: number, to: number): boolean =>
     from >= 0 && to <= 100 && !places.some((at) => at > from && at < to);
   return (

@@ -1,0 +1,84 @@
+import { type AffectedRequest, findAffectedRequests } from './affected-requests.ts';
+import { type Load, loadClients, MAX_PENDING_LOAD } from './load.ts';
+import type { Timeline } from './timeline.ts';
+import type { LeaderChange } from './view.ts';
+import { countOf } from './words.ts';
+
+interface LoadSpan extends Load {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** Estimates by their list of requests, because the scrubber asks again and again. */
+const estimates = new WeakMap<readonly AffectedRequest[], number>();
+
+/**
+ * Estimates how many requests the load did not send during a change of leader, because its clients had too many open. Such
+ * requests have no events. The result has two significant digits.
+ */
+export function estimateUnsent(timeline: Timeline, change: LeaderChange): number {
+  const loads = findLoads(timeline, change);
+  if (loads.length === 0) return 0;
+  const requests = findAffectedRequests(timeline, change);
+  const known = estimates.get(requests);
+  if (known !== undefined) return known;
+  const { lostUs, electedUs, committedUs = electedUs, waiting, failed } = change;
+  // Without the events only the outage is known, and not how much longer the clients waited.
+  const count =
+    timeline.dropped > 0 && requests.length < waiting + failed
+      ? sum(loads.map((load) => load.clients * countDue(load, lostUs, committedUs))) - waiting - failed
+      : sum(
+          loads.flatMap((load) =>
+            loadClients(load).map((id) =>
+              countSkipped(
+                load,
+                requests.filter(({ client }) => client === id),
+                lostUs,
+                timeline.view.atUs,
+              ),
+            ),
+          ),
+        );
+  const estimate = Math.max(0, Math.round(Number(count.toPrecision(2))));
+  estimates.set(requests, estimate);
+  return estimate;
+}
+
+/** A sentence that follows the count of requests. Empty if the load sent all. */
+export function describeUnsent(timeline: Timeline, change: LeaderChange): string {
+  const count = estimateUnsent(timeline, change);
+  if (count === 0) return '';
+  const limit = findLoads(timeline, change).at(-1)?.maxPending ?? MAX_PENDING_LOAD;
+  return `About ${countOf(count)} more ${count === 1 ? 'was' : 'were'} never sent, because each client of the load stops at ${limit} open requests.`;
+}
+
+function findLoads({ outline }: Timeline, { lostUs, electedUs }: LeaderChange): readonly LoadSpan[] {
+  const settings = outline.actions.flatMap(({ atUs, action }) =>
+    action.type === 'set-load' ? { atUs, load: action.load } : [],
+  );
+  return settings.flatMap(({ atUs: fromUs, load }, position) => {
+    const toUs = settings[position + 1]?.atUs ?? Infinity;
+    return load !== undefined && fromUs <= electedUs && toUs > lostUs ? { ...load, fromUs, toUs } : [];
+  });
+}
+
+/** The requests that one client would have sent while it was at its limit. */
+function countSkipped(load: LoadSpan, requests: readonly AffectedRequest[], lostUs: number, nowUs: number): number {
+  let openUntilUs: readonly number[] = [];
+  let count = 0;
+  for (const { submittedUs, endedUs = nowUs } of requests) {
+    openUntilUs = [...openUntilUs.filter((us) => us > submittedUs), endedUs];
+    if (openUntilUs.length < (load.maxPending ?? MAX_PENDING_LOAD)) continue;
+    count += countDue(load, Math.max(lostUs, submittedUs + 1_000 * load.intervalMs), Math.min(...openUntilUs));
+  }
+  return count;
+}
+
+/** The requests of one client that are due between two moments. */
+function countDue(load: LoadSpan, fromUs: number, toUs: number): number {
+  return Math.max(0, Math.min(toUs, load.toUs) - Math.max(fromUs, load.fromUs)) / (1_000 * load.intervalMs);
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}
