@@ -91,14 +91,14 @@ class Stop extends Error {}
 const MAX_EVENTS_AFTER = MAX_EVENTS / 2;
 
 /**
- * Plays a run in a simulator, without blocking the page. Of a long run the timeline has the events around `aroundUs`. Resolves to
- * undefined if the signal is aborted.
+ * Plays a run in a simulator, without blocking the page. Of a long run the timeline has the events around `aroundUs`, and ends
+ * early, at `untilUs`. Resolves to undefined if the signal is aborted.
  */
 export async function playRunAround(
   run: Run,
   aroundUs: number,
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (share: number) => void },
-): Promise<Timeline | undefined> {
+): Promise<{ readonly timeline: Timeline; readonly untilUs: number } | undefined> {
   const timeline = new Timeline(run.config);
   let eventsAfter = 0;
   try {
@@ -118,7 +118,8 @@ export async function playRunAround(
   } catch (error) {
     if (!(error instanceof Stop)) throw error;
   }
-  return signal.aborted ? undefined : timeline;
+  const untilUs = eventsAfter > MAX_EVENTS_AFTER ? timeline.view.atUs : run.untilUs;
+  return signal.aborted ? undefined : { timeline, untilUs };
 }
 
 interface SimulatedClusterOptions {

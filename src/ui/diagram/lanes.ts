@@ -89,6 +89,7 @@ const MAX_NAMED = 5;
 
 /** Says in words what a window shows, for people who do not see it. */
 export function summarizeWindow(outline: Outline, { fromUs, toUs }: TimeWindow, endUs: number): string {
+  if (fromUs > endUs) return `No events after ${secondsOf(endUs)} s.`;
   const untilUs = Math.min(toUs, endUs);
   const leaders = outline.leaders.filter((span) => span.toUs > fromUs && span.fromUs < untilUs);
   const names = leaders.slice(0, MAX_NAMED).map(({ node, term, fromUs: sinceUs, toUs: lastUs }) => {

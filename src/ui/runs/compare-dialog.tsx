@@ -9,7 +9,7 @@ import type { Run } from '../../timeline/run.ts';
 import { isListed } from '../../timeline/step.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { lastIndexOf, type View } from '../../timeline/view.ts';
-import { errorMessage, secondsOf } from '../../timeline/words.ts';
+import { errorMessage, listed, pluralize, secondsOf } from '../../timeline/words.ts';
 import { ModalDialog } from '../dialogs/modal-dialog.tsx';
 import { Diagram } from '../diagram/diagram.tsx';
 import { createTimeWindow, reveal, type TimeWindow } from '../diagram/time-window.ts';
@@ -65,9 +65,10 @@ function RunChoice({ label, runs, value, onChoose }: RunChoiceProps) {
 }
 
 function Comparison({ one, other }: { readonly one: ListedRun; readonly other: ListedRun }) {
-  const { played, share, problem } = usePlayed(one, other);
+  const [partUs, showPart] = useState<number>();
+  const { played, share, problem } = usePlayed(one, other, partUs);
   if (problem !== undefined) return <p role="alert">{problem}</p>;
-  if (played === undefined) {
+  if (played === undefined || played.partUs !== partUs) {
     return (
       <p className="compare-wide" role="status">
         {'Playing both runs… '}
@@ -75,20 +76,20 @@ function Comparison({ one, other }: { readonly one: ListedRun; readonly other: L
       </p>
     );
   }
-  return <PlayedRuns {...played} runs={[one, other]} />;
+  return <PlayedRuns {...played} runs={[one, other]} showPart={showPart} />;
 }
 
 interface Played {
   readonly timelines: readonly [Timeline, Timeline];
-  /** The index of the first event that differs; undefined if none does. */
-  readonly difference: number | undefined;
+  /** The moment around which long runs were played; undefined: their first difference. */
+  readonly partUs: number | undefined;
+  /** Both timelines are complete up to this moment. */
+  readonly endUs: number;
+  readonly difference: { readonly atUs: number; readonly text: string };
 }
 
-/** The longest time for which a run is played on to the end of the other one, virtual microseconds. */
-const MAX_PLAYED_ON_US = 60_000_000;
-
 /** Plays both runs in simulators. The shorter one goes on, so that they can be compared up to the same moment. */
-function usePlayed(one: ListedRun, other: ListedRun) {
+function usePlayed(one: ListedRun, other: ListedRun, partUs: number | undefined) {
   const [played, setPlayed] = useState<Played>();
   const [share, setShare] = useState(0);
   const [problem, setProblem] = useState<string>();
@@ -96,56 +97,112 @@ function usePlayed(one: ListedRun, other: ListedRun) {
     const stop = new AbortController();
     const { signal } = stop;
     const play = async (): Promise<void> => {
-      const runs = [requireRun(one), requireRun(other)] as const;
+      const saved = [requireRun(one), requireRun(other)] as const;
+      const untilUs = Math.max(saved[0].untilUs, saved[1].untilUs);
+      const runs = [
+        { ...saved[0], untilUs },
+        { ...saved[1], untilUs },
+      ] as const;
       // Until then the runs are the same, so the events around that moment are enough.
       const sameUntilUs = commonPart(...runs)?.untilUs ?? 0;
-      const endUs = Math.max(runs[0].untilUs, runs[1].untilUs);
-      const playOne = (run: Run, done: number): Promise<Timeline | undefined> => {
-        const untilUs = Math.min(endUs, run.untilUs + MAX_PLAYED_ON_US);
-        return playRunAround({ ...run, untilUs }, sameUntilUs, {
-          signal,
-          onProgress: (part) => setShare(done + part / 2),
-        });
-      };
+      const playOne = (run: Run, done: number) =>
+        playRunAround(run, partUs ?? sameUntilUs, { signal, onProgress: (part) => setShare(done + part / 2) });
       const first = await playOne(runs[0], 0);
       const second = await playOne(runs[1], 0.5);
       if (first === undefined || second === undefined) return;
-      const from = Math.max(first.first, second.first, first.indexAt(sameUntilUs - 1) + 1);
-      const difference = firstDifference(first, second, from, Math.max(first.length, second.length));
-      setPlayed({ timelines: [first, second], difference });
+      const timelines = [first.timeline, second.timeline] as const;
+      setPlayed((before) => ({
+        timelines,
+        partUs,
+        endUs: Math.min(first.untilUs, second.untilUs),
+        difference: before?.difference ?? {
+          atUs: sameUntilUs,
+          text: compareSettings(...runs) ?? compareEvents(...timelines, sameUntilUs),
+        },
+      }));
     };
     play().catch((error: unknown) => setProblem(errorMessage(error)));
     return () => stop.abort();
-  }, [one, other]);
+  }, [one, other, partUs]);
   return { played, share, problem };
+}
+
+function compareEvents(first: Timeline, second: Timeline, sameUntilUs: number): string {
+  const from = Math.max(first.first, second.first, first.indexAt(sameUntilUs - 1) + 1);
+  return describeDifference(first, second, firstDifference(first, second, from, Math.max(first.length, second.length)));
+}
+
+/** Names the settings with which only one of the runs starts; undefined if there are none. */
+function compareSettings(first: Run, second: Run): string | undefined {
+  const [one, other] = [describeSettings(first), describeSettings(second)];
+  const keys = Object.keys({ ...one, ...other }).filter((key) => one[key] !== other[key]);
+  if (keys.length === 0) return undefined;
+  const [ones, others] = [one, other].map((texts) => listed(keys.map((key) => texts[key] ?? `${key} not set`)));
+  return `They differ from the start. The first run has ${ones}; the second has ${others}.`;
+}
+
+/** The rarer settings have the names of docs/configuration.md. */
+function describeSettings({ seed, config }: Run): Readonly<Record<string, string>> {
+  const { nodes, electionTimeoutMs, heartbeatMs, ...others } = config;
+  const texts: Record<string, string> = {
+    nodes: pluralize(nodes, 'node'),
+    timeout: `election timeout ${electionTimeoutMs.min} to ${electionTimeoutMs.max} ms`,
+    heartbeat: `heartbeat ${heartbeatMs} ms`,
+    seed: `seed ${seed}`,
+  };
+  const add = (settings: object, prefix: string): void => {
+    for (const [name, value] of Object.entries(settings) as readonly [string, unknown][]) {
+      const key = prefix + name;
+      if (typeof value === 'boolean') texts[key] = `${key} ${value ? 'on' : 'off'}`;
+      else if (value instanceof Object && !Array.isArray(value)) add(value, `${key}.`);
+      else texts[key] = `${key} ${JSON.stringify(value)}`;
+    }
+  };
+  add(others, '');
+  return texts;
 }
 
 const names = ['First run', 'Second run'] as const;
 
-function PlayedRuns({ timelines, difference, runs }: Played & { readonly runs: readonly ListedRun[] }) {
-  const [first, second] = timelines;
+interface PlayedRunsProps extends Played {
+  readonly runs: readonly ListedRun[];
+  readonly showPart: (partUs: number | undefined) => void;
+}
+
+function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: PlayedRunsProps) {
   const startUs = Math.max(...timelines.map((timeline) => timeline.at(timeline.first)?.atUs ?? 0));
-  const endUs = Math.max(first.view.atUs, second.view.atUs);
-  const momentsOfDifference = timelines.flatMap((timeline) => timeline.at(difference ?? -1)?.atUs ?? []);
-  const differenceUs = difference === undefined ? endUs : Math.min(...momentsOfDifference);
-  const [atUs, setAtUs] = useState(differenceUs);
-  const [timeWindow] = useState(() => createTimeWindow(windowAround(differenceUs)));
+  const lastUs = Math.max(...runs.map(({ run }) => run.untilUs));
+  const outcome = useMemo(() => outcomeAt(timelines, endUs), [timelines, endUs]);
+  const [atUs, setAtUs] = useState(partUs ?? difference.atUs);
+  const [timeWindow] = useState(() => createTimeWindow(windowAround(atUs)));
   const endOfRuns = useCallback(() => endUs, [endUs]);
-  const show = (momentUs: number): void => {
+  const show = (wantedUs: number): void => {
+    const momentUs = Math.max(startUs, Math.min(wantedUs, endUs));
     setAtUs(momentUs);
     timeWindow.setState(reveal(timeWindow.getState(), momentUs, endUs));
   };
   const moments = useMemo(() => timelines.flatMap((timeline) => neighboursOf(timeline, atUs)), [timelines, atUs]);
   const earlierUs = Math.max(...moments.filter((moment) => moment < atUs));
   const laterUs = Math.min(...moments.filter((moment) => moment > atUs));
-  const shorter = runs.findIndex(({ run }) => run.untilUs < Math.max(...runs.map((one) => one.run.untilUs)));
+  const shorter = runs.findIndex(({ run }) => run.untilUs < endUs);
   return (
     <>
       <p className="compare-wide compare-difference" role="status">
-        {describeDifference(first, second, difference)} {outcomeOf(first.view, second.view)}
+        {difference.text} {outcome}
       </p>
+      {shorter !== -1 && (
+        <p className="compare-wide note">
+          {`The ${names[shorter]?.toLowerCase()} has come to ${secondsOf(runs[shorter]?.run.untilUs ?? 0)} s. After that you see how it goes on if you do nothing.`}
+        </p>
+      )}
+      {endUs < lastUs && (
+        <p className="compare-wide">
+          {`This part ends at ${secondsOf(endUs)} s of ${secondsOf(lastUs)} s, because the runs have too many events to show at once. `}
+          <Button onClick={() => showPart(endUs)}>Show the next part</Button>
+        </p>
+      )}
       <div className="compare-wide compare-clock">
-        <Button disabled={earlierUs === -Infinity} onClick={() => show(earlierUs)}>
+        <Button disabled={earlierUs < startUs} onClick={() => show(earlierUs)}>
           Earlier
         </Button>
         <input
@@ -158,11 +215,14 @@ function PlayedRuns({ timelines, difference, runs }: Played & { readonly runs: r
           value={atUs}
           onChange={({ target }) => show(Number(target.value))}
         />
-        <Button disabled={laterUs === Infinity} onClick={() => show(laterUs)}>
+        <Button disabled={laterUs > endUs} onClick={() => show(laterUs)}>
           Later
         </Button>
         <output>{secondsOf(atUs)} s</output>
-        <Button disabled={atUs === differenceUs} onClick={() => show(differenceUs)}>
+        <Button
+          disabled={atUs === difference.atUs}
+          onClick={() => (difference.atUs < startUs ? showPart(undefined) : show(difference.atUs))}
+        >
           First difference
         </Button>
       </div>
@@ -184,11 +244,6 @@ function PlayedRuns({ timelines, difference, runs }: Played & { readonly runs: r
       {timelines.map((timeline, place) => (
         <EventsAround key={names[place]} name={names[place] ?? ''} timeline={timeline} atUs={atUs} show={show} />
       ))}
-      {shorter !== -1 && (
-        <p className="compare-wide note">
-          {`The ${names[shorter]?.toLowerCase()} has come to ${secondsOf(runs[shorter]?.run.untilUs ?? 0)} s. After that you see how it goes on if you do nothing.`}
-        </p>
-      )}
     </>
   );
 }
@@ -199,15 +254,18 @@ function windowAround(atUs: number): TimeWindow {
   return { fromUs, toUs: fromUs + 600_000, follows: false };
 }
 
-/** The leaders at the end of both runs. */
-function outcomeOf(first: View, second: View): string {
-  const [one, other] = [first, second].map((view) => {
+/** The leaders of both runs at that moment, and their election timeouts if an action has changed them. */
+function outcomeAt(timelines: readonly Timeline[], atUs: number): string {
+  const [one, other] = timelines.map((timeline) => {
+    const view = timeline.viewAfter(timeline.indexAt(atUs));
     const leader = leaderOf(view);
-    return leader === undefined ? 'no node leads' : `${leader} leads term ${view.nodes[leader]?.term}`;
+    if (leader === undefined) return 'no node leads';
+    const initial = timeline.config.electionTimeoutMs;
+    const { min, max } = view.world.machines[leader]?.timing.electionTimeoutMs ?? initial;
+    const changed = min === initial.min && max === initial.max ? '' : ` (election timeout now ${min} to ${max} ms)`;
+    return `${leader} leads term ${view.nodes[leader]?.term}${changed}`;
   });
-  return one === other
-    ? `At the end, ${one} in both.`
-    : `At the end, ${one} in the first run, and ${other} in the second.`;
+  return `At ${secondsOf(atUs)} s, ${one} ${one === other ? 'in both' : `in the first run, and ${other} in the second`}.`;
 }
 
 /** The state of each node in both runs. Rows that differ are marked. */

@@ -1,0 +1,61 @@
+// @vitest-environment happy-dom
+import { afterEach, expect, test, vi } from 'vitest';
+import { defaultLoad } from '../../src/timeline/load.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run.ts';
+import { CompareDialog } from '../../src/ui/runs/compare-dialog.tsx';
+import { drawScreen, type TestScreen } from './screen.tsx';
+
+vi.mock('../../src/ui/diagram/diagram.tsx', () => ({ Diagram: () => null }));
+
+let screen: TestScreen;
+afterEach(() => screen.dispose());
+
+const idle: Run = {
+  format: 'whitewater-run',
+  version: RUN_VERSION,
+  seed: 7,
+  config: defaultRunConfig,
+  actions: [],
+  untilUs: 1_000_000,
+};
+const nine = { ...defaultRunConfig, nodes: 9 };
+const summary = (): Promise<string> => screen.until(() => document.querySelector('.compare-difference')?.textContent);
+const button = (name: string): Element | null =>
+  [...document.querySelectorAll('button')].find(({ textContent }) => textContent === name) ?? null;
+
+async function compare(...changes: readonly Partial<Run>[]): Promise<string> {
+  const runs = changes.map((change, id) => ({
+    id: `${id}`,
+    name: '',
+    savedMs: 0,
+    sizeBytes: 0,
+    run: { ...idle, ...change },
+  }));
+  screen = await drawScreen(
+    <CompareDialog runs={runs} compared={['0', '1']} choose={() => undefined} close={() => undefined} />,
+  );
+  return summary();
+}
+
+test('a comparison names the settings that differ', async () => {
+  expect(
+    await compare({ config: { ...nine, electionTimeoutMs: { min: 200, max: 400 }, preVote: true } }, {}),
+  ).toContain(
+    'The first run has 9 nodes, election timeout 200 to 400 ms and preVote on; the second has 5 nodes, election timeout 150 to 300 ms and preVote not set.',
+  );
+});
+
+test('a comparison of long runs says where it stops, and goes on to their end', async () => {
+  const actions: Run['actions'] = [{ atUs: 0, action: { type: 'set-load', load: defaultLoad } }];
+  const failure: Run['actions'] = ['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => ({
+    atUs: 6_900_000,
+    action: { type: 'kill', node },
+  }));
+  expect(await compare({ config: nine, actions }, { actions: failure, untilUs: 7_000_000 })).toMatch(
+    /At [3-6]\.\d+ s, /,
+  );
+  expect(document.body.textContent).toMatch(/This part ends at [3-6]\.\d+ s of 7\.000 s/);
+  await screen.click(button('Show the next part'));
+  expect(await summary()).toMatch(/9 nodes.*At 7\.000 s, .* no node leads in the second/);
+  expect(button('Show the next part')).toBeNull();
+}, 120_000);
