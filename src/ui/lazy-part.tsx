@@ -137,8 +137,9 @@ function useIsLater(isEnabled: boolean): boolean {
     if (!isEnabled || isLater) return undefined;
     const start = (): void => setLater(true);
     let timer = setTimeout(start, MAX_WAIT_MS);
-    const unsubscribe = store.subscribe(({ view }) => {
-      if (leaderOf(view) === undefined) return;
+    const unsubscribe = store.subscribe(({ view, clock }) => {
+      // A cluster that is paused after a reload elects no leader.
+      if (leaderOf(view) === undefined && (clock.playing || clock.nowUs === 0)) return;
       unsubscribe();
       clearTimeout(timer);
       timer = setTimeout(start, position * STAGGER_MS);

@@ -27,33 +27,41 @@ interface StartOptions {
   readonly real?: AttachedCluster;
   /** The title of a run that is not the page's own cluster. */
   readonly opened?: string;
+  /** True for the run of a link, which no earlier page has played. */
+  readonly isNew?: boolean;
 }
 
 function start(control: ClusterControl, options: StartOptions = {}): WiredPlayground {
-  // A reload keeps the speed of this tab's cluster. A real cluster has its own.
+  // A reload keeps the speed and the pause of this tab's cluster. A real cluster has its own.
   const speed = Number(recall('speed', 'sessionStorage'));
-  const keepSpeed = (kept: ClusterControl): void => {
-    if (speed > 0) playground.actions.attempt(() => kept.speed(speed));
+  const resume = (kept: ClusterControl, shouldPause = false): void => {
+    const { attempt, notify } = playground.actions;
+    if (speed > 0) attempt(() => kept.speed(speed));
+    if (kept === control && options.isNew === true) return;
+    if (shouldPause) attempt(() => kept.pause());
+    attempt(async () => {
+      if ((await kept.run()).actions.at(-1)?.action.type !== 'power-return') return;
+      notify(
+        'info',
+        'Reloading or leaving the page is a power failure for your cluster. Its nodes restart from their disks.',
+      );
+    });
   };
   const playground: WiredPlayground = wirePlayground(control, createFrameScheduler(), {
     ...options,
     createOwn() {
       const own = createWorkerCluster();
-      keepSpeed(own);
-      playground.actions.attempt(async () => {
-        if ((await own.run()).actions.at(-1)?.action.type !== 'power-return') return;
-        playground.actions.notify(
-          'info',
-          'Your cluster stopped when its page was closed or replaced. It restarts from its disks, as after a power failure.',
-        );
-      });
+      resume(own);
       return own;
     },
   });
-  if (options.real === undefined) keepSpeed(control);
+  if (options.real === undefined) resume(control, recall('playing', 'sessionStorage') === 'false');
   addEventListener('pagehide', () => {
     const { clock } = playground.store.getState();
-    if (clock.real === undefined && clock.file === undefined) remember('speed', String(clock.speed), 'sessionStorage');
+    if (clock.real !== undefined || clock.file !== undefined) return;
+    remember('speed', String(clock.speed), 'sessionStorage');
+    // The clock of a cluster that still starts does not show what the person chose.
+    if (clock.busy === undefined) remember('playing', String(clock.playing), 'sessionStorage');
   });
   const publish = (shown: ClusterControl): unknown => Object.assign(globalThis, { whitewater: shown });
   publish(control);
@@ -118,7 +126,7 @@ async function startLinked(): Promise<void> {
   let playground: WiredPlayground | undefined;
   try {
     const { openLink } = await import('./links/open-link.ts');
-    await openLink((control, opened) => (playground = start(control, { opened })));
+    await openLink((control, opened) => (playground = start(control, { opened, isNew: true })));
   } catch (error) {
     playground ??= start(createWorkerCluster());
     playground.actions.notify('problem', error instanceof Error ? error.message : String(error));

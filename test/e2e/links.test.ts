@@ -52,6 +52,7 @@ describe('A copied link', () => {
     // A reload keeps the run that was opened.
     await shared.reload();
     await shared.getByText('Another run').waitFor();
+    await shared.getByRole('button', { name: 'Play', exact: true }).click();
     await waitForStatus(shared, 'x is restored', ({ nodes }) => nodes.some(({ store }) => store['x'] === '5'));
 
     // The visitor's changes to it are saved too.
@@ -61,7 +62,7 @@ describe('A copied link', () => {
     await waitForStatus(shared, 'the own cluster is restored', ({ seed, nodes }) =>
       nodes.some(({ store }) => seed === 4_711 && store['mine'] === 'kept'),
     );
-    await expect.poll(() => shared.getByText(/as after a power failure/).count()).toBeGreaterThan(0);
+    await expect.poll(() => shared.getByText(/is a power failure/).count()).toBeGreaterThan(0);
   });
 
   it('loses no change of its visitor when another link replaces it', async () => {

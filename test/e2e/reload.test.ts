@@ -53,6 +53,21 @@ describe('A reload of the page', () => {
     expect(toPlainData(playRun(run))).toEqual(toPlainData(await getEvents(page)));
   });
 
+  it('says that it is a power failure, and leaves the clock paused or running', async () => {
+    const { page } = await openPlayground();
+    await stopClock(page);
+    await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+    expect(await page.locator('.notice').count()).toBe(0);
+    for (const isPlaying of [false, true]) {
+      await page.getByRole('button', { name: isPlaying ? 'Pause' : 'Play', exact: true }).waitFor();
+      await page.reload();
+      await page.waitForFunction(() => 'whitewater' in globalThis);
+      expect((await getStatus(page)).clock.playing).toBe(isPlaying);
+      await page.locator('.notice').getByText('is a power failure').waitFor();
+      await page.evaluate(() => whitewater.play());
+    }
+  });
+
   it('restores the cluster of this tab, because a second tab has its own', async () => {
     const { page, context } = await openPlayground();
     await stopClock(page);
