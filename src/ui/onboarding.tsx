@@ -50,7 +50,7 @@ export function Onboarding() {
  */
 function Steps() {
   const actions = useActions();
-  const { stages, last, doneBefore } = useStages();
+  const { stages, last, since, doneBefore } = useStages();
   useEffect(() => {
     for (const id of stepIds) {
       if (stages[id].type === 'done') remember(MEMORY, [...new Set([...doneSteps(), id])].join(' '));
@@ -81,7 +81,7 @@ function Steps() {
       )}
       <div className="onboarding-outcome">
         {explained !== undefined ? (
-          <Explanation id={explained} stage={stages[explained]} />
+          <Explanation id={explained} stage={stages[explained]} since={since} />
         ) : (
           !isOver && <p>Each takes a few seconds, and is explained here.</p>
         )}
@@ -125,24 +125,26 @@ function Step({ id, isOffered, isDone, isExplained }: StepProps) {
   );
 }
 
-/** Explains a running step, or tells its outcome. */
-function Explanation({ id, stage }: { readonly id: StepId; readonly stage: Stage }) {
+/** Explains a running step, or tells its outcome. The stage holds from the event count `since` on. */
+function Explanation({ id, stage, since }: { readonly id: StepId; readonly stage: Stage; readonly since: number }) {
   const actions = useActions();
   const isSplit = usePlayground(({ view }) => sidesOf(view.world).length > 1);
   const newTerm = stage.type === 'done' ? stage.term : undefined;
   const change = usePlayground(({ liveTimeline }) =>
     liveTimeline.view.leaderChanges.find(({ term }) => term === newTerm),
   );
-  const text = usePlayground(({ view, config }) =>
-    stage.type === 'done' ? stage.outcome : explainStep(id, view, config),
-  );
+  const text = usePlayground(({ view, config }) => {
+    if (id === 'split' && isSplit) return explainStep(id, view, config);
+    if (view.eventCount < since) return 'This is an earlier moment. Go back to live to see how the step went on.';
+    return stage.type === 'done' ? stage.outcome : explainStep(id, view, config);
+  });
   return (
     <>
       <p>
         <ExplainedText text={text} />
       </p>
       {change !== undefined && <WatchAgain change={change} />}
-      {id === 'split' && isSplit && (
+      {id === 'split' && isSplit && stage.type === 'running' && (
         <Button className="heal" onClick={() => actions.act({ type: 'heal', links: undefined })}>
           Heal the cut
         </Button>
@@ -170,11 +172,13 @@ interface Progress {
   readonly stages: Stages;
   /** The step that began or ended last. */
   readonly last: StepId | undefined;
+  /** The number of events up to that change. */
+  readonly since: number;
   /** The steps that a person has done before this run. They are not explained again. */
   readonly doneBefore: readonly string[];
 }
 
-const initialProgress = (): Progress => ({ stages: allOffered, last: undefined, doneBefore: doneSteps() });
+const initialProgress = (): Progress => ({ stages: allOffered, last: undefined, since: 0, doneBefore: doneSteps() });
 
 /** Follows the steps on the live cluster, however a person performs them. */
 function useStages(): Progress {
@@ -200,7 +204,7 @@ function useStages(): Progress {
       // React would keep every update that changes nothing, with its views, until the next one that does.
       if (stages === now.stages) return;
       const changed = stepIds.find((id) => now.stages[id].type !== stages[id].type && stages[id].type !== 'offered');
-      now = { ...now, stages, last: changed ?? now.last };
+      now = { ...now, stages, ...(changed && { last: changed, since: after.eventCount }) };
       setProgress(now);
     });
   }, [store]);
@@ -222,7 +226,7 @@ export const allOffered: Stages = { write: offered, kill: offered, split: offere
 export function advanceStages(stages: Stages, before: View, after: View): Stages {
   const write = advanceWrite(stages.write, before, after);
   const kill = advanceKill(stages.kill, before, after);
-  const split = advanceSplit(stages.split, after);
+  const split = advanceSplit(stages.split, before, after);
   const isSame = write === stages.write && kill === stages.kill && split === stages.split;
   return isSame ? stages : { write, kill, split };
 }
@@ -258,10 +262,10 @@ function advanceKill(stage: Stage, before: View, after: View): Stage {
   return { type: 'running', sinceTerm: before.nodes[leader]?.term ?? 0 };
 }
 
-function advanceSplit(stage: Stage, after: View): Stage {
-  if (stage.type === 'done') return stage;
+function advanceSplit(stage: Stage, before: View, after: View): Stage {
+  if (stage.type === 'done' && after.world === before.world) return stage;
   const isSplit = sidesOf(after.world).length > 1;
-  if (stage.type === 'offered') return isSplit ? { type: 'running', sinceTerm: 0 } : stage;
+  if (stage.type !== 'running') return isSplit ? { type: 'running', sinceTerm: 0 } : stage;
   const leader = isSplit ? undefined : commonLeader(after);
   if (leader === undefined) return stage;
   const outcome = `Healed: all running nodes followed ${leader.id} in term ${leader.term}, and their logs agreed.`;

@@ -84,3 +84,20 @@ test('the steps return when a person asks for them', async () => {
   expect(titles()).toEqual(['Write a key', 'Kill the leader', 'Split the network']);
   expect(localStorage.getItem('whitewater.tried')).toBe('');
 });
+
+test('a split is not called healed at an earlier moment, or after the healing is undone', async () => {
+  const { control, playground } = screen;
+  await act(() => control.isolate('n1'));
+  await screen.playTo(2_000);
+  await act(() => control.heal());
+  await screen.playTo(4_000);
+  for (const atUs of [500_000, 1_900_000]) {
+    await act(async () => playground.actions.playback.goTo(atUs));
+    expect(outcome()).not.toContain('Healed');
+  }
+  await act(async () => playground.actions.rewind(undefined));
+  expect(outcome()).toContain('Healed');
+  await act(() => control.undo());
+  await screen.playTo(5_000);
+  expect(outcome()).toContain('leads the majority');
+});
