@@ -95,6 +95,10 @@ function causesOf(timeline: Timeline, index: number): readonly number[] {
       const { messageId, from } = event;
       return find((one) => one.type === 'message-sent' && one.messageId === messageId, from);
     }
+    case 'disk-write-started': {
+      const change = find((one) => storedTypes.has(one.type) || (one.type === 'vote-cast' && one.granted));
+      return change.length > 0 ? change : step;
+    }
     case 'durable':
       return find((one) => one.type === 'disk-write-started' && one.sequence === event.sequence);
     case 'message-sent': {
@@ -129,6 +133,17 @@ function causesOf(timeline: Timeline, index: number): readonly number[] {
       return step;
   }
 }
+
+/** Events that change what a node keeps on its disk. */
+const storedTypes: ReadonlySet<EventBody['type']> = new Set([
+  'term-advanced',
+  'became-candidate',
+  'entries-appended',
+  'entries-truncated',
+  'snapshot-taken',
+  'snapshot-installed',
+  'log-compacted',
+]);
 
 /** Events that follow from a step of a node, and to which no other step is due. */
 const outputTypes: ReadonlySet<EventBody['type']> = new Set([

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { Simulator } from '../../src/sim/simulator.ts';
-import { traceEvent } from '../../src/timeline/causes.ts';
+import { causeOf, traceEvent } from '../../src/timeline/causes.ts';
 import type { EventBody } from '../../src/timeline/event.ts';
+import { defaultLoad } from '../../src/timeline/load.ts';
 import { defaultRunConfig } from '../../src/timeline/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 
@@ -71,4 +72,18 @@ test('a timer that ran out goes back to what kept the leader silent', () => {
     const [cause = -1] = traceEvent(timeline, timedOut).causes;
     expect(timeline.at(cause)?.event).toEqual({ type: 'action', action: fault });
   }
+});
+
+test('under load the cause of a disk write is the change that it stores', () => {
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  simulator.act({ type: 'set-load', load: defaultLoad });
+  simulator.advance(1_000_000);
+  const timeline = new Timeline(defaultRunConfig);
+  timeline.append(simulator.takeEvents());
+  const causes = timeline
+    .slice()
+    .flatMap(({ event }, index) =>
+      event.type === 'disk-write-started' ? [timeline.at(causeOf(timeline, index) ?? -1)?.event.type] : [],
+    );
+  expect(new Set(causes)).toEqual(new Set(['became-candidate', 'vote-cast', 'entries-appended']));
 });
