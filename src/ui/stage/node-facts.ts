@@ -1,4 +1,4 @@
-import { type Configuration, isVoter, type NodeId } from '../../raft/types.ts';
+import { type Configuration, isVoter, membersOf, type NodeId } from '../../raft/types.ts';
 import { describeDamage } from '../../timeline/describe-action.ts';
 import { heldUntilUs, linkKey, linkState } from '../../timeline/links.ts';
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../timeline/world.ts';
@@ -164,6 +164,9 @@ function membershipFact(node: NodeView, present: Configuration, isDown: boolean)
       return 'Receives the log, and gets a vote once it has caught up (thesis §4.2.1).';
     case 'removed':
       if (isDown) return 'Removed from the cluster.';
+      if (!node.isRemoved && !membersOf(node.configuration).includes(node.id)) {
+        return 'Removed from the cluster. After a restart it may not know that this is committed, and ask for votes (thesis §4.2.2).';
+      }
       return node.isRemoved
         ? 'Removed from the cluster. It knows that, so it starts no elections (thesis §4.2.3).'
         : 'Removed from the cluster. It learns that when it next asks for votes (thesis §4.2.3).';

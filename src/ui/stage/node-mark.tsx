@@ -344,7 +344,8 @@ export function membershipOf(node: NodeView | undefined, id: NodeId, present: Co
   if (node !== undefined && hasOtherDisk({ nodes: { [id]: node } }, present, id)) return 'new-disk';
   if (present.joining?.includes(id) === true) return 'joining';
   const membership = membershipIn(present, id);
-  const wasMember = node !== undefined && (node.isRemoved || membersOf(node.configuration).includes(id));
+  // Only members receive a configuration. That of a removed leader no longer names it.
+  const wasMember = node !== undefined && (node.isRemoved || membersOf(node.configuration).length > 0);
   return membership === 'outsider' && wasMember ? 'removed' : membership;
 }
 
