@@ -242,5 +242,5 @@ function nameRecord({ record, index }: Extract<DiskDamage, { readonly type: 'fli
 
 /** Names what undo does. `backToUs` is set if it goes back in time, which also discards everything after the action. */
 export function describeUndo(action: Action, backToUs: number | undefined): string {
-  return `${backToUs === undefined ? '' : `back to ${secondsOf(backToUs)} s, before: `}${describeAction(action)}`;
+  return `${describeAction(action)}${backToUs === undefined ? '' : ` (back to ${secondsOf(backToUs)} s)`}`;
 }

@@ -166,6 +166,22 @@ describe('In a first lesson', () => {
     await page.getByRole('dialog', { name: 'Learn Raft' }).waitFor();
   });
 
+  it('a low window has room for the guide with a breakpoint, the legend beside the ring, and the action to undo', async () => {
+    const { page } = await openPlayground({ viewport: { width: 1366, height: 640 } });
+    await stopClock(page);
+    await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+    await page.getByRole('button', { name: 'Split the network' }).click();
+    await stopClock(page);
+    await page.evaluate(() => whitewater.setBreakpoints([{ event: 'became-leader' }]));
+    await page.evaluate(() => whitewater.restart('n1'));
+    await page.getByRole('button', { name: /^Undo.*restart/ }).waitFor();
+    await page.getByRole('button', { name: 'Legend' }).click();
+    expect.soft(await page.locator('.onboarding').evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
+    expect.soft(await page.locator('.undo').textContent()).toMatch(/^Undo restart n1/);
+    const [legend, ring] = await Promise.all(['.ring-legend', '.stage'].map((box) => page.locator(box).boundingBox()));
+    expect(legend?.x).toBeGreaterThanOrEqual(ring?.width ?? Infinity);
+  });
+
   it('the focus frame of a first step is inside the list, which would cut it off', async () => {
     const { page } = await openPlayground({ viewport: wide });
     const step = page.locator('.onboarding-step').first();

@@ -52,7 +52,7 @@ export function RingLegend() {
       {isOpen && (
         <section className="ring-legend" aria-label="Legend of the ring">
           <p>
-            <ExplainedText text="The colour and the number of a mark are its term." />
+            <ExplainedText text="Colour and number show the term." />
           </p>
           <ul>
             {nodeSamples.map(([status, meaning]) => (
