@@ -195,10 +195,16 @@ function paletteItems({ view, clock, cursor, timeline, playback }: Playground): 
       ? commandItem('Client', 'Start a load', { type: 'action', action: { type: 'set-load', load: defaultLoad } })
       : commandItem('Client', 'Stop the load', { type: 'action', action: { type: 'set-load' } }),
     ...leaveJointAction(view).map((item) => actionItem('Cluster', item.label, item)),
-    commandItem('Clock', 'Pause when a leader is elected', {
+    commandItem('Breakpoints', 'Pause when a leader is elected', {
       type: 'break',
       breakpoint: { event: 'became-leader' },
     }),
+    commandItem(
+      'Breakpoints',
+      'Remove all breakpoints',
+      { type: 'break', breakpoint: undefined },
+      (clock.breakpoints ?? []).length === 0 ? 'There is no breakpoint.' : undefined,
+    ),
     ...addNodeItems(view).map(({ label, command, reason }) => commandItem('Cluster', label, command, reason)),
     ...(
       [
