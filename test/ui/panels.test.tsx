@@ -344,6 +344,41 @@ describe('the client', () => {
     );
   });
 
+  test('a lost write is no longer called possible, and its outcome and the search lead to its deletion', async () => {
+    const drawn = await withKey(
+      <>
+        <ClientPanel />
+        <TimelinePanel />
+      </>,
+    );
+    const leader = leaderIn(drawn);
+    await drawn.control.isolate(leader);
+    await drawn.type(field(drawn), `x=7 on ${leader}`);
+    await drawn.press(field(drawn), 'Enter');
+    await drawn.playTo(9_000);
+    expect(drawn.text('.said')).toContain('may or may not happen');
+    await drawn.control.heal();
+    await drawn.playTo(10_000);
+    expect.soft(drawn.text('.said')).toContain('was overwritten');
+    for (const text of ['x=7', 'overwritten', `${leader} x=7 deletes`]) {
+      await drawn.type(drawn.root.querySelector('[type=search]'), text);
+      expect.soft(drawn.text('.events')).toContain(`${leader} deletes entr`);
+    }
+    await drawn.click(drawn.root.querySelector('.request-outcome'));
+    expect(drawn.text('.explained strong')).toContain(`${leader} deletes entr`);
+  });
+
+  test('an action that is undone is no longer called done', async () => {
+    const drawn = await withKey(<ClientPanel />);
+    await drawn.type(field(drawn), 'kill n2');
+    await drawn.press(field(drawn), 'Enter');
+    await drawn.playTo(2_100);
+    expect(drawn.text('.said')).toBe('Done: kill n2.');
+    await drawn.control.undo();
+    await drawn.frame();
+    expect(drawn.text('.said')).not.toContain('Done');
+  });
+
   test('a request that needed a second attempt says why', async () => {
     const drawn = await withKey(<ClientPanel />);
     const leader = leaderIn(drawn);
@@ -467,7 +502,44 @@ describe('the timeline', () => {
     expect(store.getState().cursor).toBe(last);
   });
 
-  test('the event before a pause, a folded heartbeat, is explained, and leads to its cause', async () => {
+  test('the search finds words that are apart', async () => {
+    const drawn = await withKey(<TimelinePanel />);
+    await drawn.type(drawn.root.querySelector('[type=search]'), 'n1 term 1 votes');
+    expect(drawn.text('.events')).toMatch(/n1 votes for n\d in term 1/);
+  });
+
+  test('a pause explains no hidden event, but a step does', async () => {
+    const drawn = await withKey(<TimelinePanel />);
+    for (const command of ['play', 'pause'] as const) {
+      await drawn.control[command]();
+      await drawn.frame();
+    }
+    expect(drawn.text('.explained')).toMatch(/^Click an event/);
+    await drawn.control.step();
+    await drawn.frame();
+    expect(drawn.text('.explained')).toContain('Not in the list');
+  });
+
+  test('a removed leader stays removed after a restart, and its election is explained', async () => {
+    const drawn = await withKey(
+      <>
+        <LogsPanel />
+        <TimelinePanel />
+      </>,
+    );
+    const leader = leaderIn(drawn);
+    await drawn.control.removeNode(leader);
+    await drawn.playTo(4_000);
+    await drawn.control.restart(leader);
+    await drawn.playTo(4_050);
+    expect.soft(drawn.text('.log-row.down .log-role')).toBe('removed');
+    await drawn.playTo(5_000);
+    await drawn.type(drawn.root.querySelector('[type=search]'), `${leader} becomes a candidate`);
+    await drawn.click([...drawn.root.querySelectorAll('.event')].at(-1) ?? null);
+    expect(drawn.text('.explained')).toMatch(/was removed, but .*§4\.2\.3/);
+  });
+
+  test('the last event of a jump, a folded heartbeat, is explained, and leads to its cause', async () => {
     const drawn = await withKey(<TimelinePanel />);
     const { actions, store } = drawn.playground;
     expect(store.getState().clock.playing).toBe(false);
@@ -660,6 +732,13 @@ describe('the command palette', () => {
     const replaceRun = vi.spyOn(screen.playground.actions, 'replaceRun');
     await screen.click(lines()[1] ?? null);
     await vi.waitFor(() => expect(replaceRun).toHaveBeenCalledOnce());
+  });
+
+  test('finds breakpoints by that word', async () => {
+    screen = await drawScreen(<PaletteButton />);
+    await screen.press(document.body, 'k', { ctrlKey: true });
+    await screen.type(input(), 'breakpoint');
+    expect(texts(lines()).join()).toMatch(/Pause when a leader is elected.*Remove all breakpoints/);
   });
 
   test(`lists at most ${MAX_LISTED} commands`, async () => {

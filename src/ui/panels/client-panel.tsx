@@ -1,11 +1,12 @@
 import { useCallback, useMemo, useState } from 'react';
 import { CommandHelpList, CommandInput, useCommandLine } from './command-input.tsx';
 import { LoadControl, LoadStrip } from './load-control.tsx';
-import { RequestList } from './request-list.tsx';
+import { RequestList, wasOverwritten } from './request-list.tsx';
 import '../styles/panels.css';
 import { leaderOf } from '../../cluster/cluster-control.ts';
 import { readModes } from '../../cluster/commands/arguments.ts';
 import type { Command } from '../../cluster/commands/parse.ts';
+import { nameOf } from '../../cluster/commands/run.ts';
 import type { Action } from '../../timeline/action.ts';
 import { actionItem, clusterActions, reviveItem, withLimits } from '../actions/cluster-actions.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../hooks.ts';
@@ -18,11 +19,19 @@ export function ClientPanel() {
   const onHelp = useCallback((command: { readonly topic: string | undefined }) => setHelp(command), []);
   const { said, runLine, run, say } = useCommandLine(onHelp);
   const closeHelp = useCallback(() => setHelp(undefined), []);
+  const text = usePlayground(({ view, timeline }) => {
+    if (said?.command?.type !== 'operation' || said.tone === 'problem') return said?.text;
+    const name = nameOf(said.command.operation);
+    const request = view.requests.findLast(({ operation }) => nameOf(operation) === name);
+    return request !== undefined && wasOverwritten(request, view, timeline)
+      ? `The entry of ${name} was overwritten. Click its outcome below to see that moment.`
+      : said.text;
+  });
   return (
     <section className="panel client" aria-label="Client: requests and their outcomes">
       <CommandInput runLine={runLine} />
-      <p className={`said ${said?.tone ?? 'info'}`} role="status" title={said?.text}>
-        {said?.text ?? 'Read, write or inject faults. Tab completes, help lists the commands.'}
+      <p className={`said ${said?.tone ?? 'info'}`} role="status" title={text}>
+        {text ?? 'Read, write or inject faults. Tab completes, help lists the commands.'}
       </p>
       <OperationForm
         ask={(operation) => run({ type: 'operation', operation })}

@@ -7,6 +7,7 @@ import { type ClusterControl, leaderOf } from '../../cluster/cluster-control.ts'
 import { useControl, useActions, usePlayground, usePlaygroundStore } from '../hooks.ts';
 import { nameOf, runCommand } from '../../cluster/commands/run.ts';
 import { errorMessage } from '../../timeline/words.ts';
+import { isSameData } from '../../timeline/world.ts';
 import type { PlaygroundActions } from '../store.ts';
 
 export function CommandInput({ runLine }: { readonly runLine: (line: string) => boolean }) {
@@ -241,6 +242,8 @@ export type CommandEditing = ReturnType<typeof useCommandEditing>;
 export interface StatusMessage {
   readonly tone: 'info' | 'problem';
   readonly text: string;
+  /** The command that it answers. */
+  readonly command?: Command;
 }
 
 export interface CommandLine {
@@ -266,6 +269,16 @@ export function useCommandLine(onHelp: (command: Extract<Command, { readonly typ
   const latest = useRef(0);
   // The message is about the previous run.
   useEffect(() => control.subscribe(({ type }) => type === 'started' && say(undefined)), [control]);
+  // The message is old when its action is undone or followed by another one, and when the screen leaves the present.
+  useEffect(() => {
+    if (said === undefined) return undefined;
+    const action = said.command?.type === 'action' ? said.command.action : undefined;
+    return store.subscribe(({ clock: { undoable }, cursor }, { clock: before, cursor: cursorBefore }) => {
+      const hasChanged = action !== undefined && undoable !== before.undoable;
+      const isReplaced = hasChanged && isSameData(before.undoable, action) && !isSameData(undoable, action);
+      if (isReplaced || (cursor !== undefined && cursorBefore === undefined)) say(undefined);
+    });
+  }, [store, said]);
 
   const run = useCallback(
     (command: Command) => {
@@ -294,7 +307,7 @@ export function useCommandLine(onHelp: (command: Extract<Command, { readonly typ
         else actions.playback.pause();
       }
       const answer = (tone: StatusMessage['tone'], text: string): void => {
-        if (latest.current === mine) say({ tone, text });
+        if (latest.current === mine) say({ tone, text, command });
       };
       if (command.type === 'operation') {
         const waiting = store.getState().clock.playing ? '' : ' The clock is paused: press Play.';

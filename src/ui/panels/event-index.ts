@@ -10,7 +10,7 @@ import type { Entry } from '../../raft/types.ts';
 const SLICE_EVENTS = 256;
 
 /** The part of a {@link Timeline} that an index reads. */
-export type EventSource = Pick<Timeline, 'first' | 'length' | 'at'>;
+export type EventSource = Pick<Timeline, 'first' | 'length' | 'at'> & Partial<Pick<Timeline, 'viewAfter'>>;
 
 /**
  * Finds the events of a timeline that a filter shows. It searches in steps, from its start position forward to new events and
@@ -97,10 +97,17 @@ export class EventIndex {
     this.#back = from;
   }
 
+  /** The event of a deletion names only indexes. Its entries are in the view before it. */
+  #deletedBy({ actor, event }: TimelineEvent, position: number): readonly Entry[] | undefined {
+    if (event.type !== 'entries-truncated' || this.filter.text === '') return undefined;
+    const node = this.#source.viewAfter?.(position - 1).nodes[actor];
+    return node?.log.slice(event.fromIndex - node.base.index - 1).toArray();
+  }
+
   #search(from: number, to: number): void {
     for (let position = from; position < to; position++) {
       const event = this.#source.at(position);
-      const verdict = event && judge(this.filter, event);
+      const verdict = event && judge(this.filter, event, this.#deletedBy(event, position));
       const isRepeat = verdict === 'shown' && !this.filter.noise && repeatsAppend(this.#source, position);
       if (verdict === 'folded' || isRepeat) this.#folded.add(position);
       else if (verdict === 'shown') this.#shown.add(position);
@@ -213,7 +220,7 @@ function countBits(word: number): number {
 export interface EventFilter {
   readonly kinds: ReadonlySet<EventKind>;
   readonly actors: ReadonlySet<ActorId>;
-  /** Text in the event's description or section, ignoring case; `term 3`, `key x` or `x=5` finds all events about them. */
+  /** Words in the event's description or section, ignoring case; `term 3`, `key x` or `x=5` finds all events about them. */
   readonly text: string;
   /** Shows heartbeats, their replies, timers and repeated appends. */
   readonly noise: boolean;
@@ -232,7 +239,7 @@ function termsOf(event: EventBody): readonly number[] {
 }
 
 /** The reads and writes that an event is about, or whose entries it carries. */
-function operationsOf(event: EventBody): readonly Pick<Operation, 'type' | 'key'>[] {
+function operationsOf(event: EventBody, deleted: readonly Entry[] = []): readonly Pick<Operation, 'type' | 'key'>[] {
   const ofEntries = (entries: readonly Entry[]): readonly Operation[] =>
     entries.flatMap((entry) => (entry.type === 'command' ? (parseCommand(entry.command)?.operation ?? []) : []));
   switch (event.type) {
@@ -246,6 +253,8 @@ function operationsOf(event: EventBody): readonly Pick<Operation, 'type' | 'key'
       return ofEntries([event.entry]);
     case 'entries-appended':
       return ofEntries(event.entries);
+    case 'entries-truncated':
+      return ofEntries(deleted);
     case 'message-sent': {
       const { message } = event;
       if (message.type === 'append-entries') return ofEntries(message.entries);
@@ -257,29 +266,49 @@ function operationsOf(event: EventBody): readonly Pick<Operation, 'type' | 'key'
   }
 }
 
+type EventQuery = (event: EventBody, deleted?: readonly Entry[]) => boolean;
+
 /** Returns a test for the events that `term 3`, `key x` or `x=5` is about. Undefined for any other text. */
-function parseEventQuery(text: string): ((event: EventBody) => boolean) | undefined {
+function parseEventQuery(text: string): EventQuery | undefined {
   const [, subject, name = ''] = /^(term|key) (\S+)$/i.exec(text) ?? [];
   if (subject?.toLowerCase() === 'term') return (event) => termsOf(event).some((term) => String(term) === name);
-  if (subject !== undefined) return (event) => operationsOf(event).some(({ key }) => key === name);
+  if (subject !== undefined) return (event, deleted) => operationsOf(event, deleted).some(({ key }) => key === name);
   const [, written, value] = /^([^\s=]+) ?= ?(\S*)$/.exec(text) ?? [];
   if (written === undefined) return undefined;
-  return (event) =>
-    operationsOf(event).some(
+  return (event, deleted) =>
+    operationsOf(event, deleted).some(
       (operation) => operation.key === written && 'value' in operation && (value === '' || operation.value === value),
     );
 }
 
+const searchParts = new WeakMap<EventFilter, readonly (string | EventQuery)[]>();
+
+/** Splits a search into words and queries. A number stays with the word before it, as in `entry 5`. */
+function parseSearch(filter: EventFilter): readonly (string | EventQuery)[] {
+  const known = searchParts.get(filter);
+  if (known !== undefined) return known;
+  const words = filter.text.match(/key \S+|[^\s=]+ ?= ?\S*|\S+(?: \d\S*)?/gi) ?? [];
+  const parts = words.map((word) => parseEventQuery(word) ?? word.toLowerCase());
+  searchParts.set(filter, parts);
+  return parts;
+}
+
 /** `folded`: a heartbeat that would match otherwise. The cheapest tests come first. */
-export function judge(filter: EventFilter, event: TimelineEvent): Verdict {
+export function judge(filter: EventFilter, event: TimelineEvent, deleted?: readonly Entry[]): Verdict {
   if (filter.actors.size > 0 && !filter.actors.has(event.actor)) return 'hidden';
   if (filter.kinds.size > 0 && !filter.kinds.has(kindOf(event.event))) return 'hidden';
   const noise = !filter.noise && isNoise(event.event, undefined);
   // Folded events are only counted, so they need no description.
   if (noise) return 'folded';
   if (filter.text === '') return 'shown';
-  const matches = parseEventQuery(filter.text.trim());
-  if (matches !== undefined) return matches(event.event) ? 'shown' : 'hidden';
-  const { text, section } = describe(event);
-  return `${text} ${section ?? ''}`.toLowerCase().includes(filter.text.toLowerCase()) ? 'shown' : 'hidden';
+  const parts = parseSearch(filter);
+  const [first] = parts;
+  if (parts.length === 1 && typeof first === 'function') return first(event.event, deleted) ? 'shown' : 'hidden';
+  const { text, section = '' } = describe(event);
+  // The logs, the diagram and the requests have this word for deleted entries.
+  const words = `${text} ${section}${event.event.type === 'entries-truncated' ? ' overwritten' : ''}`.toLowerCase();
+  const isFound =
+    words.includes(filter.text.toLowerCase()) ||
+    parts.every((part) => (typeof part === 'string' ? words.includes(part) : part(event.event, deleted)));
+  return isFound ? 'shown' : 'hidden';
 }

@@ -25,6 +25,7 @@ import type { Breakpoint } from '../../timeline/breakpoint.ts';
 import { ExplainedText, SectionLinks, Tip, type TipContent } from '../explained-text.tsx';
 import { useScrolledSpan } from './scrolling.ts';
 import { termColor } from '../../timeline/term-hues.ts';
+import { isRemoved } from '../stage/node-mark.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import { LeaderChangeCost, WatchAgain } from './leader-change.tsx';
 import type { Timeline } from '../../timeline/timeline.ts';
@@ -154,9 +155,19 @@ function SelectedEvent({ timeline, isListed }: SelectedEventProps) {
   const actions = useActions();
   const cursor = usePlayground((playground) => playground.cursor);
   const isPaused = usePlayground(({ clock }) => !clock.playing);
+  const [pause, setPause] = useState({ isPaused, length: timeline.length });
+  if (pause.isPaused !== isPaused) setPause({ isPaused, length: timeline.length });
   const position = cursor ?? (isPaused ? timeline.length - 1 : undefined);
   const event = position === undefined ? undefined : timeline.at(position);
   if (position === undefined || event === undefined) return null;
+  // A pause falls after any event. Only a step or a selection asks for a hidden one.
+  if (cursor === undefined && timeline.length === pause.length && !isListed(position)) {
+    return (
+      <p className="explained" role="status">
+        Click an event, or step to the next one, to see why it happens.
+      </p>
+    );
+  }
   const { text, why, section } = describe(event);
   const change = leaderChangeAt(timeline.view, event);
   const cause = causeOf(timeline, position);
@@ -180,8 +191,24 @@ function SelectedEvent({ timeline, isListed }: SelectedEventProps) {
           {'. '}
         </>
       )}
-      <ExplainedText text={section === undefined ? (why ?? '') : `${section}: ${why}`} />
+      <ExplainedText
+        text={
+          explainRemovedCandidate(timeline, position) ?? (section === undefined ? (why ?? '') : `${section}: ${why}`)
+        }
+      />
     </p>
+  );
+}
+
+/** Says why a removed node asks for votes; undefined for all other events. */
+function explainRemovedCandidate(timeline: Timeline, position: number): string | undefined {
+  const { actor = '', event } = timeline.at(position) ?? {};
+  const type = event?.type === 'message-sent' ? event.message.type : event?.type;
+  if (type !== 'became-candidate' && type !== 'request-vote') return undefined;
+  if (!isRemoved(timeline.viewAfter(position), actor)) return undefined;
+  return (
+    `${actor} was removed, but does not know that this is committed: it was not told, or forgot it in a restart. ` +
+    'Without pre-vote or leader stickiness, its higher term makes a working leader step down (thesis §4.2.3).'
   );
 }
 
@@ -405,7 +432,11 @@ export function explainEvent(timeline: Timeline, position: number): ReactNode {
     <>
       <strong>{text}.</strong>
       {change !== undefined && <LeaderChangeCost timeline={timeline} change={change} />}
-      {why !== undefined && <span>{section === undefined ? why : `${section}: ${why}`}</span>}
+      {why !== undefined && (
+        <span>
+          {explainRemovedCandidate(timeline, position) ?? (section === undefined ? why : `${section}: ${why}`)}
+        </span>
+      )}
       <span className="note">{`At ${secondsOf(event.atUs)} s. Click to show the cluster just after this event.`}</span>
     </>
   );

@@ -1,6 +1,6 @@
 import { atIndex } from '../../timeline/describe-message.ts';
 import { memo, useRef } from 'react';
-import { usePlayground, useThrottledSelector } from '../hooks.ts';
+import { useActions, usePlayground, useThrottledSelector } from '../hooks.ts';
 import { missingLease, nameOf } from '../../cluster/commands/run.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { KvCommand, Operation, OperationResult } from '../../kv/command.ts';
@@ -95,6 +95,12 @@ export interface RequestRowProps {
 const RequestRow = memo(function RequestRow({ request, top, nowUs, place, count }: RequestRowProps) {
   const { outcome, operation, submittedUs, endedUs } = request;
   const isOverwritten = usePlayground(({ view, timeline }) => wasOverwritten(request, view, timeline));
+  const actions = useActions();
+  const showMoment = (): void => {
+    const deletion = isOverwritten && outcome !== undefined ? searches.get(outcome)?.deletion : undefined;
+    if (deletion === undefined) actions.playback.goTo(endedUs ?? submittedUs);
+    else actions.rewind(deletion);
+  };
   const name = nameOf(operation);
   const result = outcome?.type === 'committed' ? describeResult(operation, outcome.result) : '';
   const latency = endedUs === undefined ? Math.max(0, nowUs - submittedUs) : endedUs - submittedUs;
@@ -109,9 +115,11 @@ const RequestRow = memo(function RequestRow({ request, top, nowUs, place, count 
       <OutcomeMark outcome={outcome} />
       <span className="request-name one-line">{name}</span>
       <span className="request-result one-line">{result}</span>
-      <span className="request-outcome one-line">
-        {isOverwritten ? 'unknown to the client; its entry was overwritten' : describeOutcome(request)}
-      </span>
+      <button type="button" className="request-outcome" onClick={showMoment}>
+        <span className="one-line">
+          {isOverwritten ? 'unknown to the client; its entry was overwritten' : describeOutcome(request)}
+        </span>
+      </button>
       <span className="request-latency">{`${outcome === undefined ? 'for ' : ''}${durationOf(latency)}`}</span>
     </li>
   );
@@ -153,7 +161,9 @@ export function describeOutcome(request: RequestView): string {
 
 /** The entries that nodes have appended for a request, as far as the timeline has been searched. */
 interface EntrySearch {
-  readonly entries: LogPlace[];
+  readonly entries: (LogPlace & { readonly actor: string })[];
+  /** The position of the first event that deleted one of them. */
+  deletion?: number;
   command: KvCommand | undefined;
   /** The position of the next event. */
   next: number;
@@ -166,7 +176,11 @@ const searches = new WeakMap<RequestOutcome, EntrySearch>();
  * Returns true if the client does not know the outcome, but no log has the request's entries any more, and others were committed in
  * their place.
  */
-function wasOverwritten({ outcome, ...request }: RequestView, { committed, nodes }: View, timeline: Timeline): boolean {
+export function wasOverwritten(
+  { outcome, ...request }: RequestView,
+  { committed, nodes }: View,
+  timeline: Timeline,
+): boolean {
   if (outcome?.type !== 'unknown') return false;
   const start = timeline.indexAt(request.submittedUs - 1) + 1;
   const search = searches.get(outcome) ?? { entries: [], command: undefined, next: start };
@@ -183,7 +197,13 @@ function wasOverwritten({ outcome, ...request }: RequestView, { committed, nodes
 /** Goes on with the search to the end of the timeline. */
 function findEntries(requestId: string, timeline: Timeline, search: EntrySearch): void {
   for (; search.next < timeline.length; search.next += 1) {
-    const event = timeline.at(search.next)?.event;
+    const { actor = '', event } = timeline.at(search.next) ?? {};
+    if (
+      event?.type === 'entries-truncated' &&
+      search.entries.some((entry) => entry.actor === actor && entry.index >= event.fromIndex)
+    ) {
+      search.deletion ??= search.next;
+    }
     if (event?.type === 'message-sent' && event.message.type === 'client-request') {
       if (event.message.requestId === requestId) search.command = parseCommand(event.message.command);
     }
@@ -191,7 +211,9 @@ function findEntries(requestId: string, timeline: Timeline, search: EntrySearch)
     if (event?.type !== 'entries-appended' || command === undefined) continue;
     for (const entry of event.entries) {
       const written = entry.type === 'command' ? parseCommand(entry.command) : undefined;
-      if (written?.client === command.client && written.sequence === command.sequence) search.entries.push(entry);
+      if (written?.client === command.client && written.sequence === command.sequence) {
+        search.entries.push({ ...entry, actor });
+      }
     }
   }
 }

@@ -40,7 +40,7 @@ export const EventFilters = memo(function EventFilters({ filter, actors, folded,
           type="search"
           aria-label="Search events"
           placeholder="Search events"
-          title="A text, or for example: term 3, key x, x=5"
+          title="Words in any order, for example: n1 term 3, key x, x=5, overwritten"
           autoComplete="off"
           spellCheck={false}
           value={filter.text}
