@@ -240,10 +240,10 @@ class JournalFile {
   append(record: Buffer, syncsInBackground: boolean): Promise<void> | undefined {
     const descriptor = this.#open();
     const end = this.#offset + record.length;
-    if (end > this.#size) {
-      writeAll(descriptor, Buffer.concat([record, Buffer.alloc(GROWTH_BYTES)]), this.#offset);
-      this.#size = end + GROWTH_BYTES;
-    } else writeAll(descriptor, record, this.#offset);
+    // Zeros always follow, because the old content has values of clients, which could look like the next record.
+    const zeros = end + HEADER_BYTES > this.#size ? GROWTH_BYTES : HEADER_BYTES;
+    writeAll(descriptor, Buffer.concat([record], record.length + zeros), this.#offset);
+    this.#size = Math.max(this.#size, end + zeros);
     this.#offset = end;
     const startedMs = performance.now();
     const onSynced = (): void => {

@@ -157,3 +157,14 @@ it('a journal that is damaged before its checkpoint fails, and the database gets
   expect(await contentOf(reopened)).toEqual(['key 3', 'last = 3']);
   await reopened.close();
 });
+
+it('zeros follow the last record of a file that is used again, so that no old value is read as a record', async () => {
+  const path = join(folder, 'one');
+  for (const size of [1_000, 10]) {
+    const database = await openIn(path);
+    await writeNumbers(database, 1, 1, size);
+    await database.close();
+  }
+  const bytes = await readFile(join(path, 'journal-0'));
+  expect(bytes.readUInt32BE(bytes.readUInt32BE(0))).toBe(0);
+});
