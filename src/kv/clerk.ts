@@ -280,6 +280,8 @@ export class Clerk {
       this.#emit({ type: 'session-expired', session: this.#session });
       this.#session = undefined;
     }
+    // The store has forgotten the name although the clerk used it, for example while the leader refused all writes.
+    this.#namedUs = -Infinity;
     this.#end(request, outcomeOfExpired(request, this.#config.forwarding === true));
   }
 

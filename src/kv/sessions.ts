@@ -74,8 +74,13 @@ export class Sessions {
     if (this.#expiryUs === undefined && this.#sessions.size <= MAX_SESSIONS) return;
     for (const [key, session] of this.#sessions) {
       if (!this.#isExpired(session, atUs)) break;
-      if (this.#expiryUs === undefined) this.#forget(session.client);
+      if (this.#expiryUs === undefined) this.#forgotten.add(session.client);
       this.#delete(key);
+    }
+    // With one iterator, because each new one would pass all the names that were deleted before.
+    for (const client of this.#forgotten) {
+      if (this.#forgotten.size <= MAX_FORGOTTEN_CLIENTS) break;
+      this.#forgotten.delete(client);
     }
   }
 
@@ -133,12 +138,6 @@ export class Sessions {
   #dropOldest(): void {
     const [oldest] = this.#sessions.keys();
     if (this.#sessions.size >= MAX_SESSIONS && oldest !== undefined) this.#delete(oldest);
-  }
-
-  #forget(client: string): void {
-    this.#forgotten.add(client);
-    const [first] = this.#forgotten;
-    if (this.#forgotten.size > MAX_FORGOTTEN_CLIENTS && first !== undefined) this.#forgotten.delete(first);
   }
 
   #delete(key: string): void {

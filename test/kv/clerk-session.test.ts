@@ -93,3 +93,11 @@ it('a clerk that renews its name takes a new one after a minute without commands
   };
   expect([9e9, 9e9 + 6e7, 9e9 + 1.3e8, 9e9 + 1.4e8].map(nameAt)).toEqual(['c1.1', 'c1.1', 'c1.1.1', 'c1.1.1']);
 });
+
+it('a clerk that renews its name takes a new one when the store has forgotten it', () => {
+  const clerk = new Clerk({ ...config, opensSession: false, renewsName: true });
+  clerk.submit(1, 'r1', set);
+  const outcome = { type: 'applied', index: 4, result: { type: 'expired', message: '' } } as const;
+  clerk.handleReply(2, 'n1', { type: 'client-reply', requestId: 'r1', outcome });
+  expect(clerk.submit(3, 'r2', set).at(-1)).toMatchObject({ message: { command: { client: 'c1.1.1' } } });
+});
