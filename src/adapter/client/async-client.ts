@@ -5,6 +5,7 @@ import type { Operation } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { ServedNode } from '../http/served-node.ts';
+import { OWN_CLIENT_PREFIX } from '../node/pending-requests.ts';
 
 interface PendingRequest {
   readonly isRead: boolean;
@@ -121,7 +122,7 @@ export function localClient(
 ): AsyncClient {
   const client = new AsyncClient({
     // Unique, because a restarted process must not reuse sequence numbers.
-    client: `${node.id}-${crypto.randomUUID().slice(0, 13)}`,
+    client: `${OWN_CLIENT_PREFIX}${node.id}-${crypto.randomUUID().slice(0, 13)}`,
     nodes: [node.id],
     attemptTimeoutUs: run.client.attemptTimeoutMs * 1_000,
     deadlineUs: run.client.deadlineMs * 1_000,

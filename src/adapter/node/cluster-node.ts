@@ -34,6 +34,7 @@ import {
 import {
   clusterRequestId,
   type CommandResult,
+  OWN_CLIENT_PREFIX,
   PendingClientRequests,
   type ReplyListener,
   type SnapshotResult,
@@ -264,6 +265,9 @@ export class ClusterNode {
    * separates clients that may use the same ids. Returns a function that drops the reply.
    */
   request(message: ClientRequest | ClientRead, onReply: ReplyListener, requester = ''): () => void {
+    // With the name of a node's own client, another one could make all writes through that node look like repeats.
+    if (requester !== '' && 'command' in message && message.command.client.startsWith(OWN_CLIENT_PREFIX))
+      return () => undefined;
     const requestId = clusterRequestId(requester, message.requestId);
     const cancel = this.#clientRequests.add(requestId, onReply, requester);
     this.#eventLoop.push({ type: 'received', from: LOCAL_CLIENT, message: { ...message, requestId } });

@@ -7,6 +7,9 @@ import { assertUnreachable, type NodeId } from '../../raft/types.ts';
 import { describe } from '../../timeline/describe.ts';
 import type { EventBody } from '../../timeline/event.ts';
 
+/** The names of the nodes' own clients start with this. Clients over HTTP cannot use it, because their names have no spaces. */
+export const OWN_CLIENT_PREFIX = 'node ';
+
 /** The most local requests that wait for a reply. One more evicts the oldest of the requester with the most. */
 export const MAX_PENDING_CLIENT_REQUESTS = 10_000;
 

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { SocketClient } from '../../support/socket-client.ts';
 import type { RequestOutcome } from '../../../src/kv/client-message.ts';
+import type { KvCommand } from '../../../src/kv/command.ts';
 import { type RunningServer, startServer } from '../http/running-server.ts';
 
 const token = 'the-token-of-this-test';
@@ -158,4 +159,15 @@ describe('An invalid client frame', () => {
     expect(await sendRaw(Buffer.alloc(524_289))).toBe(1009);
     expect(node.server.node.status().lastIndex).toBe(before);
   });
+});
+
+it('no other client can write with the name of the client of a node', async () => {
+  const put = (headers = {}): Promise<Response> =>
+    fetch(`${node.url}/kv/own`, { method: 'PUT', headers: { authorization: `Bearer ${token}`, ...headers } });
+  const { node: served } = node.server;
+  const entry = served.core.log.entryAt(Number((await put()).headers.get('whitewater-index')));
+  const command = { ...(entry as { command: KvCommand }).command, sequence: 99, firstUnanswered: 99 };
+  expect((await put({ 'whitewater-client': command.client, 'whitewater-sequence': '99' })).status).toBe(400);
+  served.request({ type: 'client-request', requestId: 'r', command }, () => undefined, 'a socket');
+  expect((await put()).status).toBe(204);
 });
