@@ -415,3 +415,6 @@ export async function loadChunk<Part>(loading: Promise<Part>): Promise<Part> {
     throw new ChunkLoadError(message, { cause: error });
   }
 }
+
+/** The start of {@link ClockStatus.busy} while undo replays the run. */
+export const GOING_BACK = 'going back';

@@ -1,13 +1,15 @@
+import { GOING_BACK } from '../cluster/cluster-control.ts';
 import { diagnose } from '../timeline/diagnosis.ts';
 import { ExplainedText } from './explained-text.tsx';
 import { useThrottledSelector } from './hooks.ts';
 
 /** Shows the leader, since when there is none, or why there can be none. */
 export function ClusterState() {
-  const state = useThrottledSelector(({ view, config, shownUs, clock }) =>
+  const state = useThrottledSelector(({ view, config, shownUs, clock }) => {
+    if (clock.busy?.startsWith(GOING_BACK) === true) return 'Going back…';
     // Such a file says nothing about roles.
-    clock.file?.invariants.length === 0 ? 'Messages only' : diagnose(view, config, shownUs).state,
-  );
+    return clock.file?.invariants.length === 0 ? 'Messages only' : diagnose(view, config, shownUs).state;
+  });
   return (
     <p className="cluster-state" data-stuck={state.startsWith('No quorum') ? '' : undefined}>
       <ExplainedText text={state} />

@@ -333,8 +333,12 @@ class PendingRequests {
     this.#pending.delete(requestId);
   }
 
+  reject(requestId: string, reason: string): void {
+    this.#pending.get(requestId)?.reject(new ClusterError(reason));
+    this.#pending.delete(requestId);
+  }
+
   abandon(reason: string): void {
-    for (const { reject } of this.#pending.values()) reject(new ClusterError(reason));
-    this.#pending.clear();
+    for (const requestId of this.#pending.keys()) this.reject(requestId, reason);
   }
 }

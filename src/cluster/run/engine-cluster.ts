@@ -12,6 +12,7 @@ import {
   ClusterError,
   type ClusterStatus,
   type ClusterUpdate,
+  GOING_BACK,
   loadChunk,
   type LoadOptions,
   momentOf,
@@ -219,9 +220,12 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   protected async goBackBefore({ atUs, position }: Undoable): Promise<void> {
     const { actionLog } = this.#session;
     const actions = actionLog.slice(0, position);
-    this.requests.abandon(REPLACED);
-    await this.#loop.replace(actionLog.seed, actionLog.config, { untilUs: atUs, actions });
-    await this.#loop.goTo(atUs, 'going back');
+    // Earlier requests are replayed, so their callers still get an outcome.
+    for (const { action } of actionLog.slice(position)) {
+      if (action.type === 'request') this.requests.reject(action.requestId, 'Undo went back to before the request.');
+    }
+    await this.#loop.replace(actionLog.seed, actionLog.config, { untilUs: atUs, actions }, GOING_BACK);
+    await this.#loop.goTo(atUs, GOING_BACK);
     this.notify('info', `Undo went back to ${secondsOf(atUs)} s, because the action has no inverse.`);
   }
 

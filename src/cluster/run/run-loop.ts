@@ -68,6 +68,7 @@ export class RunLoop {
   #busy: string | undefined;
   #progress: BusyProgress | undefined;
   #isJumpStopped = false;
+  /** False while neither a pause nor a breakpoint may stop the jump. */
   #canPauseJump = true;
 
   constructor(options: RunLoopOptions, emit: (update: ClusterUpdate) => void) {
@@ -135,14 +136,11 @@ export class RunLoop {
 
   /** Plays until a moment of a recorded run, without breakpoints. Pausing does not stop it anywhere else. */
   async goTo(untilUs: number, busy: string): Promise<void> {
-    const { breakpoints } = this;
-    this.breakpoints = [];
     this.#canPauseJump = false;
     try {
       await this.jumpTo(untilUs, busy);
     } finally {
       this.#canPauseJump = true;
-      this.breakpoints = breakpoints;
     }
   }
 
@@ -262,20 +260,23 @@ export class RunLoop {
     return true;
   }
 
-  /** Starts a new cluster. Its databases have new names, so that it need not wait until the old ones are deleted. */
-  async replace(seed: number, config: RunConfig, recording?: Recording): Promise<void> {
-    this.setBusy('starting a new cluster');
+  /**
+   * Starts a new cluster. Its databases have new names, so that it need not wait until the old ones are deleted. With
+   * `busy`, it stays busy for the jump that follows.
+   */
+  async replace(seed: number, config: RunConfig, recording?: Recording, busy?: string): Promise<void> {
+    this.setBusy(busy ?? 'starting a new cluster');
     const old = this.session;
     await old.engine.dispose();
-    this.#become(this.#newSession(seed, config, recording));
+    this.#become(this.#newSession(seed, config, recording), busy);
     await this.session.begin();
     this.#deleteDatabases(old);
   }
 
-  #become(session: RunSession): void {
+  #become(session: RunSession, busy?: string): void {
     this.session = session;
     this.pauseAtUs = Infinity;
-    this.#busy = undefined;
+    this.#busy = busy;
     this.#progress = undefined;
     this.#emit(this.started);
   }
@@ -304,7 +305,7 @@ export class RunLoop {
       wallMs: this.#options.wallMs,
       onShown: (events) => this.#emit({ type: 'events', events, clock: this.clockStatus }),
       onFailure: (reason) => this.notify('problem', reason),
-      breakpoints: () => this.breakpoints,
+      breakpoints: () => (this.#canPauseJump ? this.breakpoints : []),
       onBreak: (breakpoint) => this.notify('info', `Paused: ${describeBreakpoint(breakpoint)}.`),
     });
   }
