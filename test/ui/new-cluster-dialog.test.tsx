@@ -64,3 +64,13 @@ test('the dialog starts a cluster with the present switches and size limits; an 
   expect(started.seed).toBe(5);
   expect(started.config).toEqual({ ...newClusterConfig, nodes: 3, ...config });
 });
+
+test('the dialog offers the timeouts that were last set for all nodes', async () => {
+  screen = await drawScreen(<NewClusterDialog />);
+  const drawn = screen;
+  await act(() => drawn.control.setTiming({ electionTimeoutMs: { min: 400, max: 800 } }));
+  await drawn.frame();
+  await act(async () => drawn.playground.actions.show('new-cluster'));
+  const field = await drawn.until(() => document.querySelector<HTMLInputElement>('input[name=max]'));
+  expect(field.value).toBe('800');
+});

@@ -108,6 +108,7 @@ function NewClusterForm({ close }: { readonly close: () => void }) {
   const actions = useActions();
   const control = useControl();
   const config = usePlayground((playground) => playground.config);
+  const timing = usePlayground(({ liveTimeline }) => liveTimeline.view.world.newTiming);
   const presentSeed = usePlayground((playground) => playground.seed);
   const [seed, setSeed] = useState(presentSeed);
   const [switches, setSwitches] = useState(() => switchesOf(config));
@@ -116,7 +117,7 @@ function NewClusterForm({ close }: { readonly close: () => void }) {
     event.preventDefault();
     const valueOf = numbersOf(event.currentTarget);
     const changes = [
-      timingFrom(valueOf, config),
+      timingFrom(valueOf, timing),
       ...switches.map(({ on }) => on),
       ...limits.map(([name]) => (valueOf(name) === undefined ? {} : { [name]: valueOf(name) })),
       sabotages.length > 0 ? { sabotages } : {},
@@ -142,7 +143,7 @@ function NewClusterForm({ close }: { readonly close: () => void }) {
           max={MAX_SEED}
           step={1}
         />
-        <TimingFields initial={config} />
+        <TimingFields initial={timing} />
       </div>
       <SwitchList selected={switches} onChange={setSwitches} />
       <details className="fold" open={limits.some(([name]) => config[name] !== undefined)}>
