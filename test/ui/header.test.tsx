@@ -102,3 +102,14 @@ test('the page says before and after an undo that it goes back in time', async (
   const notice = await drawn.until(() => drawn.playground.store.getState().notices[0]);
   expect(notice.message).toContain('went back to 1.000 s');
 });
+
+test('the header does not blame a lost quorum on the change of leader', async () => {
+  drawn = await drawScreen(<Header />);
+  await drawn.playTo(1_000);
+  await act(() => drawn.control.split([['n1', 'n2'], ['n3', 'n4'], ['n5']]));
+  await drawn.playTo(3_000);
+  await act(() => drawn.control.heal());
+  await drawn.playTo(5_000);
+  const cost = await drawn.until(() => drawn.root.querySelector('.header-tagline button'));
+  expect(cost.textContent).toMatch(/^A lost quorum and an election stopped/);
+});

@@ -2,6 +2,7 @@ import { useMemo } from 'react';
 import { Button } from '../button.tsx';
 import type { NodeId } from '../../raft/types.ts';
 import { describeLeaderChange } from '../../timeline/describe.ts';
+import { diagnose } from '../../timeline/diagnosis.ts';
 import { describeUnsent } from '../../timeline/unsent-requests.ts';
 import { type ActionMark, spanAt } from '../../timeline/outline.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
@@ -63,6 +64,19 @@ function explainPlannedChange({ config, outline }: Timeline, { lostUs, leader }:
     : undefined;
 }
 
+/** Each costs a view of the past. */
+const MAX_CHECKED_ACTIONS = 4;
+
+/** True if no election could succeed in the middle of the outage, or just before one of its last actions. */
+function lackedQuorum(timeline: Timeline, { lostUs, electedUs, committedUs = electedUs }: LeaderChange): boolean {
+  const actions = timeline.outline.actions.filter(({ atUs }) => atUs > lostUs && atUs <= committedUs);
+  return [(lostUs + committedUs) / 2, ...actions.slice(-MAX_CHECKED_ACTIONS).map(({ atUs }) => atUs - 1)]
+    .map((atUs) => timeline.indexAt(atUs))
+    .some(
+      (index) => index >= timeline.first && diagnose(timeline.viewAfter(index), timeline.config).advice !== undefined,
+    );
+}
+
 interface LeaderChangeCostProps {
   readonly timeline: Timeline;
   readonly change: LeaderChange;
@@ -74,12 +88,14 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   const { min, max } = (machines[change.leader]?.timing ?? timeline.config).electionTimeoutMs;
   const waitMs = timeline.config.client.attemptTimeoutMs;
   const disruption = findDisruption(timeline, change);
-  const planned = explainPlannedChange(timeline, change);
+  const cause = lackedQuorum(timeline, change)
+    ? 'For a part of this time there was no quorum. No timeout shortens that part.'
+    : explainPlannedChange(timeline, change);
   return (
     <>
       <span>{`${describeLeaderChange(change)}. ${describeUnsent(timeline, change)}`}</span>
       <span>
-        {planned ??
+        {cause ??
           (disruption === undefined
             ? `A shorter election timeout (here ${countOf(min)} to ${countOf(max)} ms) and faster links and disks shorten this. ` +
               `Clients also wait up to ${countOf(waitMs)} ms for a node that does not answer.`
@@ -96,9 +112,13 @@ export function Outage({ change }: { readonly change: LeaderChange }) {
   const timeline = usePlayground((playground) => playground.liveTimeline);
   const { committedUs = change.electedUs, lostUs } = change;
   const isPreventable = useMemo(() => findDisruption(timeline, change) !== undefined, [timeline, change]);
+  const cause = useMemo(
+    () => (lackedQuorum(timeline, change) ? 'A lost quorum and an election' : 'The last change of leader'),
+    [timeline, change],
+  );
   return (
     <Explained
-      text={`The last change of leader stopped all writes for ${durationOf(committedUs - lostUs)}.`}
+      text={`${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`}
       onClick={() => actions.show(isPreventable ? 'new-cluster' : 'timing')}
     >
       <LeaderChangeCost timeline={timeline} change={change} />
