@@ -58,10 +58,10 @@ function Steps() {
   }, [stages]);
   const isDone = (id: StepId): boolean => doneBefore.includes(id) || stages[id].type === 'done';
   // One step is explained at a time: the last one that began or ended, then one that still runs. An earlier outcome is old.
-  const newSteps = stepIds.filter((id) => !doneBefore.includes(id));
+  const shownSteps = stepIds.every((id) => doneBefore.includes(id)) ? [] : stepIds;
   const explained =
-    newSteps.find((id) => id === last && stages[id].type !== 'offered') ??
-    newSteps.find((id) => stages[id].type === 'running');
+    shownSteps.find((id) => id === last && stages[id].type !== 'offered') ??
+    shownSteps.find((id) => stages[id].type === 'running');
   const isOver = stepIds.every(isDone);
   return (
     <>
@@ -72,7 +72,7 @@ function Steps() {
             <Step
               key={id}
               id={id}
-              isOffered={stages[id].type === 'offered' && !isDone(id)}
+              isOffered={stages[id].type === 'offered'}
               isDone={isDone(id)}
               isExplained={id === explained}
             />
@@ -174,7 +174,7 @@ interface Progress {
   readonly last: StepId | undefined;
   /** The number of events up to that change. */
   readonly since: number;
-  /** The steps that a person has done before this run. They are not explained again. */
+  /** The steps that a person has done before this run. If these are all, none is explained again. */
   readonly doneBefore: readonly string[];
 }
 

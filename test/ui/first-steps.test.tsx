@@ -101,3 +101,13 @@ test('a split is not called healed at an earlier moment, or after the healing is
   await screen.playTo(5_000);
   expect(outcome()).toContain('leads the majority');
 });
+
+test('a finished step can be repeated in a new cluster', async () => {
+  localStorage.setItem('whitewater.tried', 'kill');
+  await act(() => screen.control.reset());
+  await screen.playTo(1_000);
+  await screen.click(screen.root.querySelector('.onboarding-step[data-done]'));
+  expect((await screen.control.run()).actions).toMatchObject([{ action: { type: 'kill' } }]);
+  await screen.playTo(3_000);
+  expect(outcome()).toContain('was elected');
+});
