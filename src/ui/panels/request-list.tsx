@@ -95,6 +95,8 @@ export interface RequestRowProps {
 const RequestRow = memo(function RequestRow({ request, top, nowUs, place, count }: RequestRowProps) {
   const { outcome, operation, submittedUs, endedUs } = request;
   const isOverwritten = usePlayground(({ view, timeline }) => wasOverwritten(request, view, timeline));
+  const copies = usePlayground(({ timeline }) => countCopies(request, timeline));
+  const logged = copies > 1 ? `logged ${copies === 2 ? 'twice' : `${copies} times`}, applied once; ` : '';
   const actions = useActions();
   const showMoment = (): void => {
     const deletion = isOverwritten && outcome !== undefined ? searches.get(outcome)?.deletion : undefined;
@@ -117,7 +119,7 @@ const RequestRow = memo(function RequestRow({ request, top, nowUs, place, count 
       <span className="request-result one-line">{result}</span>
       <button type="button" className="request-outcome" onClick={showMoment}>
         <span className="one-line">
-          {isOverwritten ? 'unknown to the client; its entry was overwritten' : describeOutcome(request)}
+          {isOverwritten ? 'unknown to the client; its entry was overwritten' : logged + describeOutcome(request)}
         </span>
       </button>
       <span className="request-latency">{`${outcome === undefined ? 'for ' : ''}${durationOf(latency)}`}</span>
@@ -157,6 +159,35 @@ export function describeOutcome(request: RequestView): string {
     case 'unknown':
       return `unknown: ${outcome.reason}${tries}`;
   }
+}
+
+const copyCounts = new WeakMap<RequestOutcome, number>();
+
+/** The number of entries of a retried request that were committed when it ended, if only the first had an effect (§8). Otherwise at most 1. */
+function countCopies(
+  { operation, outcome, attempts, submittedUs, endedUs = 0 }: RequestView,
+  timeline: Timeline,
+): number {
+  if (outcome?.type !== 'committed' || operation.type === 'get' || attempts < 2) return 0;
+  const known = copyCounts.get(outcome);
+  if (known !== undefined) return known;
+  const indexes = new Set<number>();
+  const start = Math.max(timeline.first, timeline.indexAt(submittedUs));
+  let answered: KvCommand | undefined;
+  for (let position = timeline.indexAt(endedUs); position >= start; position -= 1) {
+    const event = timeline.at(position)?.event;
+    if (event?.type !== 'applied' || event.entry.type !== 'command') continue;
+    const command = parseCommand(event.entry.command);
+    if (event.entry.index === outcome.index) {
+      if (!event.isDuplicate) break;
+      answered = command;
+    }
+    if (answered !== undefined && command?.client === answered.client && command.sequence === answered.sequence) {
+      indexes.add(event.entry.index);
+    }
+  }
+  copyCounts.set(outcome, indexes.size);
+  return indexes.size;
 }
 
 /** The entries that nodes have appended for a request, as far as the timeline has been searched. */
