@@ -12,7 +12,7 @@ import type { Supervision } from '../supervisor/supervised-process.ts';
 import { PEER_PATH } from '../transport/handshake.ts';
 import { addBackupRoute, addClusterRoutes, addSupervisionRoutes } from './cluster-routes.ts';
 import { addEventStream } from './event-stream.ts';
-import { addGuards, checkHost, checkOrigin, logFailure, passesGuards, toProblem } from './guards.ts';
+import { addGuards, checkCaller, checkHost, checkOrigin, logFailure, passesGuards, toProblem } from './guards.ts';
 import { addKvRoutes, createPutHandlers, KEY_ROUTE } from './kv-routes.ts';
 import {
   ConnectionLimiter,
@@ -20,6 +20,7 @@ import {
   KEEP_ALIVE_MS,
   type Listeners,
   openListeners,
+  readBody,
   socketSettings,
   UnreadResponses,
 } from './listeners.ts';
@@ -178,7 +179,6 @@ function createApp(
     logController: new LogController({ disableRequestLogging: true }),
     // A logger for each request takes longer than the request itself needs for its headers.
     childLoggerFactory: () => logger,
-    bodyLimit: bodyBytes,
     // Longer than any valid key, so that the route itself reports keys that are too long.
     routerOptions: { maxParamLength: 16_384 },
     forceCloseConnections: true,
@@ -188,7 +188,9 @@ function createApp(
       const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
         const { socket } = request;
         const others = pipelined.get(socket) ?? 0;
-        if (others >= MAX_PIPELINED_REQUESTS) {
+        const isWaiting = response.socket === null;
+        // Node.js keeps an object for each chunk of a waiting request, however small the chunk is.
+        if (others >= MAX_PIPELINED_REQUESTS || (isWaiting && isChunked(request))) {
           socket.destroy();
           return;
         }
@@ -196,11 +198,12 @@ function createApp(
         response.on('close', () => pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1));
         const answer = (): void => {
           if (answerDirectly(request, response)) return;
+          discardUnusedBody(request, response, options.config);
           for (const [name, value] of headerFields) response.setHeader(name, value);
           handler(request, response);
         };
         // A response that waits behind another one gets no `close` event if the connection ends, so it must not take a place yet.
-        if (response.socket === null) response.once('socket', () => setImmediate(() => socket.destroyed || answer()));
+        if (isWaiting) response.once('socket', () => setImmediate(() => socket.destroyed || answer()));
         else answer();
       };
       const server =
@@ -211,7 +214,9 @@ function createApp(
       // Without a listener, Node.js answers requests with an unknown Expect header itself, without the headers above.
       server.on('checkExpectation', onRequest);
       server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-        handleUpgrade(request, socket, head, options, limiter);
+        // The answer would be mixed with the responses in progress.
+        if ((pipelined.get(socket) ?? 0) > 0) socket.destroy();
+        else handleUpgrade(request, socket, head, options, limiter);
       });
       return server;
     },
@@ -226,8 +231,26 @@ function createApp(
     done(null, payload);
   });
   app.removeAllContentTypeParsers();
-  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
+  app.addContentTypeParser('*', (request, payload, done) => {
+    // These requests pass the guards without a token.
+    if (request.is404 || request.method === 'OPTIONS') return done(null);
+    const refuse = (): void => done(toProblem({ statusCode: 413, code: '' }));
+    if (Number(request.headers['content-length']) > bodyBytes) return refuse();
+    readBody(payload, bodyBytes, (body) => (body === undefined ? refuse() : done(null, body)));
+  });
   return app;
+}
+
+function isChunked({ headers }: IncomingMessage): boolean {
+  return headers['transfer-encoding'] !== undefined;
+}
+
+/** No route reads the body of a stranger or of a GET request. Chunks take time even if they are discarded, so their connection ends. */
+function discardUnusedBody(request: IncomingMessage, response: ServerResponse, config: ClusterConfig): void {
+  if (!isChunked(request) && request.headers['content-length'] === undefined) return;
+  if (request.method !== 'GET' && checkCaller(request, config) === undefined) return;
+  request.resume();
+  if (isChunked(request)) response.setHeader('connection', 'close');
 }
 
 /**
@@ -247,9 +270,10 @@ function handleUpgrade(
   if (problem !== undefined) refuseUpgrade(socket, problem);
   else if (handler === undefined) refuseUpgrade(socket, new Problem('no-such-route', 'There is no WebSocket here.'));
   else {
-    if (path === PEER_PATH) limiter.exempt(request);
     const { connections } = config.limits;
     handler(request, socket, head, () => (limiter.takeSocket(request) ? undefined : tooManyConnections(connections)));
+    // The handler has already ended the connection of a refused peer.
+    if (path === PEER_PATH && socket.writable) limiter.exempt(request);
   }
 }
 

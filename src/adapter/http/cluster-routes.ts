@@ -1,6 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import * as v from 'valibot';
-import { commandBytes } from '../../kv/limits.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { type Entry, membersOf, type NodeId } from '../../raft/types.ts';
 import { refusalSentence } from '../../timeline/describe-membership.ts';
@@ -17,6 +16,7 @@ import type { TlsCredentials } from '../config/read-config.ts';
 import { snapshotRefusalMessage, transferRefusalMessage } from '../node/pending-requests.ts';
 import { type Supervision, supervisionVerbs } from '../supervisor/supervised-process.ts';
 import { findRemoteLeader, forwardToLeader, parseJsonBody, readRequestOptions, redirectToLeader } from './kv-routes.ts';
+import { TurnQueue } from './listeners.ts';
 import { Problem } from './problem.ts';
 import { requireMember, type ServedNode } from './served-node.ts';
 import { Readable } from 'node:stream';
@@ -60,12 +60,15 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
     if (leader === undefined) throw new Problem('not-ready', `${node.id} knows no leader.`);
     return { status: 'ready', node: node.id, role: ownRole, leader };
   });
-  app.get<{ Querystring: { readonly from?: string; readonly limit?: string } }>('/log', ({ query }) => {
+  const logReads = new TurnQueue();
+  app.get<{ Querystring: { readonly from?: string; readonly limit?: string } }>('/log', async ({ query }, reply) => {
+    await logReads.wait(reply.raw);
     const from = parseCount(query.from, node.status().firstIndex);
     const limit = Math.min(parseCount(query.limit, MAX_LOG_ENTRIES), MAX_LOG_ENTRIES);
     const { log } = node.core;
     const first = Math.max(from, log.base.index + 1);
-    return { entries: limitBytes(log.slice(first, Math.min(first + limit - 1, log.lastIndex))) };
+    const entries = log.slice(first, Math.min(first + limit - 1, log.lastIndex));
+    return reply.type('application/json; charset=utf-8').send(encodeEntries(entries));
   });
 
   /** Calls `start` if this node leads. Otherwise forwards the request to the leader, or redirects the client. */
@@ -141,14 +144,17 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
   });
 }
 
-/** The first entries, up to {@link MAX_LOG_BYTES}. */
-function limitBytes(entries: readonly Entry[]): readonly Entry[] {
+/** The first entries, up to {@link MAX_LOG_BYTES} of JSON. A buffer keeps an unread response out of the heap. */
+function encodeEntries(entries: readonly Entry[]): Buffer {
+  const parts: Buffer[] = [];
   let bytes = 0;
-  const end = entries.findIndex((entry, at) => {
-    bytes += entry.type === 'command' ? commandBytes(entry.command) : 0;
-    return at > 0 && bytes > MAX_LOG_BYTES;
-  });
-  return end < 0 ? entries : entries.slice(0, end);
+  for (const [at, entry] of entries.entries()) {
+    const part = Buffer.from(`${at > 0 ? ',' : ''}${JSON.stringify(entry)}`);
+    bytes += part.length;
+    if (at > 0 && bytes > MAX_LOG_BYTES) break;
+    parts.push(part);
+  }
+  return Buffer.concat([Buffer.from('{"entries":['), ...parts, Buffer.from(']}')]);
 }
 
 /** `n3 at 10.0.0.3:4103`, so that a person knows which machine to look at. */

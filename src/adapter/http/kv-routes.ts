@@ -10,7 +10,7 @@ import { jsonFault } from '../../timeline/run-file.ts';
 import { faultOf } from '../../timeline/run-schema.ts';
 import type { AsyncClient } from '../client/async-client.ts';
 import { type Caller, toProblem } from './guards.ts';
-import { formatResponse, type WholeRequestHandler } from './listeners.ts';
+import { formatResponse, readBody, TurnQueue, type WholeRequestHandler } from './listeners.ts';
 import { defaultHeaders, Problem, PROBLEM_TYPE, respondWithProblem } from './problem.ts';
 import { requireMember, type ServedNode } from './served-node.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -82,6 +82,7 @@ export function addKvRoutes(app: FastifyInstance, node: ServedNode, client: Asyn
     return result === undefined ? reply : reply.code(204).send();
   };
 
+  const listings = new TurnQueue();
   app.get('/kv', async (request, reply) => {
     const query = v.safeParse(rangeSchema, request.query);
     if (!query.success) throw new Problem('bad-request', faultOf(query.issues, 'The query'));
@@ -94,6 +95,7 @@ export function addKvRoutes(app: FastifyInstance, node: ServedNode, client: Asyn
       mode: mode === 'stale' ? mode : 'follower',
     }));
     if (result === undefined) return reply;
+    await listings.wait(reply.raw);
     const keys = node.store.keys({ prefix, after, limit: limit + 1 });
     return { keys: keys.slice(0, limit), more: keys.length > limit };
   });
@@ -187,10 +189,9 @@ export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
       const key = take(request);
       if (key === undefined) return false;
       response.on('close', () => release(request));
-      const chunks: Buffer[] = [];
-      request.on('data', (chunk: Buffer) => chunks.push(chunk));
-      request.on('end', () => {
-        void put(key, Buffer.concat(chunks)).then((answer) => {
+      readBody(request, maxBytes, (body) => {
+        if (body === undefined) return void response.destroy();
+        void put(key, body).then((answer) => {
           if (typeof answer !== 'number') return respondWithProblem(response, answer);
           response.writeHead(204, [...defaultHeaderList, INDEX_HEADER, String(answer)]).end();
         });

@@ -7,6 +7,8 @@ import {
   STATUS_CODES,
 } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
+import type { Readable } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Server as SecureServer } from 'node:tls';
 import { TransientMap } from '../../kv/clerk-request.ts';
 import type { HostPort } from '../config/cluster-config.ts';
@@ -110,7 +112,7 @@ export class ConnectionLimiter {
     else if (this.#busy.delete(name) && !socket.destroyed) this.#idle.set(name, socket);
   }
 
-  /** Counts the connection of a peer no longer. If its handshake fails, the caller closes it. */
+  /** Counts the connection of a peer no longer, once its handshake has succeeded. */
   exempt({ socket }: IncomingMessage): void {
     const name = nameOf(socket);
     this.#idle.delete(name);
@@ -327,6 +329,42 @@ export class UnreadResponses {
   #remove(response: ServerResponse): void {
     this.#total -= this.#bytes.get(response) ?? 0;
     this.#bytes.delete(response);
+  }
+}
+
+/**
+ * Calls `onEnd` with the body, or with undefined once it exceeds `maxBytes`. It copies the chunks into one buffer, because a list of
+ * tiny chunks needs far more memory than their content.
+ */
+export function readBody(request: Readable, maxBytes: number, onEnd: (body: Buffer | undefined) => void): void {
+  let body: Buffer | undefined;
+  let length = 0;
+  const finish = (): void => onEnd(body?.subarray(0, length) ?? Buffer.alloc(0));
+  const add = (chunk: Buffer): void => {
+    const end = length + chunk.length;
+    if (end > maxBytes) {
+      request.off('data', add).off('end', finish);
+      return onEnd(undefined);
+    }
+    if (body === undefined) body = chunk;
+    else {
+      if (end > body.length) body = Buffer.concat([body], Math.min(2 * end, maxBytes));
+      chunk.copy(body, length);
+    }
+    length = end;
+  };
+  request.on('data', add).on('end', finish);
+}
+
+/** Lets one costly request proceed in each turn of the event loop, so that the node works in between. */
+export class TurnQueue {
+  #last: Promise<void> = Promise.resolve();
+
+  /** Rejects with a Problem if the client has gone by then. */
+  async wait(response: ServerResponse): Promise<void> {
+    this.#last = this.#last.then(() => nextTurn());
+    await this.#last;
+    if (response.destroyed) throw new Problem('not-executed', 'The connection was closed.');
   }
 }
 

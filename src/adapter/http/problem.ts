@@ -136,8 +136,17 @@ export const defaultHeaders = {
   'cache-control': 'no-store',
 } as const;
 
-/** The settings of all WebSocket servers. A client that does not confirm the end of its WebSocket is disconnected after a second. */
-export const webSocketSettings = { noServer: true, perMessageDeflate: false, closeTimeout: 1_000 };
+/** A client that does not read a refusal, or does not confirm the end of its WebSocket, is disconnected after this time. */
+const CLOSE_TIMEOUT_MS = 1_000;
+
+/** The settings of all WebSocket servers. Each fragment and each chunk of a message costs memory, however small it is. */
+export const webSocketSettings = {
+  noServer: true,
+  perMessageDeflate: false,
+  closeTimeout: CLOSE_TIMEOUT_MS,
+  maxFragments: 256,
+  maxBufferedChunks: 4_096,
+};
 
 /** Writes a whole HTTP response to a socket that has no `ServerResponse`, such as that of an upgrade request, and closes it. */
 export function respondAndClose(
@@ -156,5 +165,7 @@ export function respondAndClose(
   ];
   // The client may close the connection first.
   socket.on('error', () => socket.destroy());
+  const timer = setTimeout(() => socket.destroy(), CLOSE_TIMEOUT_MS).unref();
+  socket.on('close', () => clearTimeout(timer));
   socket.end(`${head.join('\r\n')}\r\n\r\n${body}`, () => socket.destroy());
 }

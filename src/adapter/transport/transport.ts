@@ -97,6 +97,8 @@ export class Transport {
     ...webSocketSettings,
     clientTracking: false,
     maxPayload: MAX_FRAME_BYTES,
+    // On a slow link, each packet of the largest frame is a chunk.
+    maxBufferedChunks: MAX_FRAME_BYTES / 256,
   });
   #pingTimer: NodeJS.Timeout | undefined;
   readonly #delayedSends = new DelayedSends();

@@ -1,0 +1,115 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { Duplex, PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { ConnectionLimiter, readBody } from '../../../src/adapter/http/listeners.ts';
+import { respondAndClose } from '../../../src/adapter/http/problem.ts';
+import { type RunningServer, startServer } from './running-server.ts';
+
+const token = 't'.repeat(24);
+const headers = { authorization: `Bearer ${token}` };
+const AUTHORIZED = `Authorization: Bearer ${token}`;
+const CHUNKED = 'Transfer-Encoding: chunked';
+const UPGRADE = 'Connection: Upgrade\r\nUpgrade: websocket';
+let node: RunningServer;
+
+beforeAll(async () => {
+  node = await startServer(`token: ${token}\nlimits: { bodyBytes: 70000 }\n`);
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+afterAll(() => node.close());
+
+const formatHead = (line: string, ...fields: string[]): string =>
+  [`${line} HTTP/1.1`, 'Host: x', ...fields, '\r\n'].join('\r\n');
+
+/** Resolves to all responses when the node has closed the connection. */
+function send(requests: string): Promise<string> {
+  const socket = connect(node.port, '127.0.0.1');
+  socket.write(requests);
+  return text(socket);
+}
+
+describe('A node', () => {
+  it.each([
+    ['OPTIONS /x', 204],
+    ['POST /nowhere', 404],
+    ['PUT /kv/x', 401],
+    ['GET /health', 200],
+  ])('answers %s of a stranger without waiting for its chunks, and closes the connection', async (line, status) => {
+    const response = await send(formatHead(line, 'Content-Type: a/b', CHUNKED));
+    expect(response).toContain(`HTTP/1.1 ${status}`);
+    expect(response).not.toContain('keep-alive');
+  });
+
+  it('accepts chunked bodies with the token, up to the limit', async () => {
+    const head = formatHead('PUT /kv/x', AUTHORIZED, CHUNKED, 'Connection: close');
+    expect(await send(`${head}1\r\na\r\n2\r\nbc\r\n5\r\ndefgh\r\n0\r\n\r\n`)).toContain('HTTP/1.1 204');
+    expect(await send(`${head}${(70_001).toString(16)}\r\n${'x'.repeat(70_001)}`)).toContain('The body is too large');
+    expect(await (await fetch(`${node.url}/kv/x`, { headers })).text()).toBe('abcdefgh');
+  });
+
+  it.each([
+    ['a chunked request', formatHead('POST /nowhere', CHUNKED)],
+    ['an upgrade', formatHead('GET /peer', UPGRADE)],
+  ])('closes a connection that sends %s during a response', async (_name, second) => {
+    expect(await send(formatHead('GET /events', AUTHORIZED) + second)).not.toContain('HTTP/1.1 4');
+  });
+
+  it('still counts the connection of a refused peer', async () => {
+    const exempt = vi.spyOn(ConnectionLimiter.prototype, 'exempt');
+    expect(await send(formatHead('GET /peer', UPGRADE))).toContain('HTTP/1.1 4');
+    expect(exempt).not.toHaveBeenCalled();
+  });
+
+  it('lists keys for one request in each turn of the event loop', async () => {
+    const steps: string[] = [];
+    vi.spyOn(node.server.node.store, 'keys').mockImplementation(() => {
+      steps.push('list');
+      setImmediate(() => steps.push('turn'));
+      return [];
+    });
+    const sockets = Array.from({ length: 4 }, () => connect(node.port, '127.0.0.1'));
+    // The first round opens the connections, so that the listings arrive together.
+    for (const line of ['HEAD /health', 'GET /kv']) {
+      for (const socket of sockets) socket.write(formatHead(line, AUTHORIZED));
+      await Promise.all(sockets.map((socket) => once(socket, 'data')));
+    }
+    for (const socket of sockets) socket.destroy();
+    expect(steps.indexOf('turn')).toBeGreaterThan(0);
+    expect(steps.indexOf('turn')).toBeLessThan(steps.lastIndexOf('list'));
+  });
+
+  it('limits log entries by the length of their JSON', async () => {
+    const body = '\u0001'.repeat(65_536);
+    for (let count = 0; count < 23; count++) await fetch(`${node.url}/kv/x`, { method: 'PUT', headers, body });
+    const log = JSON.stringify(await (await fetch(`${node.url}/log`, { headers })).json());
+    expect(log.length).toBeGreaterThan(8_000_000);
+    expect(log.length).toBeLessThan(8_400_000);
+  });
+});
+
+describe('readBody', () => {
+  it('copies later chunks as they arrive', () => {
+    const [request, onEnd, chunk] = [new PassThrough(), vi.fn<(body: unknown) => void>(), Buffer.from('b')];
+    readBody(request, 3, onEnd);
+    request.emit('data', Buffer.from('a'));
+    request.emit('data', chunk);
+    request.emit('data', chunk.fill('c'));
+    request.emit('end');
+    expect(onEnd.mock.calls).toEqual([[Buffer.from('abc')]]);
+  });
+});
+
+describe('respondAndClose', () => {
+  it('closes a connection that does not take the response', () => {
+    vi.useFakeTimers();
+    const socket = new Duplex({ read: () => undefined, write: () => undefined });
+    respondAndClose(socket, 400, 'text/plain', '');
+    vi.advanceTimersByTime(1_000);
+    expect(socket.destroyed).toBe(true);
+  });
+});
