@@ -32,9 +32,8 @@ export function toJsonMessage(message: LinkMessage): unknown {
 export function fromJsonMessage(value: unknown): LinkMessage | undefined {
   const data: unknown = typeof value === 'object' && value !== null && 'data' in value ? value.data : undefined;
   if (!Array.isArray(data)) return parseLinkMessage(value);
-  const bytes = data.map(Number);
-  if (bytes.some((byte) => !(byte >= 0 && byte <= 255))) return undefined;
-  return parseLinkMessage({ ...Object(value), data: Uint8Array.from(bytes) });
+  if (data.some((byte: unknown) => !(typeof byte === 'number' && byte >= 0 && byte <= 255))) return undefined;
+  return parseLinkMessage({ ...Object(value), data: Uint8Array.from(data) });
 }
 
 /**

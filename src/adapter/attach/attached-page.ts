@@ -34,6 +34,10 @@ import { type Problem, refuseMalformedUpgrades, webSocketSettings } from '../htt
 const HELLO_TIMEOUT_MS = 5_000;
 /** The largest frame of a page that has not attached yet. */
 const MAX_GREETING_BYTES = 4_096;
+/** The most bytes that a connection may send before its page has attached, with unfinished frames and pings. */
+const MAX_UNATTACHED_BYTES = 2 * MAX_GREETING_BYTES;
+/** The shortest time between two state reports that a page requests. */
+const REPORT_INTERVAL_MS = 250;
 /** The most unread bytes of all pages. Each has an equal share. A page with more unread bytes than its share is disconnected. */
 const MAX_UNREAD_BYTES = 64 * 1_048_576;
 /** The parts of a page's share beyond which it gets no events, and that a state report may use. */
@@ -76,6 +80,8 @@ export class AttachedPage {
   #isAttached = false;
   /** Undefined until the page has been asked for the token. */
   #attempt: AttachAttempt | undefined;
+  #reportTimer: NodeJS.Timeout | undefined;
+  #isReportPending = false;
   #commandCount = 0;
   #replyCount = 0;
   /** The node addresses that the page knows, as JSON. */
@@ -101,7 +107,13 @@ export class AttachedPage {
       maxUnreadBytes: () => this.#maxUnreadBytes * FEED_PART,
     });
     this.#helloTimer = setTimeout(() => this.#reject('The page did not send hello in time.'), HELLO_TIMEOUT_MS);
-    socket.on('message', (data, isBinary) => this.#receive(data, isBinary));
+    socket.on('message', (data, isBinary) => {
+      try {
+        this.#receive(data, isBinary);
+      } catch (error) {
+        this.#reject(`${this.#node.id} failed to handle a frame: ${errorMessage(error).slice(0, 200)}`);
+      }
+    });
     socket.on('error', () => socket.terminate());
     socket.on('close', () => this.close());
   }
@@ -121,6 +133,7 @@ export class AttachedPage {
 
   close(): void {
     clearTimeout(this.#helloTimer);
+    clearTimeout(this.#reportTimer);
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
     this.#unsubscribe = [];
     for (const cancel of this.#pendingRequests.values()) cancel();
@@ -156,7 +169,7 @@ export class AttachedPage {
       case 'ping':
         return this.#send({ type: 'pong', id: frame.id, atUs: this.#node.nowUs() });
       case 'report-state':
-        return this.#feed.sendStateReport();
+        return this.#requestReport();
       case 'join':
         return this.#addMember(frame.node);
       case 'leave':
@@ -216,6 +229,17 @@ export class AttachedPage {
     // Sent at once, so that a page with a reply to its first ping knows all link faults.
     this.#feed.add(node.linkActions().map((action) => this.#actionEvent(action)));
     this.#feed.flush();
+  }
+
+  /** A report takes time to build, so all requests during an interval share one at its end. */
+  #requestReport(): void {
+    this.#isReportPending = this.#reportTimer !== undefined;
+    if (this.#isReportPending) return;
+    this.#feed.sendStateReport();
+    this.#reportTimer = setTimeout(() => {
+      this.#reportTimer = undefined;
+      if (this.#isReportPending) this.#requestReport();
+    }, REPORT_INTERVAL_MS);
   }
 
   #sendNodes(): void {
@@ -403,7 +427,7 @@ export class AttachServer {
   });
   readonly #pages = new Set<AttachedPage>();
   /** Pages that have not proved the token yet, the oldest first. Any stranger can open one. */
-  readonly #newPages = new Set<AttachedPage>();
+  readonly #newPages = new Map<AttachedPage, WebSocket>();
 
   constructor(options: AttachOptions) {
     this.#options = options;
@@ -421,6 +445,11 @@ export class AttachServer {
     { refusal, takePlace = () => undefined }: PageAccess = {},
   ): void {
     this.#server.handleUpgrade(request, socket, head, (opened) => {
+      let allowedBytes = MAX_UNATTACHED_BYTES;
+      socket.on('data', (chunk: Buffer) => {
+        allowedBytes -= chunk.length;
+        if (allowedBytes < 0) opened.terminate();
+      });
       if (refusal !== undefined) {
         // Without a listener, an error on the closing socket would end the process.
         opened.on('error', () => opened.terminate());
@@ -432,12 +461,16 @@ export class AttachServer {
         if (this.#pages.size >= MAX_PAGES || takePlace() !== undefined) return false;
         this.#newPages.delete(page);
         this.#pages.add(page);
+        allowedBytes = Infinity;
         return true;
       };
       const page = new AttachedPage(opened, this.#options, this.#pages, admit);
-      const [oldest] = this.#newPages;
-      if (this.#newPages.size >= MAX_PAGES) oldest?.close();
-      this.#newPages.add(page);
+      for (const [oldest, connection] of this.#newPages) {
+        if (this.#newPages.size < MAX_PAGES) break;
+        this.#newPages.delete(oldest);
+        connection.terminate();
+      }
+      this.#newPages.set(page, opened);
       opened.on('close', () => {
         this.#newPages.delete(page);
         this.#pages.delete(page);
@@ -446,7 +479,7 @@ export class AttachServer {
   }
 
   close(): void {
-    const pages = [...this.#newPages, ...this.#pages];
+    const pages = [...this.#newPages.keys(), ...this.#pages];
     // Cleared first, so that no page gets a crash event for the others. They are still attached to other nodes.
     this.#pages.clear();
     for (const page of pages) page.close();

@@ -128,8 +128,8 @@ describe('AttachServer', () => {
       expect(received.at(-1)).toContain(reason);
       expect(code).toBe(1008);
     }
-    const tooLong = await sendFrames([text({ ...hello, nonce: 'x'.repeat(MAX_PAGE_FRAME_BYTES) })]);
-    expect(tooLong).toEqual({ received: [], code: 1009 });
+    const tooLong = await sendFrames([text(hello), text({ ...hello, nonce: 'x'.repeat(MAX_PAGE_FRAME_BYTES) })]);
+    expect(tooLong.code).toBe(1009);
     expect({ term: before.core.term, commitIndex: before.core.commitIndex }).toEqual({ term, commitIndex });
     await eventually('all pages are disconnected', () => (nodes.servers.get('n1')?.size === 0 ? true : undefined));
   });
