@@ -119,9 +119,9 @@ export const defaultRun: Omit<RunConfig, 'nodes'> = {
 
 export const MAX_PORT = 65_535;
 
-/** Parses `host:port` or `[::1]:port`. Returns undefined if the text is invalid. */
+/** Parses `host:port` or `[::1]:port`. Returns undefined if the text is invalid. DNS limits a name to 253 characters. */
 export function parseHostPort(text: string): HostPort | undefined {
-  const match = /^(?:\[([0-9a-fA-F:.]+)\]|([a-zA-Z0-9._-]+)):(\d{1,5})$/.exec(text);
+  const match = /^(?:\[([0-9a-fA-F:.]+)\]|([a-zA-Z0-9._-]{1,253})):(\d{1,5})$/.exec(text);
   const host = match?.[1] ?? match?.[2];
   const port = Number(match?.[3]);
   // The pattern also matches hosts that cannot be dialled, such as 10.0.0.256.

@@ -11,7 +11,7 @@ import { MAX_TERM_STEP } from '../../raft/message.ts';
 import { describeNodes, type MembershipChange, type MembershipRefusal, nodesIn } from '../../raft/membership-change.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
 import { defaultRules } from '../../raft/rules.ts';
-import { membersOf, type NodeId } from '../../raft/types.ts';
+import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
 import { electionWarning, timingWarning } from '../../timeline/diagnosis.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../timeline/event.ts';
 import type { RunConfig } from '../../timeline/run.ts';
@@ -334,6 +334,9 @@ export class ClusterNode {
   }
 
   async changeMembership(change: MembershipChange): Promise<CommandResult<MembershipRefusal>> {
+    if (nodesIn(change).length > MAX_MEMBERS) {
+      return { type: 'refused', reason: 'not-understood', leader: this.core.leader };
+    }
     const find = (node: NodeId): ReturnType<Transport['findNode']> =>
       node === this.id ? { diskId: this.core.disk } : this.transport.findNode(node);
     // A node that leaves may run in another cluster by now, or not at all.
@@ -344,7 +347,9 @@ export class ClusterNode {
       if (isForeign.includes(true)) return { type: 'refused', reason: 'other-cluster', leader: this.id };
       await this.#waitForNewNodes(change);
     }
-    const described = describeNodes(change, find);
+    // The names of disks enter the log, so they come from handshakes only, never from the caller.
+    const { disks: _disks, ...wanted } = change;
+    const described = describeNodes(wanted, find);
     const refusal = await this.#eventLoop.command({ type: 'change-membership', change: described });
     if (refusal?.type !== 'membership-refused') return { type: 'accepted' };
     const { reason, missing } = refusal;

@@ -1,0 +1,35 @@
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { parseHostPort } from '../../../src/adapter/config/cluster-config.ts';
+import { MAX_MEMBERS } from '../../../src/raft/types.ts';
+import { type RunningServer, startServer } from '../http/running-server.ts';
+
+let running: RunningServer;
+beforeAll(async () => {
+  running = await startServer();
+  // A leader changes members only after its first commit.
+  await fetch(`${running.url}/kv/k`, { method: 'PUT', body: 'v' });
+});
+afterAll(() => running.close());
+
+describe('A membership change', () => {
+  it('cannot name a host of more than 253 characters', () => {
+    expect(parseHostPort(`${'a'.repeat(253)}:1`)).toBeDefined();
+    expect(parseHostPort(`${'a'.repeat(254)}:1`)).toBeUndefined();
+  });
+
+  it('ignores the disks that its caller names', async () => {
+    const { node } = running.server;
+    const result = await node.changeMembership({ type: 'add-learner', node: 'n9', disks: { n9: 'invented' } });
+    expect(result).toEqual({ type: 'accepted' });
+    expect(JSON.stringify(node.core.configuration)).not.toContain('invented');
+  });
+
+  it('with too many voters is refused before any of them is contacted', async () => {
+    const { node } = running.server;
+    const contact = vi.spyOn(node.transport, 'contact');
+    const voters = Array.from({ length: MAX_MEMBERS + 1 }, (_, at) => `n${at + 1}`);
+    const result = await node.changeMembership({ type: 'set-voters', voters, autoLeave: true });
+    expect(result).toMatchObject({ reason: 'not-understood' });
+    expect(contact.mock.calls.length).toBe(0);
+  });
+});
