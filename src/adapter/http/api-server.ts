@@ -26,7 +26,15 @@ import {
 } from './listeners.ts';
 import { buildOpenApi } from './openapi.ts';
 import type { PageHandler } from './page.ts';
-import { defaultHeaders, Problem, refuseMalformed, refuseUpgrade, sendProblem, tooManyConnections } from './problem.ts';
+import {
+  defaultHeaders,
+  Problem,
+  refuseMalformed,
+  refuseUpgrade,
+  respondWithProblem,
+  sendProblem,
+  tooManyConnections,
+} from './problem.ts';
 import type { ServedNode } from './served-node.ts';
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 
@@ -170,6 +178,8 @@ function createApp(
     requestTimeout: requestMs,
     keepAliveTimeout: KEEP_ALIVE_MS,
     connectionsCheckingInterval: 1_000,
+    // Checked below, so that the limits count those requests too.
+    requireHostHeader: false,
     ...socketSettings,
   };
   // Clients without a certificate may still have a token.
@@ -190,13 +200,14 @@ function createApp(
         const others = pipelined.get(socket) ?? 0;
         const isWaiting = response.socket === null;
         // Node.js keeps an object for each chunk of a waiting request, however small the chunk is.
-        if (others >= MAX_PIPELINED_REQUESTS || (isWaiting && isChunked(request))) {
-          socket.destroy();
-          return;
-        }
+        if (others >= MAX_PIPELINED_REQUESTS || (isWaiting && isChunked(request))) return stopReading(socket);
         pipelined.set(socket, others + 1);
         response.on('close', () => pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1));
         const answer = (): void => {
+          if (request.headers.host === undefined && request.httpVersion === '1.1') {
+            response.setHeader('connection', 'close');
+            return respondWithProblem(response, new Problem('bad-request', 'The request has no Host header.'));
+          }
           if (answerDirectly(request, response)) return;
           discardUnusedBody(request, response, options.config);
           for (const [name, value] of headerFields) response.setHeader(name, value);
@@ -239,6 +250,14 @@ function createApp(
     readBody(payload, bodyBytes, (body) => (body === undefined ? refuse() : done(null, body)));
   });
   return app;
+}
+
+/** Ends a connection, and parses no more of what has arrived on it. Node.js has no public method for the second part. */
+function stopReading(socket: Duplex): void {
+  const parser: unknown = Reflect.get(socket, 'parser');
+  // For llhttp, -1 is an error.
+  if (typeof parser === 'object' && parser !== null) Reflect.set(parser, 'onIncoming', () => -1);
+  socket.destroy();
 }
 
 function isChunked({ headers }: IncomingMessage): boolean {

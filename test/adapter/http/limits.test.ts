@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { request } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
@@ -261,6 +262,24 @@ describe('A node', () => {
       expect(decodeClientFrame(packr.pack([value, new Date(0)]))).toEqual(refusal);
     }
   });
+
+  it.each(['Host: 127.0.0.1\r\n', ''])(
+    'parses no requests beyond the 17th of a pipeline, with the headers %j',
+    async (headers) => {
+      const node = await startServer();
+      const onParsed = vi.fn();
+      subscribe('http.server.request.start', onParsed);
+      const socket = connect(node.port, '127.0.0.1')
+        .on('error', () => undefined)
+        .resume();
+      socket.write(`GET /health HTTP/1.1\r\n${headers}\r\n`.repeat(30));
+      await new Promise((resolve) => socket.on('close', resolve));
+      unsubscribe('http.server.request.start', onParsed);
+      expect(onParsed.mock.calls.length).toBe(17);
+      expect((await fetch(`${node.url}/health`)).status).toBe(200);
+      await node.close();
+    },
+  );
 
   it('gives no place to backups that wait behind another response of their connection', async () => {
     const node = await startServer();
