@@ -101,7 +101,15 @@ export class NodeEventLoop {
     const { id, members, disks, disk, config, seed, recovered, nowUs, emit } = options;
     this.driver = new NodeDriver(
       {
-        raft: { ...raftConfigOf(id, config), members, disks, disk, commitDelayUs: COMMIT_DELAY_US },
+        raft: {
+          ...raftConfigOf(id, config),
+          members,
+          disks,
+          disk,
+          commitDelayUs: COMMIT_DELAY_US,
+          // The leader's quota limits the store. A node that refused a snapshot could never compact its log or catch up.
+          maxSnapshotBytes: Infinity,
+        },
         seed,
         nowUs: nowUs(),
         recovered,

@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { type EventLoopOptions, NodeEventLoop } from '../../src/host/node-event-loop.ts';
+import { MAX_SNAPSHOT_BYTES } from '../../src/raft/config.ts';
+import { configurationOf } from '../../src/raft/types.ts';
+import type { EventBody } from '../../src/timeline/event.ts';
+import { defaultRunConfig } from '../../src/timeline/run.ts';
+
+const members = ['n1', 'n2', 'n3'];
+
+/** The follower n1. Its clock stands still. */
+function createLoop(options: Partial<EventLoopOptions> = {}): NodeEventLoop {
+  return new NodeEventLoop({
+    id: 'n1',
+    members,
+    config: defaultRunConfig,
+    seed: 1,
+    recovered: { term: 0, votedFor: undefined, entries: [], atUs: -1 },
+    storage: { write: () => Promise.resolve() },
+    startedMs: 0,
+    nowUs: () => 0,
+    defer: queueMicrotask,
+    delay: () => () => undefined,
+    emit: () => undefined,
+    send: () => 'sent',
+    onIdle: () => undefined,
+    onFailure: ({ message }) => expect.unreachable(message),
+    ...options,
+  });
+}
+
+/** Returns the events of a follower that gets the first chunk of a snapshot. */
+async function receiveChunk(data: Uint8Array, totalBytes = data.length): Promise<readonly EventBody[]> {
+  const events: EventBody[] = [];
+  const loop = createLoop({ emit: (_atUs, event) => events.push(event) });
+  const snapshot = { lastIndex: 5, lastTerm: 1, configuration: configurationOf(members), totalBytes };
+  const chunk = { offset: 0, data, done: data.length === totalBytes };
+  await loop.command({
+    type: 'received',
+    from: 'n2',
+    message: { type: 'install-snapshot', term: 1, ...snapshot, ...chunk },
+  });
+  return events;
+}
+
+it('a real node accepts snapshots above the default limit of the core', async () => {
+  const events = await receiveChunk(new Uint8Array(1), MAX_SNAPSHOT_BYTES + 1);
+  expect(events.map(({ type }) => type)).toContain('snapshot-chunk-received');
+});
