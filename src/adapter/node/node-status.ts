@@ -3,6 +3,7 @@ import type { NodeEventLoop, NodeFailure } from '../../host/node-event-loop.ts';
 import type { Configuration, DiskId, NodeId, Role } from '../../raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
 import type { LinkStatus } from '../transport/peer-link.ts';
+import { countEventCharacters } from './text-size.ts';
 
 /** A connection to a peer. The replication fields are defined only on a leader. */
 interface PeerStatus extends LinkStatus {
@@ -144,16 +145,18 @@ const ignore = (): void => undefined;
 export const silentLogger: NodeLogger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 export const MAX_RECENT_EVENTS = 10_000;
-/** With more characters of values in them, fewer events are kept. */
-const MAX_RECENT_CHARACTERS = 8 * 1_048_576;
+/** With more characters of keys and values in them, fewer events are kept. */
+const MAX_RECENT_CHARACTERS = 4 * 1_048_576;
 
 /** Receives the events since its last call, in order. It must not throw. */
 export type EventListener = (events: readonly TimelineEvent[]) => void;
 
 /** A node's latest events, which it publishes to its listeners once a turn. */
 export class EventRing {
+  /** The events before `#events`. Dropping them all at once is cheaper than dropping one at a time. */
+  #older: readonly TimelineEvent[] = [];
   #events: TimelineEvent[] = [];
-  /** The characters of values in `#events`, about. */
+  /** The characters of keys and values in `#events`. A text counts for each event that holds it. */
   #characters = 0;
   #unpublished: TimelineEvent[] = [];
   readonly #listeners = new Set<EventListener>();
@@ -161,17 +164,16 @@ export class EventRing {
   add(event: TimelineEvent): void {
     this.#events.push(event);
     if (this.#listeners.size > 0) this.#unpublished.push(event);
-    // Values are in several events, but in memory once.
-    if (event.event.type === 'applied') this.#characters += event.event.change?.value?.length ?? 0;
-    // Dropping half of the array at once is cheaper than dropping one event at a time.
-    if (this.#events.length < 2 * MAX_RECENT_EVENTS && this.#characters < MAX_RECENT_CHARACTERS) return;
-    this.#events = this.#events.slice(-Math.min(MAX_RECENT_EVENTS, this.#events.length / 2));
-    this.#characters /= 2;
+    this.#characters += countEventCharacters(event.event);
+    if (this.#events.length < MAX_RECENT_EVENTS && this.#characters < MAX_RECENT_CHARACTERS) return;
+    this.#older = this.#events;
+    this.#events = [];
+    this.#characters = 0;
   }
 
   /** The last {@link MAX_RECENT_EVENTS} events, oldest first. */
   recent(): readonly TimelineEvent[] {
-    return this.#events.slice(-MAX_RECENT_EVENTS);
+    return [...this.#older, ...this.#events].slice(-MAX_RECENT_EVENTS);
   }
 
   /** Returns a function that unsubscribes. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { EventRing, MAX_RECENT_EVENTS } from '../../../src/adapter/node/node-status.ts';
-import type { TimelineEvent } from '../../../src/timeline/event.ts';
+import type { EventBody, TimelineEvent } from '../../../src/timeline/event.ts';
 
 const eventAt = (atUs: number): TimelineEvent => ({
   atUs,
@@ -33,5 +33,38 @@ describe('EventRing', () => {
     expect(recent).toHaveLength(MAX_RECENT_EVENTS);
     expect(recent[0]?.atUs).toBe(2 * MAX_RECENT_EVENTS + 2);
     expect(recent.at(-1)?.atUs).toBe(3 * MAX_RECENT_EVENTS + 1);
+  });
+});
+
+describe('EventRing with large values', () => {
+  const value = 'x'.repeat(65_536);
+  const operation = { type: 'compare-and-set', key: 'k', expected: value, value: '' } as const;
+  const command = { client: 'c', sequence: 1, firstUnanswered: 1, operation };
+  const entry = { type: 'command', index: 1, term: 1, command } as const;
+  const sent = {
+    type: 'message-sent',
+    messageId: 'm',
+    to: 'n2',
+    dueUs: 0,
+    delivery: 'sent',
+    isDuplicate: false,
+  } as const;
+  const outcome = { type: 'applied', index: 1, result: { type: 'mismatch', actual: value } } as const;
+
+  it.each<[string, EventBody]>([
+    [
+      'commands that changed nothing',
+      { type: 'applied', entry, result: undefined, change: undefined, isDuplicate: true },
+    ],
+    ['uncommitted entries', { type: 'entries-appended', entries: [entry], from: undefined }],
+    ['forwarded requests', { ...sent, message: { type: 'client-request', requestId: 'r', command } }],
+    ['replies', { ...sent, message: { type: 'client-reply', requestId: 'r', outcome } }],
+    ['reads', { type: 'read-answered', requestId: 'r', key: 'k', value, index: 1, via: 'stale' }],
+    ['restored stores', { type: 'store-restored', index: 1, entries: [['k', value]] }],
+  ])('keeps fewer events of %s', (_name, event) => {
+    const ring = new EventRing();
+    for (let atUs = 1; atUs <= 200; atUs++) ring.add({ atUs, actor: 'n1', event });
+    expect(ring.recent().length).toBeLessThanOrEqual(128);
+    expect(ring.recent().at(-1)?.atUs).toBe(200);
   });
 });
