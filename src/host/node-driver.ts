@@ -5,7 +5,7 @@ import { type RaftConfig, type RaftTiming, SNAPSHOT_CHUNK_BYTES } from '../raft/
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import { RaftNode } from '../raft/raft-node.ts';
 import { defaultRules, type Rules, rulesOf } from '../raft/rules.ts';
-import type { ActorId, EventBody, LinkMessage } from '../timeline/event.ts';
+import type { ActorId, EventBody, LinkMessage, ListedKeys } from '../timeline/event.ts';
 import type { RunConfig, SnapshotConfig } from '../timeline/run.ts';
 import { returnReply } from './link-message.ts';
 import { HeldMessages, WaitingWrites } from './write-queue.ts';
@@ -30,6 +30,8 @@ export interface DriverPorts {
   readonly startWrite: (nowUs: number, write: Persist) => void;
   /** Writes the data of a snapshot in advance. Then calls {@link NodeDriver.finishSnapshot}. Left out: the node continues at once. */
   readonly stageSnapshot?: (snapshot: TakenSnapshot) => void;
+  /** Lists the keys for the event `store-restored`. Left out: all of them. */
+  readonly listKeys?: (store: KvStateMachine) => ListedKeys;
   /** Returns true if the disks have no space for writes of clients. Left out: they always have. */
   readonly isDiskFull?: () => boolean;
   /** The core refused a command from outside. */
@@ -315,7 +317,8 @@ export class NodeDriver {
     }
     this.#machine = KvStateMachine.restore(read.state, this.#storeOptions);
     this.#snapshots.restored(data.length);
-    this.#ports.emit(nowUs, { type: 'store-restored', index, entries: [...this.#machine.entries()] });
+    const keys = this.#ports.listKeys?.(this.#machine) ?? { entries: [...this.#machine.entries()] };
+    this.#ports.emit(nowUs, { type: 'store-restored', index, ...keys });
   }
 
   #hold(nowUs: number, send: Extract<Effect, { type: 'send' }>): void {

@@ -11,6 +11,7 @@ import {
   type TakenSnapshot,
 } from './node-driver.ts';
 import type { NodeStorage, Persist, Recovered, StorageError } from './ports.ts';
+import { listFirstKeys } from './state-report.ts';
 
 /** At this many inputs a turn starts at once instead of waiting for more, so that memory stays bounded. */
 export const MAX_TURN_INPUTS = 4_096;
@@ -122,6 +123,7 @@ export class NodeEventLoop {
       {
         reading: (atUs) => atUs,
         emit,
+        listKeys: listFirstKeys,
         ...(options.isDiskFull && { isDiskFull: options.isDiskFull }),
         send: (atUs, to, message) => this.#send(atUs, to, message),
         startWrite: (atUs, write) => void this.#write(atUs, write),

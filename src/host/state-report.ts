@@ -1,7 +1,7 @@
 import type { KvStateMachine } from '../kv/state-machine.ts';
 import { type LogPlace, membersOf, type NodeId } from '../raft/types.ts';
 import type { RaftNode } from '../raft/raft-node.ts';
-import type { NodeStateReport, PeerView } from '../timeline/event.ts';
+import type { ListedKeys, NodeStateReport, PeerView } from '../timeline/event.ts';
 
 /** The most entries, from the end of the log, and the most keys in a report. */
 export const MAX_REPORT_ENTRIES = 1_000;
@@ -76,6 +76,13 @@ function endOfLog({ log }: RaftNode, maxCharacters: number): Pick<NodeStateRepor
   }
   const base: LogPlace = { index: first - 1, term: log.termAt(first - 1) ?? 0 };
   return { base, entries: log.slice(first, log.lastIndex) };
+}
+
+/** Lists as many keys as a report does. An event with all of them would keep a replaced store in memory. */
+export function listFirstKeys(store: KvStateMachine): ListedKeys {
+  const entries = firstKeysOf(store, MAX_REPORT_CHARACTERS / 2);
+  const omitted = store.size - entries.length;
+  return omitted > 0 ? { entries, omitted } : { entries };
 }
 
 function firstKeysOf(store: KvStateMachine, maxCharacters: number): NodeStateReport['store'] {

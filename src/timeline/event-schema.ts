@@ -204,7 +204,11 @@ const host = {
   'torn-write-dropped': of('torn-write-dropped', { index: whole }),
   'request-forwarded': of('request-forwarded', { requestId: shortName, client: actorName, to: nodeName, rule }),
   'outbox-overflow': of('outbox-overflow', { count: whole }),
-  'store-restored': of('store-restored', { index: whole, entries: v.array(v.tuple([anyText, anyText])) }),
+  'store-restored': of('store-restored', {
+    index: whole,
+    entries: v.array(v.tuple([anyText, anyText])),
+    omitted: v.exactOptional(whole),
+  }),
   'clock-changed': of('clock-changed', {
     deadlineUs: anyMoment,
     heldUntilUs: maybe(anyMoment),

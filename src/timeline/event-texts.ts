@@ -153,8 +153,8 @@ const store = {
     }
     return `${applies}: ${result === undefined ? 'nothing changes' : describeResult(result)}`;
   },
-  'store-restored': ({ index, entries }, node) =>
-    `${node} restores its store from the snapshot up to index ${index}: ${pluralize(entries.length, 'key')}`,
+  'store-restored': ({ index, entries, omitted = 0 }, node) =>
+    `${node} restores its store from the snapshot up to index ${index}: ${pluralize(entries.length + omitted, 'key')}`,
   'read-answered': ({ key, value, index, via }, node) => {
     const answer = `${shown(key)} ${value === undefined ? 'is absent' : `= ${shown(value)}`}`;
     return `${node} answers a read at index ${index}: ${answer}${via === 'stale' ? ' (stale read, may be out of date)' : ''}`;

@@ -26,6 +26,13 @@ export interface NamedMessage {
 /** A message as it is in a timeline. */
 export type AnyMessage = Exclude<LinkMessage, InstallSnapshot> | ChunkSummary | NamedMessage;
 
+/** The keys and values of a store, in order. */
+export interface ListedKeys {
+  readonly entries: readonly (readonly [key: string, value: string])[];
+  /** How many further keys a real node leaves out. */
+  readonly omitted?: number;
+}
+
 /** The events of a node's host and state machine. Times are virtual microseconds. */
 export type HostEvent =
   /**
@@ -61,12 +68,8 @@ export type HostEvent =
     }
   /** The node dropped the oldest `count` messages that waited for its disk, because too many waited. */
   | { readonly type: 'outbox-overflow'; readonly count: number }
-  /** The node replaced its store by the snapshot up to `index`, which holds these entries in this order. */
-  | {
-      readonly type: 'store-restored';
-      readonly index: number;
-      readonly entries: readonly (readonly [key: string, value: string])[];
-    }
+  /** The node replaced its store by the snapshot up to `index`. */
+  | ({ readonly type: 'store-restored'; readonly index: number } & ListedKeys)
   /** The node's clock was changed, which moves its deadlines. Undefined: there is no such deadline. */
   | {
       readonly type: 'clock-changed';

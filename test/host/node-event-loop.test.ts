@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { type EventLoopOptions, NodeEventLoop } from '../../src/host/node-event-loop.ts';
+import { MAX_REPORT_KEYS } from '../../src/host/state-report.ts';
+import { SnapshotWriter } from '../../src/kv/store-snapshot.ts';
 import { MAX_SNAPSHOT_BYTES } from '../../src/raft/config.ts';
 import { configurationOf } from '../../src/raft/types.ts';
 import type { EventBody } from '../../src/timeline/event.ts';
@@ -45,4 +47,13 @@ async function receiveChunk(data: Uint8Array, totalBytes = data.length): Promise
 it('a real node accepts snapshots above the default limit of the core', async () => {
   const events = await receiveChunk(new Uint8Array(1), MAX_SNAPSHOT_BYTES + 1);
   expect(events.map(({ type }) => type)).toContain('snapshot-chunk-received');
+});
+
+it('a real node lists only the first keys of a restored store, and counts the others', async () => {
+  const keys = Array.from({ length: MAX_REPORT_KEYS + 2 }, (_, at) => `k${at}`);
+  const writer = new SnapshotWriter({ lastApplied: 5, keys, values: keys, sessions: [] });
+  let data = writer.step();
+  while (data === undefined) data = writer.step();
+  const restored = (await receiveChunk(data)).find((event) => event.type === 'store-restored');
+  expect([restored?.entries.length, restored?.omitted]).toEqual([MAX_REPORT_KEYS, 2]);
 });

@@ -176,7 +176,8 @@ export class SnapshotEqualsLog implements Invariant {
       this.#storeOf(cluster).apply(entry.index, change);
       return undefined;
     },
-    'store-restored': ({ index, entries }, { event: { actor } }, cluster) => {
+    'store-restored': ({ index, entries, omitted = 0 }, { event: { actor } }, cluster) => {
+      if (omitted > 0) return undefined;
       this.checkCount += 1;
       const difference = compareStore(this.#storeOf(cluster), index, entries, cluster.isPartial);
       if (difference === undefined) return undefined;

@@ -534,6 +534,10 @@ const good: readonly Case[] = [
     () => appliedWrite().emit('n3', { type: 'store-restored', index: 1, entries: [] }),
   ],
   [
+    'a restored store whose keys are omitted',
+    () => appliedWrite().emit('n3', { type: 'store-restored', index: 2, entries: [], omitted: 1 }),
+  ],
+  [
     'one new voter',
     () =>
       committedNoOp().emit('n1', {
