@@ -193,6 +193,8 @@ export class NodeDriver {
 
   /** Starts a snapshot of the current store. The core refuses it if nothing was applied since the last one. */
   takeSnapshot(nowUs: number): void {
+    // On a real disk, the snapshot in progress serves this request too, because each one takes as much space as the store.
+    if (this.#ports.stageSnapshot !== undefined && this.#snapshots.isWriting) return;
     this.#snapshots.begin(this.#machine, nowUs);
     this.continueSnapshot(nowUs);
   }
@@ -370,6 +372,10 @@ export class SnapshotMaker {
   /** When the next slice is due; Infinity if there is none. */
   get dueUs(): number {
     return this.#writing?.dueUs ?? Infinity;
+  }
+
+  get isWriting(): boolean {
+    return this.#writing !== undefined;
   }
 
   applied(entry: Entry): void {

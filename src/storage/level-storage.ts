@@ -75,6 +75,8 @@ export class LevelStorage implements NodeStorage {
   #failure: StorageError | undefined;
   /** The snapshot whose data is on the disk already. */
   #staged: StagedSnapshot | undefined;
+  /** The number of parts of each staged snapshot that no write refers to yet, by its index. */
+  readonly #stagedParts = new Map<number, number>();
   /** Resolves when all requested writes have ended. Never rejects. */
   #idle: Promise<unknown> = Promise.resolve();
 
@@ -164,6 +166,7 @@ export class LevelStorage implements NodeStorage {
       await this.#commit(() => piece, UNORDERED);
     }
     this.#staged = snapshot;
+    this.#stagedParts.set(index, parts);
   }
 
   /** Damages the disk as a hardware fault would. No node may use it meanwhile. */
@@ -247,7 +250,7 @@ export class LevelStorage implements NodeStorage {
     const operations = (): RecordOperation[] => [
       ...(before.torn === undefined ? [] : [{ type: 'del', key: before.torn } as const]),
       ...replacedParts(before.snapshot, after.snapshot),
-      ...(snapshot === undefined ? [] : this.#finishStaging(snapshot)),
+      ...(snapshot === undefined ? [] : [...this.#dropStagedBefore(snapshot), ...this.#finishStaging(snapshot)]),
       ...logOperations(write, before, after),
     ];
     await this.#commit(operations, options);
@@ -262,11 +265,19 @@ export class LevelStorage implements NodeStorage {
     // The next snapshot may be on the disk already.
     if (staged !== undefined && staged.index > snapshot.index) return putParts();
     this.#staged = undefined;
-    if (staged?.data === snapshot.data) return [];
-    if (staged === undefined || staged.index === snapshot.index) return putParts();
-    // The node has received a newer snapshot than the one that it was taking.
-    const unused = Array.from({ length: countParts(staged.data) }, (_, part) => partKey(staged.index, part));
-    return [...unused.map((key) => ({ type: 'del', key }) as const), ...putParts()];
+    return staged?.data === snapshot.data ? [] : putParts();
+  }
+
+  /** Returns the operations that delete older staged snapshots, such as one that a snapshot from the leader has overtaken. */
+  #dropStagedBefore(snapshot: Snapshot): RecordOperation[] {
+    const operations: RecordOperation[] = [];
+    this.#stagedParts.delete(snapshot.index);
+    for (const [index, parts] of this.#stagedParts) {
+      if (index > snapshot.index) continue;
+      this.#stagedParts.delete(index);
+      for (let part = 0; part < parts; part += 1) operations.push({ type: 'del', key: partKey(index, part) });
+    }
+    return operations;
   }
 
   async #commit(operations: () => RecordOperation[], options: WriteOptions = {}): Promise<void> {

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { type EventLoopOptions, NodeEventLoop } from '../../src/host/node-event-loop.ts';
 import { MAX_REPORT_KEYS } from '../../src/host/state-report.ts';
 import { SnapshotWriter } from '../../src/kv/store-snapshot.ts';
@@ -56,4 +56,12 @@ it('a real node lists only the first keys of a restored store, and counts the ot
   while (data === undefined) data = writer.step();
   const restored = (await receiveChunk(data)).find((event) => event.type === 'store-restored');
   expect([restored?.entries.length, restored?.omitted]).toEqual([MAX_REPORT_KEYS, 2]);
+});
+
+it('a real node starts no snapshot while it stages one', () => {
+  const stageSnapshot = vi.fn<() => Promise<void>>(() => Promise.resolve());
+  const { driver } = createLoop({ storage: { write: () => Promise.resolve(), stageSnapshot } });
+  driver.takeSnapshot(0);
+  driver.takeSnapshot(0);
+  expect(stageSnapshot).toHaveBeenCalledOnce();
 });

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openDirectoryStorage } from '../../../src/adapter/node/node-disk.ts';
 import { JournaledDatabase } from '../../../src/adapter/node/journaled-database.ts';
 import { configurationOf, type Snapshot } from '../../../src/raft/types.ts';
+import { partKey } from '../../../src/storage/codec.ts';
 import { describeNodeStorage } from '../../storage/acceptance.ts';
 import { rawRecords } from '../../storage/raw-records.ts';
 
@@ -68,6 +69,22 @@ describe('openDirectoryStorage', () => {
     bytes.fill(0xff, 0, 20);
     await writeFile(file, bytes);
     await expect(openDirectoryStorage(path, owner)).rejects.toMatchObject({ name: 'StorageError', reason: 'corrupt' });
+  });
+
+  it('deletes all older staged snapshots when it writes a snapshot', async () => {
+    const data = new Uint8Array(10);
+    const place = { index: 3, term: 1 };
+    const snapshot = { ...place, configuration: configurationOf(['n3']), data };
+    const write = { term: 1, votedFor: undefined, truncateFrom: undefined, entries: [], atUs: 0 };
+    const storage = await openDirectoryStorage(path, owner);
+    await storage.load();
+    for (const index of [1, 2, 3]) await storage.stageSnapshot({ index, data });
+    await storage.write({ ...write, snapshot, compactTo: place });
+    await storage.close();
+    const again = await openDirectoryStorage(path, owner);
+    const records = await again.readRecords();
+    await again.close();
+    expect([1, 2, 3].filter((index) => records.has(partKey(index, 0)))).toEqual([3]);
   });
 
   it('keeps the data of a snapshot that is staged before an earlier one is written', async () => {
