@@ -6,11 +6,14 @@ import type { NodeId } from '../../raft/types.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { ServedNode } from '../http/served-node.ts';
 import { OWN_CLIENT_PREFIX } from '../node/pending-requests.ts';
+import { countOperationCharacters, MAX_WAITING_CHARACTERS } from '../node/text-size.ts';
 
 interface PendingRequest {
   readonly isRead: boolean;
   /** The node that got the request last. */
   sentTo: NodeId | undefined;
+  /** The characters of its keys and values, once for each caller that waits. */
+  characters: number;
   readonly resolvers: ((outcome: RequestOutcome) => void)[];
 }
 
@@ -23,6 +26,8 @@ const closedUnknown: RequestOutcome = {
   reason: 'The client was closed before the reply, so the write may still happen.',
 };
 
+const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
+
 interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send'> {
   /** Must pass replies, if any come, to {@link AsyncClient.handleReply}. */
   readonly send: (to: NodeId, message: ClientRequest | ClientRead) => void;
@@ -34,6 +39,7 @@ export class AsyncClient {
   readonly #clerk: RealTimeClerk;
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
+  #pendingCharacters = 0;
   #isClosed = false;
   #endIdleWait = (): void => undefined;
 
@@ -52,6 +58,7 @@ export class AsyncClient {
         if (event.type !== 'request-ended') return;
         const request = this.#pending.get(event.requestId);
         this.#pending.delete(event.requestId);
+        this.#pendingCharacters -= request?.characters ?? 0;
         for (const resolve of request?.resolvers ?? []) resolve(event.outcome);
         if (this.#pending.size === 0) this.#endIdleWait();
       },
@@ -71,11 +78,24 @@ export class AsyncClient {
       ownNumber === undefined ? `${this.#name}-${this.#requestCount}` : `${ownNumber.client}#${ownNumber.sequence}`;
     return new Promise((resolve) => {
       const pending = this.#pending.get(requestId);
+      if (this.#pendingCharacters >= MAX_WAITING_CHARACTERS) {
+        // The request that this one repeats may still be applied.
+        resolve({ type: pending === undefined ? 'failed' : 'unknown', reason: TOO_MUCH_DATA });
+        return;
+      }
+      const characters = countOperationCharacters(operation);
+      this.#pendingCharacters += characters;
       if (pending !== undefined) {
+        pending.characters += characters;
         pending.resolvers.push(resolve);
         return;
       }
-      this.#pending.set(requestId, { isRead: operation.type === 'get', sentTo: undefined, resolvers: [resolve] });
+      this.#pending.set(requestId, {
+        isRead: operation.type === 'get',
+        sentTo: undefined,
+        characters,
+        resolvers: [resolve],
+      });
       this.#clerk.submit(requestId, operation, ownNumber);
     });
   }
@@ -131,11 +151,13 @@ export function localClient(
     readMode: run.reads ?? 'follower',
     maxInFlight: limits.waiting,
     maxQueued: limits.waiting,
-    send: (to, message) =>
+    send: (to, message) => {
+      // The listener stays if the reply is lost, so it must not refer to the message and its value.
+      const { requestId } = message;
       node.request(asAnswerableBy(message, node.core.leader === node.id), (outcome, answeredBy) => {
-        const { requestId } = message;
         client.handleReply(to, { type: 'client-reply', requestId, outcome, ...(answeredBy && { answeredBy }) });
-      }),
+      });
+    },
   });
   let knownLeader = node.core.leader;
   node.subscribe(() => {

@@ -40,6 +40,7 @@ import {
   type SnapshotResult,
   SnapshotWaiters,
 } from './pending-requests.ts';
+import { countMessageCharacters, MAX_WAITING_CHARACTERS } from './text-size.ts';
 import { monotonicNowUs, processTimers } from './thread-timers.ts';
 
 /** How long a leader that closes waits for another leader, and how often it checks, milliseconds. */
@@ -108,6 +109,8 @@ export class ClusterNode {
   readonly #ownAddresses: readonly string[];
   /** The voters of a new cluster. */
   readonly #members: readonly NodeId[];
+  /** The characters in the requests of local clients since the node was last idle. */
+  #requestCharacters = 0;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
 
@@ -197,6 +200,7 @@ export class ClusterNode {
       send: (envelope) => this.#send(envelope),
       flush: () => this.transport.flush(),
       onIdle: () => {
+        this.#requestCharacters = 0;
         if (this.#unnamedLearners.size > 0) this.#nameLearners();
         this.#events.publish();
         this.#clientRequests.deliver();
@@ -270,6 +274,11 @@ export class ClusterNode {
       return () => undefined;
     const requestId = clusterRequestId(requester, message.requestId);
     const cancel = this.#clientRequests.add(requestId, onReply, requester);
+    if (this.#requestCharacters >= MAX_WAITING_CHARACTERS) {
+      this.#clientRequests.resolve({ type: 'client-reply', requestId, outcome: { type: 'busy' } });
+      return cancel;
+    }
+    this.#requestCharacters += countMessageCharacters(message);
     this.#eventLoop.push({ type: 'received', from: LOCAL_CLIENT, message: { ...message, requestId } });
     return cancel;
   }

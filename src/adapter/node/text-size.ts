@@ -1,9 +1,13 @@
+import { getHeapStatistics } from 'node:v8';
 import type { OperationResult } from '../../kv/command.ts';
 import { isRecord } from '../../kv/limits.ts';
 import type { Entry } from '../../raft/types.ts';
 import type { AnyMessage, EventBody } from '../../timeline/event.ts';
 
 // Counts the characters of keys and values, to limit memory. It runs for every write, so it only reads lengths.
+
+/** The most characters in a queue of requests: a twentieth of the heap, at two bytes a character. */
+export const MAX_WAITING_CHARACTERS = getHeapStatistics().heap_size_limit / 40;
 
 export function countEventCharacters(event: EventBody): number {
   if (event.type === 'message-sent') return countMessageCharacters(event.message);
