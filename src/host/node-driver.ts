@@ -242,6 +242,8 @@ export class NodeDriver {
   /** The leader decides before the entry exists, so that all replicas apply the same. Reads, deletes and retries still work. */
   #refuseWithoutSpace(command: LogCommand, quotaBytes = Infinity): FullOutcome | undefined {
     if (this.#core.role !== 'leader' || !('operation' in command)) return undefined;
+    // If clients write faster than a real disk takes snapshots, the log outgrows the memory.
+    if (this.#snapshots.isBehind && this.#ports.stageSnapshot !== undefined) return { type: 'busy' };
     const { bytes, sessionBytes } = this.#machine;
     // If all writes were refused, the time in the log would stand still, and the store would never forget unused clients.
     const isOver = bytes >= quotaBytes && !this.#machine.forgetsClientsAt(command.atUs);
@@ -376,6 +378,11 @@ export class SnapshotMaker {
 
   get isWriting(): boolean {
     return this.#writing !== undefined;
+  }
+
+  /** True if the bytes for the next snapshot were applied before the current one is complete. */
+  get isBehind(): boolean {
+    return this.isWriting && this.#bytes >= (this.#config?.everyBytes ?? Infinity);
   }
 
   applied(entry: Entry): void {

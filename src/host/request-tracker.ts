@@ -10,7 +10,7 @@ import type { KvStateMachine } from '../kv/state-machine.ts';
 type Accepted = Extract<Effect, { readonly type: 'proposal-accepted' }>;
 type Refused = Extract<Effect, { readonly type: 'proposal-refused' }>;
 
-export type FullOutcome = Extract<ClientReply['outcome'], { readonly type: 'full' }>;
+export type FullOutcome = Extract<ClientReply['outcome'], { readonly type: 'full' | 'busy' }>;
 
 export interface ProposalTrackerPorts {
   readonly leader: () => NodeId | undefined;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type DriverPorts, NodeDriver, raftConfigOf } from '../../src/host/node-driver.ts';
+import { type DriverPorts, NodeDriver, raftConfigOf, type TakenSnapshot } from '../../src/host/node-driver.ts';
 import { StorageError } from '../../src/host/ports.ts';
 import type { Persist } from '../../src/host/ports.ts';
 import type { ClientRequest } from '../../src/kv/client-message.ts';
@@ -153,4 +153,35 @@ it('a leader appends no request for a session if sessions open by themselves', (
   const message = { type: 'client-request', requestId: 'r', command: { type: 'open-session', client: 'c1' } } as const;
   driver.handle(5, [{ type: 'received', from: 'c1', message }]);
   expect(driver.core.log.lastIndex).toBe(1);
+});
+
+it('a leader is busy while its snapshots are behind its log', () => {
+  const outcomes: string[] = [];
+  const staged: TakenSnapshot[] = [];
+  const ports: DriverPorts = {
+    reading: (nowUs) => nowUs,
+    emit: () => undefined,
+    send: (_nowUs, _to, message) => {
+      if (message.type === 'client-reply') outcomes.push(message.outcome.type);
+    },
+    startWrite: () => undefined,
+    stageSnapshot: (taken) => staged.push(taken),
+  };
+  const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 1 });
+  const snapshot = { everyBytes: 1, keepEntries: 0 };
+  const driver = new NodeDriver(
+    { raft, seed: 1, nowUs: 0, recovered: nothing, store: {}, forwarding: false, snapshot },
+    ports,
+  );
+  const submit = (sequence: number): void => {
+    driver.handle(5, [{ type: 'received', from: 'c1', message: write(sequence) }]);
+    driver.written(5);
+  };
+  elect(driver);
+  submit(1);
+  submit(2);
+  for (const taken of staged.splice(0)) driver.finishSnapshot(5, taken);
+  driver.written(5);
+  submit(2);
+  expect(outcomes).toEqual(['applied', 'busy', 'applied']);
 });
