@@ -270,8 +270,9 @@ export class ClusterNode {
    */
   request(message: ClientRequest | ClientRead, onReply: ReplyListener, requester = ''): () => void {
     // With the name of a node's own client, another one could make all writes through that node look like repeats.
-    if (requester !== '' && 'command' in message && message.command.client.startsWith(OWN_CLIENT_PREFIX))
+    if (requester !== '' && 'command' in message && message.command.client.startsWith(OWN_CLIENT_PREFIX)) {
       return () => undefined;
+    }
     const requestId = clusterRequestId(requester, message.requestId);
     const cancel = this.#clientRequests.add(requestId, onReply, requester);
     if (this.#requestCharacters >= MAX_WAITING_CHARACTERS) {
