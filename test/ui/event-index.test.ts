@@ -1,5 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { playRun } from '../../src/sim/simulator.ts';
+import { defaultRunConfig, RUN_VERSION } from '../../src/timeline/run.ts';
+import { Timeline } from '../../src/timeline/timeline.ts';
 import type { TimelineEvent } from '../../src/timeline/event.ts';
 import { noOp } from '../timeline/samples.ts';
 import { type EventFilter, EventIndex, type EventSource, everything, judge } from '../../src/ui/panels/event-index.ts';
@@ -247,4 +250,13 @@ describe('the index of events', () => {
     expect(find('x=')).toEqual([1, 2]);
     expect(find('x=5')).toEqual([]);
   });
+});
+
+test.each(['No commits', 'no leader for'])('a search for "%s" finds an election by the text of its row', (text) => {
+  const run = { format: 'whitewater-run', version: RUN_VERSION, seed: 5, config: defaultRunConfig } as const;
+  const timeline = new Timeline(defaultRunConfig);
+  timeline.append(playRun({ ...run, actions: [], untilUs: 1_000_000 }));
+  const index = new EventIndex(timeline, { ...everything, text });
+  index.advance(1, () => 0);
+  expect(timeline.at(index.at(0) ?? 0)?.event.type).toBe('became-leader');
 });

@@ -111,5 +111,5 @@ test('the header does not blame a lost quorum on the change of leader', async ()
   await act(() => drawn.control.heal());
   await drawn.playTo(5_000);
   const cost = await drawn.until(() => drawn.root.querySelector('.header-tagline button'));
-  expect(cost.textContent).toMatch(/^A lost quorum and an election stopped/);
+  expect(cost.textContent).toMatch(/^A lost quorum stopped/);
 });

@@ -1,7 +1,8 @@
 import type { Timeline } from '../../timeline/timeline.ts';
-import { describe, type EventKind, kindOf } from '../../timeline/describe.ts';
+import { describe, describeLeaderChange, type EventKind, kindOf } from '../../timeline/describe.ts';
 import { isNoise, repeatsAppend } from '../../timeline/step.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../timeline/event.ts';
+import { type LeaderChange, leaderChangeAt } from '../../timeline/view.ts';
 import type { Operation } from '../../kv/command.ts';
 import { parseCommand } from '../../kv/limits.ts';
 import type { Entry } from '../../raft/types.ts';
@@ -10,7 +11,7 @@ import type { Entry } from '../../raft/types.ts';
 const SLICE_EVENTS = 256;
 
 /** The part of a {@link Timeline} that an index reads. */
-export type EventSource = Pick<Timeline, 'first' | 'length' | 'at'> & Partial<Pick<Timeline, 'viewAfter'>>;
+export type EventSource = Pick<Timeline, 'first' | 'length' | 'at'> & Partial<Pick<Timeline, 'view' | 'viewAfter'>>;
 
 /**
  * Finds the events of a timeline that a filter shows. It searches in steps, from its start position forward to new events and
@@ -104,10 +105,15 @@ export class EventIndex {
     return node?.log.slice(event.fromIndex - node.base.index - 1).toArray();
   }
 
+  #changeAt(event: TimelineEvent): LeaderChange | undefined {
+    const view = event.event.type === 'became-leader' ? this.#source.view : undefined;
+    return view && leaderChangeAt(view, event);
+  }
+
   #search(from: number, to: number): void {
     for (let position = from; position < to; position++) {
       const event = this.#source.at(position);
-      const verdict = event && judge(this.filter, event, this.#deletedBy(event, position));
+      const verdict = event && judge(this.filter, event, this.#deletedBy(event, position), this.#changeAt(event));
       const isRepeat = verdict === 'shown' && !this.filter.noise && repeatsAppend(this.#source, position);
       if (verdict === 'folded' || isRepeat) this.#folded.add(position);
       else if (verdict === 'shown') this.#shown.add(position);
@@ -293,8 +299,18 @@ function parseSearch(filter: EventFilter): readonly (string | EventQuery)[] {
   return parts;
 }
 
+/** The text of an election in the list. */
+export function describeElectionRow(change: LeaderChange): string {
+  return `${change.leader} leads term ${change.term}. ${describeLeaderChange(change)}`;
+}
+
 /** `folded`: a heartbeat that would match otherwise. The cheapest tests come first. */
-export function judge(filter: EventFilter, event: TimelineEvent, deleted?: readonly Entry[]): Verdict {
+export function judge(
+  filter: EventFilter,
+  event: TimelineEvent,
+  deleted?: readonly Entry[],
+  change?: LeaderChange,
+): Verdict {
   if (filter.actors.size > 0 && !filter.actors.has(event.actor)) return 'hidden';
   if (filter.kinds.size > 0 && !filter.kinds.has(kindOf(event.event))) return 'hidden';
   const noise = !filter.noise && isNoise(event.event, undefined);
@@ -305,8 +321,11 @@ export function judge(filter: EventFilter, event: TimelineEvent, deleted?: reado
   const [first] = parts;
   if (parts.length === 1 && typeof first === 'function') return first(event.event, deleted) ? 'shown' : 'hidden';
   const { text, section = '' } = describe(event);
+  // The row gets its time without commits only later, at the first commit.
+  const row = change === undefined ? '' : ` ${describeElectionRow(change)} no commits for`;
   // The logs, the diagram and the requests have this word for deleted entries.
-  const words = `${text} ${section}${event.event.type === 'entries-truncated' ? ' overwritten' : ''}`.toLowerCase();
+  const words =
+    `${text} ${section}${row}${event.event.type === 'entries-truncated' ? ' overwritten' : ''}`.toLowerCase();
   const isFound =
     words.includes(filter.text.toLowerCase()) ||
     parts.every((part) => (typeof part === 'string' ? words.includes(part) : part(event.event, deleted)));

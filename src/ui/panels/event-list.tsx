@@ -17,7 +17,7 @@ import { causeOf } from '../../timeline/causes.ts';
 import { describe, describeLeaderChange } from '../../timeline/describe.ts';
 import type { TimelineEvent } from '../../timeline/event.ts';
 import { useActions, usePlayground, usePlaygroundStore, useScheduler } from '../hooks.ts';
-import { type EventFilter, EventIndex, type EventSource } from './event-index.ts';
+import { describeElectionRow, type EventFilter, EventIndex, type EventSource } from './event-index.ts';
 import { countOf, secondsOf } from '../../timeline/words.ts';
 import { BreakMenu } from '../actions/action-menu.tsx';
 import { WhatIfButton } from '../runs/branch-items.tsx';
@@ -312,9 +312,7 @@ const EventRow = memo(function EventRow({ event, leaderChange, position, row, to
         {actorOf(event, isFile)}
       </span>
       <span className="event-text one-line">
-        {leaderChange === undefined
-          ? text
-          : `${leaderChange.leader} leads term ${leaderChange.term}. ${describeLeaderChange(leaderChange)}`}
+        {leaderChange === undefined ? text : describeElectionRow(leaderChange)}
       </span>
       <span className="event-section">
         {leaderChange !== undefined && <WatchAgain change={leaderChange} isShort />}

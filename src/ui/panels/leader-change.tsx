@@ -113,7 +113,7 @@ export function Outage({ change }: { readonly change: LeaderChange }) {
   const { committedUs = change.electedUs, lostUs } = change;
   const isPreventable = useMemo(() => findDisruption(timeline, change) !== undefined, [timeline, change]);
   const cause = useMemo(
-    () => (lackedQuorum(timeline, change) ? 'A lost quorum and an election' : 'The last change of leader'),
+    () => (lackedQuorum(timeline, change) ? 'A lost quorum' : 'The last change of leader'),
     [timeline, change],
   );
   return (
