@@ -416,5 +416,5 @@ export async function loadChunk<Part>(loading: Promise<Part>): Promise<Part> {
   }
 }
 
-/** The start of {@link ClockStatus.busy} while undo replays the run. */
+/** The prefix of {@link ClockStatus.busy} while undo replays the run. */
 export const GOING_BACK = 'going back';

@@ -34,6 +34,17 @@ export function findAffectedRequests(timeline: Timeline, change: LeaderChange): 
   return requests;
 }
 
+/** Counts a request once if it was open at the election and failed before the first commit, unless its events are dropped. */
+export function countAffectedRequests(timeline: Timeline, change: LeaderChange): number {
+  const { electedUs, committedUs = electedUs, waiting, failed } = change;
+  if (failed === 0) return waiting;
+  const inBoth = findAffectedRequests(timeline, change).filter(
+    ({ submittedUs, endedUs = Infinity, outcome }) =>
+      submittedUs < electedUs && endedUs > electedUs && endedUs <= committedUs && outcome?.type !== 'committed',
+  );
+  return waiting + failed - inBoth.length;
+}
+
 /** Reads from the end of the change backwards, until it has found as many requests as the change counts. */
 function searchBackwards(timeline: Timeline, change: LeaderChange): readonly AffectedRequest[] {
   const ends = new Map<string, RequestEnd>();

@@ -7,7 +7,7 @@ import {
   type LeaderChange,
   MAX_LEADER_CHANGES,
   MAX_MISDIRECTED,
-  MAX_MISDIRECTED_US,
+  MISDIRECTED_WINDOW_US,
   nodeDraft,
   openDraft,
   type View,
@@ -243,7 +243,7 @@ function countRetry(
   const last = leaderChanges.at(-1);
   if (last === undefined) return;
   const isMisdirected = event.node !== last.leader && event.node === leaderChanges.at(-2)?.leader;
-  if (event.attempt === 1 && isMisdirected && atUs < last.electedUs + MAX_MISDIRECTED_US) {
+  if (event.attempt === 1 && isMisdirected && atUs < last.electedUs + MISDIRECTED_WINDOW_US) {
     draft.traffic = { ...traffic, misdirected: [...traffic.misdirected, event.requestId].slice(-MAX_MISDIRECTED) };
   } else if (event.attempt === 2 && traffic.misdirected.includes(event.requestId)) {
     draft.leaderChanges = [

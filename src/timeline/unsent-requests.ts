@@ -1,4 +1,4 @@
-import { type AffectedRequest, findAffectedRequests } from './affected-requests.ts';
+import { type AffectedRequest, countAffectedRequests, findAffectedRequests } from './affected-requests.ts';
 import { type Load, loadClients, MAX_PENDING_LOAD } from './load.ts';
 import type { Timeline } from './timeline.ts';
 import type { LeaderChange } from './view.ts';
@@ -22,11 +22,12 @@ export function estimateUnsent(timeline: Timeline, change: LeaderChange): number
   const requests = findAffectedRequests(timeline, change);
   const known = estimates.get(requests);
   if (known !== undefined) return known;
-  const { lostUs, electedUs, committedUs = electedUs, waiting, failed } = change;
+  const { lostUs, electedUs, committedUs = electedUs } = change;
+  const affected = countAffectedRequests(timeline, change);
   // Without the events only the outage is known, and not how much longer the clients waited.
   const count =
-    timeline.dropped > 0 && requests.length < waiting + failed
-      ? sum(loads.map((load) => load.clients * countDue(load, lostUs, committedUs))) - waiting - failed
+    timeline.dropped > 0 && requests.length < affected
+      ? sum(loads.map((load) => load.clients * countDue(load, lostUs, committedUs))) - affected
       : sum(
           loads.flatMap((load) =>
             loadClients(load).map((id) =>

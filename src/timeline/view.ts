@@ -76,15 +76,15 @@ export interface LeaderChange {
   readonly committedUs: number | undefined;
   /** The requests that had no outcome when the leader was elected, and those in `retried`. */
   readonly waiting: number;
-  /** The requests that still went to the former leader, up to {@link MAX_MISDIRECTED_US} after the election, and were sent again. */
+  /** The requests that still went to the former leader, up to {@link MISDIRECTED_WINDOW_US} after the election, and were sent again. */
   readonly retried: number;
   /** The requests that failed, or ended with an unknown outcome, from `lostUs` to `committedUs`. */
   readonly failed: number;
 }
 
 export const MAX_LEADER_CHANGES = 400;
-/** Later requests are no cost of a change of leader, because reads that ask all nodes in turn would count for ever. */
-export const MAX_MISDIRECTED_US = 5_000_000;
+/** How long after an election a request to the former leader counts as delayed by the change. */
+export const MISDIRECTED_WINDOW_US = 5_000_000;
 /** As many as the largest load can have open. */
 export const MAX_MISDIRECTED = 400;
 

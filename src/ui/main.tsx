@@ -34,7 +34,7 @@ interface StartOptions {
 function start(control: ClusterControl, options: StartOptions = {}): WiredPlayground {
   // A reload keeps the speed and the pause of this tab's cluster. A real cluster has its own.
   const speed = Number(recall('speed', 'sessionStorage'));
-  const resume = (kept: ClusterControl, shouldPause = false): void => {
+  const restoreClock = (kept: ClusterControl, shouldPause = false): void => {
     const { attempt, notify } = playground.actions;
     if (speed > 0) attempt(() => kept.speed(speed));
     if (kept === control && options.isNew === true) return;
@@ -51,11 +51,11 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     ...options,
     createOwn() {
       const own = createWorkerCluster();
-      resume(own);
+      restoreClock(own);
       return own;
     },
   });
-  if (options.real === undefined) resume(control, recall('playing', 'sessionStorage') === 'false');
+  if (options.real === undefined) restoreClock(control, recall('playing', 'sessionStorage') === 'false');
   addEventListener('pagehide', () => {
     const { clock } = playground.store.getState();
     if (clock.real !== undefined || clock.file !== undefined) return;

@@ -50,13 +50,13 @@ export function Onboarding() {
  */
 function Steps() {
   const actions = useActions();
-  const { stages, last, since, doneBefore } = useStages();
+  const { stages, last, sinceEventCount, doneBefore, doneInRun } = useStages();
   useEffect(() => {
     for (const id of stepIds) {
       if (stages[id].type === 'done') remember(MEMORY, [...new Set([...doneSteps(), id])].join(' '));
     }
   }, [stages]);
-  const isDone = (id: StepId): boolean => doneBefore.includes(id) || stages[id].type === 'done';
+  const isDone = (id: StepId): boolean => doneBefore.includes(id) || doneInRun.includes(id);
   // One step is explained at a time: the last one that began or ended, then one that still runs. An earlier outcome is old.
   const shownSteps = stepIds.every((id) => doneBefore.includes(id)) ? [] : stepIds;
   const explained =
@@ -81,7 +81,7 @@ function Steps() {
       )}
       <div className="onboarding-outcome">
         {explained !== undefined ? (
-          <Explanation id={explained} stage={stages[explained]} since={since} />
+          <Explanation id={explained} stage={stages[explained]} sinceEventCount={sinceEventCount} />
         ) : (
           !isOver && <p>Each takes a few seconds, and is explained here.</p>
         )}
@@ -125,8 +125,16 @@ function Step({ id, isOffered, isDone, isExplained }: StepProps) {
   );
 }
 
-/** Explains a running step, or tells its outcome. The stage holds from the event count `since` on. */
-function Explanation({ id, stage, since }: { readonly id: StepId; readonly stage: Stage; readonly since: number }) {
+/** Explains a running step, or tells its outcome. The stage holds from `sinceEventCount` on. */
+function Explanation({
+  id,
+  stage,
+  sinceEventCount,
+}: {
+  readonly id: StepId;
+  readonly stage: Stage;
+  readonly sinceEventCount: number;
+}) {
   const actions = useActions();
   const isSplit = usePlayground(({ view }) => sidesOf(view.world).length > 1);
   const newTerm = stage.type === 'done' ? stage.term : undefined;
@@ -135,7 +143,9 @@ function Explanation({ id, stage, since }: { readonly id: StepId; readonly stage
   );
   const text = usePlayground(({ view, config }) => {
     if (id === 'split' && isSplit) return explainStep(id, view, config);
-    if (view.eventCount < since) return 'This is an earlier moment. Go back to live to see how the step went on.';
+    if (view.eventCount < sinceEventCount) {
+      return 'This is an earlier moment. Go back to live to see how the step went on.';
+    }
     return stage.type === 'done' ? stage.outcome : explainStep(id, view, config);
   });
   return (
@@ -173,12 +183,20 @@ interface Progress {
   /** The step that began or ended last. */
   readonly last: StepId | undefined;
   /** The number of events up to that change. */
-  readonly since: number;
+  readonly sinceEventCount: number;
   /** The steps that a person has done before this run. If these are all, none is explained again. */
   readonly doneBefore: readonly string[];
+  /** The steps that were finished in this run, also if they run again. */
+  readonly doneInRun: readonly StepId[];
 }
 
-const initialProgress = (): Progress => ({ stages: allOffered, last: undefined, since: 0, doneBefore: doneSteps() });
+const initialProgress = (): Progress => ({
+  stages: allOffered,
+  last: undefined,
+  sinceEventCount: 0,
+  doneBefore: doneSteps(),
+  doneInRun: [],
+});
 
 /** Follows the steps on the live cluster, however a person performs them. */
 function useStages(): Progress {
@@ -204,7 +222,8 @@ function useStages(): Progress {
       // React would keep every update that changes nothing, with its views, until the next one that does.
       if (stages === now.stages) return;
       const changed = stepIds.find((id) => now.stages[id].type !== stages[id].type && stages[id].type !== 'offered');
-      now = { ...now, stages, ...(changed && { last: changed, since: after.eventCount }) };
+      const doneInRun = stepIds.filter((id) => now.doneInRun.includes(id) || stages[id].type === 'done');
+      now = { ...now, stages, doneInRun, ...(changed && { last: changed, sinceEventCount: after.eventCount }) };
       setProgress(now);
     });
   }, [store]);

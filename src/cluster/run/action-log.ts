@@ -23,7 +23,7 @@ export interface RecordedAction extends TimedAction {
 export class ActionLog {
   readonly seed: number;
   readonly config: RunConfig;
-  readonly undo = new UndoStack();
+  readonly undo = new UndoStack(0);
   readonly requestIds = new RequestIds();
   readonly #actions: RecordedAction[] = [];
   #world: World;
@@ -101,6 +101,12 @@ export interface Undoable {
 /** The actions that can be undone, the last one on top. */
 export class UndoStack {
   readonly #undoables: Undoable[] = [];
+  readonly #maxStepUs: number;
+
+  /** Actions that are more than `maxStepUs` apart are never one step. */
+  constructor(maxStepUs = Infinity) {
+    this.#maxStepUs = maxStepUs;
+  }
 
   get top(): Action | undefined {
     return this.#undoables.at(-1)?.action;
@@ -113,19 +119,20 @@ export class UndoStack {
   }
 
   push(undoable: Undoable): void {
-    const { action, inverse } = undoable;
-    const starts = action.type === 'change-membership' ? this.#takeStarts(addedBy(action.change)) : [];
+    const { atUs, action, inverse } = undoable;
+    const starts = action.type === 'change-membership' ? this.#takeStarts(addedBy(action.change), atUs) : [];
     const stops = inverse.length === 0 ? [] : (starts[0]?.inverse ?? []);
     this.#undoables.push({ ...(starts[0] ?? undoable), action, inverse: [...inverse, ...stops] });
     if (this.#undoables.length > MAX_UNDO) this.#undoables.shift();
   }
 
   /** Removes the actions on top that started these nodes and set their disks, because they are one step with the change. */
-  #takeStarts(added: readonly NodeId[]): readonly Undoable[] {
+  #takeStarts(added: readonly NodeId[], atUs: number): readonly Undoable[] {
     const all = this.#undoables;
     let first = all.length;
     for (let place = first - 1; ; place -= 1) {
-      const action = all[place]?.action;
+      const earlier = all[place];
+      const action = earlier !== undefined && atUs - earlier.atUs <= this.#maxStepUs ? earlier.action : undefined;
       if (action?.type === 'start-node' && added.includes(action.node)) first = place;
       else if (action?.type !== 'set-disk' || action.nodes?.every((node) => added.includes(node)) !== true) {
         return all.splice(first);

@@ -124,6 +124,10 @@ export abstract class ClusterBase {
           return last.action;
         }
         if (await this.#reverse(last)) return last.action;
+        this.emitClock();
+        if (undoStack.backToUs !== undefined) {
+          throw new ClusterError('Undoing that changes nothing. The next undo goes back in time.');
+        }
       }
       return undefined;
     });

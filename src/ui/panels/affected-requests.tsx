@@ -1,7 +1,7 @@
 import { Popover } from 'radix-ui';
 import { memo, useCallback } from 'react';
 import { hasRun } from '../../cluster/cluster-control.ts';
-import { type AffectedRequest, findAffectedRequests } from '../../timeline/affected-requests.ts';
+import { type AffectedRequest, countAffectedRequests, findAffectedRequests } from '../../timeline/affected-requests.ts';
 import { describeOperation } from '../../timeline/describe-message.ts';
 import { describeLeaderChange } from '../../timeline/describe.ts';
 import { describeUnsent, estimateUnsent } from '../../timeline/unsent-requests.ts';
@@ -17,15 +17,20 @@ const DRAW_EVERY_MS = 500;
 
 interface AffectedRequestsProps {
   readonly change: LeaderChange;
+  readonly onOpenChange?: (term: number, isOpen: boolean) => void;
 }
 
 /** A button that lists the requests that a change of leader delayed or failed, if there are any. */
-export const AffectedRequests = memo(function AffectedRequests({ change }: AffectedRequestsProps) {
+export const AffectedRequests = memo(function AffectedRequests({ change, onOpenChange }: AffectedRequestsProps) {
   const unsent = useUnsent(change);
-  const count = change.waiting + change.failed;
+  const selectCount = useCallback(
+    ({ liveTimeline }: Playground) => countAffectedRequests(liveTimeline, change),
+    [change],
+  );
+  const count = useThrottledSelector(selectCount, DRAW_EVERY_MS);
   if (count <= 0) return null;
   return (
-    <Popover.Root>
+    <Popover.Root onOpenChange={(isOpen) => onOpenChange?.(change.term, isOpen)}>
       <Popover.Trigger
         className="affected-button"
 
@@ -134,15 +139,18 @@ function RequestRows({ change }: { readonly change: LeaderChange }) {
   const { playback } = useActions();
   useThrottledSelector(revisionOf, DRAW_EVERY_MS);
   const canReplay = usePlayground(({ clock }) => hasRun(clock));
+  const endUs = change.committedUs ?? change.electedUs;
   const held = usePlayground(({ timeline, liveTimeline }) =>
-    liveTimeline.indexAt(change.lostUs) >= liveTimeline.first ? liveTimeline : timeline,
+    liveTimeline.indexAt(change.lostUs) >= liveTimeline.first && timeline.view.atUs < endUs ? liveTimeline : timeline,
   );
   // An older stretch that was played again has its own view of the change.
   const same = held.view.leaderChanges.find(({ term }) => term === change.term);
   const known = same === undefined ? [] : findAffectedRequests(held, same);
   const requests = known.filter(({ submittedIndex }) => submittedIndex >= held.first);
   const rows = [...requests.filter(hasFailed), ...requests.filter((one) => !hasFailed(one))].slice(0, MAX_ROWS);
-  const isPartial = held.dropped > 0 && requests.length < change.waiting + change.failed;
+  // Only a moment before the held events starts a replay.
+  const droppedUs = Math.max(0, Math.min(endUs, (held.at(held.first)?.atUs ?? Infinity) - 1));
+  const isPartial = held.dropped > 0 && requests.length < countAffectedRequests(held, same ?? change);
   return (
     <>
       <ul>
@@ -155,7 +163,7 @@ function RequestRows({ change }: { readonly change: LeaderChange }) {
         <p className="lead">
           {'The timeline has dropped events of these requests. '}
           {canReplay && (
-            <button type="button" onClick={() => playback.goTo(change.committedUs ?? change.electedUs)}>
+            <button type="button" onClick={() => playback.goTo(droppedUs)}>
               Go back to them
             </button>
           )}

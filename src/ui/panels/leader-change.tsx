@@ -64,7 +64,7 @@ function explainPlannedChange({ config, outline }: Timeline, { lostUs, leader }:
     : undefined;
 }
 
-/** Each costs a view of the past. */
+/** Each checked action costs a view of the past. */
 const MAX_CHECKED_ACTIONS = 4;
 
 /** True if no election could succeed in the middle of the outage, or just before one of its last actions. */

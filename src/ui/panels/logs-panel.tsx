@@ -77,7 +77,7 @@ function DetailedLogs({ toggle }: { readonly toggle: ReactNode }) {
   // Under load the uncommitted entries alone would fill the panel.
   const isShortened = hasLoad && !showsNewest;
   const shown = usePlayground(({ view }) =>
-    Math.min(longestLog(view), isShortened ? findCommonCommit(view) + 1 : Infinity),
+    Math.min(longestLog(view), isShortened ? findMedianCommit(view) + 1 : Infinity),
   );
   const nodes = usePlayground((playground) => playground.view.world.nodes.length);
   const scroller = useRef<HTMLDivElement>(null);
@@ -165,7 +165,7 @@ function entryBreakpoints(target: Element, entries: number, active: LogPlace | u
 const MAX_COMMIT_LAG = 100;
 
 /** The median commit index, because followers learn of a commit later than the leader. */
-function findCommonCommit({ nodes, committed }: View): number {
+function findMedianCommit({ nodes, committed }: View): number {
   const highest = committed.at(-1)?.to ?? 0;
   const indexes = Object.values(nodes)
     .map(({ commitIndex }) => commitIndex)

@@ -1,5 +1,5 @@
 import { scaleLinear, type ScaleLinear } from 'd3-scale';
-import { memo, type PointerEvent, useRef, useState } from 'react';
+import { memo, type PointerEvent, useCallback, useRef, useState } from 'react';
 import { hasRun } from '../../cluster/cluster-control.ts';
 import { describeAction } from '../../timeline/describe-action.ts';
 import { MAX_PENDING_LOAD } from '../../timeline/load.ts';
@@ -228,6 +228,12 @@ interface LeaderMarksProps {
 
 /** A button for each change of leader, with the number of the term. It plays the change again, slowly. */
 function LeaderMarks({ changes, share }: LeaderMarksProps) {
+  // An open list keeps its button, also when the track has no room for it any more.
+  const [openTerm, setOpenTerm] = useState<number>();
+  const trackOpen = useCallback(
+    (term: number, isOpen: boolean) => setOpenTerm((open) => (isOpen ? term : open === term ? undefined : open)),
+    [],
+  );
   const { playback } = useActions();
   const layout = useLayout();
   const isNarrow = layout === 'narrow';
@@ -242,19 +248,23 @@ function LeaderMarks({ changes, share }: LeaderMarksProps) {
     from >= 0 && to <= 100 && !places.some((at) => at > from && at < to);
   return (
     <div className="leader-marks">
-      {marked.map((change) => {
-        const at = share(change.electedUs);
-        const style = isFree(at - width, at)
-          ? { right: `calc(${100 - at}% + 12px)` }
-          : isFree(at, Math.max(at + width, Math.min(100, at + 2 * width))) && { left: `calc(${at}% + 12px)` };
-        return (
-          style !== false && (
-            <div key={change.term} className="affected-mark" style={style}>
-              <AffectedRequests change={change} />
-            </div>
-          )
-        );
-      })}
+      {changes
+        .filter((change) => change.term === openTerm || marked.includes(change))
+        .map((change) => {
+          const at = share(change.electedUs);
+          const style = isFree(at - width, at)
+            ? { right: `calc(${100 - at}% + 12px)` }
+            : (change.term === openTerm || isFree(at, Math.max(at + width, Math.min(100, at + 2 * width)))) && {
+                left: `calc(${at}% + 12px)`,
+              };
+          return (
+            style !== false && (
+              <div key={change.term} className="affected-mark" style={style}>
+                <AffectedRequests change={change} onOpenChange={trackOpen} />
+              </div>
+            )
+          );
+        })}
       {marked.map((change) => (
         <button
           key={change.term}
