@@ -115,3 +115,13 @@ describe('A run', () => {
     expect(checkRun(full)).toHaveProperty('run');
   });
 });
+
+it('the start of a node is a step of its own if the node is added later', async () => {
+  const { cluster } = await openPage(new MemoryJournal());
+  await cluster.act({ type: 'start-node', node: 'n6' });
+  await cluster.advanceTo(2_000);
+  const { leader = 'n1' } = await cluster.status();
+  await cluster.act({ type: 'change-membership', from: leader, change: { type: 'add-learner', node: 'n6' } });
+  await cluster.advanceTo(3_000);
+  expect(await undoAll(cluster)).toEqual(['change-membership', 'start-node n6']);
+});
