@@ -74,3 +74,17 @@ test('the dialog offers the timeouts that were last set for all nodes', async ()
   const field = await drawn.until(() => document.querySelector<HTMLInputElement>('input[name=max]'));
   expect(field.value).toBe('800');
 });
+
+test('the dialog sets the attempt timeout of the clients', async () => {
+  screen = await drawScreen(<NewClusterDialog />);
+  const drawn = screen;
+  await act(async () => drawn.playground.actions.show('new-cluster'));
+  const field = await drawn.until(() => document.querySelector<HTMLInputElement>('input[name=attemptTimeoutMs]'));
+  const before = drawn.playground.store.getState().timeline;
+  field.value = '150';
+  await act(async () => {
+    field.form?.dispatchEvent(new Event('submit', { bubbles: true, cancelable: true }));
+  });
+  await drawn.until(() => (drawn.playground.store.getState().timeline === before ? undefined : true));
+  expect(drawn.playground.store.getState().config.client.attemptTimeoutMs).toBe(150);
+});

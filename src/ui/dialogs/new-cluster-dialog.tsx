@@ -118,6 +118,7 @@ function NewClusterForm({ close }: { readonly close: () => void }) {
     const valueOf = numbersOf(event.currentTarget);
     const changes = [
       timingFrom(valueOf, timing),
+      { client: { ...config.client, attemptTimeoutMs: valueOf('attemptTimeoutMs') ?? config.client.attemptTimeoutMs } },
       ...switches.map(({ on }) => on),
       ...limits.map(([name]) => (valueOf(name) === undefined ? {} : { [name]: valueOf(name) })),
       sabotages.length > 0 ? { sabotages } : {},
@@ -144,6 +145,14 @@ function NewClusterForm({ close }: { readonly close: () => void }) {
           step={1}
         />
         <TimingFields initial={timing} />
+        <NumberField
+          name="attemptTimeoutMs"
+          label="Attempt timeout of clients (ms)"
+          initial={config.client.attemptTimeoutMs}
+          min={1}
+          max={60_000}
+          step={1}
+        />
       </div>
       <SwitchList selected={switches} onChange={setSwitches} />
       <details className="fold" open={limits.some(([name]) => config[name] !== undefined)}>

@@ -76,7 +76,7 @@ function CostSummary({ change }: AffectedRequestsProps) {
           `After the election, ${pluralize(change.retried, 'new request')} still went to the old leader. `}
         {isSimulated &&
           `If a node does not answer, a client waits ${countOf(timeline.config.client.attemptTimeoutMs)} ms (its attempt timeout) ` +
-            'before it asks another. So a request can take longer than the outage.'}
+            'before it asks another. So a request can take longer than the outage. “New cluster” sets this timeout.'}
       </p>
     </>
   );
