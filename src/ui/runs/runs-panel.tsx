@@ -152,6 +152,8 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
   const saved = savedRunsOf(store, actions);
   const [isRenaming, setRenaming] = useState(false);
   const { id, name, parent } = run;
+  const seconds = secondsOf(run.run.untilUs);
+  const actionCount = pluralize(run.run.actions.length, 'action');
   const rename = (text: string): void => {
     setRenaming(false);
     if (text.trim() !== name) change(() => saved.list.rename(id, text));
@@ -180,8 +182,8 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
           {[
             isPresent && 'shown now',
             parent !== undefined && `branch at ${secondsOf(parent.untilUs)} s`,
-            `${secondsOf(run.run.untilUs)} s long`,
-            pluralize(run.run.actions.length, 'action'),
+            // The present run goes on after it was saved.
+            isPresent ? `saved at ${seconds} s with ${actionCount}` : `${seconds} s long · ${actionCount}`,
             shownDate(run.savedMs),
             shownSize(run.sizeBytes),
           ]
