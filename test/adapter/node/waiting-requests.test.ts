@@ -1,13 +1,11 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { AsyncClient } from '../../../src/adapter/client/async-client.ts';
+import { MAX_WAITING_CHARACTERS } from '../../../src/adapter/node/text-size.ts';
 import { ListeningNodes } from './listening-nodes.ts';
 
-vi.mock(import('../../../src/adapter/node/text-size.ts'), async (original) => ({
-  ...(await original()),
-  MAX_WAITING_CHARACTERS: 10,
-}));
-
-const operation = { type: 'set', key: 'k', value: 'long enough' } as const;
+const operation = { type: 'set', key: 'k', value: 'v'.repeat(65_535) } as const;
+/** So many requests of one client reach the limit. */
+const filling = Array.from({ length: Math.ceil(MAX_WAITING_CHARACTERS / 65_536) }, () => 'a');
 
 it('a client refuses requests while too much data waits, and calls no repeated write failed', async () => {
   const sent: string[] = [];
@@ -21,7 +19,7 @@ it('a client refuses requests while too much data waits, and calls no repeated w
   });
   const submit = async (name: string): Promise<string> =>
     (await client.submit(operation, { client: name, sequence: 1, firstUnanswered: 1 })).type;
-  const outcomes = ['a', 'a', 'b'].map(submit);
+  const outcomes = [...filling, 'a', 'b'].map(submit).slice(-3);
   const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: '' } } as const;
   client.handleReply('n1', { type: 'client-reply', requestId: 'a#1', outcome });
   void submit('d');
@@ -31,15 +29,16 @@ it('a client refuses requests while too much data waits, and calls no repeated w
 });
 
 it('a node is busy until its next turn if too much data arrives at once', async () => {
-  const cluster = new ListeningNodes(['n1']);
+  // Without a leader, so that nothing is written.
+  const cluster = new ListeningNodes(['n1', 'n2']);
   onTestFinished(() => cluster.end());
-  await cluster.startAll();
+  await cluster.start('n1');
   const isBusy = (client: string): Promise<boolean> =>
     new Promise((resolve) => {
       const command = { client, sequence: 1, firstUnanswered: 1, operation };
       const request = { type: 'client-request', requestId: client, command } as const;
       cluster.nodes.get('n1')?.request(request, ({ type }) => resolve(type === 'busy'));
     });
-  expect(await Promise.all(['a', 'b'].map(isBusy))).toEqual([false, true]);
+  expect(await Promise.all([...filling, 'b'].map(isBusy).slice(-2))).toEqual([false, true]);
   expect(await isBusy('c')).toBe(false);
 });
