@@ -32,6 +32,7 @@ it('a node is busy until its next turn if too much data arrives at once', async 
   // Without a leader, so that nothing is written.
   const cluster = new ListeningNodes(['n1', 'n2']);
   onTestFinished(() => cluster.end());
+  await cluster.open();
   await cluster.start('n1');
   const isBusy = (client: string): Promise<boolean> =>
     new Promise((resolve) => {
