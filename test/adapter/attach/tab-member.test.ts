@@ -96,13 +96,16 @@ describe('A node in a browser tab', () => {
     await nodes.startAll();
     const members = new SilentMembers();
     const page = await nodes.attach('n1', undefined, { members });
-    const { leader = '' } = await eventuallyStatus(
-      page,
-      'a leader has committed an entry',
-      ({ leader: id, nodes: all }) => all.some((node) => node.id === id && node.commitIndex > 0),
+    await eventuallyStatus(page, 'a leader has committed an entry', ({ leader, nodes: all }) =>
+      all.some((node) => node.id === leader && node.commitIndex > 0),
     );
-    for (const node of [leader, leader === 'n1' ? 'n2' : 'n1']) await page.kill(node);
-    await expect(page.join(false)).rejects.toThrow(/\.$/);
+    // Every leader refuses new members until the joint configuration ends.
+    await page.changeMembers(['n1', 'n2'], { autoLeave: false });
+    await eventuallyStatus(page, 'all nodes have the joint configuration', () =>
+      [...nodes.nodes.nodes.values()].every(({ core }) => core.configuration.outgoing.length > 0),
+    );
+    await expect(page.join(false)).rejects.toThrow(/joint/);
+    expect(members.forgotten).toHaveLength(1);
     expect(members.saved).toBeUndefined();
     await eventuallyStatus(page, 'the page shows the first three nodes only', (now) => idsOf(now) === 'n1 n2 n3');
     expect((await page.status()).clock.real?.member).toBeUndefined();
