@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as v from 'valibot';
+import { findEtcd } from '../.ci/etcd.mjs';
 import { findFreePorts } from '../src/adapter/supervisor/supervisor.ts';
 import { AUTHORIZED, type BenchCluster, findLeader, stop, withCluster } from './adapter-cluster.ts';
 import { LeanHttp, measureLoad, type RequestSender } from './adapter-load.ts';
@@ -43,7 +44,7 @@ interface Connection {
   readonly close: () => void;
 }
 
-/** Compares with three members of etcd on this machine, in the same run and under the same load. Needs `etcd` on the PATH. */
+/** Compares with three members of etcd on this machine, in the same run and under the same load. */
 export async function benchBesideEtcd(report: Report, seconds: number): Promise<void> {
   const etcd = await startEtcd();
   if (etcd === undefined) {
@@ -216,6 +217,8 @@ async function findEtcdLeader({ urls }: BenchCluster): Promise<() => Connection>
 
 /** Starts three members of etcd on this machine. Returns undefined if etcd is not installed. */
 async function startEtcd(): Promise<BenchCluster | undefined> {
+  const program = findEtcd();
+  if (program === undefined) return undefined;
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-etcd-'));
   const port = await findFreePorts(20);
   const names = ['e1', 'e2', 'e3'];
@@ -223,8 +226,6 @@ async function startEtcd(): Promise<BenchCluster | undefined> {
   const clientOf = (at: number): string => `http://127.0.0.1:${port + at}`;
   const initial = names.map((name, at) => `${name}=${peerOf(at)}`).join(',');
   const children: ChildProcess[] = [];
-  const missing = new AbortController();
-  const onError = (): void => missing.abort();
   for (const [at, name] of names.entries()) {
     const args = [
       `--name=${name}`,
@@ -235,13 +236,13 @@ async function startEtcd(): Promise<BenchCluster | undefined> {
       `--initial-advertise-peer-urls=${peerOf(at)}`,
       `--initial-cluster=${initial}`,
     ];
-    children.push(spawn('etcd', args, { stdio: 'ignore' }).on('error', onError));
+    children.push(spawn(program, args, { stdio: 'ignore' }));
   }
   const end = async (): Promise<void> => {
     await Promise.all(children.map((child) => stop(child, 'SIGTERM')));
     await rm(folder, { recursive: true, force: true });
   };
-  for (let tries = 0; tries < 100 && !missing.signal.aborted; tries++) {
+  for (let tries = 0; tries < 100; tries++) {
     const healthy = await fetch(`${clientOf(0)}/health`).then(
       ({ ok }) => ok,
       () => false,
