@@ -256,6 +256,19 @@ describe('the client', () => {
     expect(screen.text('.said')).toBe('x is 5.');
   });
 
+  test('a request asks to press Play only while the clock is paused', async () => {
+    const drawn = await drawScreen(<ClientPanel />);
+    screen = drawn;
+    // No request ends without a majority.
+    for (const node of ['n1', 'n2', 'n3']) await drawn.control.kill(node);
+    await drawn.type(field(drawn), 'x=5');
+    await drawn.press(field(drawn), 'Enter');
+    expect(drawn.text('.said')).toBe('Sent: set x 5. The clock is paused: press Play.');
+    await act(() => drawn.control.play());
+    await drawn.frame();
+    expect(drawn.text('.said')).toBe('Sent: set x 5.');
+  });
+
   test('an invalid line is answered with one sentence, and stays in the field', async () => {
     screen = await drawScreen(<ClientPanel />);
     await screen.type(field(screen), 'kil 3');

@@ -19,13 +19,14 @@ export function ClientPanel() {
   const onHelp = useCallback((command: { readonly topic: string | undefined }) => setHelp(command), []);
   const { said, runLine, run, say } = useCommandLine(onHelp);
   const closeHelp = useCallback(() => setHelp(undefined), []);
-  const text = usePlayground(({ view, timeline }) => {
+  const text = usePlayground(({ view, timeline, clock }) => {
     if (said?.command?.type !== 'operation' || said.tone === 'problem') return said?.text;
     const name = nameOf(said.command.operation);
     const request = view.requests.findLast(({ operation }) => nameOf(operation) === name);
-    return request !== undefined && wasOverwritten(request, view, timeline)
-      ? `The entry of ${name} was overwritten. Click its outcome below to see that moment.`
-      : said.text;
+    if (request !== undefined && wasOverwritten(request, view, timeline)) {
+      return `The entry of ${name} was overwritten. Click its outcome below to see that moment.`;
+    }
+    return said.isPending === true && !clock.playing ? `${said.text} The clock is paused: press Play.` : said.text;
   });
   return (
     <section className="panel client" aria-label="Client: requests and their outcomes">

@@ -244,6 +244,8 @@ export interface StatusMessage {
   readonly text: string;
   /** The command that it answers. */
   readonly command?: Command;
+  /** The request has no outcome yet. */
+  readonly isPending?: boolean;
 }
 
 export interface CommandLine {
@@ -310,8 +312,7 @@ export function useCommandLine(onHelp: (command: Extract<Command, { readonly typ
         if (latest.current === mine) say({ tone, text, command });
       };
       if (command.type === 'operation') {
-        const waiting = store.getState().clock.playing ? '' : ' The clock is paused: press Play.';
-        answer('info', `Sent: ${nameOf(command.operation)}.${waiting}`);
+        say({ tone: 'info', text: `Sent: ${nameOf(command.operation)}.`, command, isPending: true });
       }
       runOnPage(control, actions, command).then(
         (text) => answer('info', text),
