@@ -57,10 +57,15 @@ function Steps() {
     }
   }, [stages]);
   const isDone = (id: StepId): boolean => doneBefore.includes(id) || doneInRun.includes(id);
-  // One step is explained at a time: the last one that began or ended, then one that still runs. An earlier outcome is old.
+  const isReplaced = usePlayground(({ liveTimeline: { view } }) => {
+    const stage = last && stages[last];
+    return stage?.type === 'done' && stage.term !== undefined && stage.term !== view.nodes[leaderOf(view) ?? '']?.term;
+  });
+  // One step is explained at a time: the last one that began or ended, then one that still runs. An earlier outcome is old,
+  // and so is an election whose winner no longer leads.
   const shownSteps = stepIds.every((id) => doneBefore.includes(id)) ? [] : stepIds;
   const explained =
-    shownSteps.find((id) => id === last && stages[id].type !== 'offered') ??
+    shownSteps.find((id) => id === last && stages[id].type !== 'offered' && !isReplaced) ??
     shownSteps.find((id) => stages[id].type === 'running');
   const isOver = stepIds.every(isDone);
   return (

@@ -111,3 +111,15 @@ test('a finished step can be repeated in a new cluster', async () => {
   await screen.playTo(3_000);
   expect(outcome()).toContain('was elected');
 });
+
+test('the outcome of an election disappears when its winner no longer leads', async () => {
+  const killLeader = () => act(async () => screen.control.kill((await screen.control.status()).leader ?? ''));
+  await killLeader();
+  await screen.frame();
+  await screen.playTo(3_000);
+  expect(outcome()).toContain('was elected');
+  await killLeader();
+  await screen.playTo(5_000);
+  expect(outcome()).not.toContain('was elected');
+  expect(doneTitles()).toEqual(['Kill the leader']);
+});
