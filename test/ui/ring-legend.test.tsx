@@ -22,3 +22,10 @@ test('the legend opens and closes, and explains its words on focus', async () =>
   await screen.press(document.body, 'Escape');
   expect(screen.root.querySelector('.ring-legend')).toBeNull();
 });
+
+test('the legend explains faded messages, the sides of a split and dotted links', async () => {
+  await screen.click(screen.root.querySelector('button'));
+  expect(screen.text('.ring-legend')).toMatch(
+    /Faded: its receiver is down.*side of a split.*cut by a split.*link loses/s,
+  );
+});

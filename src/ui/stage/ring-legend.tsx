@@ -6,6 +6,7 @@ import { ClockMark, DiskMark, SlowMark, VoteDot } from './node-mark.tsx';
 import '../styles/legend.css';
 
 const plain: MessageShape = { form: 'ballot', hollow: false, crossed: false, dashed: false, ticks: [], term: 1 };
+const heartbeat: MessageShape = { ...plain, form: 'heartbeat' };
 
 const nodeSamples: readonly (readonly [status: string, meaning: string])[] = [
   ['follower', 'Follower'],
@@ -21,11 +22,18 @@ const messageSamples: readonly (readonly [shape: MessageShape, meaning: string])
   [{ ...plain, hollow: true }, 'Vote granted. Every reply is hollow.'],
   [{ ...plain, hollow: true, crossed: true }, 'Vote refused. A cross is always a refusal.'],
   [{ ...plain, dashed: true }, 'Pre-vote request'],
-  [{ ...plain, form: 'heartbeat' }, 'Heartbeat'],
+  [heartbeat, 'Heartbeat'],
   [{ ...plain, form: 'entries', ticks: [1, 1] }, 'Log entries, one line each'],
   [{ ...plain, form: 'block' }, 'Snapshot'],
   [{ ...plain, form: 'arrow' }, 'Start an election now, for a transfer of leadership'],
   [{ ...plain, form: 'client', term: undefined }, 'Request of a client'],
+];
+
+const linkSamples: readonly (readonly [marks: Readonly<Record<`data-${string}`, string>>, meaning: string])[] = [
+  [{ 'data-severed': '' }, 'Faint dots: the link is cut by a split.'],
+  [{ 'data-fault': 'lossy' }, 'Bold dots: the link loses, repeats or reorders messages.'],
+  [{ 'data-fault': 'slow' }, 'Dashes: the link is slow.'],
+  [{ 'data-state': 'flapping' }, 'Red dashes: the link goes down and up.'],
 ];
 
 /** A button that opens the meaning of all marks on the ring. The ring stays usable. */
@@ -92,6 +100,24 @@ export function RingLegend() {
               <CanvasSample shape={undefined} />
               The network lost a message.
             </li>
+            <li className="faded-sample">
+              <CanvasSample shape={heartbeat} />
+              Faded: its receiver is down.
+            </li>
+          </ul>
+          <h3>Network</h3>
+          <ul>
+            <Sample meaning="Shaded: one side of a split. Its nodes reach only each other.">
+              <rect className="split-side" x={-14} y={-10} width={28} height={20} />
+              <line className="split-reach" x1={14} y1={-10} x2={14} y2={10} />
+            </Sample>
+            {linkSamples.map(([marks, meaning]) => (
+              <Sample key={meaning} meaning={meaning}>
+                <g className="link" {...marks}>
+                  <line className="link-line" x1={-14} x2={14} />
+                </g>
+              </Sample>
+            ))}
           </ul>
         </section>
       )}
