@@ -152,8 +152,10 @@ export interface ClusterStatus {
   /** The running leader of the highest term. */
   readonly leader: NodeId | undefined;
   readonly term: number;
-  /** The last elections, oldest first: how long no write could be committed, and which requests waited or failed. */
+  /** The last elections, oldest first: how long no new write could be committed, and which requests waited or failed. */
   readonly leaderChanges: readonly (LeaderChange & { readonly requests: readonly AffectedRequest[] })[];
+  /** The last outages after which the leader stayed: it had no majority, or its transfer timed out. */
+  readonly interruptions: View['interruptions'];
   readonly nodes: readonly NodeStatus[];
   /** The leader's configuration. Without a leader, that of the node with the most up-to-date log. */
   readonly configuration: Configuration;

@@ -35,7 +35,7 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
     ];
   });
   const term = Math.max(0, ...nodes.map((node) => node.term));
-  const { world } = view;
+  const { world, interruptions } = view;
   const leaderChanges = view.leaderChanges.map((change) => ({
     ...change,
     requests: findAffectedRequests(timeline, change),
@@ -43,5 +43,5 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
   const cuts = [...world.cuts];
   const timingWarning = presentTimingWarning(world);
   const leader = leaderOf(view);
-  return { clock, seed, config, leader, term, leaderChanges, nodes, configuration, cuts, timingWarning };
+  return { clock, seed, config, leader, term, leaderChanges, interruptions, nodes, configuration, cuts, timingWarning };
 }

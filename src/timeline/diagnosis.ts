@@ -10,7 +10,7 @@ import {
   type Shortage,
   workingLeader,
 } from './membership.ts';
-import type { View } from './view.ts';
+import type { Leadership, View } from './view.ts';
 import { linkKey } from './links.ts';
 import { countOf, listed } from './words.ts';
 import type { Delay, Timing } from './action.ts';
@@ -42,8 +42,7 @@ export function diagnose(view: View, config: ElectionConfig, nowUs = view.atUs):
   const refusesVotes = config.preVote === true || config.leaderStickiness === true ? hearsLeader : () => false;
   const running = runningVoters(view, configuration);
   if (running.some((id) => !hearsLeader(id) && findShortage(view, configuration, id, refusesVotes) === undefined)) {
-    const seconds = Math.max(0, nowUs - view.leadership.sinceUs) / 1_000_000;
-    return { state: `Electing for ${seconds.toFixed(1)} s`, advice: undefined };
+    return { state: describeLeaderless(view.leadership, nowUs), advice: undefined };
   }
 
   const shortages = running.flatMap((id) => findShortage(view, configuration, id) ?? []);
@@ -57,6 +56,12 @@ export function diagnose(view: View, config: ElectionConfig, nowUs = view.atUs):
     state: `No quorum: ${describeQuorumLoss(view, configuration, smallest)}`,
     advice: shortage && describeShortage(configuration, leader?.id, shortage),
   };
+}
+
+function describeLeaderless({ state, sinceUs, leaderlessUs = sinceUs }: Leadership, nowUs: number): string {
+  const since = (us: number): string => `${(Math.max(0, nowUs - us) / 1_000_000).toFixed(1)} s`;
+  if (state === 'electing') return `Electing for ${since(sinceUs)}`;
+  return `No leader for ${since(leaderlessUs)}: election timers run`;
 }
 
 /** `2 of 5 voters running, 3 needed`. `smallest` is the shortage of the node that reaches the most voters. */

@@ -29,7 +29,7 @@ import { foldNodeEvent, initialNode, losePower } from './fold-node.ts';
 import type { RunConfig } from './run.ts';
 import { noTermHues } from './term-hues.ts';
 import { changeWorld, initialWorld, withoutMachine, type World } from './world.ts';
-import { findLeadership } from './membership.ts';
+import { findLeadership, workingLeader } from './membership.ts';
 
 /**
  * Finished messages are removed after that many events. Events count, not calls, so that batches make no difference.
@@ -46,7 +46,7 @@ export function initialView(config: RunConfig, termHues = noTermHues): View {
     nodes: Object.fromEntries(world.nodes.map((id) => [id, initialNode(id)])),
     messages: noMessages,
     requests: List(),
-    leadership: { state: 'electing', sinceUs: 0, lostUs: 0 },
+    leadership: { state: 'waiting', sinceUs: 0, lostUs: 0, leaderlessUs: 0 },
     committed: [],
     leaderChanges: [],
     interruptions: [],
@@ -182,14 +182,17 @@ function hasStopped(was: World['machines'][string], is: World['machines'][string
   return is.status === 'down' || is.incarnation !== was.incarnation;
 }
 
-/** The events after which a node may have won or lost its majority. So may a change of the world. */
+/** The events after which a node may have won or lost its majority, campaign, or refuse writes. So may a change of the world. */
 const leadershipEvents: ReadonlySet<TimelineEvent['event']['type']> = new Set([
   'started',
   'halted',
   'state-report',
   'became-leader',
   'became-follower',
+  'became-pre-candidate',
   'became-candidate',
+  'transfer-started',
+  'transfer-timed-out',
   'term-advanced',
   'configuration-changed',
 ]);
@@ -213,14 +216,21 @@ function foldLeadership(draft: Draft, { actor, event }: TimelineEvent, before: W
 function updateState(draft: Draft): void {
   const { leadership, traffic, atUs } = draft;
   const state = findLeadership(draft);
-  if (state === leadership.state) return;
-  if (leadership.state === 'leader' && hasCommitted(draft)) draft.traffic = { ...traffic, failed: 0 };
-  const { lostUs: fromUs = atUs } = leadership;
+  const isWritable = state === 'leader' && workingLeader(draft)?.transferTo === undefined;
+  const wasWritable = leadership.lostUs === undefined;
+  if (state === leadership.state && isWritable === wasWritable) return;
+  if (wasWritable && hasCommitted(draft)) draft.traffic = { ...traffic, failed: 0 };
+  const { lostUs: fromUs = atUs, leaderlessUs = atUs } = leadership;
   const elected = draft.leaderChanges.at(-1);
-  if (state === 'leader' && elected !== undefined && elected.electedUs < fromUs) {
+  if (isWritable && elected !== undefined && elected.electedUs < fromUs) {
     draft.interruptions = [...draft.interruptions, { fromUs, toUs: atUs }].slice(-MAX_LEADER_CHANGES);
   }
-  draft.leadership = { state, sinceUs: atUs, lostUs: state === 'leader' ? undefined : (leadership.lostUs ?? atUs) };
+  draft.leadership = {
+    state,
+    sinceUs: state === leadership.state ? leadership.sinceUs : atUs,
+    lostUs: isWritable ? undefined : fromUs,
+    leaderlessUs: state === 'leader' ? undefined : leaderlessUs,
+  };
 }
 
 function addChange(draft: Draft, leader: string, term: number): void {
@@ -228,8 +238,20 @@ function addChange(draft: Draft, leader: string, term: number): void {
   // A node can win after the next leader, if its last vote arrives late.
   if ((leaderChanges.at(-1)?.term ?? 0) > term) return;
   const { pending: waiting, failed } = draft.traffic;
-  const lostUs = hasCommitted(draft) ? (leadership.lostUs ?? atUs) : (leaderChanges.at(-1)?.lostUs ?? 0);
-  const change = { term, leader, lostUs, electedUs: atUs, committedUs: undefined, waiting, retried: 0, failed };
+  const { lostUs = atUs, leaderlessUs = atUs } = hasCommitted(draft)
+    ? leadership
+    : (leaderChanges.at(-1) ?? leadership);
+  const change = {
+    term,
+    leader,
+    lostUs,
+    leaderlessUs,
+    electedUs: atUs,
+    committedUs: undefined,
+    waiting,
+    retried: 0,
+    failed,
+  };
   draft.traffic = { ...draft.traffic, misdirected: [] };
   draft.leaderChanges = [...leaderChanges, change].slice(-MAX_LEADER_CHANGES);
 }

@@ -109,16 +109,18 @@ export function runningVoters(view: Pick<View, 'nodes' | 'world'>, configuration
   return voters.filter((id) => obstacleOf(view, configuration, id, id) === undefined);
 }
 
-/** Whether a leader reaches its majority. If not: whether any node does, so that it can be elected. */
+/** Whether a leader reaches its majority. If not: whether any node does, and whether such a node campaigns. */
 export function findLeadership(view: Pick<View, 'nodes' | 'world'>): Leadership['state'] {
   const configuration = findConfiguration(view);
-  if (configuration.voters.length === 0) return 'electing';
+  if (configuration.voters.length === 0) return 'waiting';
   const reachesMajority = (id: NodeId): boolean => findShortage(view, configuration, id) === undefined;
   const leader = workingLeader(view);
   // Nodes in a higher term reject its entries.
   const refuses = (id: NodeId): boolean => (view.nodes[id]?.term ?? 0) > (leader?.term ?? 0);
   if (leader !== undefined && findShortage(view, configuration, leader.id, refuses) === undefined) return 'leader';
-  return runningVoters(view, configuration).some(reachesMajority) ? 'electing' : 'no-quorum';
+  const electable = runningVoters(view, configuration).filter(reachesMajority);
+  if (electable.length === 0) return 'no-quorum';
+  return electable.some((id) => view.nodes[id]?.role.endsWith('candidate')) ? 'electing' : 'waiting';
 }
 
 function logEnd({ base, log }: NodeView): readonly number[] {

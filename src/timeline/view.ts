@@ -30,11 +30,11 @@ export interface View {
   readonly termHues: TermHues;
   /** The last {@link MAX_LEADER_CHANGES}, oldest first. */
   readonly leaderChanges: readonly LeaderChange[];
-  /** The last times in which a leader had no majority and stayed, oldest first, at most {@link MAX_LEADER_CHANGES}. */
+  /** The last {@link MAX_LEADER_CHANGES} outages after which the leader stayed: it had no majority, or its transfer timed out. */
   readonly interruptions: readonly Outage[];
   /**
    * The requests of all clients: how many have no outcome, and how many failed or ended with an unknown outcome since the
-   * cluster last lost its leader. `misdirected` names the last {@link MAX_MISDIRECTED} that went to the former leader first.
+   * last outage began. `misdirected` names the last {@link MAX_MISDIRECTED} that went to the former leader first.
    */
   readonly traffic: { readonly pending: number; readonly failed: number; readonly misdirected: readonly string[] };
 }
@@ -48,16 +48,21 @@ export interface CommittedSpan {
 
 export const MAX_COMMITTED_SPANS = 400;
 
-/** Whether a leader can commit, an election can succeed, or no node reaches a majority; and since when. */
+/**
+ * Whether a leader can commit, the election timers run (`waiting`), a candidate can win, or no node reaches a majority; and since
+ * when.
+ */
 export interface Leadership {
-  readonly state: 'leader' | 'electing' | 'no-quorum';
+  readonly state: 'leader' | 'waiting' | 'electing' | 'no-quorum';
   readonly sinceUs: number;
-  /** When the state was last `leader`, or 0. Undefined while it is. */
+  /** When a leader last accepted writes, or 0. Undefined while one does. A leader refuses them during a transfer (thesis 3.10). */
   readonly lostUs: number | undefined;
+  /** When the state was last `leader`, or 0. Undefined while it is. */
+  readonly leaderlessUs: number | undefined;
 }
 
 /**
- * An election, and how long no write could be committed. Moments are virtual microseconds.
+ * An election, and how long no new write could be committed. Moments are virtual microseconds.
  *
  * The cluster loses its leader when that node stops, is paused, halts, steps down, or loses its majority: the voters that it
  * reaches over links that are not cut, and that are not in a higher term. In a joint configuration it needs both majorities. A
@@ -67,10 +72,12 @@ export interface LeaderChange {
   readonly term: number;
   readonly leader: NodeId;
   /**
-   * When the cluster lost its leader; 0 for the first election. If a leader was replaced before it committed anything, the next
-   * change counts from the same moment.
+   * When the cluster lost its leader, or when that leader started a transfer; 0 for the first election. If a leader was replaced
+   * before it committed anything, the next change counts from the same moment.
    */
   readonly lostUs: number;
+  /** When the cluster lost its leader. Later than `lostUs` only after a transfer, in which the leader refused new writes. */
+  readonly leaderlessUs: number;
   readonly electedUs: number;
   /** When the new leader first committed an entry. Undefined before. */
   readonly committedUs: number | undefined;
@@ -88,7 +95,7 @@ export const MISDIRECTED_WINDOW_US = 5_000_000;
 /** As many as the largest load can have open. */
 export const MAX_MISDIRECTED = 400;
 
-/** A time in which no write could be committed. */
+/** A time in which no new write could be committed. */
 export interface Outage {
   readonly fromUs: number;
   readonly toUs: number;

@@ -168,7 +168,7 @@ function MarksNear({ timeline, near, atUs }: MarksNearProps) {
       {change !== undefined && endUs >= near.fromUs && (
         <>
           <span>
-            {atUs >= change.lostUs && atUs < change.electedUs
+            {atUs >= change.leaderlessUs && atUs < change.electedUs
               ? `No leader until ${secondsOf(change.electedUs)} s, when ${change.leader} is elected in term ${change.term}.`
               : `${change.leader} leads term ${change.term}.`}
           </span>
