@@ -45,6 +45,20 @@ export function countAffectedRequests(timeline: Timeline, change: LeaderChange):
   return waiting + failed - inBoth.length;
 }
 
+/** Returns true if a client sent one of the requests again because its attempt timeout ran out. */
+export function hasAttemptTimedOut(timeline: Timeline, requests: readonly AffectedRequest[]): boolean {
+  const open = new Set(requests.map((one) => keyOf(one.client, one)));
+  for (let index = requests[0]?.submittedIndex ?? 0; open.size > 0 && index < timeline.length; index += 1) {
+    const timed = timeline.at(index);
+    if (timed === undefined) continue;
+    const { actor, event } = timed;
+    if (event.type === 'request-ended') open.delete(keyOf(actor, event));
+    if (event.type !== 'request-attempted' || !open.has(keyOf(actor, event))) continue;
+    if (/^no answer|could not be reached/.test(event.reason)) return true;
+  }
+  return false;
+}
+
 /** Reads from the end of the change backwards, until it has found as many requests as the change counts. */
 function searchBackwards(timeline: Timeline, change: LeaderChange): readonly AffectedRequest[] {
   const ends = new Map<string, RequestEnd>();

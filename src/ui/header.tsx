@@ -75,7 +75,10 @@ function Tagline() {
   const goBack = (): void => actions.attempt(async () => (await import('./links/links.ts')).closeLink(store, actions));
   const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
   const real = usePlayground(({ clock }) => clock.real?.address);
-  const change = usePlayground(({ view }) => view.leaderChanges.at(-1));
+  // During an outage, the cost of an earlier one would read as its own.
+  const change = usePlayground(({ view }) =>
+    view.leadership.lostUs === undefined ? view.leaderChanges.at(-1) : undefined,
+  );
   const isPlain = real === undefined && sabotages.length === 0;
   const hasCost = change !== undefined && change.lostUs > 0 && change.committedUs !== undefined;
   const outage = hasCost && <Outage change={change} />;

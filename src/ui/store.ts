@@ -194,6 +194,7 @@ export type ScreenRequest =
   | 'network'
   | 'disk'
   | 'timing'
+  | 'leader-changes'
   | 'export'
   | 'export-events'
   | 'open-run'

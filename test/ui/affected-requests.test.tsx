@@ -128,9 +128,68 @@ test('the scrubber lists every change of leader, also those without room on the 
   await drawn.control.act({ type: 'set-load' });
   await drawn.control.kill((await drawn.control.status()).leader ?? '');
   await drawn.playTo(60_000);
-  await drawn.click(drawn.root.querySelector('[aria-label="Leader changes"]'));
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   const rows = document.querySelectorAll('.leader-changes li');
   expect(rows).toHaveLength(3);
   await drawn.click(rows[1]?.querySelector('.affected-button') ?? null);
   expect(document.body.textContent).toContain('set x to 5');
+});
+
+/** Starts a transfer at 1.5 s under load, and plays to 3 s. */
+async function transferUnderLoad(isTargetDown = false): Promise<void> {
+  const { control } = drawn;
+  await drawn.playTo(500);
+  await control.setLoad({ clients: 10, intervalMs: 50, readShare: 0 });
+  await drawn.playTo(1_500);
+  const { leader: from = '' } = await control.status();
+  const to = from === 'n1' ? 'n2' : 'n1';
+  if (isTargetDown) await control.kill(to);
+  await control.act({ type: 'transfer', from, to });
+  await drawn.playTo(3_000);
+}
+
+test('the list of a transfer has every refused request, and does not blame the attempt timeout', async () => {
+  drawn = await drawScreen(<Scrubber />);
+  await transferUnderLoad();
+  const refused = (await drawn.control.events()).flatMap(({ event }) =>
+    event.type === 'request-attempted' && event.reason.includes('transferring') ? event.requestId : [],
+  );
+  expect(refused.length).toBeGreaterThan(5);
+  const change = (await drawn.control.status()).leaderChanges.at(-1);
+  expect(change?.requests.map(({ requestId }) => requestId)).toEqual(expect.arrayContaining(refused));
+  await drawn.click(drawn.root.querySelector('.affected-button'));
+  const text = document.querySelector('.affected')?.textContent;
+  expect(text).not.toContain('attempt timeout');
+  expect(text).toContain('refused new writes during the transfer');
+  expect(text).toContain(`No new writes for ${Math.round((change?.committedUs ?? 0) / 1_000 - 1_500)} ms`);
+});
+
+test('status() and the list of leader changes show a transfer that timed out', async () => {
+  drawn = await drawScreen(<Scrubber />);
+  await transferUnderLoad(true);
+  expect((await drawn.control.status()).interruptions).toMatchObject([{ fromUs: 1_500_000 }]);
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
+  expect(document.querySelector('.leader-changes li')?.textContent).toMatch(
+    /^1.500 sSame leader: no writes for \d+ ms/,
+  );
+});
+
+test('each change of leader names its cause', async () => {
+  drawn = await drawScreen(<Scrubber />);
+  const { control } = drawn;
+  await transferUnderLoad();
+  await control.act({ type: 'set-load' });
+  const { leader: killed = '' } = await control.status();
+  await control.kill(killed);
+  await drawn.playTo(5_000);
+  const { leader: isolated = '' } = await control.status();
+  await control.isolate(isolated);
+  await drawn.playTo(7_000);
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
+  expect([...document.querySelectorAll('.change-cause')].map(({ textContent }) => textContent)).toEqual([
+    `${isolated} lost its majority`,
+    `${killed} was killed`,
+    expect.stringMatching(/^n\d started a transfer$/),
+    'First election',
+  ]);
 });

@@ -3,6 +3,7 @@ import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
 import { sabotageCatalog } from '../../src/raft/sabotage.ts';
 import { Header } from '../../src/ui/header.tsx';
+import { LeaderChangeList } from '../../src/ui/panels/affected-requests.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let drawn: TestScreen;
@@ -112,4 +113,26 @@ test('the header does not blame a lost quorum on the change of leader', async ()
   await drawn.playTo(5_000);
   const cost = await drawn.until(() => drawn.root.querySelector('.header-tagline button'));
   expect(cost.textContent).toMatch(/^A lost quorum stopped/);
+});
+
+/** Kills the leader, and returns the sentence about the outage. */
+async function causeOutage(): Promise<Element> {
+  await drawn.playTo(1_000);
+  await act(async () => drawn.control.kill((await drawn.control.status()).leader ?? ''));
+  await drawn.playTo(3_000);
+  return drawn.until(() => drawn.root.querySelector('.header-tagline button'));
+}
+
+test('the header hides the earlier outage while there is no leader', async () => {
+  drawn = await drawScreen(<Header />);
+  await causeOutage();
+  await act(async () => drawn.control.kill((await drawn.control.status()).leader ?? ''));
+  await drawn.playTo(3_050);
+  expect(drawn.text('.header-tagline')).not.toContain('stopped all writes');
+});
+
+test('a click on the outage opens the list of leader changes', async () => {
+  drawn = await drawScreen([<Header key="header" />, <LeaderChangeList key="list" />]);
+  await drawn.click(await causeOutage());
+  expect(document.querySelectorAll('.leader-changes li')).toHaveLength(2);
 });

@@ -1,14 +1,20 @@
 import { Popover } from 'radix-ui';
-import { memo, useCallback } from 'react';
+import { memo, useCallback, useState } from 'react';
 import { hasRun } from '../../cluster/cluster-control.ts';
-import { type AffectedRequest, countAffectedRequests, findAffectedRequests } from '../../timeline/affected-requests.ts';
+import {
+  type AffectedRequest,
+  countAffectedRequests,
+  findAffectedRequests,
+  hasAttemptTimedOut,
+} from '../../timeline/affected-requests.ts';
 import { describeOperation } from '../../timeline/describe-message.ts';
 import { describeLeaderChange } from '../../timeline/describe.ts';
 import { describeUnsent, estimateUnsent } from '../../timeline/unsent-requests.ts';
-import type { LeaderChange } from '../../timeline/view.ts';
+import type { LeaderChange, Outage } from '../../timeline/view.ts';
 import { countOf, durationOf, pluralize, secondsOf } from '../../timeline/words.ts';
-import { useActions, useLayout, usePlayground, useThrottledSelector } from '../hooks.ts';
+import { useActions, usePlayground, useShown, useThrottledSelector } from '../hooks.ts';
 import type { Playground } from '../store.ts';
+import { describeCause } from './leader-change.tsx';
 import '../styles/affected-requests.css';
 
 const MAX_ROWS = 500;
@@ -63,8 +69,6 @@ function useUnsent(change: LeaderChange): number {
 
 function CostSummary({ change }: AffectedRequestsProps) {
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
-  // Other programs do not tell the timeouts of their clients.
-  const isSimulated = usePlayground(({ clock }) => hasRun(clock));
   return (
     <>
       <p className="lead">
@@ -72,11 +76,10 @@ function CostSummary({ change }: AffectedRequestsProps) {
         <strong>{describeUnsent(timeline, change)}</strong>
       </p>
       <p className="lead">
+        {change.leaderlessUs > change.lostUs &&
+          'The old leader refused new writes during the transfer, and their clients waited before they tried again. '}
         {change.retried > 0 &&
-          `After the election, ${pluralize(change.retried, 'new request')} still went to the old leader. `}
-        {isSimulated &&
-          `If a node does not answer, a client waits ${countOf(timeline.config.client.attemptTimeoutMs)} ms (its attempt timeout) ` +
-            'before it asks another. So a request can take longer than the outage. “New cluster” sets this timeout.'}
+          `After the election, ${pluralize(change.retried, 'new request')} still went to the old leader.`}
       </p>
     </>
   );
@@ -84,15 +87,14 @@ function CostSummary({ change }: AffectedRequestsProps) {
 
 /** A button that lists all changes of leader, because the scrubber has room for only a few. */
 export function LeaderChangeList() {
-  const isNarrow = useLayout() === 'narrow';
+  const actions = useActions();
+  const [isOpen, setOpen] = useState(false);
+  useShown('leader-changes', () => setOpen(true));
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   return (
-    <Popover.Root>
-      <Popover.Trigger
-        className="leader-changes-button"
-        aria-label="Leader changes"
-        title="List each change of leader with its cost"
-      >
-        {isNarrow ? '≡' : 'Leader changes'}
+    <Popover.Root open={isOpen} onOpenChange={setOpen}>
+      <Popover.Trigger className="leader-changes-button" title="List each change of leader with its cost">
+        Leader changes
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content
@@ -102,7 +104,14 @@ export function LeaderChangeList() {
           sideOffset={4}
           collisionPadding={8}
         >
-          <h2>Leader changes</h2>
+          <header>
+            <h2>Leader changes</h2>
+            {!isFile && (
+              <button type="button" onClick={() => actions.show('timing')}>
+                Timeouts…
+              </button>
+            )}
+          </header>
           <LeaderChangeRows />
         </Popover.Content>
       </Popover.Portal>
@@ -111,25 +120,48 @@ export function LeaderChangeList() {
 }
 
 function LeaderChangeRows() {
-  const { playback } = useActions();
   const changes = usePlayground(({ liveTimeline }) => liveTimeline.view.leaderChanges);
+  const interruptions = usePlayground(({ liveTimeline }) => liveTimeline.view.interruptions);
   if (changes.length === 0) return <p className="lead">Each election appears here with its cost.</p>;
+  const rows = [
+    ...changes.map((change) => ({
+      atUs: change.electedUs,
+      row: <LeaderChangeRow key={`${change.term} ${change.leader}`} change={change} />,
+    })),
+    ...interruptions.map((outage) => ({
+      atUs: outage.fromUs,
+      row: <InterruptionRow key={`${outage.fromUs} ${outage.toUs}`} {...outage} />,
+    })),
+  ];
+  return <ul>{rows.sort((one, other) => other.atUs - one.atUs).map(({ row }) => row)}</ul>;
+}
+
+function LeaderChangeRow({ change }: { readonly change: LeaderChange }) {
+  const { playback } = useActions();
+  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  const { term, leader, lostUs, electedUs, committedUs } = change;
+  const duration = committedUs === undefined ? '' : ` for ${durationOf(committedUs - lostUs)}`;
   return (
-    <ul>
-      {[...changes].reverse().map((change) => {
-        const { term, leader, lostUs, electedUs, committedUs } = change;
-        const duration = committedUs === undefined ? '' : ` for ${durationOf(committedUs - lostUs)}`;
-        return (
-          <li key={`${term} ${leader}`}>
-            <button type="button" title="Show the election" onClick={() => playback.goTo(electedUs)}>
-              {`${secondsOf(electedUs)} s`}
-            </button>
-            <span>{`${leader}, term ${term}: no commits${duration}`}</span>
-            <AffectedRequests change={change} />
-          </li>
-        );
-      })}
-    </ul>
+    <li>
+      <button type="button" title="Show the election" onClick={() => playback.goTo(electedUs)}>
+        {`${secondsOf(electedUs)} s`}
+      </button>
+      <span>{`${leader}, term ${term}: no writes${duration}`}</span>
+      <AffectedRequests change={change} />
+      <span className="change-cause">{describeCause(timeline, change)}</span>
+    </li>
+  );
+}
+
+function InterruptionRow({ fromUs, toUs }: Outage) {
+  const { playback } = useActions();
+  return (
+    <li>
+      <button type="button" title="Show the start of the outage" onClick={() => playback.goTo(fromUs)}>
+        {`${secondsOf(fromUs)} s`}
+      </button>
+      <span>{`Same leader: no writes for ${durationOf(toUs - fromUs)}`}</span>
+    </li>
   );
 }
 
@@ -153,6 +185,13 @@ function RequestRows({ change }: { readonly change: LeaderChange }) {
   const isPartial = held.dropped > 0 && requests.length < countAffectedRequests(held, same ?? change);
   return (
     <>
+      {/* Other programs do not tell the timeouts of their clients. */}
+      {canReplay && hasAttemptTimedOut(held, requests) && (
+        <p className="lead">
+          {`If a node does not answer, a client waits ${countOf(held.config.client.attemptTimeoutMs)} ms (its attempt timeout) ` +
+            'before it asks another. So a request can take longer than the outage. “New cluster” sets this timeout.'}
+        </p>
+      )}
       <ul>
         {rows.map((request) => (
           <RequestRow key={request.submittedIndex} request={request} />

@@ -64,6 +64,23 @@ function explainPlannedChange({ config, outline }: Timeline, { lostUs, leader }:
     : undefined;
 }
 
+/** Says in a few words why the former leader was lost. Undefined if the timeline does not tell. */
+export function describeCause({ outline }: Timeline, { lostUs, leaderlessUs }: LeaderChange): string | undefined {
+  if (lostUs === 0) return 'First election';
+  const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1)?.node;
+  if (former === undefined) return undefined;
+  if (leaderlessUs > lostUs) return `${former} started a transfer`;
+  const actions = outline.actions.flatMap(({ atUs, action }) => (atUs === lostUs ? [action] : []));
+  if (actions.some(({ type }) => type === 'power-failure')) return 'Power failure';
+  const last = actions.filter((action) => 'node' in action && action.node === former).at(-1)?.type;
+  if (last === 'kill') return `${former} was killed`;
+  if (last === 'restart' || last === 'revive') return `${former} was restarted`;
+  const span = spanAt(outline.nodes.get(former) ?? [], lostUs);
+  if (span === undefined) return undefined;
+  if (span.status !== 'up') return `${former} was ${span.status}`;
+  return span.role === 'leader' ? `${former} lost its majority` : `${former} stepped down`;
+}
+
 /** Each checked action costs a view of the past. */
 const MAX_CHECKED_ACTIONS = 4;
 
@@ -106,12 +123,11 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   );
 }
 
-/** Says how long the change stopped all writes. Hover names the settings that shorten or prevent that, and a click opens them. */
+/** Says how long the change stopped all writes. Hover names the settings that shorten or prevent that, and a click lists all changes. */
 export function Outage({ change }: { readonly change: LeaderChange }) {
   const actions = useActions();
   const timeline = usePlayground((playground) => playground.liveTimeline);
   const { committedUs = change.electedUs, lostUs } = change;
-  const isPreventable = useMemo(() => findDisruption(timeline, change) !== undefined, [timeline, change]);
   const cause = useMemo(
     () => (lackedQuorum(timeline, change) ? 'A lost quorum' : 'The last change of leader'),
     [timeline, change],
@@ -119,10 +135,10 @@ export function Outage({ change }: { readonly change: LeaderChange }) {
   return (
     <Explained
       text={`${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`}
-      onClick={() => actions.show(isPreventable ? 'new-cluster' : 'timing')}
+      onClick={() => actions.show('leader-changes')}
     >
       <LeaderChangeCost timeline={timeline} change={change} />
-      <span>{isPreventable ? 'Click to choose them for a new cluster.' : 'Click to change the timeouts.'}</span>
+      <span>Click to list the leader changes and their requests.</span>
     </Explained>
   );
 }
