@@ -109,7 +109,18 @@ describe('In a first lesson', () => {
     await page.getByRole('tooltip').getByText('A shorter election timeout (here 150 to 300 ms)').waitFor();
     await page.setViewportSize({ width: 1024, height: 768 });
     await outage.click();
+    await page.getByRole('dialog', { name: 'Leader changes' }).getByRole('button', { name: 'Timeouts…' }).click();
     await page.getByRole('dialog').getByLabel('Election timeout, from (ms)').waitFor();
+  });
+
+  it('a phone has a button to heal the split of the guide, and a label on the list of leader changes', async () => {
+    const { page } = await openPlayground({ viewport: { width: 390, height: 844 } });
+    await stopClock(page);
+    await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+    expect.soft(await page.getByRole('button', { name: 'Leader changes' }).textContent()).toBe('Leader changes');
+    await page.getByRole('button', { name: 'Split the network' }).click();
+    await page.locator('.onboarding-step[aria-current]').waitFor();
+    expect(await page.getByRole('button', { name: 'Heal the cut' }).isVisible()).toBe(true);
   });
 
   it('the clock bar has its layout before the scrubber is loaded', async () => {
