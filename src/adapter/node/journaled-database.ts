@@ -1,5 +1,6 @@
 import type { ClassicLevel } from 'classic-level';
 import { Buffer } from 'node:buffer';
+import { randomInt } from 'node:crypto';
 import {
   closeSync,
   existsSync,
@@ -32,6 +33,8 @@ const NUMBER_VERSION = 2;
 const CHECKPOINT_BYTES = 1_048_576;
 /** At this size, writes wait until the database has got the earlier ones, so that memory stays bounded. */
 const MAX_PENDING_BYTES = 32 * CHECKPOINT_BYTES;
+/** After this many written bytes, the database frees the space of deleted records. LevelDB alone keeps up to a gigabyte of them. */
+const COMPACTION_BYTES = 64 * 1_048_576;
 /** A file grows by this much more than it needs, so that most syncs write no metadata. */
 const GROWTH_BYTES = 65_536;
 
@@ -59,6 +62,11 @@ export class JournaledDatabase implements RecordDatabase {
   #number = 0;
   /** Resolves when the database has got the operations of a full file. Never rejects. */
   #checkpoint: Promise<void> | undefined;
+  /** The last deleted key, by its first letter. A log and its snapshots are deleted in the order of their keys. */
+  readonly #lastDeleted = new Map<string, string>();
+  #bytesSinceCompaction = 0;
+  /** Never rejects. */
+  #compaction: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   /** `isRescue`: a database whose journal lacks a record opens with the writes before it. No node may use it. */
@@ -93,6 +101,7 @@ export class JournaledDatabase implements RecordDatabase {
     try {
       // After a failure, the next start continues from the journal.
       if (this.#failure === undefined) await this.#flush();
+      await this.#compaction;
     } finally {
       for (const file of this.#files) file.close();
       await this.#database.close();
@@ -119,9 +128,11 @@ export class JournaledDatabase implements RecordDatabase {
   }
 
   batch(operations: readonly RecordOperation[], { isUnordered, syncsInBackground }: WriteOptions): Promise<void> {
-    return isUnordered === true
-      ? this.#database.batch([...operations], SYNCED)
-      : this.#append(operations, syncsInBackground);
+    if (isUnordered !== true) return this.#append(operations, syncsInBackground);
+    for (const operation of operations) {
+      if (operation.type === 'put') this.#bytesSinceCompaction += operation.value.length;
+    }
+    return this.#database.batch([...operations], SYNCED);
   }
 
   async #append(operations: readonly RecordOperation[], syncsInBackground = false): Promise<void> {
@@ -132,15 +143,15 @@ export class JournaledDatabase implements RecordDatabase {
         // Versions without a journal must refuse the database before it depends on the journal.
         await this.#writeToDatabase([]);
       }
-      const record = encodeJournalRecord(this.#number + 1, operations);
-      const syncing = this.#files[0].append(record, syncsInBackground);
+      const syncing = this.#files[0].append(this.#number + 1, operations, syncsInBackground);
       if (syncing !== undefined) await syncing;
     } catch (error) {
       this.#failure = { error };
       throw error;
     }
     this.#number += 1;
-    if (this.#files[0].usedBytes >= CHECKPOINT_BYTES && this.#checkpoint === undefined) this.#startCheckpoint();
+    const isDue = this.#files[0].usedBytes >= CHECKPOINT_BYTES || this.#isCompactionDue;
+    if (isDue && this.#checkpoint === undefined) this.#startCheckpoint();
   }
 
   /**
@@ -151,9 +162,13 @@ export class JournaledDatabase implements RecordDatabase {
     // A chained batch takes each operation as it is. An array of them would be copied and validated first.
     const batch = this.#database.batch();
     for (const { bytes } of records) {
+      this.#bytesSinceCompaction += bytes.length;
       for (const operation of decodeOperations(bytes)) {
         if (operation.type === 'put') batch.put(operation.key, operation.value);
-        else batch.del(operation.key);
+        else {
+          batch.del(operation.key);
+          this.#lastDeleted.set(operation.key.charAt(0), operation.key);
+        }
       }
     }
     await batch.put(NUMBER_KEY, encodeRecord(this.#number, NUMBER_VERSION)).write(SYNCED);
@@ -164,6 +179,22 @@ export class JournaledDatabase implements RecordDatabase {
     const records = file.takeRecords();
     if (records.at(-1)?.number !== this.#number) throw new JournalError('its journal has changed since it was written');
     await this.#writeToDatabase(records);
+    if (this.#isCompactionDue) this.#compaction = this.#compactDeleted();
+  }
+
+  get #isCompactionDue(): boolean {
+    return this.#bytesSinceCompaction >= COMPACTION_BYTES && this.#compaction === undefined;
+  }
+
+  async #compactDeleted(): Promise<void> {
+    while (this.#bytesSinceCompaction >= COMPACTION_BYTES) {
+      const ranges = [...this.#lastDeleted];
+      this.#lastDeleted.clear();
+      this.#bytesSinceCompaction = 0;
+      // If the disk fails, LevelDB refuses the next write.
+      await Promise.allSettled(ranges.map(([first, last]) => this.#database.compactRange(first, last)));
+    }
+    this.#compaction = undefined;
   }
 
   /** The last checkpoint must have ended, so that the other file is free. */
@@ -213,6 +244,7 @@ class JournalFile {
   /** The next record starts here. */
   #offset = 0;
   #size = 0;
+  #salt = 0;
   /** The last syncs that were slow. A single one may only mean that the processor was busy. */
   #slowSyncs = 0;
   /** Until then syncs do not block this thread. */
@@ -237,12 +269,21 @@ class JournalFile {
   }
 
   /** Throws if the disk fails. The record is durable when it returns, or when its promise resolves. */
-  append(record: Buffer, syncsInBackground: boolean): Promise<void> | undefined {
+  append(
+    number: number,
+    operations: readonly RecordOperation[],
+    syncsInBackground: boolean,
+  ): Promise<void> | undefined {
     const descriptor = this.#open();
+    if (this.#offset === 0) {
+      this.#salt = randomInt(2 ** 32);
+      writeAll(descriptor, encodeFileHeader(this.#salt), 0);
+      this.#offset = FILE_HEADER_BYTES;
+    }
+    const record = encodeJournalRecord(number, operations, this.#salt);
     const end = this.#offset + record.length;
-    // Zeros always follow, because the old content has values of clients, which could look like the next record.
-    const zeros = end + HEADER_BYTES > this.#size ? GROWTH_BYTES : HEADER_BYTES;
-    writeAll(descriptor, Buffer.concat([record], record.length + zeros), this.#offset);
+    const zeros = end > this.#size ? GROWTH_BYTES : 0;
+    writeAll(descriptor, zeros === 0 ? record : Buffer.concat([record], record.length + zeros), this.#offset);
     this.#size = Math.max(this.#size, end + zeros);
     this.#offset = end;
     const startedMs = performance.now();
@@ -299,6 +340,23 @@ function syncFolder(folder: string): void {
   }
 }
 
+// A file starts with a mark and a random salt, which changes each time the file is used again. The old content has values of clients,
+// which could look like the next record if the checksums were not salted. Files of earlier versions have neither mark nor salt.
+
+const SALT_MARK = 0xffff_ffff;
+const FILE_HEADER_BYTES = 8;
+
+function encodeFileHeader(salt: number): Buffer {
+  const header = Buffer.alloc(FILE_HEADER_BYTES);
+  header.writeUInt32BE(SALT_MARK, 0);
+  header.writeUInt32BE(salt, 4);
+  return header;
+}
+
+function checksumOf(record: Buffer, salt: number): number {
+  return (crc32(record.subarray(CHECKED_FROM)) ^ salt) >>> 0;
+}
+
 // A record: its length, the checksum of what follows, its number, and the operations. All numbers are big-endian. An operation: the
 // length of its key, the length of its value plus 1 (0: deletes the key), the key and the value.
 
@@ -311,7 +369,7 @@ interface JournalRecord {
   readonly bytes: Buffer;
 }
 
-function encodeJournalRecord(number: number, operations: readonly RecordOperation[]): Buffer {
+function encodeJournalRecord(number: number, operations: readonly RecordOperation[], salt: number): Buffer {
   let length = HEADER_BYTES;
   for (const operation of operations) {
     length += OPERATION_BYTES + operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
@@ -330,7 +388,7 @@ function encodeJournalRecord(number: number, operations: readonly RecordOperatio
     record.set(value, at);
     at += value.length;
   }
-  record.writeUInt32BE(crc32(record.subarray(CHECKED_FROM)), 4);
+  record.writeUInt32BE(checksumOf(record, salt), 4);
   return record;
 }
 
@@ -348,10 +406,12 @@ async function readJournal(path: string): Promise<readonly JournalRecord[]> {
  */
 function splitRecords(bytes: Buffer): readonly JournalRecord[] {
   const records: JournalRecord[] = [];
-  for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
+  const isSalted = bytes.length >= FILE_HEADER_BYTES && bytes.readUInt32BE(0) === SALT_MARK;
+  const salt = isSalted ? bytes.readUInt32BE(4) : 0;
+  for (let at = isSalted ? FILE_HEADER_BYTES : 0; at + HEADER_BYTES <= bytes.length;) {
     const record = bytes.subarray(at, at + bytes.readUInt32BE(at));
     if (record.length < HEADER_BYTES || record.length !== bytes.readUInt32BE(at)) break;
-    if (record.readUInt32BE(4) !== crc32(record.subarray(CHECKED_FROM))) break;
+    if (record.readUInt32BE(4) !== checksumOf(record, salt)) break;
     const number = record.readDoubleBE(CHECKED_FROM);
     const previous = records.at(-1);
     if (previous !== undefined && number !== previous.number + 1) break;

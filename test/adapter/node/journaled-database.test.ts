@@ -1,10 +1,13 @@
 import { ClassicLevel } from 'classic-level';
-import { cp, mkdtemp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { cp, mkdtemp, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { readRecords } from '../../../src/adapter/node/node-disk.ts';
+import { openDirectoryStorage, readRecords } from '../../../src/adapter/node/node-disk.ts';
 import { JournaledDatabase } from '../../../src/adapter/node/journaled-database.ts';
+import { crc32 } from '../../../src/kv/record.ts';
+import { configurationOf } from '../../../src/raft/types.ts';
 import { decodeEntry, entryKey } from '../../../src/storage/codec.ts';
 import { eventually } from '../../support/eventually.ts';
 
@@ -158,13 +161,48 @@ it('a journal that is damaged before its checkpoint fails, and the database gets
   await reopened.close();
 });
 
-it('zeros follow the last record of a file that is used again, so that no old value is read as a record', async () => {
+it('old bytes behind the last record are not read as the next record, even if they have its number and checksum', async () => {
+  const [path, other] = [join(folder, 'one'), join(folder, 'other')];
+  const [database, ahead] = [await openIn(path), await openIn(other)];
+  await writeNumbers(database, 1, 1);
+  await writeNumbers(ahead, 1, 2);
+  const copy = await copyAsKilled('killed');
+  await Promise.all([database.close(), ahead.close()]);
+  const own = await readFile(join(copy, 'journal-0'));
+  const end = own.indexOf('key 0') + 'key 0'.length;
+  const old = await readFile(join(other, 'journal-0'));
+  await writeFile(join(copy, 'journal-0'), Buffer.concat([own.subarray(0, end), old.subarray(end)]));
+  const reopened = await openIn(copy);
+  expect(await contentOf(reopened)).toEqual(['key 1', 'last = 1']);
+  await reopened.close();
+});
+
+it('a journal of an earlier version, which has no salt, is applied', async () => {
   const path = join(folder, 'one');
-  for (const size of [1_000, 10]) {
-    const database = await openIn(path);
-    await writeNumbers(database, 1, 1, size);
-    await database.close();
+  await (await openIn(path)).close();
+  // Record 1 sets `last` to 1.
+  const checked = Buffer.from('3ff00000000000000004000000026c61737431', 'hex');
+  const head = Buffer.alloc(8);
+  head.writeUInt32BE(head.length + checked.length, 0);
+  head.writeUInt32BE(crc32(checked), 4);
+  await writeFile(join(path, 'journal-0'), Buffer.concat([head, checked]));
+  const database = await openIn(path);
+  expect(await contentOf(database)).toEqual(['last = 1']);
+  await database.close();
+});
+
+it('replaced snapshots do not stay in the folder', async () => {
+  const path = join(folder, 'one');
+  const storage = await openDirectoryStorage(path, { cluster: 'test', node: 'n1' });
+  await storage.load();
+  // LevelDB cannot compress it.
+  const data = createHash('shake256', { outputLength: 20_000_000 }).digest();
+  for (let index = 1; index <= 16; index += 1) {
+    const snapshot = { index, term: 1, configuration: configurationOf(['n1']), data };
+    const entries = [{ type: 'no-op', index, term: 1 }] as const;
+    await storage.write({ term: 1, votedFor: undefined, truncateFrom: undefined, entries, snapshot, atUs: index });
   }
-  const bytes = await readFile(join(path, 'journal-0'));
-  expect(bytes.readUInt32BE(bytes.readUInt32BE(0))).toBe(0);
+  await storage.close();
+  const sizes = await Promise.all((await readdir(path)).map(async (name) => (await stat(join(path, name))).size));
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(7 * data.length);
 });
