@@ -290,15 +290,19 @@ export class Clerk {
     return `Too many requests at once: ${this.#inFlight} are in flight and ${this.#queue.length} are queued, which is the limit.`;
   }
 
-  /** The session window starts at the oldest request without an outcome, so that request can block later ones. */
+  /** The session window starts at the oldest command without an outcome, so that command can block later requests. */
   #hasRoom(): boolean {
     const next = this.#queue[0]?.sequence ?? this.#nextSequence;
     return this.#inFlight < this.#maxInFlight && next - this.#firstUnanswered(next) < SESSION_WINDOW;
   }
 
-  #firstUnanswered(otherwise: number): number {
-    const oldest = this.#pending.values().next();
-    return oldest.done === true ? otherwise : oldest.value.sequence;
+  /** Reads outside the log and commands with their own number are not part of the session. */
+  #firstUnanswered(next: number): number {
+    for (const { sequence, read, ownNumber } of this.#pending.values()) {
+      if (sequence >= next) break;
+      if (read === undefined && ownNumber === undefined) return sequence;
+    }
+    return next;
   }
 
   #startQueued(nowUs: number): void {

@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AsyncClient, localClient } from '../../../src/adapter/client/async-client.ts';
 import { buildConfig } from '../../../src/adapter/config/read-config.ts';
 import type { ClientRead, ClientRequest } from '../../../src/kv/client-message.ts';
+import { SESSION_WINDOW } from '../../../src/kv/limits.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { eventually } from '../../support/eventually.ts';
 
@@ -60,6 +61,32 @@ describe('A request that the client has sent more than once', () => {
     expect(await write).toMatchObject({ type: 'unknown' });
     expect(await read).toMatchObject({ type: 'failed' });
     expect(sentIds.length).toBeGreaterThan(4);
+    client.close();
+  });
+});
+
+describe('A read that waits for a later index', () => {
+  it.each([
+    { type: 'set', key: 'k', value: 'v' },
+    { type: 'get', key: 'k', mode: 'follower' },
+  ] as const)('does not hold up more than a session window of $type requests', (operation) => {
+    const sent: string[] = [];
+    const client = new AsyncClient({
+      client: 'c',
+      nodes: ['n1'],
+      attemptTimeoutUs: 60_000_000,
+      deadlineUs: 120_000_000,
+      retryDelayUs: 1_000,
+      send: (_to, { requestId }) => void sent.push(requestId),
+    });
+    void client.submit({ type: 'get', key: 'k', mode: 'stale', notBefore: 1_000_000 });
+    for (let index = 1; index <= 2 * SESSION_WINDOW; index += 1) {
+      void client.submit(operation);
+      const outcome = { type: 'applied', index, result: { type: 'ok', value: 'v' } } as const;
+      client.handleReply('n1', { type: 'client-reply', requestId: `c-${index + 1}`, outcome });
+    }
+    expect(client.pendingCount).toBe(1);
+    expect(sent).toHaveLength(1 + 2 * SESSION_WINDOW);
     client.close();
   });
 });
