@@ -50,6 +50,7 @@ interface RunningProcess {
   readonly listening: Promise<string>;
   readonly ended: Promise<void>;
   isPaused: boolean;
+  wasPaused: boolean;
   isEndExpected: boolean;
 }
 
@@ -161,7 +162,7 @@ export class Supervisor implements Supervision {
       // The logs of all processes together would hide what matters. glibc would keep freed memory for each thread of a node.
       env: program?.env ?? { WHITEWATER_LOG_LEVEL: 'error', MALLOC_ARENA_MAX: '1', ...process.env },
     });
-    if (program !== undefined) endWithParent(child);
+    if (program !== undefined) signalAfterExit(child, 'KILL');
     let earlyOutput = '';
     let isListening = false;
     let onUrl = (_url: string): void => undefined;
@@ -208,7 +209,14 @@ export class Supervisor implements Supervision {
     });
     // Without a caller that waits, this is no unhandled rejection.
     listening.catch(() => undefined);
-    const running: RunningProcess = { child, listening, ended, isPaused: false, isEndExpected: false };
+    const running: RunningProcess = {
+      child,
+      listening,
+      ended,
+      isPaused: false,
+      wasPaused: false,
+      isEndExpected: false,
+    };
     return running;
   }
 
@@ -236,6 +244,9 @@ export class Supervisor implements Supervision {
 
   #setPaused(node: NodeId, isPaused: boolean): void {
     const running = this.#requireRunning(node);
+    // A paused node would not notice that its supervisor has gone.
+    if (isPaused && !running.wasPaused) signalAfterExit(running.child, 'CONT');
+    running.wasPaused ||= isPaused;
     running.child.kill(isPaused ? 'SIGSTOP' : 'SIGCONT');
     running.isPaused = isPaused;
     this.#notify();
@@ -262,10 +273,10 @@ export class Supervisor implements Supervision {
   }
 }
 
-/** Ends a program when this process has gone, even if it was killed. A shell waits for that at a pipe. */
-function endWithParent(child: ChildProcess): void {
+/** Sends a child a signal when this process has gone, even if it was killed. A shell waits for that at a pipe. */
+function signalAfterExit(child: ChildProcess, signal: 'KILL' | 'CONT'): void {
   if (child.pid === undefined || process.platform === 'win32') return;
-  const waiting = 'read line; kill -9 "$0"';
+  const waiting = `read line; kill -s ${signal} "$0"`;
   const shell = spawn('/bin/sh', ['-c', waiting, String(child.pid)], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
-import { type CommandResult, readToken, RunningCommand, runWhitewater } from './run-whitewater.ts';
+import { type CommandResult, isRunning, readToken, RunningCommand, runWhitewater } from './run-whitewater.ts';
 
 const isLinux = process.platform === 'linux';
 
@@ -124,17 +124,21 @@ describe('whitewater cluster --data', () => {
     });
   });
 
-  it('names the process that uses its data if a suspended one outlives the cluster', async () => {
+  it('ends a paused node when it is killed, and names a process that still uses its data', async () => {
     const processes = await fetch(`http://127.0.0.1:${first}/processes/n4/pause`, {
       method: 'POST',
       headers: { authorization: `Bearer ${await readToken(command)}` },
     });
     const body = (await processes.json()) as { readonly processes: readonly { node: string; pid: number }[] };
-    const pid = body.processes.find(({ node }) => node === 'n4')?.pid ?? 0;
-    orphans.push(pid);
+    const [paused = 0, pid = 0] = ['n4', 'n2'].map((id) => body.processes.find(({ node }) => node === id)?.pid);
+    orphans.push(pid, paused);
+    // Behind the back of the supervisor.
+    process.kill(pid, 'SIGSTOP');
     await command.end('SIGKILL');
+    await expect.poll(() => isRunning(paused)).toBe(false);
+    orphans.pop();
     const restart = async (): Promise<CommandResult> => runWhitewater(['cluster', '--data', folder, `--port=${first}`]);
-    const message = `The data of n4 in ${folder} is in use by process ${pid}, which is suspended. End it with kill -9 ${pid}.\n`;
+    const message = `The data of n2 in ${folder} is in use by process ${pid}, which is suspended. End it with kill -9 ${pid}.\n`;
     await eventually('the other processes have ended', async () => {
       const { code, note } = isLinux ? await restart() : { code: 2, note: message };
       expect(code).toBe(2);

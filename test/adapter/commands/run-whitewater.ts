@@ -104,3 +104,11 @@ function withoutSettings(): NodeJS.ProcessEnv {
   const variables = Object.entries(process.env).filter(([name]) => !name.startsWith('WHITEWATER_'));
   return { ...Object.fromEntries(variables), XDG_STATE_HOME: STATE_HOME };
 }
+
+export function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
