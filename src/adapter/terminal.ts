@@ -34,12 +34,12 @@ export const EXIT = {
 /** Adds a command to the program. The command passes its exit code to `exit`. */
 export type AddCommand = (program: Command, terminal: Terminal, exit: (code: number) => void, version: string) => void;
 
-/** The codes that start and end dim text. */
-const dimCodes = ['\u001b[2m', '\u001b[22m'] as const;
+/** They mark dim text until it is cleaned. They are random, so that no stored text contains them. */
+const [dimStart, dimEnd] = [crypto.randomUUID(), crypto.randomUUID()];
 
-/** Dims text on a terminal. */
+/** Marks text that {@link cleanForTerminal} dims. */
 export function dimText(text: string): string {
-  return dimCodes.join(text);
+  return dimStart + text + dimEnd;
 }
 
 /** Replaces control characters with escape sequences such as \n, so that text stays on its line. */
@@ -47,11 +47,12 @@ export function escapeControls(text: string): string {
   return text.replace(/\p{Cc}/gu, escapeCharacter);
 }
 
-/** Replaces what could control a terminal, such as stored escape codes. Keeps line ends, tabs and the codes of {@link dimText}. */
+/** Replaces what could control a terminal, such as stored escape codes. Keeps line ends and tabs. */
 export function cleanForTerminal(text: string): string {
-  return text.replace(/[^\P{Cc}\n\t]/gu, (character, offset: number) =>
-    dimCodes.some((code) => text.startsWith(code, offset)) ? character : escapeCharacter(character),
-  );
+  return text
+    .replace(/[^\P{Cc}\n\t]/gu, escapeCharacter)
+    .replaceAll(dimStart, '\u001b[2m')
+    .replaceAll(dimEnd, '\u001b[22m');
 }
 
 function escapeCharacter(character: string): string {

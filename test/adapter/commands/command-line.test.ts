@@ -32,9 +32,9 @@ afterAll(async () => {
 });
 
 it('A terminal receives line ends and dim text from the commands, but no stored escape codes', () => {
-  const stored = '\u001b]0;title\u0007\r\u009b2Jünï\tcode';
+  const stored = '\u001b]0;title\u0007\r\u009b2Jünï\tcode\u001b[2m';
   expect(cleanForTerminal(`${dimText('12:00')} ${stored}\n`)).toBe(
-    `${dimText('12:00')} \\u001b]0;title\\u0007\\r\\u009b2Jünï\tcode\n`,
+    '\u001b[2m12:00\u001b[22m \\u001b]0;title\\u0007\\r\\u009b2Jünï\tcode\\u001b[2m\n',
   );
 });
 
