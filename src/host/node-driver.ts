@@ -1,4 +1,4 @@
-import { KvStateMachine, type StoreOptions } from '../kv/state-machine.ts';
+import { type Change, KvStateMachine, type StoreOptions } from '../kv/state-machine.ts';
 import { readSnapshot, SnapshotWriter } from '../kv/store-snapshot.ts';
 import { assertUnreachable, type DiskId, type Entry, type NodeId, type Snapshot } from '../raft/types.ts';
 import { type RaftConfig, type RaftTiming, SNAPSHOT_CHUNK_BYTES } from '../raft/config.ts';
@@ -52,6 +52,8 @@ export interface DriverOptions {
   readonly store: StoreOptions;
   /** As a leader, the node refuses writes while its store is larger. Left out: no limit. */
   readonly quotaBytes?: number | undefined;
+  /** As a leader, the node is busy for another `append` operation while this many wait to be applied. Left out: no limit. */
+  readonly maxPendingAppends?: number | undefined;
   /** Commands carry the time, by which the store forgets unused clients. Default: only if sessions expire. */
   readonly writesTime?: boolean;
   /** When the node takes snapshots automatically. Left out: never. */
@@ -117,7 +119,7 @@ export class NodeDriver {
         if (options.store.sessionExpiryUs !== undefined) return withTime(command, ports.reading(atUs));
         return options.writesTime === true ? withTime(command, this.#logTimeUs(atUs)) : command;
       },
-      refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options.quotaBytes),
+      refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options),
       emit: ports.emit,
       send: ports.send,
     });
@@ -240,10 +242,13 @@ export class NodeDriver {
   }
 
   /** The leader decides before the entry exists, so that all replicas apply the same. Reads, deletes and retries still work. */
-  #refuseWithoutSpace(command: LogCommand, quotaBytes = Infinity): FullOutcome | undefined {
+  #refuseWithoutSpace(command: LogCommand, options: DriverOptions): FullOutcome | undefined {
+    const { quotaBytes = Infinity, maxPendingAppends = Infinity } = options;
     if (this.#core.role !== 'leader' || !('operation' in command)) return undefined;
     // If clients write faster than a real disk takes snapshots, the log outgrows the memory.
     if (this.#snapshots.isBehind && this.#ports.stageSnapshot !== undefined) return { type: 'busy' };
+    const isAppend = command.operation.type === 'append';
+    if (isAppend && this.#proposals.appendCount >= maxPendingAppends) return { type: 'busy' };
     const { bytes, sessionBytes } = this.#machine;
     // If all writes were refused, the time in the log would stand still, and the store would never forget unused clients.
     const isOver = bytes >= quotaBytes && !this.#machine.forgetsClientsAt(command.atUs);
@@ -305,7 +310,7 @@ export class NodeDriver {
 
   #apply(nowUs: number, entry: Entry): void {
     const { result, change, isDuplicate } = this.#machine.apply(entry);
-    this.#snapshots.applied(entry);
+    this.#snapshots.applied(entry, change);
     this.#ports.emit(nowUs, { type: 'applied', entry, result, change, isDuplicate });
     this.#proposals.applied(nowUs, entry, result);
   }
@@ -385,9 +390,9 @@ export class SnapshotMaker {
     return this.isWriting && this.#bytes >= (this.#config?.everyBytes ?? Infinity);
   }
 
-  applied(entry: Entry): void {
+  applied(entry: Entry, change: Change | undefined): void {
     this.#entries += 1;
-    if ((this.#config?.everyBytes ?? this.#config?.minShare) !== undefined) this.#bytes += bytesOf(entry);
+    if ((this.#config?.everyBytes ?? this.#config?.minShare) !== undefined) this.#bytes += bytesOf(entry, change);
   }
 
   /** The store was replaced by a snapshot of that size: drops a snapshot of the old one. */
@@ -429,9 +434,10 @@ export class SnapshotMaker {
   }
 }
 
-/** The size of an entry, as the other limits in bytes count it. */
-function bytesOf(entry: Entry): number {
-  return ENTRY_OVERHEAD_BYTES + (entry.type === 'command' ? commandBytes(entry.command) : 0);
+/** The size of an entry, as the other limits in bytes count it. An append counts as its whole value, which each replay copies. */
+function bytesOf(entry: Entry, change: Change | undefined): number {
+  const bytes = entry.type === 'command' ? commandBytes(entry.command) : 0;
+  return ENTRY_OVERHEAD_BYTES + Math.max(bytes, change?.value?.length ?? 0);
 }
 
 export function storeOptionsOf({ sessions, sabotages }: RunConfig): StoreOptions {

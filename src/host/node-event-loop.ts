@@ -1,3 +1,4 @@
+import { MAX_VALUE_BYTES } from '../kv/command.ts';
 import type { DiskId, Disks, NodeId } from '../raft/types.ts';
 import { type ActorId, type EventBody, type LinkMessage, summarizeMessage } from '../timeline/event.ts';
 import type { RunConfig } from '../timeline/run.ts';
@@ -17,6 +18,8 @@ import { listFirstKeys } from './state-report.ts';
 export const MAX_TURN_INPUTS = 4_096;
 /** How long an idle leader waits for entries that can carry the commit index, microseconds. */
 const COMMIT_DELAY_US = 2_000;
+/** The memory that an `append` operation may need, however short it is: a copy of the value, with two bytes a character. */
+const MAX_APPEND_BYTES = 2 * MAX_VALUE_BYTES;
 /** The longest delay that `setTimeout` takes, milliseconds. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
@@ -116,6 +119,7 @@ export class NodeEventLoop {
         recovered,
         store: storeOptionsOf(config),
         quotaBytes: config.quotaBytes,
+        maxPendingAppends: Math.ceil((config.maxUncommittedBytes ?? Infinity) / MAX_APPEND_BYTES),
         writesTime: true,
         snapshot: config.snapshot,
         forwarding: true,

@@ -32,6 +32,7 @@ export class ProposalTracker {
   readonly #pending = new PendingProposals();
   /** The proposals of this turn, by the id that the core knows. */
   readonly #proposing = new TransientMap<number, { readonly request: ClientRequest; readonly requester: Requester }>();
+  #proposingAppends = 0;
   #count = 0;
 
   /** `forwarding`: forwards a refused request to the leader, if it is known (thesis 6.2). */
@@ -45,10 +46,16 @@ export class ProposalTracker {
     return this.#pending.size;
   }
 
+  /** How many `append` operations wait to be applied, with those of this turn. */
+  get appendCount(): number {
+    return this.#pending.appendCount + this.#proposingAppends;
+  }
+
   /** Accepts a command. Returns the input for the core; undefined if the command waits here already. */
   take(nowUs: number, from: ActorId, request: ClientRequest): Input | undefined {
-    const { requestId, forwardedFor } = request;
-    const requester = { requestId, from, forwardedFor, commandKey: commandKeyOf(request) };
+    const { requestId, forwardedFor, command } = request;
+    const isAppend = 'operation' in command && command.operation.type === 'append';
+    const requester = { requestId, from, forwardedFor, commandKey: commandKeyOf(request), isAppend };
     if (this.#pending.isRepeat(requester)) return undefined;
     const proposed = this.#ports.commandOf(nowUs, request);
     const full = this.#ports.refuseWithoutSpace(proposed);
@@ -57,6 +64,7 @@ export class ProposalTracker {
       return undefined;
     }
     this.#count += 1;
+    if (isAppend) this.#proposingAppends += 1;
     this.#proposing.set(this.#count, { request, requester });
     return { type: 'propose', proposalId: this.#count, command: proposed };
   }
@@ -88,6 +96,7 @@ export class ProposalTracker {
   /** Called at the end of each turn, when the core has accepted or refused every proposal. */
   turnEnds(): void {
     this.#proposing.clear();
+    this.#proposingAppends = 0;
   }
 
   /** Answers the request whose entry was applied or replaced. */
@@ -131,6 +140,7 @@ export interface Requester {
   readonly forwardedFor: ActorId | undefined;
   /** The same for all retries of the command. */
   readonly commandKey: string;
+  readonly isAppend: boolean;
 }
 
 /** A proposal in the leader's log whose client waits. */
@@ -143,14 +153,20 @@ export class PendingProposals {
   readonly #byIndex = new TransientMap<number, PendingProposal>();
   /** Indexes by the key of the command: two clients may use the same request id. */
   readonly #indexes = new TransientMap<string, number>();
+  #appendCount = 0;
 
   get size(): number {
     return this.#byIndex.size;
   }
 
+  get appendCount(): number {
+    return this.#appendCount;
+  }
+
   add(index: number, proposal: PendingProposal): void {
     this.#byIndex.set(index, proposal);
     this.#indexes.set(proposal.commandKey, index);
+    if (proposal.isAppend) this.#appendCount += 1;
   }
 
   /**
@@ -161,7 +177,7 @@ export class PendingProposals {
     const index = this.#indexes.get(requester.commandKey);
     const pending = index === undefined ? undefined : this.#byIndex.get(index);
     if (index === undefined || pending === undefined) return false;
-    this.#byIndex.set(index, { ...requester, term: pending.term });
+    this.#byIndex.set(index, { ...requester, term: pending.term, isAppend: pending.isAppend });
     return true;
   }
 
@@ -170,6 +186,7 @@ export class PendingProposals {
     if (pending === undefined) return undefined;
     this.#byIndex.delete(index);
     this.#indexes.delete(pending.commandKey);
+    if (pending.isAppend) this.#appendCount -= 1;
     return pending;
   }
 
@@ -177,6 +194,7 @@ export class PendingProposals {
     const all = [...this.#byIndex.values()];
     this.#byIndex.clear();
     this.#indexes.clear();
+    this.#appendCount = 0;
     return all;
   }
 }

@@ -120,6 +120,11 @@ export class KvStateMachine {
     return this.#sessions.hasExpired(atUs);
   }
 
+  get sessionCount(): number {
+    return this.#sessions.size;
+  }
+
+  /** It visits all sessions. */
   get sessionInfo(): { readonly sessions: number; readonly results: number } {
     return { sessions: this.#sessions.size, results: this.#sessions.results };
   }

@@ -1,9 +1,15 @@
 import { expect, it } from 'vitest';
-import { type DriverPorts, NodeDriver, raftConfigOf, type TakenSnapshot } from '../../src/host/node-driver.ts';
+import {
+  type DriverOptions,
+  type DriverPorts,
+  NodeDriver,
+  raftConfigOf,
+  type TakenSnapshot,
+} from '../../src/host/node-driver.ts';
 import { StorageError } from '../../src/host/ports.ts';
 import type { Persist } from '../../src/host/ports.ts';
 import type { ClientRequest } from '../../src/kv/client-message.ts';
-import type { KvCommand } from '../../src/kv/command.ts';
+import type { KvCommand, Operation } from '../../src/kv/command.ts';
 import { MAX_SESSIONS } from '../../src/kv/limits.ts';
 import { SESSION_RETENTION_US } from '../../src/kv/sessions.ts';
 import type { ActorId, LinkMessage } from '../../src/timeline/event.ts';
@@ -12,7 +18,7 @@ import { defaultRunConfig } from '../../src/timeline/run.ts';
 const nothing = { term: 0, votedFor: undefined, entries: [], atUs: -1 } as const;
 
 /** The node n1 of three. Its messages and writes are recorded. */
-function createDriver(): {
+function createDriver(more: Partial<DriverOptions> = {}): {
   readonly driver: NodeDriver;
   readonly sent: { to: ActorId; message: LinkMessage }[];
   readonly writes: Persist[];
@@ -26,7 +32,10 @@ function createDriver(): {
     startWrite: (_nowUs, write) => writes.push(write),
   };
   const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 3 });
-  const driver = new NodeDriver({ raft, seed: 1, nowUs: 0, recovered: nothing, store: {}, forwarding: false }, ports);
+  const driver = new NodeDriver(
+    { raft, seed: 1, nowUs: 0, recovered: nothing, store: {}, forwarding: false, ...more },
+    ports,
+  );
   return { driver, sent, writes };
 }
 
@@ -184,4 +193,43 @@ it('a leader is busy while its snapshots are behind its log', () => {
   driver.written(5);
   submit(2);
   expect(outcomes).toEqual(['applied', 'busy', 'applied']);
+});
+
+/** Gives the leader these operations of one client in one turn. */
+function propose(driver: NodeDriver, firstSequence: number, operations: readonly Operation[]): void {
+  const inputs = operations.map((operation, at) => {
+    const request = write(firstSequence + at);
+    const command = { client: 'c1', sequence: firstSequence + at, firstUnanswered: 1, operation };
+    return { type: 'received', from: 'c1', message: { ...request, command } } as const;
+  });
+  driver.handle(5, inputs);
+  driver.written(5);
+}
+
+function commitAll(driver: NodeDriver): void {
+  const reply = { type: 'append-entries-reply', term: 1, success: true, matchIndex: driver.core.lastIndex } as const;
+  const message = { ...reply, prevLogIndex: 1, conflictIndex: 0, conflictTerm: undefined };
+  driver.handle(5, [{ type: 'received', from: 'n2', message }]);
+}
+
+const append: Operation = { type: 'append', key: 'x', value: '.' };
+
+it('a leader is busy for appends, but not for other writes, while the most appends wait to be applied', () => {
+  const { driver, sent } = createDriver({ maxPendingAppends: 2 });
+  const listBusy = (): readonly string[] =>
+    sent.flatMap(({ message }) => ('outcome' in message && message.outcome.type === 'busy' ? [message.requestId] : []));
+  elect(driver);
+  propose(driver, 1, [append, append, append]);
+  propose(driver, 4, [append, { type: 'set', key: 'y', value: '' }]);
+  commitAll(driver);
+  propose(driver, 6, [append, append]);
+  expect(listBusy()).toEqual(['c1 3', 'c1 4']);
+});
+
+it('short appends to a long value lead to a snapshot as soon as writes of the whole value do', () => {
+  const { driver } = createDriver({ snapshot: { everyBytes: 10_000, keepEntries: 0 } });
+  elect(driver);
+  propose(driver, 1, [{ type: 'set', key: 'x', value: 'v'.repeat(4_000) }, append, append]);
+  commitAll(driver);
+  expect(driver.core.snapshot?.index).toBe(4);
 });

@@ -25,6 +25,7 @@ const requesterOf = (command: LogCommand, requestId = 'r1'): Requester => ({
   from: 'c1',
   forwardedFor: undefined,
   commandKey: commandKeyOf({ requestId, command }),
+  isAppend: false,
 });
 const requester = requesterOf(commandOf('c1', 1));
 

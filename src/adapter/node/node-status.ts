@@ -3,7 +3,7 @@ import type { NodeEventLoop, NodeFailure } from '../../host/node-event-loop.ts';
 import type { Configuration, DiskId, NodeId, Role } from '../../raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
 import type { LinkStatus } from '../transport/peer-link.ts';
-import { countEventCharacters } from './text-size.ts';
+import { countEventCharacters, MAX_WAITING_CHARACTERS } from './text-size.ts';
 
 /** A connection to a peer. The replication fields are defined only on a leader. */
 interface PeerStatus extends LinkStatus {
@@ -91,7 +91,7 @@ export function statusOf(
     durableIndex,
     snapshot: snapshot && { index: snapshot.index, term: snapshot.term, bytes: snapshot.data.length },
     keys: store.size,
-    sessions: store.sessionInfo.sessions,
+    sessions: store.sessionCount,
     storeBytes: store.bytes,
     proposals: pendingCount,
     transferTo: core.transfer?.to,
@@ -146,12 +146,12 @@ export const silentLogger: NodeLogger = { debug: ignore, info: ignore, warn: ign
 
 export const MAX_RECENT_EVENTS = 10_000;
 /** With more characters of keys and values in them, fewer events are kept. */
-const MAX_RECENT_CHARACTERS = 4 * 1_048_576;
+const MAX_RECENT_CHARACTERS = Math.min(4 * 1_048_576, MAX_WAITING_CHARACTERS);
 
 /** Receives the events since its last call, in order. It must not throw. */
 export type EventListener = (events: readonly TimelineEvent[]) => void;
 
-/** A node's latest events, which it publishes to its listeners once a turn. */
+/** A node's latest events, which it publishes to its listeners after each turn, and earlier if they hold too much text. */
 export class EventRing {
   /** The events before `#events`. Dropping them all at once is cheaper than dropping one at a time. */
   #older: readonly TimelineEvent[] = [];
@@ -159,12 +159,19 @@ export class EventRing {
   /** The characters of keys and values in `#events`. A text counts for each event that holds it. */
   #characters = 0;
   #unpublished: TimelineEvent[] = [];
+  #unpublishedCharacters = 0;
   readonly #listeners = new Set<EventListener>();
 
   add(event: TimelineEvent): void {
     this.#events.push(event);
-    if (this.#listeners.size > 0) this.#unpublished.push(event);
-    this.#characters += countEventCharacters(event.event);
+    const characters = countEventCharacters(event.event);
+    this.#characters += characters;
+    if (this.#listeners.size > 0) {
+      this.#unpublished.push(event);
+      this.#unpublishedCharacters += characters;
+      // One turn can apply a whole log, and each append in it makes a copy of its value.
+      if (this.#unpublishedCharacters >= MAX_RECENT_CHARACTERS) this.publish();
+    }
     if (this.#events.length < MAX_RECENT_EVENTS && this.#characters < MAX_RECENT_CHARACTERS) return;
     this.#older = this.#events;
     this.#events = [];
@@ -186,6 +193,7 @@ export class EventRing {
     if (this.#unpublished.length === 0) return;
     const events = this.#unpublished;
     this.#unpublished = [];
+    this.#unpublishedCharacters = 0;
     for (const listener of this.#listeners) listener(events);
   }
 }

@@ -6,20 +6,27 @@ import type { AnyMessage, EventBody } from '../../timeline/event.ts';
 
 // Counts the characters of keys and values, to limit memory. It runs for every write, so it only reads lengths.
 
+/** The limit of the heap includes its young generation of 48 MiB, and the program needs 32 MiB. */
+const RESERVED_HEAP_BYTES = 80 * 1_048_576;
+const MIN_HEAP_BYTES = 8 * 1_048_576;
+
+/** The part of the heap that is left for data. */
+export const DATA_HEAP_BYTES = Math.max(MIN_HEAP_BYTES, getHeapStatistics().heap_size_limit - RESERVED_HEAP_BYTES);
+
 /** The most characters in a queue of requests: a twentieth of the heap, at two bytes a character. */
-export const MAX_WAITING_CHARACTERS = getHeapStatistics().heap_size_limit / 40;
+export const MAX_WAITING_CHARACTERS = DATA_HEAP_BYTES / 40;
 
 export function countEventCharacters(event: EventBody): number {
   if (event.type === 'message-sent') return countMessageCharacters(event.message);
   if (event.type === 'applied') return countEntry(event.entry) + countResult(event.result);
-  if (event.type === 'entries-appended') return countEntries(event.entries);
+  if (event.type === 'entries-appended') return countEntryCharacters(event.entries);
   if (event.type === 'read-answered') return event.key.length + countText(event.value);
   if (event.type !== 'store-restored') return 0;
   return event.entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
 }
 
 export function countMessageCharacters(message: AnyMessage): number {
-  if (message.type === 'append-entries') return countEntries(message.entries);
+  if (message.type === 'append-entries') return countEntryCharacters(message.entries);
   if (message.type === 'client-request') return countCommand(message.command);
   return message.type === 'client-reply' && 'result' in message.outcome ? countResult(message.outcome.result) : 0;
 }
@@ -28,7 +35,7 @@ export function countOperationCharacters({ key, value, expected }: Readonly<Reco
   return countText(key) + countText(value) + countText(expected);
 }
 
-function countEntries(entries: readonly Entry[]): number {
+export function countEntryCharacters(entries: readonly Entry[]): number {
   let sum = 0;
   for (const entry of entries) sum += countEntry(entry);
   return sum;

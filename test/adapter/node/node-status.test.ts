@@ -51,6 +51,16 @@ describe('EventRing with large values', () => {
   } as const;
   const outcome = { type: 'applied', index: 1, result: { type: 'mismatch', actual: value } } as const;
 
+  it('publishes before the end of a turn that applies many of them', () => {
+    const ring = new EventRing();
+    const sizes: number[] = [];
+    ring.subscribe((events) => sizes.push(events.length));
+    const event = { type: 'read-answered', requestId: 'r', key: '', value, index: 1, via: 'stale' } as const;
+    for (let atUs = 1; atUs <= 130; atUs++) ring.add({ atUs, actor: 'n1', event });
+    ring.publish();
+    expect(sizes).toEqual([64, 64, 2]);
+  });
+
   it.each<[string, EventBody]>([
     [
       'commands that changed nothing',
