@@ -1,4 +1,4 @@
-import { randomBytes, randomUUID } from 'node:crypto';
+import { hash, randomBytes, randomUUID } from 'node:crypto';
 import {
   chmod,
   constants,
@@ -17,6 +17,7 @@ import {
   stat,
   writeFile,
 } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { errorMessage } from '../timeline/words.ts';
@@ -256,6 +257,33 @@ interface LockHolder {
   readonly pid: number;
   /** Stopped by SIGSTOP. Such a process does not react to Ctrl-C. */
   readonly isStopped: boolean;
+}
+
+const lockedFolders = new Set<string>();
+
+/**
+ * Returns a function that releases the lock, or undefined if the folder is locked already. A process loses the lock of LevelDB when it
+ * opens the database again or copies its files (findings/classic-level-second-open-drops-lock.sh). This lock holds within the process,
+ * and on Linux among all processes of a network namespace.
+ */
+export async function lockFolder(folder: string): Promise<(() => void) | undefined> {
+  const name = hash('sha256', `${await realpath(folder)} ${(await stat(folder)).ino}`);
+  if (lockedFolders.has(name)) return undefined;
+  lockedFolders.add(name);
+  const server = createServer((socket) => socket.destroy()).unref();
+  const release = (): void => {
+    lockedFolders.delete(name);
+    server.close();
+  };
+  if (process.platform !== 'linux') return release;
+  // An abstract socket ends with its process. Without `exclusive`, the workers of node:cluster would share it.
+  const isTaken = await new Promise<boolean>((resolve) => {
+    server.on('error', (error) => resolve('code' in error && error.code === 'EADDRINUSE'));
+    server.listen({ path: `\0whitewater ${name}`, exclusive: true }, () => resolve(false));
+  });
+  if (!isTaken) return release;
+  release();
+  return undefined;
 }
 
 /** Finds the other process that has locked a file. Works only on Linux, elsewhere returns undefined. */

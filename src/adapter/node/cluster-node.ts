@@ -1,7 +1,6 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { getHeapStatistics } from 'node:v8';
 import { type NodeEnvelope, NodeEventLoop, type NodeFailure } from '../../host/node-event-loop.ts';
 import type { StorageWrite } from '../../host/ports.ts';
 import type { ClientRead, ClientRequest } from '../../kv/client-message.ts';
@@ -40,7 +39,7 @@ import {
   type SnapshotResult,
   SnapshotWaiters,
 } from './pending-requests.ts';
-import { countMessageCharacters, MAX_WAITING_CHARACTERS } from './text-size.ts';
+import { countEntryCharacters, countMessageCharacters, DATA_HEAP_BYTES, MAX_WAITING_CHARACTERS } from './text-size.ts';
 import { monotonicNowUs, processTimers } from './thread-timers.ts';
 
 /** How long a leader that closes waits for another leader, and how often it checks, milliseconds. */
@@ -118,7 +117,7 @@ export class ClusterNode {
     const { id, cluster, members, addresses, peerSecret, tls } = options;
     this.id = id;
     this.cluster = cluster;
-    this.config = withMemoryLimits(options.config, getHeapStatistics().heap_size_limit);
+    this.config = withMemoryLimits(options.config, DATA_HEAP_BYTES);
     this.#logger = options.logger ?? silentLogger;
     for (const warning of settingsWarnings(this.config)) this.#logger.warn({}, warning);
     this.#disk = disk;
@@ -334,7 +333,7 @@ export class ClusterNode {
     this.transport.setAddresses(id, addresses);
   }
 
-  /** Calls the listener after each turn with its events. Returns a function that unsubscribes. */
+  /** Calls the listener with the new events, at the latest after each turn. Returns a function that unsubscribes. */
   subscribe(listener: EventListener): () => void {
     return this.#events.subscribe(listener);
   }
@@ -440,6 +439,7 @@ export class ClusterNode {
     const hasOthers = this.core.role === 'leader' && this.core.configuration.voters.length > 2;
     const syncsInBackground = hasOthers && write.entries.length > 1;
     await this.#disk.write(write, { syncsInBackground });
+    this.#space.countWrite(countEntryCharacters(write.entries));
     const missingMs = startedMs + (this.faults?.drawWriteMs() ?? 0) - performance.now();
     if (missingMs > 0) await delay(missingMs);
     this.#counter.countWrite(write.entries.length, performance.now() - startedMs);

@@ -6,7 +6,7 @@ import type { NodeId, Snapshot } from '../../raft/types.ts';
 import { decodeIdentity, type Identity, IDENTITY_KEY } from '../../storage/codec.ts';
 import { LevelStorage, type WriteOptions } from '../../storage/level-storage.ts';
 import { corruptMessage, toStorageError } from '../../storage/storage-failure.ts';
-import { describeLockHolder, findLockHolder, makeFolder, restrictToUser } from '../files.ts';
+import { describeLockHolder, findLockHolder, lockFolder, makeFolder, restrictToUser } from '../files.ts';
 import { ClassicLevel } from 'classic-level';
 import { crc32, type Decoded } from '../../kv/record.ts';
 import { JournaledDatabase } from './journaled-database.ts';
@@ -35,6 +35,7 @@ export class NodeDisk implements NodeStorage {
   /** The content of the disk when it was opened. */
   readonly recovered: Recovered;
   #sequence: number;
+  #unlock: (() => void) | undefined;
 
   private constructor(folder: string, storage: LevelStorage, marker: DurabilityMarker, recovered: Recovered) {
     this.#folder = folder;
@@ -47,8 +48,16 @@ export class NodeDisk implements NodeStorage {
   /** Creates the folder if it does not exist. Rejects with a StorageError. */
   static async open(folder: string, identity: Identity): Promise<NodeDisk> {
     const { node } = identity;
+    let unlock: (() => void) | undefined;
     try {
       await checkFolder(folder, node);
+      unlock = await lockFolder(folder);
+      if (unlock === undefined) {
+        throw new StorageError(
+          'blocked',
+          `${node}'s disk is in use by this process or another one. Stop that node first.`,
+        );
+      }
       await restrictToUser(folder);
       const backup = await PreOpenBackup.create(folder);
       try {
@@ -57,6 +66,7 @@ export class NodeDisk implements NodeStorage {
         // LevelDB gives its files the permissions that the umask leaves, which a program that embeds a node chooses. Later files
         // are restricted when the disk is closed. Until then the folder protects them.
         await restrictToUser(folder);
+        disk.#unlock = unlock;
         return disk;
       } catch (error) {
         // If another process uses the database, its files must not be replaced.
@@ -65,6 +75,7 @@ export class NodeDisk implements NodeStorage {
         throw error;
       }
     } catch (error) {
+      unlock?.();
       const { reason, message } = toStorageError(node, 'open', error);
       const holder = reason === 'blocked' ? await findLockHolder(join(folder, DATABASE, 'LOCK')) : undefined;
       const description = holder === undefined ? message : describeLockHolder(`${node}'s disk`, holder);
@@ -127,9 +138,14 @@ export class NodeDisk implements NodeStorage {
   }
 
   async close(): Promise<void> {
-    await this.#storage.close();
-    await this.#marker.close();
-    await restrictToUser(this.#folder);
+    try {
+      await this.#storage.close();
+      await this.#marker.close();
+      await restrictToUser(this.#folder);
+    } finally {
+      this.#unlock?.();
+      this.#unlock = undefined;
+    }
   }
 }
 
@@ -367,11 +383,12 @@ class PreOpenBackup {
   }
 }
 
-/** How often a node checks its space, milliseconds. */
+/** How often a node checks its space, milliseconds. It also does so after it has written this many characters. */
 const CHECK_MS = 1_000;
+const CHECK_CHARACTERS = 524_288;
 /** A disk is nearly full with less free space than this, or than this share of it if it is small. */
 const MIN_FREE_BYTES = 256 * 1_048_576;
-const MIN_FREE_SHARE = 0.05;
+const MIN_FREE_SHARE = 0.25;
 /**
  * A snapshot of the store must fit, too, beside the old one. The nodes of one machine often share a disk, and take their snapshots at the
  * same time.
@@ -403,6 +420,7 @@ export class SpaceMonitor {
   #freeBytes: number | undefined;
   #isDiskLow = false;
   #isStoreLarge = false;
+  #uncheckedCharacters = 0;
 
   constructor(options: SpaceMonitorOptions) {
     this.#options = options;
@@ -427,7 +445,14 @@ export class SpaceMonitor {
     return SNAPSHOTS_WITH_ROOM * this.#options.storeBytes();
   }
 
+  /** Counts the keys and values of a write, because clients can fill a small disk between two regular checks. */
+  countWrite(characters: number): void {
+    this.#uncheckedCharacters += characters;
+    if (this.#uncheckedCharacters >= CHECK_CHARACTERS) void this.check();
+  }
+
   async check(): Promise<void> {
+    this.#uncheckedCharacters = 0;
     const { folder, quotaBytes, storeBytes, logger, onChecked, readSpace = readDiskSpace } = this.#options;
     const isLarge = storeBytes() >= quotaBytes * WARNING_SHARE;
     if (isLarge && !this.#isStoreLarge) {

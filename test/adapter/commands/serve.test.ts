@@ -1,12 +1,14 @@
 import { spawn } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { NodeDisk } from '../../../src/adapter/node/node-disk.ts';
+import { listen } from '../../../src/adapter/supervisor/supervisor.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
-import { program, RunningCommand, runWhitewater, startCluster } from './run-whitewater.ts';
+import { isRunning, program, RunningCommand, runWhitewater, startCluster } from './run-whitewater.ts';
 
 describe('whitewater serve', () => {
   let folder = '';
@@ -101,14 +103,24 @@ describe('whitewater serve', () => {
     const pids = body.processes.map(({ pid }) => pid);
     expect(pids).toHaveLength(1);
     await command.end('SIGKILL');
-    await eventually('the node process has ended', () => {
-      try {
-        for (const pid of pids) process.kill(pid, 0);
-        return undefined;
-      } catch {
-        return true;
-      }
-    });
+    await expect.poll(() => pids.some(isRunning)).toBe(false);
+  });
+
+  it.each([
+    ['tried to open it again', (path: string) => NodeDisk.open(path, { cluster: 'whitewater', node: 'n1' })],
+    ['copied it', (path: string) => cp(path, `${path}-copy`, { recursive: true })],
+  ])('refuses a folder whose process has %s', async (_name, touch) => {
+    const data = join(folder, 'data');
+    const port = await reservePorts(1);
+    const path = await writeConfig(`nodes: { n1: "127.0.0.1:${port}" }\n`);
+    const disk = await NodeDisk.open(join(data, 'n1'), { cluster: 'whitewater', node: 'n1' });
+    await touch(join(data, 'n1')).catch(() => undefined);
+    // With a taken port, the command also ends if it gets the folder.
+    const taken = await listen(port, '127.0.0.1');
+    const { code, note } = await runWhitewater(['serve', '--config', path, '--id', 'n1']);
+    taken?.close();
+    await disk.close();
+    expect([code, note]).toEqual([2, expect.stringContaining("n1's disk is in use")]);
   });
 
   it('exits with 4 when its disk fails, and keeps all acknowledged writes', async () => {

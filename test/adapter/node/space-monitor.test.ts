@@ -1,4 +1,4 @@
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../../src/adapter/node/node-status.ts';
 import { SpaceMonitor } from '../../../src/adapter/node/node-disk.ts';
 
@@ -57,4 +57,12 @@ it('a disk without room for snapshots of the store is nearly full', async () => 
   expect(monitor?.hasRoomForSnapshot).toBe(true);
   expect(await isLowWith(4 * GIGABYTE)).toBe(true);
   expect(monitor?.hasRoomForSnapshot).toBe(false);
+});
+
+it('a node checks its disk after each half megabyte that it writes', () => {
+  const readSpace = vi.fn<() => Promise<never>>(() => Promise.reject(new Error('Unknown.')));
+  const options = { folder: '/data/n1', quotaBytes: Infinity, logger: silentLogger, readSpace };
+  monitor = new SpaceMonitor({ ...options, storeBytes: () => 0, onChecked: () => undefined });
+  for (let count = 0; count < 23; count += 1) monitor.countWrite(65_536);
+  expect(readSpace).toHaveBeenCalledTimes(3);
 });
