@@ -187,6 +187,20 @@ describe('RaftStore', () => {
     await again.close();
   });
 
+  it('reports that a snapshot of the leader has replaced its store', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const client = { attemptTimeoutMs: 1_000, deadlineMs: 180_000, retryDelayMs: 20 };
+    const options = { nodes, members: ['n1'], folder: join(folder, 'behind'), client };
+    await using first = await RaftStore.start({ id: 'n1', ...options, snapshot: { everyEntries: 1, keepEntries: 0 } });
+    await using second = await RaftStore.start({ id: 'n2', ...options });
+    await first.set('x', '1');
+    await expect.poll(async () => (await fetch(`http://${nodes.n1}/status`)).text()).toContain('"snapshot"');
+    const restored = new Promise((resolve) => second.on('restore', resolve));
+    await second.join('learner');
+    expect(await restored).toBeGreaterThan(0);
+  });
+
   it.skipIf(process.platform === 'win32')('leaves no files that other users can read', async () => {
     const { store, options } = await startAlone('private');
     // So much that the database creates further files.
@@ -239,7 +253,7 @@ describe('RaftStore', () => {
     }
     const on: (...given: unknown[]) => unknown = store.on.bind(store) as (...given: unknown[]) => unknown;
     expect(() => on('lead', () => undefined)).toThrow(
-      'Unknown event "lead". The events are leader, change and failure.',
+      'Unknown event "lead". The events are leader, change, restore and failure.',
     );
     expect(() => on('change')).toThrow('The listener for change must be a function.');
     const start: (...given: unknown[]) => Promise<unknown> = RaftStore.start.bind(RaftStore) as (

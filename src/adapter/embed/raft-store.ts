@@ -65,6 +65,8 @@ export interface RaftStoreEvents {
   readonly leader: (leader: string | undefined, term: number) => void;
   /** A key changed in this node's store. `value` is undefined if it was deleted. */
   readonly change: (key: string, value: string | undefined, index: number) => void;
+  /** A snapshot of the leader replaced this node's store, because the node was far behind. Any key may have changed without a `change`. */
+  readonly restore: (index: number) => void;
   /** The node stopped itself and cannot continue. */
   readonly failure: (message: string) => void;
 }
@@ -134,6 +136,7 @@ export class RaftStore {
   readonly #listeners: { readonly [Name in keyof RaftStoreEvents]: Set<RaftStoreEvents[Name]> } = {
     leader: new Set(),
     change: new Set(),
+    restore: new Set(),
     failure: new Set(),
   };
   readonly #unsubscribe: () => void;
@@ -149,6 +152,7 @@ export class RaftStore {
     this.#client = localClient(server.node, config);
     this.#unsubscribe = server.node.subscribe((events) => {
       for (const { event } of events) {
+        if (event.type === 'store-restored') this.#emit('restore', (listener) => listener(event.index));
         if (event.type !== 'applied' || event.change === undefined) continue;
         const { key, value } = event.change;
         this.#emit('change', (listener) => listener(key, value, event.entry.index));
@@ -266,7 +270,9 @@ export class RaftStore {
    */
   on<Name extends keyof RaftStoreEvents>(name: Name, listener: RaftStoreEvents[Name]): () => void {
     if (!Object.hasOwn(this.#listeners, name)) {
-      throw new RangeError(`Unknown event ${JSON.stringify(name)}. The events are leader, change and failure.`);
+      throw new RangeError(
+        `Unknown event ${JSON.stringify(name)}. The events are leader, change, restore and failure.`,
+      );
     }
     const given: unknown = listener;
     if (typeof given !== 'function') throw new RangeError(`The listener for ${name} must be a function.`);
