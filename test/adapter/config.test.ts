@@ -130,6 +130,12 @@ describe('cluster.yml', () => {
     expect(parseInvalid(`${nodes}colour: blue\n`)).toBe('cluster.yml:4:1: colour is not a known field.');
   });
 
+  it('refuses appends that might not fit into a frame', () => {
+    expect(parseInvalid(`${nodes}maxBytesPerAppend: 4194305\n`)).toBe(
+      'cluster.yml:4:20: maxBytesPerAppend must be at most 4194304, so that an append fits into a frame.',
+    );
+  });
+
   it('slows down links and disks only if it allows faults', () => {
     const slow = `${nodes}disk: { meanMs: 20, spreadMs: 0 }\n`;
     expect(parseInvalid(slow)).toBe('cluster.yml:4:1: disk slows the nodes down, so it needs faults: true.');

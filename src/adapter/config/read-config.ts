@@ -1,4 +1,4 @@
-import { hash, timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual, X509Certificate } from 'node:crypto';
 import { open, readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import * as v from 'valibot';
@@ -71,6 +71,9 @@ export function parseConfig(text: string, path: string, environment: Environment
   return buildConfig(value ?? {}, dirname(resolve(path)), environment, describePosition);
 }
 
+/** A quarter of the largest frame between nodes, because short entries need more bytes there than the limit counts. */
+const MAX_APPEND_BYTES = 4 * 1_048_576;
+
 /** The start of a message about the value at `keys`, or with `isKey` about the last key itself. */
 type DescribePosition = (keys: readonly unknown[], isKey: boolean) => string;
 
@@ -103,6 +106,12 @@ export function buildConfig(
   if (impossible !== undefined) {
     const field = overridden.file.heartbeatMs === undefined ? 'electionTimeoutMs' : 'heartbeatMs';
     return { error: `${describePosition([field], false)}${impossible}` };
+  }
+  if ((run.maxBytesPerAppend ?? 0) > MAX_APPEND_BYTES) {
+    const position = describePosition(['maxBytesPerAppend'], false);
+    return {
+      error: `${position}maxBytesPerAppend must be at most ${MAX_APPEND_BYTES}, so that an append fits into a frame.`,
+    };
   }
   const slowed = (['network', 'disk'] as const).find((field) => overridden.file[field] !== undefined);
   if (slowed !== undefined && !config.faults) {
@@ -266,7 +275,17 @@ export async function readTlsFiles(
       return { error: `Invalid tls.${name}: ${describeReadError(path, error)}` };
     }
   }
-  return { tls };
+  if (isCertificate(tls.ca)) return { tls };
+  // With an empty file, Node.js would trust all public authorities.
+  return { error: `Invalid tls.ca: ${files.ca.replaceAll('{id}', id)} contains no certificate in PEM format.` };
+}
+
+function isCertificate(pem: string): boolean {
+  try {
+    return new X509Certificate(pem).raw.length > 0;
+  } catch {
+    return false;
+  }
 }
 
 /** Compares tokens in constant time, so that response times reveal nothing about the token. */
