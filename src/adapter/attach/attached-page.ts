@@ -1,4 +1,4 @@
-import { type RawData, type WebSocket, WebSocketServer } from 'ws';
+import { type WebSocket, WebSocketServer } from 'ws';
 import {
   ATTACH_VERSION,
   type AttachAttempt,
@@ -28,6 +28,7 @@ import { EventFeed } from '../../cluster/remote/event-feed.ts';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { SERVED_PAGE_MARK } from '../../cluster/remote/served-page-mark.ts';
+import { readFrames } from '../http/turn-queue.ts';
 import { type Problem, refuseMalformedUpgrades, webSocketSettings } from '../http/problem.ts';
 
 /** How long a page may take to attach, milliseconds. */
@@ -107,7 +108,7 @@ export class AttachedPage {
       maxUnreadBytes: () => this.#maxUnreadBytes * FEED_PART,
     });
     this.#helloTimer = setTimeout(() => this.#reject('The page did not send hello in time.'), HELLO_TIMEOUT_MS);
-    socket.on('message', (data, isBinary) => {
+    readFrames(socket, (data, isBinary) => {
       try {
         this.#receive(data, isBinary);
       } catch (error) {
@@ -144,14 +145,12 @@ export class AttachedPage {
     if (this.#socket.readyState === this.#socket.OPEN) this.#socket.close(GOING_AWAY);
   }
 
-  #receive(data: RawData, isBinary: boolean): void {
-    // More frames can arrive while the connection is being closed.
-    if (this.#socket.readyState !== this.#socket.OPEN) return;
+  #receive(data: Buffer, isBinary: boolean): void {
     // To read a large frame costs time, which a stranger must not take.
-    if (!this.#isAttached && Buffer.isBuffer(data) && data.length > MAX_GREETING_BYTES) {
+    if (!this.#isAttached && data.length > MAX_GREETING_BYTES) {
       return this.#reject('The first frame must be hello.');
     }
-    const frame = readFrame(pageFrameSchema, Buffer.isBuffer(data) && !isBinary ? data.toString('utf8') : undefined);
+    const frame = readFrame(pageFrameSchema, isBinary ? undefined : data.toString('utf8'));
     if (typeof frame === 'string') return this.#reject(frame);
     const isGreeting = frame.type === 'hello' || frame.type === 'proof';
     if (this.#isAttached === isGreeting) {

@@ -154,11 +154,15 @@ export class HttpClient {
   }
 
   #open(url: string, path: string, options: { readonly method?: string; readonly headers: object }): ClientRequest {
-    const target = `${url.replace(/\/$/, '')}${path}`;
-    const headers = { ...options.headers };
+    // As part of a URL, the path would lose the keys `.` and `..`.
+    const settings = {
+      ...options,
+      headers: { ...options.headers },
+      path: new URL(url).pathname.replace(/\/$/, '') + path,
+    };
     return url.startsWith('https:')
-      ? httpsRequest(target, { ...options, headers, agent: this.#agents.https })
-      : httpRequest(target, { ...options, headers, agent: this.#agents.http });
+      ? httpsRequest(url, { ...settings, agent: this.#agents.https })
+      : httpRequest(url, { ...settings, agent: this.#agents.http });
   }
 
   #sendTo(url: string, { method, path, headers, body, onBody }: HttpRequest): Promise<HttpResponse> {

@@ -1,4 +1,5 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { constants } from 'node:crypto';
+import { createServer, IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -143,7 +144,7 @@ export class ApiServer {
   /** New connections use these certificates. */
   setCertificates(tls: TlsCredentials): void {
     const { server } = this.#app;
-    if (server instanceof SecureServer) server.setSecureContext(tls);
+    if (server instanceof SecureServer) server.setSecureContext({ ...tls, secureOptions });
   }
 
   /** Stops accepting requests, waits for those in progress, and frees the port. */
@@ -161,7 +162,23 @@ export class ApiServer {
  */
 const MAX_PIPELINED_REQUESTS = 16;
 
+/** A renegotiation costs as much as a handshake, and no limit counts it. */
+const secureOptions = constants.SSL_OP_NO_RENEGOTIATION;
+
 const headerFields = Object.entries(defaultHeaders);
+
+/** Ignores an offer to upgrade to HTTP/2, which some clients send with ordinary requests (RFC 9110, 7.8). */
+class IncomingRequest extends IncomingMessage {
+  declare asksForUpgrade: boolean;
+
+  get upgrade(): boolean {
+    return this.asksForUpgrade && this.headers.upgrade !== 'h2c';
+  }
+
+  set upgrade(asks: boolean) {
+    this.asksForUpgrade = asks;
+  }
+}
 
 /** Answers a request, or returns false to leave it to the routes. */
 type DirectHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
@@ -174,6 +191,7 @@ function createApp(
   const { tls, logger } = options;
   const { requestMs, bodyBytes } = options.config.limits;
   const settings = {
+    IncomingMessage: IncomingRequest,
     headersTimeout: requestMs,
     requestTimeout: requestMs,
     keepAliveTimeout: KEEP_ALIVE_MS,
@@ -183,7 +201,7 @@ function createApp(
     ...socketSettings,
   };
   // Clients without a certificate may still have a token.
-  const tlsSettings = { requestCert: true, rejectUnauthorized: false, handshakeTimeout: requestMs };
+  const tlsSettings = { requestCert: true, rejectUnauthorized: false, handshakeTimeout: requestMs, secureOptions };
   const app = fastify({
     loggerInstance: logger,
     logController: new LogController({ disableRequestLogging: true }),

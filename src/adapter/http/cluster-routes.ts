@@ -16,10 +16,12 @@ import type { TlsCredentials } from '../config/read-config.ts';
 import { snapshotRefusalMessage, transferRefusalMessage } from '../node/pending-requests.ts';
 import { type Supervision, supervisionVerbs } from '../supervisor/supervised-process.ts';
 import { findRemoteLeader, forwardToLeader, parseJsonBody, readRequestOptions, redirectToLeader } from './kv-routes.ts';
-import { TurnQueue } from './listeners.ts';
+import { TurnQueue } from './turn-queue.ts';
 import { Problem } from './problem.ts';
 import { requireMember, type ServedNode } from './served-node.ts';
-import { Readable } from 'node:stream';
+import { once } from 'node:events';
+import { PassThrough, type Writable } from 'node:stream';
+import { getHeapStatistics } from 'node:v8';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { StoreState } from '../../kv/state-machine.ts';
 import { SnapshotWriter } from '../../kv/store-snapshot.ts';
@@ -215,6 +217,9 @@ export function addSupervisionRoutes(app: FastifyInstance, supervision: Supervis
 
 /** Each keeps the values of its moment in memory while clients change them. */
 const MAX_BACKUPS = 2;
+/** Beyond this use of the heap, a backup is encoded without waiting for its client. Encoded values are outside the heap. */
+const MAX_BACKUP_HEAP_SHARE = 0.5;
+const HEAP_CHECK_MS = 50;
 
 /** `GET /backup`: the whole store at one moment, with all writes that were acknowledged before the request. */
 export function addBackupRoute(
@@ -241,22 +246,31 @@ export function addBackupRoute(
     const index = store.lastApplied;
     const term = node.core.log.termAt(index) ?? 0;
     const start = encodeBackupStart({ cluster, clusterId, node: node.id, index, term, createdMs: Date.now() });
+    const output = new PassThrough();
+    output.write(start);
+    writeBackup(output, store).catch((cause: unknown) => output.destroy(new Error('The backup failed.', { cause })));
     return reply
       .type('application/octet-stream')
       .header('whitewater-index', index)
       .header('whitewater-keys', store.keys.length)
-      .send(Readable.from(encodeBackup(start, store)));
+      .send(output);
   });
 }
 
 /** Encodes one slice at a time when the client has room for it, and lets the node work in between. */
-async function* encodeBackup(start: Uint8Array, store: StoreState): AsyncGenerator<Uint8Array> {
-  yield start;
+export async function writeBackup(output: Writable, store: StoreState, readHeap = getHeapStatistics): Promise<void> {
   const writer = new SnapshotWriter(store);
-  for (;;) {
+  let isHeapLow = false;
+  while (!output.destroyed) {
+    const { used_heap_size: usedBytes, heap_size_limit: maxBytes } = readHeap();
+    isHeapLow ||= usedBytes > maxBytes * MAX_BACKUP_HEAP_SHARE;
+    if (output.writableNeedDrain && !isHeapLow) {
+      await once(output, 'drain', { signal: AbortSignal.timeout(HEAP_CHECK_MS) }).catch(() => undefined);
+      continue;
+    }
     const last = writer.step();
-    yield last ?? writer.takePart();
-    if (last !== undefined) return;
+    if (last !== undefined) return void output.end(last);
+    output.write(writer.takePart());
     await nextTurn();
   }
 }

@@ -8,11 +8,11 @@ import {
 } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Readable } from 'node:stream';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Server as SecureServer } from 'node:tls';
 import { TransientMap } from '../../kv/clerk-request.ts';
 import type { HostPort } from '../config/cluster-config.ts';
 import { defaultHeaders, Problem, refuseUpgrade } from './problem.ts';
+import { HandshakeThrottle, parseThroughStream, throttleReads } from './turn-queue.ts';
 
 /** TCP keep-alive finds connections whose other end is gone. */
 export const socketSettings = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };
@@ -59,7 +59,7 @@ export const MAX_IDLE_CONNECTIONS = 64;
 /**
  * Limits the connections of clients. A client takes a place with a request in progress or a WebSocket, once it has proved who it is.
  * All other connections count as idle, also those of strangers: a new connection closes the one that has been idle for longest.
- * Connections of peers do not count, so that nodes can always connect to each other.
+ * Connections of peers do not count, so that nodes can always connect to each other. Strangers get only a part of each turn.
  */
 export class ConnectionLimiter {
   readonly #limit: number;
@@ -67,6 +67,9 @@ export class ConnectionLimiter {
   readonly #idle = new TransientMap<string, Socket>();
   /** Requests in progress on each connection with a place. A WebSocket is a request without an end. */
   readonly #busy = new TransientMap<string, number>();
+
+  /** Connections that have proved who they are. */
+  readonly #trusted = new WeakSet<Socket>();
 
   constructor(limit: number) {
     this.#limit = limit;
@@ -89,19 +92,22 @@ export class ConnectionLimiter {
       });
       this.#closeIdle();
     });
+    const throttle = (socket: Socket): void => throttleReads(socket, () => !this.#trusted.has(socket));
+    if (server instanceof SecureServer) throttleHandshakes(server).on('secureConnection', throttle);
+    else server.on('connection', throttle);
   }
 
   /** Counts a request until its response is closed. Returns false if the limit is reached. */
   take({ socket }: IncomingMessage, response: ServerResponse): boolean {
     if (socket.destroyed) return true;
-    if (!this.#occupy(nameOf(socket))) return false;
+    if (!this.#occupy(socket)) return false;
     response.on('close', () => this.release({ socket }));
     return true;
   }
 
   /** Counts a WebSocket, or a request until {@link release}. Returns false if the limit is reached. */
   takeSocket({ socket }: Pick<IncomingMessage, 'socket'>): boolean {
-    return socket.destroyed || this.#occupy(nameOf(socket));
+    return socket.destroyed || this.#occupy(socket);
   }
 
   /** A request has ended. */
@@ -114,12 +120,15 @@ export class ConnectionLimiter {
 
   /** Counts the connection of a peer no longer, once its handshake has succeeded. */
   exempt({ socket }: IncomingMessage): void {
+    this.#trusted.add(socket);
     const name = nameOf(socket);
     this.#idle.delete(name);
     this.#busy.delete(name);
   }
 
-  #occupy(name: string): boolean {
+  #occupy(socket: Socket): boolean {
+    this.#trusted.add(socket);
+    const name = nameOf(socket);
     const others = this.#busy.get(name);
     if (others === undefined && this.#busy.size >= this.#limit) return false;
     this.#busy.set(name, (others ?? 0) + 1);
@@ -137,6 +146,20 @@ export class ConnectionLimiter {
       socket.destroy();
     }
   }
+}
+
+function throttleHandshakes(server: SecureServer): SecureServer {
+  const throttle = new HandshakeThrottle();
+  const { sockets } = throttle;
+  server.on('connection', (socket: Socket) => {
+    const name = nameOf(socket);
+    sockets.set(name, socket);
+    socket.on('close', () => sockets.delete(name));
+  });
+  server.on('secureConnection', (socket) => sockets.delete(nameOf(socket)));
+  // Each secret that a handshake computes is a step.
+  for (const event of ['keylog', 'secureConnection', 'tlsClientError']) server.on(event, () => throttle.countStep());
+  return server;
 }
 
 /** A request that arrived in one piece. */
@@ -262,6 +285,7 @@ export class DirectConnections {
       for (const [event, listener] of Object.entries(listeners)) socket.off(event, listener);
       if (unread !== undefined) socket.unshift(unread);
       passOn();
+      parseThroughStream(socket);
       socket.resume();
     };
     const finish = (): void => {
@@ -354,18 +378,6 @@ export function readBody(request: Readable, maxBytes: number, onEnd: (body: Buff
     length = end;
   };
   request.on('data', add).on('end', finish);
-}
-
-/** Lets one costly request proceed in each turn of the event loop, so that the node works in between. */
-export class TurnQueue {
-  #last: Promise<void> = Promise.resolve();
-
-  /** Rejects with a Problem if the client has gone by then. */
-  async wait(response: ServerResponse): Promise<void> {
-    this.#last = this.#last.then(() => nextTurn());
-    await this.#last;
-    if (response.destroyed) throw new Problem('not-executed', 'The connection was closed.');
-  }
 }
 
 const names = new WeakMap<Socket, string>();

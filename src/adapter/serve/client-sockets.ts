@@ -3,6 +3,7 @@ import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-mes
 import type { NodeId } from '../../raft/types.ts';
 import type { UpgradeHandler } from '../http/api-server.ts';
 import { type AccessRules, checkCaller } from '../http/guards.ts';
+import { readFrames } from '../http/turn-queue.ts';
 import { refuseMalformedUpgrades, refuseUpgrade, webSocketSettings } from '../http/problem.ts';
 import type { ClusterNode } from '../node/cluster-node.ts';
 import { parseLinkMessage } from '../../host/link-message.ts';
@@ -51,7 +52,7 @@ export class ClientSockets {
     /** A function for each pending request that cancels it. */
     const pending = new Map<string, () => void>();
     const requester = crypto.randomUUID().slice(0, 13);
-    const frames = new ClientFrames((frame) => this.#send(socket, frame));
+    const frames = new ClientFrames((frame) => this.#send(socket, frame, updateReading));
     const handle = (message: ClientRequest | ClientRead): void => {
       const { requestId } = message;
       const reply = { type: 'client-reply', requestId } as const;
@@ -65,12 +66,12 @@ export class ClientSockets {
       };
       pending.set(requestId, this.#node.request(message, onReply, requester));
     };
-    socket.on('message', (data: Buffer, isBinary) => {
-      if (socket.readyState !== socket.OPEN) return;
+    const onFrame = (data: Buffer, isBinary: boolean): void => {
       const messages = isBinary ? decodeClientFrame(data) : { problem: 'the frame is text' };
       if ('problem' in messages) return socket.close(POLICY_VIOLATION, messages.problem);
       for (const message of messages) if (message.type !== 'client-reply') handle(message);
-    });
+    };
+    const updateReading = readFrames(socket, onFrame, () => socket.bufferedAmount > HIGH_WATER_BYTES);
     socket.on('error', () => socket.terminate());
     socket.on('close', () => {
       for (const cancel of pending.values()) cancel();
@@ -78,15 +79,13 @@ export class ClientSockets {
     });
   }
 
-  #send(socket: WebSocket, frame: Buffer): void {
+  #send(socket: WebSocket, frame: Buffer, updateReading: () => void): void {
     const unread = socket.bufferedAmount;
     if (unread > MAX_UNREAD_BYTES || (unread > HIGH_WATER_BYTES && this.#totalUnreadBytes() > MAX_TOTAL_UNREAD_BYTES)) {
       return socket.terminate();
     }
-    socket.send(frame, () => {
-      if (socket.isPaused && socket.bufferedAmount <= HIGH_WATER_BYTES) socket.resume();
-    });
-    if (socket.bufferedAmount > HIGH_WATER_BYTES) socket.pause();
+    socket.send(frame, updateReading);
+    updateReading();
   }
 
   #totalUnreadBytes(): number {

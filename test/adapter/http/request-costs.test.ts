@@ -1,8 +1,14 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { Duplex, PassThrough } from 'node:stream';
+import { Duplex, PassThrough, Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { getHeapStatistics } from 'node:v8';
+import { pack } from 'msgpackr';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { WebSocket } from 'ws';
+import { HttpClient } from '../../../src/adapter/client/http-client.ts';
+import { writeBackup } from '../../../src/adapter/http/cluster-routes.ts';
 import { ConnectionLimiter, readBody } from '../../../src/adapter/http/listeners.ts';
 import { respondAndClose } from '../../../src/adapter/http/problem.ts';
 import { type RunningServer, startServer } from './running-server.ts';
@@ -45,6 +51,27 @@ describe('A node', () => {
     expect(response).not.toContain('keep-alive');
   });
 
+  it('parses the long requests of several strangers in different turns, and answers a short one before them', async () => {
+    const sockets = Array.from({ length: 13 }, () => connect(node.port, '127.0.0.1'));
+    const ask = (formatPath: (at: number) => string): Promise<unknown> => {
+      for (const [at, socket] of sockets.entries()) socket.write(formatHead(`HEAD ${formatPath(at)}`));
+      return Promise.all(sockets.map((socket) => once(socket, 'data')));
+    };
+    // The first round opens the connections, so that the other requests arrive together.
+    await ask(() => '/health');
+    const steps: string[] = [];
+    const onRequest = (message: unknown): void => {
+      steps.push((message as { request: { url: string } }).request.url.slice(0, 7));
+      setImmediate(() => steps.push('turn'));
+    };
+    subscribe('http.server.request.start', onRequest);
+    await ask((at) => (at === 12 ? '/health' : `/ready?${'x'.repeat(15_000)}`));
+    unsubscribe('http.server.request.start', onRequest);
+    for (const socket of sockets) socket.destroy();
+    expect(steps.indexOf('turn')).toBeLessThan(steps.lastIndexOf('/ready?'));
+    expect(steps.indexOf('/health')).toBeLessThan(steps.lastIndexOf('/ready?'));
+  });
+
   it('accepts chunked bodies with the token, up to the limit', async () => {
     const head = formatHead('PUT /kv/x', AUTHORIZED, CHUNKED, 'Connection: close');
     expect(await send(`${head}1\r\na\r\n2\r\nbc\r\n5\r\ndefgh\r\n0\r\n\r\n`)).toContain('HTTP/1.1 204');
@@ -57,6 +84,21 @@ describe('A node', () => {
     ['an upgrade', formatHead('GET /peer', UPGRADE)],
   ])('closes a connection that sends %s during a response', async (_name, second) => {
     expect(await send(formatHead('GET /events', AUTHORIZED) + second)).not.toContain('HTTP/1.1 4');
+  });
+
+  it('answers requests that offer an upgrade to HTTP/2', async () => {
+    const offer = 'Connection: Upgrade, close\r\nUpgrade: h2c';
+    expect(await send(`${formatHead('PUT /kv/x', AUTHORIZED, offer, 'Content-Length: 2')}ab`)).toContain(
+      'HTTP/1.1 204',
+    );
+    expect(await send(formatHead('GET /kv/x', AUTHORIZED, offer))).toMatch(/\r\nab$/);
+  });
+
+  it.each(['.', '..'])('stores the key %s of a client that keeps the path', async (key) => {
+    const client = new HttpClient({ urls: [node.url], token, keepAlive: false });
+    await client.send({ method: 'PUT', path: `/kv/${key}`, body: 'dots' });
+    client.close();
+    expect(node.server.node.store.get(key)).toBe('dots');
   });
 
   it('still counts the connection of a refused peer', async () => {
@@ -83,6 +125,24 @@ describe('A node', () => {
     expect(steps.indexOf('turn')).toBeLessThan(steps.lastIndexOf('list'));
   });
 
+  it('reads the large frames of several clients in different turns of the event loop', async () => {
+    const sockets = Array.from({ length: 16 }, () => new WebSocket(`ws://127.0.0.1:${node.port}/client`, { headers }));
+    await Promise.all(sockets.map((socket) => once(socket, 'open')));
+    const steps: string[] = [];
+    vi.spyOn(node.server.node, 'request').mockImplementation(() => {
+      steps.push('request');
+      setImmediate(() => steps.push('turn'));
+      return () => undefined;
+    });
+    // Small enough to arrive in one piece.
+    const operation = { type: 'set', key: 'k', value: 'v'.repeat(40_000) };
+    const command = { client: 'c', sequence: 1, firstUnanswered: 1, operation };
+    for (const socket of sockets) socket.send(pack([{ type: 'client-request', requestId: 'r', command }]));
+    await expect.poll(() => steps.length).toBe(2 * sockets.length);
+    for (const socket of sockets) socket.terminate();
+    expect(steps.indexOf('turn')).toBeLessThan(steps.lastIndexOf('request'));
+  });
+
   it('limits log entries by the length of their JSON', async () => {
     const body = '\u0001'.repeat(65_536);
     for (let count = 0; count < 23; count++) await fetch(`${node.url}/kv/x`, { method: 'PUT', headers, body });
@@ -101,6 +161,21 @@ describe('readBody', () => {
     request.emit('data', chunk.fill('c'));
     request.emit('end');
     expect(onEnd.mock.calls).toEqual([[Buffer.from('abc')]]);
+  });
+});
+
+describe('A backup', () => {
+  it('waits for its client until half of the heap is in use, and then encodes the rest', async () => {
+    const keys = Array.from({ length: 20 }, (_, at) => `key ${at}`);
+    const store = { lastApplied: 1, keys, values: keys.map(() => 'v'.repeat(65_536)), sessions: [] };
+    const output = new Writable({ write: () => undefined });
+    const unread: number[] = [];
+    await writeBackup(output, store, () => {
+      unread.push(output.writableLength);
+      return { ...getHeapStatistics(), heap_size_limit: 10, used_heap_size: unread.length < 4 ? 5 : 6 };
+    });
+    expect(unread[3]).toBe(unread[1]);
+    expect(output.writableLength).toBeGreaterThan(20 * 65_536);
   });
 });
 

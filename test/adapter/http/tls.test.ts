@@ -1,13 +1,16 @@
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
+import { connect as connectTcp } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { generate, type SelfsignedOptions } from 'selfsigned';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
+import { HandshakeThrottle } from '../../../src/adapter/http/turn-queue.ts';
 import { SocketClient } from '../../support/socket-client.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -57,13 +60,14 @@ function requestStatus(client: {
 }
 
 describe('A node whose certificate is renewed', () => {
-  it('presents the new one as soon as its files match, without a restart, unless it has expired', async () => {
+  it('presents the new one as soon as its files match, without a restart, unless it has expired or the authority is missing', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'whitewater-tls-'));
     const write = async (name: string, text: string): Promise<void> => writeFile(join(folder, name), text);
-    await write('ca', own.cert + foreign.cert);
+    const ca = `${own.cert}\n${foreign.cert}`;
+    await write('ca', ca);
     await Promise.all([write('cert', own.cert), write('key', own.key)]);
     const files = `tls: { cert: ${folder}/cert, key: ${folder}/key, ca: ${folder}/ca }\n`;
-    const renewed = await startServer(files, { ...own, ca: own.cert + foreign.cert });
+    const renewed = await startServer(files, { ...own, ca });
     const presented = (): Promise<string> =>
       new Promise((resolve, reject) => {
         const socket = connect({ port: renewed.port, host: '127.0.0.1', rejectUnauthorized: false }, () => {
@@ -83,6 +87,10 @@ describe('A node whose certificate is renewed', () => {
     await renewed.server.reloadCertificates();
     expect(await presented()).toBe(new X509Certificate(foreign.cert).toString());
     expect(renewed.logged()).toContain('its certificate expired on 1970-01-02');
+    await Promise.all([write('cert', own.cert), write('key', own.key), write('ca', '')]);
+    await renewed.server.reloadCertificates();
+    expect(await presented()).toBe(new X509Certificate(foreign.cert).toString());
+    expect(renewed.logged()).toContain('ca contains no certificate');
     await renewed.close();
     await rm(folder, { recursive: true });
   });
@@ -94,6 +102,27 @@ describe('A node with TLS and no token', () => {
     expect(await requestStatus({ ca: own.cert })).toBe(401);
     expect(await requestStatus({ ...foreign, ca: own.cert })).toBe(401);
     await expect(requestStatus({ ca: foreign.cert })).rejects.toThrow(/self-signed|certificate/);
+  });
+
+  it('completes a burst of handshakes over several turns of the event loop', async () => {
+    const sockets = Array.from({ length: 40 }, () => connectTcp(node.port, '127.0.0.1'));
+    // The node accepts connections in order, so it has all of them after this request.
+    await requestStatus({ ca: own.cert });
+    const turns = new Map<number, number>();
+    let turn = 0;
+    const countStep = Reflect.get(HandshakeThrottle.prototype, 'countStep');
+    const spy = vi.spyOn(HandshakeThrottle.prototype, 'countStep').mockImplementation(function (
+      this: HandshakeThrottle,
+    ) {
+      if (!turns.has(turn)) setImmediate(() => (turn += 1));
+      turns.set(turn, (turns.get(turn) ?? 0) + 1);
+      countStep.call(this);
+    });
+    const secured = sockets.map((socket) => connect({ socket, host: '127.0.0.1', ca: own.cert }));
+    await Promise.all(secured.map((socket) => once(socket, 'secureConnect')));
+    spy.mockRestore();
+    for (const socket of secured) socket.destroy();
+    expect(Math.max(...turns.values())).toBeLessThan(60);
   });
 
   it('accepts only WebSockets with a certificate of its authority', async () => {
