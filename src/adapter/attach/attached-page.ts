@@ -28,7 +28,7 @@ import { EventFeed } from '../../cluster/remote/event-feed.ts';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { SERVED_PAGE_MARK } from '../../cluster/remote/served-page-mark.ts';
-import { readFrames } from '../http/turn-queue.ts';
+import { readFrames } from '../http/throttle.ts';
 import { type Problem, refuseMalformedUpgrades, webSocketSettings } from '../http/problem.ts';
 
 /** How long a page may take to attach, milliseconds. */
@@ -395,7 +395,8 @@ export class AttachedPage {
   #sendText(frame: string): void {
     if (this.#socket.readyState !== this.#socket.OPEN) return;
     if (this.#socket.bufferedAmount > this.#maxUnreadBytes) this.#socket.terminate();
-    else this.#socket.send(frame);
+    // Unread bytes are outside the heap, unlike an unread text.
+    else this.#socket.send(Buffer.from(frame), { binary: false });
   }
 }
 

@@ -1,4 +1,3 @@
-import { constants } from 'node:crypto';
 import { createServer, IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -20,6 +19,7 @@ import {
   DirectConnections,
   KEEP_ALIVE_MS,
   type Listeners,
+  MIN_COUNTED_BYTES,
   openListeners,
   readBody,
   socketSettings,
@@ -124,7 +124,8 @@ export class ApiServer {
       options.tls === undefined
         ? new DirectConnections(app.server, config.limits.requestMs, handlers.handleWhole)
         : undefined;
-    app.get('/openapi.json', () => buildOpenApi(options.version));
+    const openApi = JSON.stringify(buildOpenApi(options.version));
+    app.get('/openapi.json', (_request, reply) => reply.type('application/json').send(openApi));
     const [first, ...others] = addresses;
     await app.listen(first);
     const listeners = await openListeners(app.server, others).catch(async (error: unknown) => {
@@ -144,7 +145,7 @@ export class ApiServer {
   /** New connections use these certificates. */
   setCertificates(tls: TlsCredentials): void {
     const { server } = this.#app;
-    if (server instanceof SecureServer) server.setSecureContext({ ...tls, secureOptions });
+    if (server instanceof SecureServer) server.setSecureContext({ ...tls, minVersion });
   }
 
   /** Stops accepting requests, waits for those in progress, and frees the port. */
@@ -162,8 +163,8 @@ export class ApiServer {
  */
 const MAX_PIPELINED_REQUESTS = 16;
 
-/** A renegotiation costs as much as a handshake, and no limit counts it. */
-const secureOptions = constants.SSL_OP_NO_RENEGOTIATION;
+/** TLS 1.2 signs its first answer and renegotiates without an event that the throttle could count. */
+const minVersion = 'TLSv1.3';
 
 const headerFields = Object.entries(defaultHeaders);
 
@@ -201,7 +202,12 @@ function createApp(
     ...socketSettings,
   };
   // Clients without a certificate may still have a token.
-  const tlsSettings = { requestCert: true, rejectUnauthorized: false, handshakeTimeout: requestMs, secureOptions };
+  const tlsSettings = {
+    requestCert: true,
+    rejectUnauthorized: false,
+    handshakeTimeout: requestMs,
+    minVersion,
+  } as const;
   const app = fastify({
     loggerInstance: logger,
     logController: new LogController({ disableRequestLogging: true }),
@@ -218,7 +224,8 @@ function createApp(
         const others = pipelined.get(socket) ?? 0;
         const isWaiting = response.socket === null;
         // Node.js keeps an object for each chunk of a waiting request, however small the chunk is.
-        if (others >= MAX_PIPELINED_REQUESTS || (isWaiting && isChunked(request))) return stopReading(socket);
+        const mayWait = (): boolean => !isChunked(request) && checkCaller(request, options.config) === undefined;
+        if (others >= MAX_PIPELINED_REQUESTS || (isWaiting && !mayWait())) return stopReading(socket);
         pipelined.set(socket, others + 1);
         response.on('close', () => pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1));
         const answer = (): void => {
@@ -226,6 +233,8 @@ function createApp(
             response.setHeader('connection', 'close');
             return respondWithProblem(response, new Problem('bad-request', 'The request has no Host header.'));
           }
+          // Node.js drops what follows such a request in the same read.
+          if (request.headers.upgrade !== undefined) response.setHeader('connection', 'close');
           if (answerDirectly(request, response)) return;
           discardUnusedBody(request, response, options.config);
           for (const [name, value] of headerFields) response.setHeader(name, value);
@@ -256,8 +265,10 @@ function createApp(
   });
   const unread = new UnreadResponses();
   app.addHook('onSend', (_request, reply, payload, done) => {
-    if (typeof payload === 'string' || Buffer.isBuffer(payload)) unread.add(reply.raw, payload.length);
-    done(null, payload);
+    // Unread bytes are outside the heap, unlike an unread text.
+    const body = typeof payload === 'string' && payload.length > MIN_COUNTED_BYTES ? Buffer.from(payload) : payload;
+    if (Buffer.isBuffer(body)) unread.add(reply.raw, body.length);
+    done(null, body);
   });
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', (request, payload, done) => {

@@ -16,7 +16,7 @@ import type { TlsCredentials } from '../config/read-config.ts';
 import { snapshotRefusalMessage, transferRefusalMessage } from '../node/pending-requests.ts';
 import { type Supervision, supervisionVerbs } from '../supervisor/supervised-process.ts';
 import { findRemoteLeader, forwardToLeader, parseJsonBody, readRequestOptions, redirectToLeader } from './kv-routes.ts';
-import { TurnQueue } from './turn-queue.ts';
+import { TurnQueue } from './throttle.ts';
 import { Problem } from './problem.ts';
 import { requireMember, type ServedNode } from './served-node.ts';
 import { once } from 'node:events';

@@ -63,7 +63,7 @@ export function addEventStream(app: FastifyInstance, node: ServedNode): void {
   });
 }
 
-/** The response to one client. It leaves events out instead of buffering without limit, and reports how many. */
+/** The response to one client. It leaves events out instead of buffering without limit, and reports how many. It buffers bytes, which are outside the heap. */
 class EventStream {
   readonly #response: ServerResponse;
   readonly #isSse: boolean;
@@ -92,7 +92,7 @@ class EventStream {
     }
     this.#dropped = wanted.length - lines.length;
     if (this.#dropped > 0) lines.push(this.#formatDropped());
-    if (lines.length > 0) this.#response.write(lines.reverse().join(''));
+    if (lines.length > 0) this.#response.write(Buffer.from(lines.reverse().join('')));
   }
 
   /** Leaves events out while more than `maxBytes` wait for the client. */
@@ -111,7 +111,7 @@ class EventStream {
       room -= line.length;
       lines.push(line);
     }
-    if (lines.length > 0) this.#response.write(lines.join(''));
+    if (lines.length > 0) this.#response.write(Buffer.from(lines.join('')));
   }
 
   /** Ends the response after what is already written. */

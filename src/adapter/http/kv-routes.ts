@@ -13,7 +13,7 @@ import { type Caller, toProblem } from './guards.ts';
 import { formatResponse, readBody, type WholeRequestHandler } from './listeners.ts';
 import { defaultHeaders, Problem, PROBLEM_TYPE, respondWithProblem } from './problem.ts';
 import { requireMember, type ServedNode } from './served-node.ts';
-import { TurnQueue } from './turn-queue.ts';
+import { TurnQueue } from './throttle.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { HttpClient, NoResponseError } from '../client/http-client.ts';
 import type { TlsCredentials } from '../config/read-config.ts';

@@ -12,7 +12,7 @@ import { Server as SecureServer } from 'node:tls';
 import { TransientMap } from '../../kv/clerk-request.ts';
 import type { HostPort } from '../config/cluster-config.ts';
 import { defaultHeaders, Problem, refuseUpgrade } from './problem.ts';
-import { HandshakeThrottle, parseThroughStream, throttleReads } from './turn-queue.ts';
+import { ConnectionThrottle, nameOf, parseThroughStream } from './throttle.ts';
 
 /** TCP keep-alive finds connections whose other end is gone. */
 export const socketSettings = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };
@@ -59,7 +59,7 @@ export const MAX_IDLE_CONNECTIONS = 64;
 /**
  * Limits the connections of clients. A client takes a place with a request in progress or a WebSocket, once it has proved who it is.
  * All other connections count as idle, also those of strangers: a new connection closes the one that has been idle for longest.
- * Connections of peers do not count, so that nodes can always connect to each other. Strangers get only a part of each turn.
+ * Connections of peers do not count, so that nodes can always connect to each other.
  */
 export class ConnectionLimiter {
   readonly #limit: number;
@@ -67,9 +67,7 @@ export class ConnectionLimiter {
   readonly #idle = new TransientMap<string, Socket>();
   /** Requests in progress on each connection with a place. A WebSocket is a request without an end. */
   readonly #busy = new TransientMap<string, number>();
-
-  /** Connections that have proved who they are. */
-  readonly #trusted = new WeakSet<Socket>();
+  readonly #throttle = new ConnectionThrottle();
 
   constructor(limit: number) {
     this.#limit = limit;
@@ -92,9 +90,7 @@ export class ConnectionLimiter {
       });
       this.#closeIdle();
     });
-    const throttle = (socket: Socket): void => throttleReads(socket, () => !this.#trusted.has(socket));
-    if (server instanceof SecureServer) throttleHandshakes(server).on('secureConnection', throttle);
-    else server.on('connection', throttle);
+    this.#throttle.watch(server);
   }
 
   /** Counts a request until its response is closed. Returns false if the limit is reached. */
@@ -120,14 +116,14 @@ export class ConnectionLimiter {
 
   /** Counts the connection of a peer no longer, once its handshake has succeeded. */
   exempt({ socket }: IncomingMessage): void {
-    this.#trusted.add(socket);
+    this.#throttle.lift(socket);
     const name = nameOf(socket);
     this.#idle.delete(name);
     this.#busy.delete(name);
   }
 
   #occupy(socket: Socket): boolean {
-    this.#trusted.add(socket);
+    this.#throttle.lift(socket);
     const name = nameOf(socket);
     const others = this.#busy.get(name);
     if (others === undefined && this.#busy.size >= this.#limit) return false;
@@ -146,20 +142,6 @@ export class ConnectionLimiter {
       socket.destroy();
     }
   }
-}
-
-function throttleHandshakes(server: SecureServer): SecureServer {
-  const throttle = new HandshakeThrottle();
-  const { sockets } = throttle;
-  server.on('connection', (socket: Socket) => {
-    const name = nameOf(socket);
-    sockets.set(name, socket);
-    socket.on('close', () => sockets.delete(name));
-  });
-  server.on('secureConnection', (socket) => sockets.delete(nameOf(socket)));
-  // Each secret that a handshake computes is a step.
-  for (const event of ['keylog', 'secureConnection', 'tlsClientError']) server.on(event, () => throttle.countStep());
-  return server;
 }
 
 /** A request that arrived in one piece. */
@@ -331,7 +313,7 @@ export class DirectConnections {
 /** The most bytes of responses that clients have not read yet, without small ones. */
 const MAX_UNREAD_BYTES = 64 * 1_048_576;
 /** All connections together have few enough small responses. */
-const MIN_COUNTED_BYTES = 4_096;
+export const MIN_COUNTED_BYTES = 4_096;
 
 /** Limits the memory of responses that clients do not read. If they exceed the limit, the oldest ones are ended. */
 export class UnreadResponses {
@@ -378,16 +360,4 @@ export function readBody(request: Readable, maxBytes: number, onEnd: (body: Buff
     length = end;
   };
   request.on('data', add).on('end', finish);
-}
-
-const names = new WeakMap<Socket, string>();
-
-/** The same for a TLS socket and the TCP socket below it. */
-function nameOf(socket: Socket): string {
-  const known = names.get(socket);
-  if (known !== undefined) return known;
-  const { remoteAddress, remotePort, localAddress, localPort } = socket;
-  const name = `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
-  names.set(socket, name);
-  return name;
 }

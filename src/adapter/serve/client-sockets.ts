@@ -3,7 +3,7 @@ import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-mes
 import type { NodeId } from '../../raft/types.ts';
 import type { UpgradeHandler } from '../http/api-server.ts';
 import { type AccessRules, checkCaller } from '../http/guards.ts';
-import { readFrames } from '../http/turn-queue.ts';
+import { readFrames } from '../http/throttle.ts';
 import { refuseMalformedUpgrades, refuseUpgrade, webSocketSettings } from '../http/problem.ts';
 import type { ClusterNode } from '../node/cluster-node.ts';
 import { parseLinkMessage } from '../../host/link-message.ts';

@@ -102,7 +102,9 @@ describe('A page that does not send hello', () => {
     vi.advanceTimersByTime(4_999);
     expect(sent).toEqual([]);
     vi.advanceTimersByTime(1);
-    expect(sent).toEqual([JSON.stringify({ type: 'rejected', reason: 'The page did not send hello in time.' })]);
+    expect(sent.map(String)).toEqual([
+      JSON.stringify({ type: 'rejected', reason: 'The page did not send hello in time.' }),
+    ]);
     expect(close).toHaveBeenCalledWith(1008);
     page.sendEvents([{ atUs: 1, actor: 'n1', event: { type: 'timer-set', deadlineUs: 1 } }]);
     vi.advanceTimersByTime(1_000);

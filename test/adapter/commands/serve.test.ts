@@ -106,7 +106,7 @@ describe('whitewater serve', () => {
     await expect.poll(() => pids.some(isRunning)).toBe(false);
   });
 
-  it.each([
+  it.skipIf(process.platform !== 'linux').each([
     ['tried to open it again', (path: string) => NodeDisk.open(path, { cluster: 'whitewater', node: 'n1' })],
     ['copied it', (path: string) => cp(path, `${path}-copy`, { recursive: true })],
   ])('refuses a folder whose process has %s', async (_name, touch) => {

@@ -81,6 +81,7 @@ describe('A node', () => {
 
   it.each([
     ['a chunked request', formatHead('POST /nowhere', CHUNKED)],
+    ['a request without the token', formatHead('GET /kv/x')],
     ['an upgrade', formatHead('GET /peer', UPGRADE)],
   ])('closes a connection that sends %s during a response', async (_name, second) => {
     expect(await send(formatHead('GET /events', AUTHORIZED) + second)).not.toContain('HTTP/1.1 4');

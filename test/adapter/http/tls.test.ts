@@ -10,7 +10,7 @@ import { generate, type SelfsignedOptions } from 'selfsigned';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
-import { HandshakeThrottle } from '../../../src/adapter/http/turn-queue.ts';
+import { ConnectionThrottle } from '../../../src/adapter/http/throttle.ts';
 import { SocketClient } from '../../support/socket-client.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -49,6 +49,7 @@ function requestStatus(client: {
   readonly cert?: string;
   readonly key?: string;
   readonly ca?: string;
+  readonly agent?: false;
 }): Promise<number> {
   return new Promise((resolve, reject) => {
     const sent = request(`${node.url}/status`, client, (response) => {
@@ -62,7 +63,7 @@ function requestStatus(client: {
 describe('A node whose certificate is renewed', () => {
   it('presents the new one as soon as its files match, without a restart, unless it has expired or the authority is missing', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'whitewater-tls-'));
-    const write = async (name: string, text: string): Promise<void> => writeFile(join(folder, name), text);
+    const write = async (name: string, pem: string): Promise<void> => writeFile(join(folder, name), pem);
     const ca = `${own.cert}\n${foreign.cert}`;
     await write('ca', ca);
     await Promise.all([write('cert', own.cert), write('key', own.key)]);
@@ -107,22 +108,27 @@ describe('A node with TLS and no token', () => {
   it('completes a burst of handshakes over several turns of the event loop', async () => {
     const sockets = Array.from({ length: 40 }, () => connectTcp(node.port, '127.0.0.1'));
     // The node accepts connections in order, so it has all of them after this request.
-    await requestStatus({ ca: own.cert });
+    await requestStatus({ ca: own.cert, agent: false });
     const turns = new Map<number, number>();
     let turn = 0;
-    const countStep = Reflect.get(HandshakeThrottle.prototype, 'countStep');
-    const spy = vi.spyOn(HandshakeThrottle.prototype, 'countStep').mockImplementation(function (
-      this: HandshakeThrottle,
+    const countTlsStep = Reflect.get(ConnectionThrottle.prototype, 'countTlsStep');
+    const spy = vi.spyOn(ConnectionThrottle.prototype, 'countTlsStep').mockImplementation(function (
+      this: ConnectionThrottle,
     ) {
       if (!turns.has(turn)) setImmediate(() => (turn += 1));
       turns.set(turn, (turns.get(turn) ?? 0) + 1);
-      countStep.call(this);
+      countTlsStep.call(this);
     });
     const secured = sockets.map((socket) => connect({ socket, host: '127.0.0.1', ca: own.cert }));
     await Promise.all(secured.map((socket) => once(socket, 'secureConnect')));
     spy.mockRestore();
     for (const socket of secured) socket.destroy();
     expect(Math.max(...turns.values())).toBeLessThan(60);
+  });
+
+  it('refuses TLS 1.2', async () => {
+    const socket = connect({ port: node.port, host: '127.0.0.1', ca: own.cert, maxVersion: 'TLSv1.2' });
+    await expect(once(socket, 'secureConnect')).rejects.toThrow('protocol version');
   });
 
   it('accepts only WebSockets with a certificate of its authority', async () => {
