@@ -34,7 +34,7 @@ export interface RaftStoreOptions {
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
   /** How often a leader contacts its followers. It must be below `electionTimeoutMs.min`. Default: 60 ms. */
   readonly heartbeatMs?: number;
-  /** The limit for bytes in the store, beyond which writes are refused. Reads and deletes still work. Default: a third of the heap. */
+  /** The limit for bytes in the store, beyond which writes are refused. Reads and deletes still work. Default: about a third of the heap. */
   readonly quotaBytes?: number;
   /** When the log is replaced with a snapshot. */
   readonly snapshot?: {
@@ -367,9 +367,19 @@ export class RaftStore {
     }
   }
 
-  /** Calls listeners in microtasks, so that an error in one affects neither the node nor the other listeners. */
+  /** Throws the error of a listener in a microtask, so that it affects neither the node nor the other listeners. */
   #emit<Name extends keyof RaftStoreEvents>(name: Name, call: (listener: RaftStoreEvents[Name]) => void): void {
-    for (const listener of this.#listeners[name]) queueMicrotask(() => call(listener));
+    // A listener may add others.
+    const listeners = [...this.#listeners[name]];
+    for (const listener of listeners) {
+      try {
+        call(listener);
+      } catch (error) {
+        queueMicrotask(() => {
+          throw error;
+        });
+      }
+    }
   }
 }
 
