@@ -75,6 +75,8 @@ export class Clerk {
   readonly #maxQueued: number;
   /** In order of submission. */
   readonly #pending = new TransientMap<string, PendingRequest>();
+  /** The sequence numbers of those that are part of the session, unlike reads outside the log and commands with their own number. */
+  readonly #unanswered = new TransientMap<PendingRequest, number>();
   readonly #queue: PendingRequest[] = [];
   /** The index of the entry that opened the current session. */
   #session: number | undefined;
@@ -159,6 +161,7 @@ export class Clerk {
       ownNumber,
     );
     this.#pending.set(requestId, request);
+    if (request.read === undefined && ownNumber === undefined) this.#unanswered.set(request, request.sequence);
     this.#queue.push(request);
     this.#startQueued(nowUs);
     return this.#takeEffects();
@@ -296,13 +299,8 @@ export class Clerk {
     return this.#inFlight < this.#maxInFlight && next - this.#firstUnanswered(next) < SESSION_WINDOW;
   }
 
-  /** Reads outside the log and commands with their own number are not part of the session. */
   #firstUnanswered(next: number): number {
-    for (const { sequence, read, ownNumber } of this.#pending.values()) {
-      if (sequence >= next) break;
-      if (read === undefined && ownNumber === undefined) return sequence;
-    }
-    return next;
+    return Math.min(next, this.#unanswered.values().next().value ?? next);
   }
 
   #startQueued(nowUs: number): void {
@@ -408,6 +406,7 @@ export class Clerk {
 
   #end(request: PendingRequest, outcome: RequestOutcome): void {
     this.#pending.delete(request.requestId);
+    this.#unanswered.delete(request);
     if (request.progress.type === 'queued') this.#queue.splice(this.#queue.indexOf(request), 1);
     else this.#inFlight -= 1;
     this.#emit({ type: 'request-ended', requestId: request.requestId, outcome });
