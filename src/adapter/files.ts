@@ -267,7 +267,9 @@ const lockedFolders = new Set<string>();
  * and on Linux among all processes of a network namespace.
  */
 export async function lockFolder(folder: string): Promise<(() => void) | undefined> {
-  const name = hash('sha256', `${await realpath(folder)} ${(await stat(folder)).ino}`);
+  const { dev, ino } = await stat(folder, { bigint: true });
+  // With the path, because a new folder can get the inode of one that was deleted while it was locked.
+  const name = hash('sha256', `${dev} ${ino} ${await realpath(folder)}`);
   if (lockedFolders.has(name)) return undefined;
   lockedFolders.add(name);
   const server = createServer((socket) => socket.destroy()).unref();

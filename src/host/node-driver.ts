@@ -34,9 +34,14 @@ export interface DriverPorts {
   readonly listKeys?: (store: KvStateMachine) => ListedKeys;
   /** Returns true if the disks have no space for writes of clients. Left out: they always have. */
   readonly isDiskFull?: () => boolean;
+  /** The space on this node's own disk. Left out: always enough. */
+  readonly diskSpace?: () => DiskSpace;
   /** The core refused a command from outside. */
   readonly refused?: (refusal: Refusal) => void;
 }
+
+/** `low`: the log should shrink. `full`: a snapshot might not fit, and the node can do without one. */
+export type DiskSpace = 'enough' | 'low' | 'full';
 
 /** The state of the store after the entry at `index`. */
 export type TakenSnapshot = Pick<Snapshot, 'index' | 'data'>;
@@ -117,7 +122,10 @@ export class NodeDriver {
       // Leaders write the time into commands, so that sessions end at the same entry on all replicas.
       commandOf: (atUs, { command }) => {
         if (options.store.sessionExpiryUs !== undefined) return withTime(command, ports.reading(atUs));
-        return options.writesTime === true ? withTime(command, this.#logTimeUs(atUs)) : command;
+        if (options.writesTime !== true) return command;
+        const logTimeUs = this.#logTimeUs(atUs);
+        const timed = withTime(command, logTimeUs);
+        return this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true, ...timed } : timed;
       },
       refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options),
       emit: ports.emit,
@@ -212,7 +220,8 @@ export class NodeDriver {
 
   finishSnapshot(nowUs: number, taken: TakenSnapshot): void {
     this.#snapshots.finish(taken);
-    this.#turn(nowUs, [{ type: 'snapshot-taken', ...taken }]);
+    const freesSpace = this.#ports.diskSpace?.() === 'low';
+    this.#turn(nowUs, [{ type: 'snapshot-taken', ...taken, freesSpace }]);
   }
 
   /** Returns the input for the core, if the message has one. */
@@ -251,7 +260,7 @@ export class NodeDriver {
     if (isAppend && this.#proposals.appendCount >= maxPendingAppends) return { type: 'busy' };
     const { bytes, sessionBytes } = this.#machine;
     // If all writes were refused, the time in the log would stand still, and the store would never forget unused clients.
-    const isOver = bytes >= quotaBytes && !this.#machine.forgetsClientsAt(command.atUs);
+    const isOver = bytes >= quotaBytes && !this.#machine.forgetsClientsAt(command);
     if (!isOver && this.#ports.isDiskFull?.() !== true) return undefined;
     const { operation, sequence, firstUnanswered } = command;
     // Even a read or a delete takes space if it starts a session, or if the session keeps earlier results.
@@ -272,8 +281,17 @@ export class NodeDriver {
     this.#proposals.turnEnds();
     this.#reads.answerReady(nowUs);
     if (this.#proposals.size > 0 && this.#core.role !== 'leader') this.#proposals.abandon(nowUs);
-    if (this.#snapshots.isDue) this.takeSnapshot(nowUs);
+    if (this.#isSnapshotDue()) this.takeSnapshot(nowUs);
     this.#startWrite(nowUs);
+  }
+
+  #isSnapshotDue(): boolean {
+    const space = this.#ports.diskSpace?.() ?? 'enough';
+    if (space !== 'low') return space === 'enough' && this.#snapshots.isDue;
+    const { log, lastApplied, snapshot } = this.#core;
+    const isLogLong = log.bytesBetween(log.base.index, lastApplied) > Math.max(this.#machine.bytes, MIN_FREED_BYTES);
+    const canTake = lastApplied > (snapshot?.index ?? 0) && !this.#snapshots.isWriting;
+    return this.#snapshots.isDue || (isLogLong && canTake);
   }
 
   #execute(nowUs: number, effect: Effect): void {
@@ -356,6 +374,9 @@ function withTime(command: LogCommand, atUs: number): LogCommand {
 
 /** Beyond the quota, client sessions may use this share of it before the leader refuses commands that enlarge them. */
 const MAX_SESSION_SHARE = 0.25;
+
+/** A node with little space takes a snapshot early if its log is larger than its store, and than this. */
+const MIN_FREED_BYTES = 1_048_576;
 
 /** The time between two slices of a snapshot, microseconds. The node handles other input in between. */
 export const SLICE_US = 1_000;

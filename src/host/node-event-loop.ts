@@ -1,9 +1,9 @@
-import { MAX_VALUE_BYTES } from '../kv/command.ts';
 import type { DiskId, Disks, NodeId } from '../raft/types.ts';
 import { type ActorId, type EventBody, type LinkMessage, summarizeMessage } from '../timeline/event.ts';
 import type { RunConfig } from '../timeline/run.ts';
 import { errorMessage } from '../timeline/words.ts';
 import {
+  type DiskSpace,
   type DriverInput,
   NodeDriver,
   raftConfigOf,
@@ -18,8 +18,6 @@ import { listFirstKeys } from './state-report.ts';
 export const MAX_TURN_INPUTS = 4_096;
 /** How long an idle leader waits for entries that can carry the commit index, microseconds. */
 const COMMIT_DELAY_US = 2_000;
-/** The memory that an `append` operation may need, however short it is: a copy of the value, with two bytes a character. */
-const MAX_APPEND_BYTES = 2 * MAX_VALUE_BYTES;
 /** The longest delay that `setTimeout` takes, milliseconds. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
@@ -54,6 +52,10 @@ export interface EventLoopOptions {
   readonly storage: Pick<NodeStorage, 'write' | 'stageSnapshot'>;
   /** Returns true if disks of the cluster have no space for writes of clients. Left out: they always have. */
   readonly isDiskFull?: () => boolean;
+  /** The space on this node's own disk. Left out: always enough. */
+  readonly diskSpace?: () => DiskSpace;
+  /** The most `append` operations that wait on the leader. Left out: no limit. */
+  readonly maxPendingAppends?: number;
   /** When the node started, milliseconds since 1970. */
   readonly startedMs: number;
   /** The thread's clock, microseconds. It never goes back. */
@@ -119,7 +121,7 @@ export class NodeEventLoop {
         recovered,
         store: storeOptionsOf(config),
         quotaBytes: config.quotaBytes,
-        maxPendingAppends: Math.ceil((config.maxUncommittedBytes ?? Infinity) / MAX_APPEND_BYTES),
+        maxPendingAppends: options.maxPendingAppends,
         writesTime: true,
         snapshot: config.snapshot,
         forwarding: true,
@@ -129,6 +131,7 @@ export class NodeEventLoop {
         emit,
         listKeys: listFirstKeys,
         ...(options.isDiskFull && { isDiskFull: options.isDiskFull }),
+        ...(options.diskSpace && { diskSpace: options.diskSpace }),
         send: (atUs, to, message) => this.#send(atUs, to, message),
         startWrite: (atUs, write) => void this.#write(atUs, write),
         ...(options.storage.stageSnapshot && { stageSnapshot: (taken) => void this.#stageSnapshot(taken) }),

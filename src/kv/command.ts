@@ -45,6 +45,8 @@ export interface KvCommand {
   readonly session?: number;
   /** The leader's clock when it accepted the command, microseconds (thesis 6.3). Absent if sessions do not expire. */
   readonly atUs?: number;
+  /** The leader has found that unused clients need much memory. The store forgets them, however few they are. */
+  readonly evictsSessions?: true;
   readonly sequence: number;
   /** The client will never repeat commands before this one, so the store may forget their results. */
   readonly firstUnanswered: number;

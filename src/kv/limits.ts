@@ -1,7 +1,7 @@
 import { type KvCommand, MAX_KEY_BYTES, MAX_VALUE_BYTES, type OpenSession, type Operation } from './command.ts';
 
 /**
- * The number of client sessions that the store keeps, however long they are unused. `Sessions` decides when it removes one of
+ * The number of client sessions that the store keeps, however long they are unused, if they are small. `Sessions` decides when it removes one of
  * more.
  */
 export const MAX_SESSIONS = 1_000;

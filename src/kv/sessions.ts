@@ -12,6 +12,9 @@ export const MAX_FORGOTTEN_CLIENTS = 100_000;
 export const SESSIONS_SOFT_LIMIT_BYTES = 16 * 1_048_576;
 const LONG_RESULT_BYTES = 256;
 
+/** Beyond this size of all sessions, the leader lets the store forget unused clients even if there are few. */
+const MAX_UNUSED_BYTES = 4 * 1_048_576;
+
 /** The approximate memory of a session and of a result without their texts. */
 const SESSION_OVERHEAD_BYTES = 400;
 const RESULT_OVERHEAD_BYTES = 100;
@@ -21,7 +24,7 @@ const RESULT_OVERHEAD_BYTES = 100;
  * the same entry.
  *
  * Without an expiry, a session begins with its client's first command. The store forgets clients that were unused for
- * {@link SESSION_RETENTION_US} if there are more than {@link MAX_SESSIONS}. With an expiry, a client must open a session first. A
+ * {@link SESSION_RETENTION_US} if there are more than {@link MAX_SESSIONS}, or if the leader says so. With an expiry, a client must open a session first. A
  * session expires if it is unused for too long. Leaders write the time into the log for both. The store refuses commands of
  * forgotten clients and expired sessions, because it can no longer recognise repeats.
  */
@@ -67,13 +70,13 @@ export class Sessions {
   }
 
   /** Removes the sessions that have expired at `atUs`, the time in a log entry. */
-  advanceClock(atUs: number | undefined): void {
-    if (atUs === undefined || atUs <= this.#clockUs) return;
-    this.#clockUs = atUs;
+  advanceClock(atUs: number | undefined, evicts = false): void {
+    if (atUs === undefined || (atUs <= this.#clockUs && !evicts)) return;
+    this.#clockUs = Math.max(this.#clockUs, atUs);
     // Asked for every entry, and most stores have few clients.
-    if (this.#expiryUs === undefined && this.#sessions.size <= MAX_SESSIONS) return;
+    if (this.#expiryUs === undefined && this.#sessions.size <= MAX_SESSIONS && !evicts) return;
     for (const [key, session] of this.#sessions) {
-      if (!this.#isExpired(session, atUs)) break;
+      if (!this.#isExpired(session, atUs, evicts)) break;
       if (this.#expiryUs === undefined) this.#forgotten.add(session.client);
       this.#delete(key);
     }
@@ -85,18 +88,24 @@ export class Sessions {
   }
 
   /** Returns true if {@link advanceClock} removes sessions at `atUs`. */
-  hasExpired(atUs: number | undefined): boolean {
+  hasExpired(atUs: number | undefined, evicts = false): boolean {
     const [oldest] = this.#sessions.values();
-    return atUs !== undefined && oldest !== undefined && this.#isExpired(oldest, atUs);
+    return atUs !== undefined && oldest !== undefined && this.#isExpired(oldest, atUs, evicts);
+  }
+
+  /** The leader asks this and writes the answer into the log, so that logs of earlier versions give the same store as before. */
+  shouldEvict(atUs: number): boolean {
+    return this.bytes > MAX_UNUSED_BYTES && this.hasExpired(atUs, true);
   }
 
   shouldKeep(result: OperationResult): boolean {
     return this.bytes <= SESSIONS_SOFT_LIMIT_BYTES || bytesOf(result) < LONG_RESULT_BYTES;
   }
 
-  #isExpired({ lastUsedUs }: Session, atUs: number): boolean {
+  #isExpired({ lastUsedUs }: Session, atUs: number, evicts: boolean): boolean {
     if (this.#expiryUs !== undefined) return lastUsedUs + this.#expiryUs <= atUs;
-    return this.#sessions.size > MAX_SESSIONS && lastUsedUs + SESSION_RETENTION_US <= atUs;
+    const isCrowded = this.#sessions.size > MAX_SESSIONS || (evicts && this.bytes > MAX_UNUSED_BYTES);
+    return isCrowded && lastUsedUs + SESSION_RETENTION_US <= atUs;
   }
 
   /** Opens a session with the entry at `index`. */

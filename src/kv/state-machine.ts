@@ -115,9 +115,14 @@ export class KvStateMachine {
     return this.#sessions.bytes;
   }
 
-  /** Returns true if a command with this time makes the store forget unused clients, which frees memory. */
-  forgetsClientsAt(atUs: number | undefined): boolean {
-    return this.#sessions.hasExpired(atUs);
+  /** Returns true if the command makes the store forget unused clients, which frees memory. */
+  forgetsClientsAt({ atUs, evictsSessions }: KvCommand): boolean {
+    return this.#sessions.hasExpired(atUs, evictsSessions);
+  }
+
+  /** Returns true if a command with this time should have {@link KvCommand.evictsSessions}. */
+  shouldEvictSessions(atUs: number): boolean {
+    return this.#sessions.shouldEvict(atUs);
   }
 
   get sessionCount(): number {
@@ -160,7 +165,7 @@ export class KvStateMachine {
     const command = parseCommand(entry.command);
     if (command === undefined) return this.#openSession(entry.command);
     const { client, sequence, firstUnanswered } = command;
-    this.#sessions.advanceClock(command.atUs);
+    this.#sessions.advanceClock(command.atUs, command.evictsSessions);
     const session = this.#sessions.use(command, entry.index);
     if (session === undefined) return expired(command, this.#sessions.forgotten.has(client));
     session.forgetBelow(firstUnanswered);

@@ -272,9 +272,9 @@ export class RaftCore {
   }
 
   /** Removes the log up to the snapshot at `snapshotIndex`, except for the entries that are kept for slow followers (§7). */
-  compactLog(snapshotIndex: number): void {
+  compactLog(snapshotIndex: number, keepsNone = false): void {
     const { log, config, lastApplied, rules } = this;
-    const keepEntries = countKept(config, log, snapshotIndex);
+    const keepEntries = keepsNone ? 0 : countKept(config, log, snapshotIndex);
     const index = rules.compactionIndex(snapshotIndex, keepEntries, lastApplied);
     const term = log.termAt(index);
     if (index <= log.base.index || term === undefined) return;

@@ -37,9 +37,14 @@ export type Input =
   /**
    * The host took a snapshot of the state machine after the entry at `index` was applied (§7). The node stores it and
    * compacts its log. It ignores the snapshot, with a `snapshot-refused` event, if it is not newer than the last one, not
-   * applied, or too large.
+   * applied, or too large. With `freesSpace` no entries stay for slow followers.
    */
-  | { readonly type: 'snapshot-taken'; readonly index: number; readonly data: Uint8Array }
+  | {
+      readonly type: 'snapshot-taken';
+      readonly index: number;
+      readonly data: Uint8Array;
+      readonly freesSpace?: boolean;
+    }
   /** A read outside the log. The node answers with `read-ready` or `read-refused` and the caller's `readId`. */
   | { readonly type: 'read'; readonly readId: number; readonly mode: ReadMode };
 

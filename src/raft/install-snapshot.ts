@@ -100,7 +100,7 @@ function reply(core: RaftCore, from: NodeId, request: InstallSnapshot, nextOffse
 }
 
 /** The host took a snapshot of the state machine up to `index` (§7). Each node does so on its own, because it contains only committed entries. */
-export function handleSnapshotTaken(core: RaftCore, index: number, data: Uint8Array): void {
+export function handleSnapshotTaken(core: RaftCore, index: number, data: Uint8Array, freesSpace = false): void {
   const { log, observe } = core;
   const term = log.termAt(index);
   const reason = refusalOf(core, index, data.length);
@@ -110,7 +110,7 @@ export function handleSnapshotTaken(core: RaftCore, index: number, data: Uint8Ar
   }
   core.saveSnapshot({ index, term, configuration: core.configurationAt(index), data });
   if (observe) core.emit({ type: 'snapshot-taken', index, term, bytes: data.length, rule: 'snapshot' });
-  core.compactLog(index);
+  core.compactLog(index, freesSpace);
 }
 
 function refusalOf(core: RaftCore, index: number, bytes: number): SnapshotRefusal | undefined {

@@ -254,7 +254,7 @@ function handleInput(core: RaftCore, input: Input): void {
       handleChangeMembership(core, input.change);
       break;
     case 'snapshot-taken':
-      handleSnapshotTaken(core, input.index, input.data);
+      handleSnapshotTaken(core, input.index, input.data, input.freesSpace);
       break;
     case 'read':
       handleRead(core, input.readId, input.mode);

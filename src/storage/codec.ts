@@ -143,6 +143,7 @@ export function decodeHardState(record: Uint8Array): Decoded<HardState> {
 export function flattenEntry(entry: Entry): unknown {
   const command = entry.type === 'command' ? parseCommand(entry.command) : undefined;
   if (command?.atUs === undefined || command.session !== undefined || command.operation.type !== 'set') return entry;
+  if (command.evictsSessions === true) return entry;
   const { client, sequence, firstUnanswered, atUs, operation } = command;
   return [entry.index, entry.term, client, sequence, firstUnanswered, atUs, operation.key, operation.value];
 }

@@ -23,6 +23,8 @@ export interface WriteOptions {
   readonly isUnordered?: true;
   /** Syncs in another thread, so that this one goes on. The write still resolves only when it is durable. */
   readonly syncsInBackground?: boolean;
+  /** The space of deleted records is needed now. */
+  readonly freesSpace?: boolean;
 }
 
 /** The log on a disk: entries after `base`, up to `lastIndex`. */

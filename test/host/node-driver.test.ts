@@ -12,13 +12,18 @@ import type { ClientRequest } from '../../src/kv/client-message.ts';
 import type { KvCommand, Operation } from '../../src/kv/command.ts';
 import { MAX_SESSIONS } from '../../src/kv/limits.ts';
 import { SESSION_RETENTION_US } from '../../src/kv/sessions.ts';
+import { KvStateMachine } from '../../src/kv/state-machine.ts';
+import { decodeEntry, encodeEntry } from '../../src/storage/codec.ts';
 import type { ActorId, LinkMessage } from '../../src/timeline/event.ts';
 import { defaultRunConfig } from '../../src/timeline/run.ts';
 
 const nothing = { term: 0, votedFor: undefined, entries: [], atUs: -1 } as const;
 
 /** The node n1 of three. Its messages and writes are recorded. */
-function createDriver(more: Partial<DriverOptions> = {}): {
+function createDriver(
+  more: Partial<DriverOptions> = {},
+  morePorts: Partial<DriverPorts> = {},
+): {
   readonly driver: NodeDriver;
   readonly sent: { to: ActorId; message: LinkMessage }[];
   readonly writes: Persist[];
@@ -30,6 +35,7 @@ function createDriver(more: Partial<DriverOptions> = {}): {
     emit: () => undefined,
     send: (_nowUs, to, message) => sent.push({ to, message }),
     startWrite: (_nowUs, write) => writes.push(write),
+    ...morePorts,
   };
   const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 3 });
   const driver = new NodeDriver(
@@ -206,10 +212,10 @@ function propose(driver: NodeDriver, firstSequence: number, operations: readonly
   driver.written(5);
 }
 
-function commitAll(driver: NodeDriver): void {
+function commitAll(driver: NodeDriver, nowUs = 5): void {
   const reply = { type: 'append-entries-reply', term: 1, success: true, matchIndex: driver.core.lastIndex } as const;
   const message = { ...reply, prevLogIndex: 1, conflictIndex: 0, conflictTerm: undefined };
-  driver.handle(5, [{ type: 'received', from: 'n2', message }]);
+  driver.handle(nowUs, [{ type: 'received', from: 'n2', message }]);
 }
 
 const append: Operation = { type: 'append', key: 'x', value: '.' };
@@ -233,3 +239,55 @@ it('short appends to a long value lead to a snapshot as soon as writes of the wh
   commitAll(driver);
   expect(driver.core.snapshot?.index).toBe(4);
 });
+
+it('a few unused clients with long results do not fill the quota for good, also after the log is read from a disk', () => {
+  const { driver } = createDriver({ writesTime: true, quotaBytes: 5_000_000 });
+  const commit = (client: string, nowUs: number, operation: Operation): void => {
+    const command = { client, sequence: 1, firstUnanswered: 1, operation };
+    driver.handle(nowUs, [{ type: 'received', from: 'c1', message: { ...write(1), command } }]);
+    driver.written(nowUs);
+    commitAll(driver, nowUs);
+  };
+  elect(driver);
+  commit('first', 5, { type: 'set', key: 'x', value: 'v'.repeat(60_000) });
+  for (let count = 0; count < 100; count += 1) commit(`client${count}`, 10, append);
+  commit('early', SESSION_RETENTION_US - 1, { type: 'set', key: 'early', value: '' });
+  commit('late', SESSION_RETENTION_US + 10, { type: 'set', key: 'late', value: '' });
+  expect(driver.store.keys()).toEqual(['late', 'x']);
+  const replica = new KvStateMachine();
+  for (const entry of driver.core.log.slice(1, driver.core.lastIndex)) {
+    const decoded = decodeEntry(encodeEntry(entry));
+    if (decoded.type === 'ok') replica.apply(decoded.value);
+  }
+  expect(replica.bytes).toBeLessThan(5_000_000);
+  expect(replica.save()).toEqual(driver.store.save());
+});
+
+it.each([
+  { space: 'enough', everyEntries: 10, snapshot: 21, base: 16 },
+  { space: 'enough', everyEntries: 100, snapshot: undefined, base: 0 },
+  { space: 'low', everyEntries: 100, snapshot: 21, base: 21 },
+  { space: 'full', everyEntries: 10, snapshot: undefined, base: 0 },
+] as const)(
+  'with $space space and a snapshot every $everyEntries entries, a log of 21 large entries is compacted up to $base',
+  ({ space, everyEntries, snapshot, base }) => {
+    const config = {
+      ...defaultRunConfig,
+      nodes: 3,
+      maxUncommittedBytes: 1e9,
+      snapshot: { everyEntries, keepEntries: 5 },
+    };
+    const { driver } = createDriver(
+      { raft: raftConfigOf('n1', config), snapshot: config.snapshot },
+      { diskSpace: () => space },
+    );
+    elect(driver);
+    propose(
+      driver,
+      1,
+      Array.from({ length: 20 }, () => ({ type: 'set', key: 'x', value: 'v'.repeat(60_000) })),
+    );
+    commitAll(driver);
+    expect([driver.core.snapshot?.index, driver.core.log.base.index]).toEqual([snapshot, base]);
+  },
+);

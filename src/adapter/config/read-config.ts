@@ -72,7 +72,7 @@ export function parseConfig(text: string, path: string, environment: Environment
 }
 
 /** A quarter of the largest frame between nodes, because short entries need more bytes there than the limit counts. */
-const MAX_APPEND_BYTES = 4 * 1_048_576;
+const MAX_APPEND_ENTRIES_BYTES = 4 * 1_048_576;
 
 /** The start of a message about the value at `keys`, or with `isKey` about the last key itself. */
 type DescribePosition = (keys: readonly unknown[], isKey: boolean) => string;
@@ -107,10 +107,10 @@ export function buildConfig(
     const field = overridden.file.heartbeatMs === undefined ? 'electionTimeoutMs' : 'heartbeatMs';
     return { error: `${describePosition([field], false)}${impossible}` };
   }
-  if ((run.maxBytesPerAppend ?? 0) > MAX_APPEND_BYTES) {
+  if ((run.maxBytesPerAppend ?? 0) > MAX_APPEND_ENTRIES_BYTES) {
     const position = describePosition(['maxBytesPerAppend'], false);
     return {
-      error: `${position}maxBytesPerAppend must be at most ${MAX_APPEND_BYTES}, so that an append fits into a frame.`,
+      error: `${position}maxBytesPerAppend must be at most ${MAX_APPEND_ENTRIES_BYTES}, so that an append fits into a frame.`,
     };
   }
   const slowed = (['network', 'disk'] as const).find((field) => overridden.file[field] !== undefined);

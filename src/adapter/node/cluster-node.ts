@@ -1,9 +1,11 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { DiskSpace } from '../../host/node-driver.ts';
 import { type NodeEnvelope, NodeEventLoop, type NodeFailure } from '../../host/node-event-loop.ts';
 import type { StorageWrite } from '../../host/ports.ts';
 import type { ClientRead, ClientRequest } from '../../kv/client-message.ts';
+import { MAX_VALUE_BYTES } from '../../kv/command.ts';
 import type { KvStateMachine } from '../../kv/state-machine.ts';
 import type { TransferRefusal } from '../../raft/event.ts';
 import { MAX_TERM_STEP } from '../../raft/message.ts';
@@ -14,6 +16,7 @@ import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
 import { electionWarning, timingWarning } from '../../timeline/diagnosis.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../timeline/event.ts';
 import type { RunConfig } from '../../timeline/run.ts';
+import { byteCount } from '../../timeline/words.ts';
 import type { PeerTls } from '../transport/dialer.ts';
 import { FaultLayer } from '../transport/fault-layer.ts';
 import { isNodeName } from '../config/cluster-config.ts';
@@ -119,7 +122,7 @@ export class ClusterNode {
     this.cluster = cluster;
     this.config = withMemoryLimits(options.config, DATA_HEAP_BYTES);
     this.#logger = options.logger ?? silentLogger;
-    for (const warning of settingsWarnings(this.config)) this.#logger.warn({}, warning);
+    for (const warning of settingsWarnings(options.config, this.config.quotaBytes)) this.#logger.warn({}, warning);
     this.#disk = disk;
     this.#peerDisks = peerDisks;
     this.#ownAddresses = addresses.get(id) ?? [];
@@ -182,6 +185,7 @@ export class ClusterNode {
       },
       onFirstDisk: (learner) => this.#unnamedLearners.add(learner),
     });
+    this.#space = this.#watchSpace(options.folder);
     const { created } = disk.identity;
     this.#eventLoop = new NodeEventLoop({
       id,
@@ -193,6 +197,8 @@ export class ClusterNode {
       recovered: disk.recovered,
       storage: { write: (write) => this.#write(write), stageSnapshot: (snapshot) => disk.stageSnapshot(snapshot) },
       isDiskFull: () => this.#isDiskFull(),
+      diskSpace: () => this.#readDiskSpace(),
+      maxPendingAppends: MAX_PENDING_APPENDS,
       startedMs: this.startedMs,
       ...processTimers,
       emit: (atUs, event) => this.#emit(atUs, event),
@@ -206,8 +212,13 @@ export class ClusterNode {
       },
       onFailure: (failure) => this.#fail(failure),
     });
-    this.#space = this.#watchSpace(options.folder);
-    const { term } = disk.recovered;
+    this.#start();
+  }
+
+  #start(): void {
+    const { id } = this;
+    void this.#space.check();
+    const { term } = this.#disk.recovered;
     if (term > MAX_TERM_STEP) {
       const problem = `${id} is in term ${term}, which no cluster reaches by elections.`;
       this.#logger.error({ term }, `${problem} If no leader is elected, stop all nodes and use whitewater recover.`);
@@ -438,7 +449,8 @@ export class ClusterNode {
     // Two other nodes can commit without the leader's disk, while its thread has to serve several clients.
     const hasOthers = this.core.role === 'leader' && this.core.configuration.voters.length > 2;
     const syncsInBackground = hasOthers && write.entries.length > 1;
-    await this.#disk.write(write, { syncsInBackground });
+    const freesSpace = write.snapshot !== undefined && this.#space.isDiskLow;
+    await this.#disk.write(write, { syncsInBackground, freesSpace });
     this.#space.countWrite(countEntryCharacters(write.entries));
     const missingMs = startedMs + (this.faults?.drawWriteMs() ?? 0) - performance.now();
     if (missingMs > 0) await delay(missingMs);
@@ -477,6 +489,13 @@ export class ClusterNode {
       id === this.id ? this.#space.isDiskLow : this.transport.hasLowDisk(id),
     );
     return low.length > 0 && !defaultRules.hasAnsweringMajority(configuration, low);
+  }
+
+  #readDiskSpace(): DiskSpace {
+    if (!this.#space.isDiskLow) return 'enough';
+    if (this.#space.hasRoomForSnapshot) return 'low';
+    // While the others accept writes, a log without snapshots would fill the memory.
+    return this.#isDiskFull() ? 'full' : 'enough';
   }
 
   /** The disk of a leader must not decide how long the others accept writes. */
@@ -537,8 +556,13 @@ export class ClusterNode {
   }
 }
 
-function settingsWarnings(config: RunConfig): readonly string[] {
+function settingsWarnings(config: RunConfig, quotaBytes: number): readonly string[] {
   const warnings = [electionWarning(config), timingWarning(config, config.network.latency, config.disk)];
+  if (quotaBytes < (config.quotaBytes ?? 0)) {
+    warnings.push(
+      `The heap limits the quota to ${byteCount(quotaBytes)}. Start Node.js with a larger --max-old-space-size.`,
+    );
+  }
   return warnings.filter((warning) => warning !== undefined);
 }
 
@@ -558,6 +582,11 @@ async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId[]): Pr
 const STORE_SHARE = 1 / 3;
 const UNCOMMITTED_SHARE = 1 / 20;
 const LOG_SHARE = 1 / 10;
+/** A configured quota counts only up to this share. */
+const MAX_STORE_SHARE = 1 / 2;
+/** The memory that an `append` operation may need, however short it is: a copy of the value, with two bytes a character. */
+const APPEND_COPY_BYTES = 2 * MAX_VALUE_BYTES;
+const MAX_PENDING_APPENDS = Math.ceil((DATA_HEAP_BYTES * UNCOMMITTED_SHARE) / APPEND_COPY_BYTES);
 
 /**
  * Adds the limits that a real node always has: 1 MiB per append, 8 MiB in flight, 64 MiB uncommitted, and the quota. With a small heap
@@ -571,7 +600,7 @@ export function withMemoryLimits(config: RunConfig, heapBytes: number): RunConfi
     maxInflightBytes: 8_388_608,
     ...config,
     maxUncommittedBytes: within(UNCOMMITTED_SHARE, config.maxUncommittedBytes ?? 67_108_864),
-    quotaBytes: config.quotaBytes ?? within(STORE_SHARE),
+    quotaBytes: within(MAX_STORE_SHARE, config.quotaBytes ?? within(STORE_SHARE)),
     ...(snapshot && {
       snapshot: {
         ...snapshot,

@@ -8,6 +8,7 @@ import {
   fdatasyncSync,
   fstatSync,
   fsyncSync,
+  ftruncateSync,
   openSync,
   readSync,
   writeSync,
@@ -28,7 +29,8 @@ const FILES = ['journal-0', 'journal-1'] as const;
  * a journal take it for a log entry of a later format. So they refuse the database, and ask for a later version.
  */
 const NUMBER_KEY = entryKey(0);
-const NUMBER_VERSION = 2;
+/** No entry has this version. The journals of version 2 have no salt. */
+const NUMBER_VERSION = 4;
 /** The database gets the operations in the journal when they have this size. */
 const CHECKPOINT_BYTES = 1_048_576;
 /** At this size, writes wait until the database has got the earlier ones, so that memory stays bounded. */
@@ -37,6 +39,8 @@ const MAX_PENDING_BYTES = 32 * CHECKPOINT_BYTES;
 const COMPACTION_BYTES = 64 * 1_048_576;
 /** A file grows by this much more than it needs, so that most syncs write no metadata. */
 const GROWTH_BYTES = 65_536;
+/** A file keeps its space up to this size. */
+const MAX_KEPT_BYTES = 8 * CHECKPOINT_BYTES;
 
 /** Larger records are synced in another thread. */
 const MAX_BLOCKING_BYTES = 65_536;
@@ -60,6 +64,7 @@ export class JournaledDatabase implements RecordDatabase {
   #files: readonly [JournalFile, JournalFile];
   /** The number of the last record. */
   #number = 0;
+  #hasAppended = false;
   /** Resolves when the database has got the operations of a full file. Never rejects. */
   #checkpoint: Promise<void> | undefined;
   /** The last deleted key, by its first letter. A log and its snapshots are deleted in the order of their keys. */
@@ -127,7 +132,11 @@ export class JournaledDatabase implements RecordDatabase {
     };
   }
 
-  batch(operations: readonly RecordOperation[], { isUnordered, syncsInBackground }: WriteOptions): Promise<void> {
+  batch(
+    operations: readonly RecordOperation[],
+    { isUnordered, syncsInBackground, freesSpace }: WriteOptions,
+  ): Promise<void> {
+    if (freesSpace === true) this.#bytesSinceCompaction = COMPACTION_BYTES;
     if (isUnordered !== true) return this.#append(operations, syncsInBackground);
     for (const operation of operations) {
       if (operation.type === 'put') this.#bytesSinceCompaction += operation.value.length;
@@ -139,9 +148,10 @@ export class JournaledDatabase implements RecordDatabase {
     if (this.#files[0].usedBytes >= MAX_PENDING_BYTES) await this.#checkpoint;
     this.#throwFailure();
     try {
-      if (this.#number === 0) {
-        // Versions without a journal must refuse the database before it depends on the journal.
+      if (!this.#hasAppended) {
+        // Earlier versions must refuse the database before it depends on a journal that they cannot read.
         await this.#writeToDatabase([]);
+        this.#hasAppended = true;
       }
       const syncing = this.#files[0].append(this.#number + 1, operations, syncsInBackground);
       if (syncing !== undefined) await syncing;
@@ -179,7 +189,11 @@ export class JournaledDatabase implements RecordDatabase {
     const records = file.takeRecords();
     if (records.at(-1)?.number !== this.#number) throw new JournalError('its journal has changed since it was written');
     await this.#writeToDatabase(records);
-    if (this.#isCompactionDue) this.#compaction = this.#compactDeleted();
+    file.shrink();
+    if (!this.#isCompactionDue) return;
+    this.#compaction = this.#compactDeleted().then(() => {
+      this.#compaction = undefined;
+    });
   }
 
   get #isCompactionDue(): boolean {
@@ -192,9 +206,8 @@ export class JournaledDatabase implements RecordDatabase {
       this.#lastDeleted.clear();
       this.#bytesSinceCompaction = 0;
       // If the disk fails, LevelDB refuses the next write.
-      await Promise.allSettled(ranges.map(([first, last]) => this.#database.compactRange(first, last)));
+      for (const [first, last] of ranges) await this.#database.compactRange(first, last).catch(() => undefined);
     }
-    this.#compaction = undefined;
   }
 
   /** The last checkpoint must have ended, so that the other file is free. */
@@ -228,7 +241,7 @@ export class JournaledDatabase implements RecordDatabase {
 
 function readNumber(value: Uint8Array | undefined): number {
   if (value === undefined) return 0;
-  const decoded = decodeRecord(value, v.number(), [NUMBER_VERSION]);
+  const decoded = decodeRecord(value, v.number(), [2, NUMBER_VERSION]);
   if (decoded.type === 'ok') return decoded.value;
   throw new JournalError('the number of its last journal record is damaged');
 }
@@ -305,6 +318,13 @@ class JournalFile {
         else reject(error);
       });
     });
+  }
+
+  /** Frees the space that a burst has taken. The database must have all records. */
+  shrink(): void {
+    if (this.#size <= MAX_KEPT_BYTES) return;
+    ftruncateSync(this.#open());
+    this.#size = 0;
   }
 
   close(): void {

@@ -397,7 +397,7 @@ const SNAPSHOTS_WITH_ROOM = 3;
 /** The share of the quota from which on the node warns. */
 const WARNING_SHARE = 0.8;
 
-interface DiskSpace {
+interface DiskSize {
   readonly freeBytes: number;
   readonly totalBytes: number;
 }
@@ -410,7 +410,7 @@ interface SpaceMonitorOptions {
   /** Called after each check. */
   readonly onChecked: () => void;
   /** Left out: asks the operating system. */
-  readonly readSpace?: (folder: string) => Promise<DiskSpace>;
+  readonly readSpace?: (folder: string) => Promise<DiskSize>;
 }
 
 /** Watches the free space of a node's disk and the size of its store, and warns before the cluster has to refuse writes. */
@@ -425,7 +425,6 @@ export class SpaceMonitor {
   constructor(options: SpaceMonitorOptions) {
     this.#options = options;
     this.#timer = setInterval(() => void this.check(), CHECK_MS).unref();
-    void this.check();
   }
 
   /** Undefined if the operating system does not tell. */
@@ -480,7 +479,7 @@ export class SpaceMonitor {
   }
 }
 
-async function readDiskSpace(folder: string): Promise<DiskSpace> {
+async function readDiskSpace(folder: string): Promise<DiskSize> {
   const { bavail, blocks, bsize } = await statfs(folder);
   return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
 }

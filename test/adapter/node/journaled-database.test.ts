@@ -134,7 +134,7 @@ it('versions without a journal refuse a database from its first write on', async
   const [first] = await plain.iterator().all();
   await plain.close();
   expect(first?.[0]).toBe(entryKey(0));
-  expect(decodeEntry(first?.[1] ?? new Uint8Array())).toEqual({ type: 'other-version', version: 2 });
+  expect(decodeEntry(first?.[1] ?? new Uint8Array())).toEqual({ type: 'other-version', version: 4 });
 });
 
 it('a write that syncs in another thread is durable when it resolves', async () => {
@@ -191,6 +191,11 @@ it('a journal of an earlier version, which has no salt, is applied', async () =>
   await database.close();
 });
 
+async function measureFolder(path: string): Promise<number> {
+  const sizes = await Promise.all((await readdir(path)).map(async (name) => (await stat(join(path, name))).size));
+  return sizes.reduce((sum, size) => sum + size);
+}
+
 it('replaced snapshots do not stay in the folder', async () => {
   const path = join(folder, 'one');
   const storage = await openDirectoryStorage(path, { cluster: 'test', node: 'n1' });
@@ -203,6 +208,20 @@ it('replaced snapshots do not stay in the folder', async () => {
     await storage.write({ term: 1, votedFor: undefined, truncateFrom: undefined, entries, snapshot, atUs: index });
   }
   await storage.close();
-  const sizes = await Promise.all((await readdir(path)).map(async (name) => (await stat(join(path, name))).size));
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(7 * data.length);
+  expect(await measureFolder(path)).toBeLessThan(7 * data.length);
+});
+
+it('a write that needs space frees that of deleted records at once', async () => {
+  const path = join(folder, 'one');
+  const earlier = await openIn(path);
+  const value = createHash('shake256', { outputLength: 1_000_000 }).digest();
+  await earlier.batch([{ type: 'put', key: 'key', value }], { isUnordered: true });
+  await earlier.close();
+  const database = await openIn(path);
+  // There is nothing to free yet, and the journal grows.
+  await database.batch([{ type: 'put', key: 'other', value: new Uint8Array(9_000_000) }], { freesSpace: true });
+  await contentOf(database);
+  await database.batch([{ type: 'del', key: 'key' }], { freesSpace: true });
+  await database.close();
+  expect(await measureFolder(path)).toBeLessThan(value.length);
 });

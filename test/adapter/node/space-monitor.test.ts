@@ -1,6 +1,8 @@
 import { afterEach, expect, it, vi } from 'vitest';
+import { withMemoryLimits } from '../../../src/adapter/node/cluster-node.ts';
 import { silentLogger } from '../../../src/adapter/node/node-status.ts';
 import { SpaceMonitor } from '../../../src/adapter/node/node-disk.ts';
+import { defaultRunConfig } from '../../../src/timeline/run.ts';
 
 const GIGABYTE = 2 ** 30;
 
@@ -64,5 +66,12 @@ it('a node checks its disk after each half megabyte that it writes', () => {
   const options = { folder: '/data/n1', quotaBytes: Infinity, logger: silentLogger, readSpace };
   monitor = new SpaceMonitor({ ...options, storeBytes: () => 0, onChecked: () => undefined });
   for (let count = 0; count < 23; count += 1) monitor.countWrite(65_536);
-  expect(readSpace).toHaveBeenCalledTimes(3);
+  expect(readSpace).toHaveBeenCalledTimes(2);
+});
+
+it('a quota counts only up to half of the heap', () => {
+  const quotas = [1_000, 10 * GIGABYTE].map((quotaBytes) =>
+    withMemoryLimits({ ...defaultRunConfig, quotaBytes }, GIGABYTE),
+  );
+  expect(quotas.map(({ quotaBytes }) => quotaBytes)).toEqual([1_000, GIGABYTE / 2]);
 });
