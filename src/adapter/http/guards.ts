@@ -44,7 +44,9 @@ export function addGuards(
   });
   app.setErrorHandler((error: FastifyError | Problem, request, reply) => {
     const problem = error instanceof Problem ? error : toProblem(error);
-    if (problem.type === 'internal') logFailure(request.log, error, request.routeOptions.url);
+    // A client that leaves during a streamed response is no failure.
+    const hasLeft = 'code' in error && error.code === 'ERR_STREAM_PREMATURE_CLOSE';
+    if (problem.type === 'internal' && !hasLeft) logFailure(request.log, error, request.routeOptions.url);
     if (problem.type === 'unauthorized') reply.header('www-authenticate', 'Bearer realm="whitewater"');
     return sendProblem(reply, problem);
   });
