@@ -209,11 +209,11 @@ function foldLeadership(draft: Draft, { actor, event }: TimelineEvent, before: W
   else if (draft.world !== before || leadershipEvents.has(event.type)) {
     if (event.type === 'became-leader') addChange(draft, actor, event.term);
     // A leader that hears of a higher term steps down with the next event.
-    if (event.type !== 'term-advanced' || draft.nodes[actor]?.role !== 'leader') updateState(draft);
+    if (event.type !== 'term-advanced' || draft.nodes[actor]?.role !== 'leader') updateState(draft, event);
   }
 }
 
-function updateState(draft: Draft): void {
+function updateState(draft: Draft, event: TimelineEvent['event']): void {
   const { leadership, traffic, atUs } = draft;
   const state = findLeadership(draft);
   const isWritable = state === 'leader' && workingLeader(draft)?.transferTo === undefined;
@@ -223,7 +223,8 @@ function updateState(draft: Draft): void {
   const { lostUs: fromUs = atUs, leaderlessUs = atUs } = leadership;
   const elected = draft.leaderChanges.at(-1);
   if (isWritable && elected !== undefined && elected.electedUs < fromUs) {
-    draft.interruptions = [...draft.interruptions, { fromUs, toUs: atUs }].slice(-MAX_LEADER_CHANGES);
+    const outage = { fromUs, toUs: atUs, ...(event.type === 'transfer-timed-out' && { transferTo: event.to }) };
+    draft.interruptions = [...draft.interruptions, outage].slice(-MAX_LEADER_CHANGES);
   }
   draft.leadership = {
     state,

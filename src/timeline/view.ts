@@ -31,7 +31,7 @@ export interface View {
   /** The last {@link MAX_LEADER_CHANGES}, oldest first. */
   readonly leaderChanges: readonly LeaderChange[];
   /** The last {@link MAX_LEADER_CHANGES} outages after which the leader stayed: it had no majority, or its transfer timed out. */
-  readonly interruptions: readonly Outage[];
+  readonly interruptions: readonly Interruption[];
   /**
    * The requests of all clients: how many have no outcome, and how many failed or ended with an unknown outcome since the
    * last outage began. `misdirected` names the last {@link MAX_MISDIRECTED} that went to the former leader first.
@@ -99,6 +99,12 @@ export const MAX_MISDIRECTED = 400;
 export interface Outage {
   readonly fromUs: number;
   readonly toUs: number;
+}
+
+/** An outage after which the leader stayed. */
+export interface Interruption extends Outage {
+  /** The target of the transfer, if the outage ended because that transfer timed out. */
+  readonly transferTo?: NodeId;
 }
 
 /** Returns all outages, not in order. One may continue until `nowUs`. */

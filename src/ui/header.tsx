@@ -14,10 +14,7 @@ const SabotageMark = lazyPart(
   'The list of broken rules',
   async () => (await import('./dialogs/sabotage-switches.tsx')).SabotageMark,
 );
-const Outage = lazyPart(
-  'The cost of the last change of leader',
-  async () => (await import('./panels/leader-change.tsx')).Outage,
-);
+const Outage = lazyPart('The cost of the last outage', async () => (await import('./panels/leader-change.tsx')).Outage);
 
 /** The name of the page, and the actions on the run as a whole. */
 export function Header() {
@@ -80,7 +77,8 @@ function Tagline() {
     view.leadership.lostUs === undefined ? view.leaderChanges.at(-1) : undefined,
   );
   const isPlain = real === undefined && sabotages.length === 0;
-  const hasCost = change !== undefined && change.lostUs > 0 && change.committedUs !== undefined;
+  const wasInterrupted = usePlayground(({ view }) => view.interruptions.length > 0);
+  const hasCost = change?.committedUs !== undefined && (change.lostUs > 0 || wasInterrupted);
   const outage = hasCost && <Outage change={change} />;
   if (opened !== undefined) {
     return (

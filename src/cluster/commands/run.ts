@@ -35,7 +35,7 @@ export async function runCommand(
     }
     case 'transfer':
       await control.transfer(command.to);
-      return `Leadership transfer to ${command.to} started.`;
+      return `Leadership transfer to ${command.to} started.${await warnOfTarget(control, command.to)}`;
     case 'add-node': {
       const { node, voter, force = false } = command;
       const added = await control.addNode({ ...(node === undefined ? {} : { node }), voter, force });
@@ -105,6 +105,12 @@ async function warningAfter(control: ClusterControl, action: Action): Promise<st
   if (action.type !== 'set-timing' && !hasLatency) return '';
   const { timingWarning } = await control.status();
   return timingWarning === undefined ? '' : ` ${timingWarning}`;
+}
+
+/** The leader cannot know that its target does not run, so it starts the transfer. */
+async function warnOfTarget(control: ClusterControl, to: string): Promise<string> {
+  const { status = 'up' } = (await control.status()).nodes.find(({ id }) => id === to) ?? {};
+  return status === 'up' ? '' : ` But ${to} is ${status}, so writes stop until it times out.`;
 }
 
 /** Pause and play control only the view of a real cluster. */

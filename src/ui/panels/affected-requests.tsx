@@ -10,11 +10,11 @@ import {
 import { describeOperation } from '../../timeline/describe-message.ts';
 import { describeLeaderChange } from '../../timeline/describe.ts';
 import { describeUnsent, estimateUnsent } from '../../timeline/unsent-requests.ts';
-import type { LeaderChange, Outage } from '../../timeline/view.ts';
+import type { Interruption, LeaderChange } from '../../timeline/view.ts';
 import { countOf, durationOf, pluralize, secondsOf } from '../../timeline/words.ts';
 import { useActions, usePlayground, useShown, useThrottledSelector } from '../hooks.ts';
 import type { Playground } from '../store.ts';
-import { describeCause } from './leader-change.tsx';
+import { describeCause, describeInterruption } from './leader-change.tsx';
 import '../styles/affected-requests.css';
 
 const MAX_ROWS = 500;
@@ -130,7 +130,7 @@ function LeaderChangeRows() {
     })),
     ...interruptions.map((outage) => ({
       atUs: outage.fromUs,
-      row: <InterruptionRow key={`${outage.fromUs} ${outage.toUs}`} {...outage} />,
+      row: <InterruptionRow key={`${outage.fromUs} ${outage.toUs}`} outage={outage} />,
     })),
   ];
   return <ul>{rows.sort((one, other) => other.atUs - one.atUs).map(({ row }) => row)}</ul>;
@@ -153,14 +153,17 @@ function LeaderChangeRow({ change }: { readonly change: LeaderChange }) {
   );
 }
 
-function InterruptionRow({ fromUs, toUs }: Outage) {
+function InterruptionRow({ outage }: { readonly outage: Interruption }) {
   const { playback } = useActions();
+  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  const { fromUs, toUs } = outage;
   return (
     <li>
       <button type="button" title="Show the start of the outage" onClick={() => playback.goTo(fromUs)}>
         {`${secondsOf(fromUs)} s`}
       </button>
       <span>{`Same leader: no writes for ${durationOf(toUs - fromUs)}`}</span>
+      <span className="change-cause">{describeInterruption(timeline, outage)}</span>
     </li>
   );
 }

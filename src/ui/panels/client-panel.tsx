@@ -20,6 +20,13 @@ export function ClientPanel() {
   const { said, runLine, run, say } = useCommandLine(onHelp);
   const closeHelp = useCallback(() => setHelp(undefined), []);
   const text = usePlayground(({ view, timeline, clock }) => {
+    if (said?.command?.type === 'transfer' && said.tone !== 'problem') {
+      const { transferTo, toUs = 0 } = view.interruptions.at(-1) ?? {};
+      const startedUs = timeline.outline.actions.findLast(({ action }) => action.type === 'transfer')?.atUs ?? Infinity;
+      if (transferTo === said.command.to && toUs > startedUs) {
+        return `The transfer to ${transferTo} timed out. The leader did not change.`;
+      }
+    }
     if (said?.command?.type !== 'operation' || said.tone === 'problem') return said?.text;
     const name = nameOf(said.command.operation);
     const request = view.requests.findLast(({ operation }) => nameOf(operation) === name);

@@ -6,7 +6,7 @@ import { diagnose } from '../../timeline/diagnosis.ts';
 import { describeUnsent } from '../../timeline/unsent-requests.ts';
 import { type ActionMark, spanAt } from '../../timeline/outline.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
-import type { LeaderChange } from '../../timeline/view.ts';
+import type { Interruption, LeaderChange } from '../../timeline/view.ts';
 import { countOf, durationOf } from '../../timeline/words.ts';
 import { hasLinkFault } from '../../timeline/world.ts';
 import { Explained } from '../explained-text.tsx';
@@ -65,7 +65,10 @@ function explainPlannedChange({ config, outline }: Timeline, { lostUs, leader }:
 }
 
 /** Says in a few words why the former leader was lost. Undefined if the timeline does not tell. */
-export function describeCause({ outline }: Timeline, { lostUs, leaderlessUs }: LeaderChange): string | undefined {
+export function describeCause(
+  { outline }: Timeline,
+  { lostUs, leaderlessUs }: Pick<LeaderChange, 'lostUs' | 'leaderlessUs'>,
+): string | undefined {
   if (lostUs === 0) return 'First election';
   const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1)?.node;
   if (former === undefined) return undefined;
@@ -79,6 +82,12 @@ export function describeCause({ outline }: Timeline, { lostUs, leaderlessUs }: L
   if (span === undefined) return undefined;
   if (span.status !== 'up') return `${former} was ${span.status}`;
   return span.role === 'leader' ? `${former} lost its majority` : `${former} stepped down`;
+}
+
+/** Says in a few words why a leader that stayed could not commit new writes. */
+export function describeInterruption(timeline: Timeline, { fromUs, transferTo }: Interruption): string | undefined {
+  if (transferTo !== undefined) return `The transfer to ${transferTo} timed out`;
+  return describeCause(timeline, { lostUs: fromUs, leaderlessUs: fromUs });
 }
 
 /** Each checked action costs a view of the past. */
@@ -123,7 +132,7 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   );
 }
 
-/** Says how long the change stopped all writes. Hover names the settings that shorten or prevent that, and a click lists all changes. */
+/** Says how long the change, or a later outage, stopped all writes. Hover explains that, and a click lists all changes. */
 export function Outage({ change }: { readonly change: LeaderChange }) {
   const actions = useActions();
   const timeline = usePlayground((playground) => playground.liveTimeline);
@@ -132,6 +141,19 @@ export function Outage({ change }: { readonly change: LeaderChange }) {
     () => (lackedQuorum(timeline, change) ? 'A lost quorum' : 'The last change of leader'),
     [timeline, change],
   );
+  const later = usePlayground(({ view }) => view.interruptions.at(-1));
+  if (later !== undefined && later.toUs > committedUs) {
+    const name = later.transferTo === undefined ? 'The last outage' : 'A failed transfer';
+    return (
+      <Explained
+        text={`${name} stopped all writes for ${durationOf(later.toUs - later.fromUs)}.`}
+        onClick={() => actions.show('leader-changes')}
+      >
+        <span>{`${describeInterruption(timeline, later) ?? 'No write was committed'}. The leader did not change.`}</span>
+        <span>Click to list the outages.</span>
+      </Explained>
+    );
+  }
   return (
     <Explained
       text={`${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`}
