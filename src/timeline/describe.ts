@@ -54,13 +54,14 @@ export function describe({ atUs, actor, event }: TimelineEvent, context?: View):
 
 /** `No commits for 340 ms, no leader for 312 ms; 12 requests waited, 1 failed`. See {@link LeaderChange}. */
 export function describeLeaderChange(change: LeaderChange): string {
-  const { lostUs, leaderlessUs, electedUs, committedUs, waiting, failed } = change;
+  const { lostUs, leaderlessUs, electedUs, committedUs, waiting, retried, failed } = change;
   const between = (fromUs: number, toUs: number): string => `${countOf(Math.round((toUs - fromUs) / 1_000))} ms`;
   // During a transfer the leader still commits the writes that it accepted before.
   const missing = leaderlessUs > lostUs ? 'new writes' : 'commits';
   const commits = committedUs === undefined ? 'Nothing committed' : `No ${missing} for ${between(lostUs, committedUs)}`;
   const requests = [
-    waiting > 0 && `${pluralize(waiting, 'request')} waited`,
+    waiting > retried && `${pluralize(waiting - retried, 'request')} waited`,
+    retried > 0 && `${pluralize(retried, 'request')} went to the old leader after the election`,
     failed > 0 && `${countOf(failed)} failed`,
   ].filter((part) => part !== false);
   return [`${commits}, no leader for ${between(leaderlessUs, electedUs)}`, requests.join(', ')]

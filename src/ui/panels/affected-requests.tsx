@@ -15,6 +15,7 @@ import { countOf, durationOf, pluralize, secondsOf } from '../../timeline/words.
 import { useActions, usePlayground, useShown, useThrottledSelector } from '../hooks.ts';
 import type { Playground } from '../store.ts';
 import { describeCause, describeInterruption } from './leader-change.tsx';
+import { OVERWRITTEN, wasOverwritten } from './request-list.tsx';
 import '../styles/affected-requests.css';
 
 const MAX_ROWS = 500;
@@ -75,12 +76,11 @@ function CostSummary({ change }: AffectedRequestsProps) {
         {`${describeLeaderChange(change)}. `}
         <strong>{describeUnsent(timeline, change)}</strong>
       </p>
-      <p className="lead">
-        {change.leaderlessUs > change.lostUs &&
-          'The old leader refused new writes during the transfer, and their clients waited before they tried again. '}
-        {change.retried > 0 &&
-          `After the election, ${pluralize(change.retried, 'new request')} still went to the old leader.`}
-      </p>
+      {change.leaderlessUs > change.lostUs && (
+        <p className="lead">
+          The old leader refused new writes during the transfer, and their clients waited before they tried again.
+        </p>
+      )}
     </>
   );
 }
@@ -218,6 +218,11 @@ function RequestRows({ change }: { readonly change: LeaderChange }) {
 function RequestRow({ request }: { readonly request: AffectedRequest }) {
   const { rewind } = useActions();
   const { requestId, operation, submittedUs, submittedIndex, outcome, endedUs = submittedUs, endedIndex } = request;
+  // The view has no requests of a load. A search of the timeline for each of them would take too long.
+  const isOverwritten = usePlayground(({ view, timeline }) => {
+    const own = outcome?.type === 'unknown' ? view.requests.findLast((one) => one.requestId === requestId) : undefined;
+    return own !== undefined && wasOverwritten(own, view, timeline);
+  });
   return (
     <li>
       <button type="button" title="Show the moment when it was submitted" onClick={() => rewind(submittedIndex)}>
@@ -232,7 +237,7 @@ function RequestRow({ request }: { readonly request: AffectedRequest }) {
         </button>
       )}
       {outcome !== undefined && outcome.type !== 'committed' && (
-        <span className="affected-reason">{outcome.reason}</span>
+        <span className="affected-reason">{isOverwritten ? OVERWRITTEN : outcome.reason}</span>
       )}
     </li>
   );

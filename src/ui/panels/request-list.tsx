@@ -78,6 +78,8 @@ function NoRequests() {
   );
 }
 
+export const OVERWRITTEN = 'unknown to the client; its entry was overwritten';
+
 const REQUEST_PX = 44;
 /** The newest request has room for a second line of its outcome. */
 const NEWEST_EXTRA_PX = 18;
@@ -118,9 +120,7 @@ const RequestRow = memo(function RequestRow({ request, top, nowUs, place, count 
       <span className="request-name one-line">{name}</span>
       <span className="request-result one-line">{result}</span>
       <button type="button" className="request-outcome" onClick={showMoment}>
-        <span className="one-line">
-          {isOverwritten ? 'unknown to the client; its entry was overwritten' : logged + describeOutcome(request)}
-        </span>
+        <span className="one-line">{isOverwritten ? OVERWRITTEN : logged + describeOutcome(request)}</span>
       </button>
       <span className="request-latency">{`${outcome === undefined ? 'for ' : ''}${durationOf(latency)}`}</span>
     </li>

@@ -1,0 +1,94 @@
+// @vitest-environment happy-dom
+import { act } from 'react';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { Header } from '../../src/ui/header.tsx';
+import { LeaderChangeList } from '../../src/ui/panels/affected-requests.tsx';
+import { ClientPanel } from '../../src/ui/panels/client-panel.tsx';
+import { drawScreen, type TestScreen } from './screen.tsx';
+
+let drawn: TestScreen;
+let leader: string;
+let others: readonly string[];
+beforeEach(async () => {
+  drawn = await drawScreen(
+    <>
+      <Header />
+      <ClientPanel />
+      <LeaderChangeList />
+    </>,
+  );
+  await drawn.playTo(1_000);
+  const status = await drawn.control.status();
+  leader = status.leader ?? '';
+  others = status.nodes.map(({ id }) => id).filter((id) => id !== leader);
+});
+afterEach(() => drawn.dispose());
+
+async function runLine(line: string): Promise<void> {
+  const input = drawn.root.querySelector('.command-line input');
+  await drawn.type(input, line);
+  await drawn.press(input, 'Enter');
+}
+
+test('the client warns of a transfer to a node that is down, and says when it has timed out', async () => {
+  const [to = ''] = others;
+  await act(() => drawn.control.kill(to));
+  for (const untilMs of [2_000, 3_000]) {
+    await runLine(`transfer ${to}`);
+    expect(drawn.text('.said')).toContain(`${to} is down`);
+    await drawn.playTo(untilMs);
+    expect(drawn.text('.said')).toBe(`The transfer to ${to} timed out. The leader did not change.`);
+  }
+});
+
+test('each outage of the same leader names its cause', async () => {
+  const { control } = drawn;
+  const [to = ''] = others;
+  await act(() => control.kill(to));
+  await act(() => control.transfer(to));
+  await drawn.playTo(2_000);
+  await act(() => control.isolate(leader));
+  await drawn.playTo(2_020);
+  await act(() => control.heal());
+  await drawn.playTo(3_000);
+  await act(() => control.act({ type: 'pause', node: leader }));
+  await drawn.playTo(3_020);
+  await act(() => control.act({ type: 'resume', node: leader }));
+  await drawn.playTo(4_000);
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
+  expect([...document.querySelectorAll('.change-cause')].map(({ textContent }) => textContent)).toEqual([
+    `${leader} was paused`,
+    `${leader} lost its majority`,
+    `The transfer to ${to} timed out`,
+    'First election',
+  ]);
+});
+
+test('the header speaks of the latest outage, also if the leader stayed', async () => {
+  const [to = ''] = others;
+  await act(() => drawn.control.kill(to));
+  await act(() => drawn.control.transfer(to));
+  await drawn.playTo(2_000);
+  expect(drawn.text('.header-tagline')).not.toContain('Servers that keep');
+  await drawn.until(() => drawn.root.querySelector('.header-tagline button'));
+  expect(drawn.text('.header-tagline')).toMatch(/^A failed transfer stopped all writes for \d+ ms/);
+  await act(() => drawn.control.kill(leader));
+  await drawn.playTo(4_000);
+  expect(drawn.text('.header-tagline')).toMatch(/^The last change of leader/);
+});
+
+test('the list says that a later write went to the old leader and was overwritten, as the client does', async () => {
+  await act(() => drawn.control.isolate(leader));
+  await drawn.playTo(2_000);
+  await runLine(`x=7 on ${leader}`);
+  await drawn.playTo(2_500);
+  await act(() => drawn.control.heal());
+  await drawn.playTo(4_000);
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
+  await drawn.click(document.querySelector('.affected-button'));
+  expect(drawn.text('.request-outcome')).toContain('its entry was overwritten');
+  const text = document.querySelector('[aria-label="Delayed and failed requests"]')?.textContent;
+  expect.soft(text).toContain('its entry was overwritten');
+  expect.soft(text).not.toMatch(/may still be applied|waited/);
+  expect.soft(text).toContain('1 request went to the old leader after the election');
+});
