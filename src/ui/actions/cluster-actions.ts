@@ -41,16 +41,22 @@ export function clusterActions(view: View): readonly ActionItem[] {
 }
 
 /**
- * Splits the cluster in two: the leader on the side without a majority, so that both sides show something. Nodes that do not run
- * are on the leader's side, because a majority cannot use them.
+ * Splits the ring into two groups of neighbours: the leader on the side without a majority, so that both sides show something. That
+ * side is smaller if the other one needs more nodes for a running majority.
  */
 export function halves(view: View): readonly (readonly NodeId[])[] {
   const { nodes, machines } = view.world;
-  const leader = leaderOf(view);
-  const start = leader === undefined ? 0 : nodes.indexOf(leader);
-  const rank = (node: NodeId): number => (node === leader ? 0 : machines[node]?.status === 'up' ? 2 : 1);
-  const order = [...nodes.slice(start), ...nodes.slice(0, start)].sort((one, other) => rank(one) - rank(other));
-  const minority = new Set(order.slice(0, Math.max(1, Math.floor((nodes.length - 1) / 2))));
+  const start = Math.max(0, nodes.indexOf(leaderOf(view) ?? ''));
+  const running = nodes.filter((node) => machines[node]?.status === 'up');
+  const arcs: (readonly NodeId[])[] = [];
+  for (let size = Math.max(1, Math.floor((nodes.length - 1) / 2)); size > 0; size -= 1) {
+    for (let first = start; first > start - size; first -= 1) {
+      arcs.push([...nodes.slice(first), ...nodes].slice(0, size));
+    }
+  }
+  const leavesMajority = (arc: readonly NodeId[]): boolean =>
+    2 * running.filter((node) => !arc.includes(node)).length > nodes.length;
+  const minority = new Set(arcs.find(leavesMajority) ?? arcs[0]);
   return [nodes.filter((node) => minority.has(node)), nodes.filter((node) => !minority.has(node))];
 }
 

@@ -20,6 +20,7 @@ import { majorityOf } from './node-mark.tsx';
 const REACH = 44;
 /** The place of a name between the center and the ring. */
 const NAME_SHARE = 0.42;
+const NAME_STAGGER = 0.1;
 
 /** Tints and names the sides into which cuts split the network. */
 export function SplitSides({ scene }: { readonly scene: Scene }) {
@@ -35,18 +36,17 @@ export function SplitSides({ scene }: { readonly scene: Scene }) {
     <g className="sides">
       {findSectors(scene, sides).map(({ side, from, to }, place, all) => {
         const [start, end] = [pointAt(from, radius), pointAt(to, radius)];
-        const name = pointAt((from + to) / 2, ringRadius * NAME_SHARE);
+        // A side whose nodes are not neighbours has several narrow sectors, whose names would touch at the same distance.
+        const stagger = all.length === sides.length ? 0 : place % 2 === 0 ? -NAME_STAGGER : NAME_STAGGER;
+        const name = pointAt((from + to) / 2, ringRadius * (NAME_SHARE + stagger));
         const arc = `A${radius},${radius} 0 ${to - from > Math.PI ? 1 : 0} 1 ${end.x},${end.y}`;
         return (
           <g key={from} data-tint={side % 3}>
             <path className="split-side" d={`M${center.x},${center.y} L${start.x},${start.y} ${arc} Z`} />
             <line className="split-reach" x1={center.x} y1={center.y} x2={start.x} y2={start.y} />
-            {/* A side whose nodes are not neighbours has several sectors, and one name. */}
-            {all.findIndex((sector) => sector.side === side) === place && (
-              <text className="split-text" x={name.x} y={name.y + 4} textAnchor="middle">
-                {sides[side]?.join(' ')}
-              </text>
-            )}
+            <text className="split-text" x={name.x} y={name.y + 4} textAnchor="middle">
+              {sides[side]?.join(' ')}
+            </text>
           </g>
         );
       })}
