@@ -13,6 +13,10 @@ function measure(one: LabCase | undefined, seeds: number) {
 }
 
 describe('The lab', () => {
+  it('says that the heartbeat interval is that of the experiment', () => {
+    expect(experiments.timeouts.remark).toContain('In this experiment, heartbeats come twice');
+  });
+
   it('measures the own heartbeat interval, also with a usual range of timeouts', () => {
     const own = { ...slowNetwork, ownTimeoutMs: { min: 150, max: 300 }, ownHeartbeatMs: 20 };
     const heartbeats = experiments.timeouts

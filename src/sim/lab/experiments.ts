@@ -104,7 +104,8 @@ export const experiments = {
     question: 'How long is there no leader after a crash?',
     remark:
       'Short timeouts have a price that this plot does not show. A processor or a disk that stalls for longer than the timeout ' +
-      'causes an unnecessary election. Timeouts of 150 ms and more are usual. By default, heartbeats come twice in the shortest timeout.',
+      'causes an unnecessary election. Timeouts of 150 ms and more are usual. ' +
+      'In this experiment, heartbeats come twice in the shortest timeout, unless you set your own interval.',
     cases: timeoutCases,
   },
   thesis: {
