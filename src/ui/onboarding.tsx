@@ -12,6 +12,7 @@ import { useActions, usePlayground, usePlaygroundStore, useShown } from './hooks
 import { type Playground, type PlaygroundActions, recall, remember } from './store.ts';
 import { WatchAgain } from './panels/leader-change.tsx';
 import { majorityOf } from './stage/node-mark.tsx';
+import { writeLineFor } from './stage/use-node-keys.ts';
 
 /** The key under which the browser remembers the steps that a person has done. */
 const MEMORY = 'tried';
@@ -343,6 +344,6 @@ export function explainStep(id: StepId, view: View, config: RunConfig): string {
     return `${(large ?? []).join(', ')} hear no leader: their timers run out, and they elect one.`;
   }
   const stale = view.world.nodes.find((node) => node !== leader && view.nodes[node]?.role === 'leader');
-  const other = stale === undefined ? '' : ` ${stale} still believes that it leads, but cannot commit.`;
-  return `${leader} leads the majority, which continues.${other}`;
+  if (stale === undefined) return `${leader} leads the majority, which continues.`;
+  return `${leader} leads the majority. ${stale} still believes that it leads, but cannot commit: try ${writeLineFor(stale)}.`;
 }

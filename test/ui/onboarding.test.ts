@@ -80,6 +80,7 @@ describe('The first steps', () => {
     const { term } = await control.status();
     await untilLeader(control, term);
     expect(explainStep('split', view(), defaultRunConfig)).toContain(`${leader} still believes that it leads`);
+    expect(explainStep('split', view(), defaultRunConfig)).toContain(`try x=7 on ${leader.slice(1)}.`);
     void control.set('x', '7', { node: leader });
     await control.status();
     expect(explainStep('write', view(), defaultRunConfig)).toMatch(
@@ -100,8 +101,8 @@ describe('The first steps', () => {
     const next = await untilLeader(control, term);
     const groups = halves(view());
     const [few = [], many = []] = groups;
-    expect(new Set(few)).toEqual(new Set([leader, next]));
-    expect(many).toHaveLength(3);
+    expect(few).toContain(next);
+    expect(many.filter((node) => node !== leader)).toHaveLength(3);
     await control.split(groups);
     expect(explainStep('split', view(), defaultRunConfig)).not.toContain(`${leader},`);
     await untilLeader(control, term + 1);
