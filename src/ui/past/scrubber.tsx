@@ -7,7 +7,14 @@ import type { Outline } from '../../timeline/outline.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { type LeaderChange, outagesIn } from '../../timeline/view.ts';
 import { capitalize, countOf, secondsOf } from '../../timeline/words.ts';
-import { useActions, useLayout, usePlayground, usePlaygroundStore, useThrottledSelector } from '../hooks.ts';
+import {
+  useActions,
+  useBoxSize,
+  useLayout,
+  usePlayground,
+  usePlaygroundStore,
+  useThrottledSelector,
+} from '../hooks.ts';
 import { AffectedRequests, LeaderChangeList } from '../panels/affected-requests.tsx';
 import { LeaderChangeCost, stretchOf } from '../panels/leader-change.tsx';
 import { Tip, type TipContent } from '../explained-text.tsx';
@@ -183,6 +190,8 @@ function MarksNear({ timeline, near, atUs }: MarksNearProps) {
 const Track = memo(function Track({ held }: { readonly held: Range | undefined }) {
   useThrottledSelector(endOf, DRAW_EVERY_MS);
   const isNarrow = useLayout() === 'narrow';
+  const axis = useRef<HTMLDivElement>(null);
+  const { width } = useBoxSize(axis);
   const playground = usePlaygroundStore().getState();
   const { liveTimeline, clock } = playground;
   const range = held ?? rangeOf(playground);
@@ -210,8 +219,8 @@ const Track = memo(function Track({ held }: { readonly held: Range | undefined }
         )}
       </div>
       <Marks outline={outline} share={share} />
-      <div className="ticks" aria-hidden="true">
-        {ticksOf(range, isNarrow ? 2 : 10).map(({ atUs, label }) => (
+      <div ref={axis} className="ticks" aria-hidden="true">
+        {ticksOf(range, isNarrow ? 2 : 10, width).map(({ atUs, label }) => (
           <span key={atUs} style={{ left: `${share(atUs)}%` }}>
             {label}
           </span>
@@ -344,6 +353,9 @@ function spaced<Mark>(
   return [...marks].reverse().filter(isSpaced).reverse();
 }
 
+/** The least distance between two labels of the axis. */
+const TICK_PX = 60;
+
 const units = [
   { us: 3_600_000_000, name: 'h' },
   { us: 60_000_000, name: 'min' },
@@ -352,10 +364,17 @@ const units = [
 ] as const;
 
 /** Round moments for the axis, with their units. */
-function ticksOf({ fromUs, toUs }: Range, count: number): readonly { readonly atUs: number; readonly label: string }[] {
+function ticksOf(
+  { fromUs, toUs }: Range,
+  count: number,
+  widthPx: number,
+): readonly { readonly atUs: number; readonly label: string }[] {
   const unit = units.find(({ us }) => toUs - fromUs >= 2 * us) ?? units[3];
-  return scaleLinear([fromUs / unit.us, toUs / unit.us], [0, 1])
-    .ticks(count)
+  const toPx = scaleLinear([fromUs / unit.us, toUs / unit.us], [0, widthPx]);
+  const ticks = toPx.ticks(count);
+  const every = Math.ceil(TICK_PX / (toPx(ticks[1] ?? 0) - toPx(ticks[0] ?? 0)));
+  return ticks
+    .filter((_, place) => place % every === 0)
     .map((value) => ({ atUs: value * unit.us, label: `${countOf(value)} ${unit.name}` }));
 }
 
