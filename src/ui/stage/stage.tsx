@@ -120,7 +120,10 @@ export function Stage({ leftInset }: StageProps) {
         onReturnFocus={() => {
           // A click elsewhere can close one menu and open the next, which then has the focus.
           const target = openMenu.current === undefined ? menu?.target : undefined;
-          if (target !== undefined) focusNode(area.current, target.type === 'node' ? target.node : tabStop);
+          if (target === undefined) return;
+          focusNode(area.current, target.type === 'node' ? target.node : tabStop);
+          // The person did not point at that node, so it gets no tooltip.
+          handlers.onPointerLeave();
         }}
         // The menu of the node has closed by the next frame.
         onMessages={(node) => requestAnimationFrame(() => openMessages(node))}
