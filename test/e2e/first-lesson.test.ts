@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { getStatus, openPlayground, playUntil, stopClock, writeKey } from './playground.ts';
+import { getStatus, openPlayground, playUntil, runCommand, stopClock, writeKey } from './playground.ts';
 
 const wide = { width: 1440, height: 900 };
 
@@ -121,6 +121,81 @@ describe('In a first lesson', () => {
     await page.getByRole('button', { name: 'Split the network' }).click();
     await page.locator('.onboarding-step[aria-current]').waitFor();
     expect(await page.getByRole('button', { name: 'Heal the cut' }).isVisible()).toBe(true);
+  });
+
+  it.each([1024, 820])('the buttons of the guide fit into a window of %i px, also with a breakpoint', async (width) => {
+    const { page } = await openPlayground({ viewport: { width, height: 768 } });
+    await stopClock(page);
+    await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+    await page.evaluate(() => localStorage.setItem('whitewater.tried', 'write kill'));
+    await page.evaluate(() => whitewater.reset({ seed: 3 }));
+    await stopClock(page);
+    const { term } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+    await page.getByRole('button', { name: 'Split the network' }).click();
+    await stopClock(page);
+    await playUntil(page, (now) => now.leader !== undefined && now.term > term, 'another node leads');
+    await page.getByText('still believes that it leads').waitFor();
+    const hiddenPx = () => page.locator('.onboarding').evaluate((box) => box.scrollHeight - box.clientHeight);
+    expect.soft(await page.getByRole('button', { name: 'Heal the cut' }).isVisible()).toBe(true);
+    expect.soft(await hiddenPx()).toBe(0);
+    await page.evaluate(() => whitewater.heal());
+    await page.evaluate(() => whitewater.advanceTo(5_000));
+    await page.getByRole('button', { name: 'Go on with a story' }).waitFor();
+    await runCommand(page, 'break n2 votes');
+    await page.locator('.breakpoints').waitFor();
+    expect(await hiddenPx()).toBe(0);
+  });
+
+  it('the time labels of the scrubber stay apart on a phone', async () => {
+    const { page } = await openPlayground({ viewport: { width: 390, height: 844 } });
+    await stopClock(page);
+    for (const atMs of [1_300, 1_900, 6_100]) {
+      await page.evaluate((untilMs) => whitewater.advanceTo(untilMs), atMs);
+      await page
+        .getByText((atMs / 1_000).toFixed(3), { exact: true })
+        .first()
+        .waitFor();
+      const leastGapPx = () =>
+        page.locator('.ticks > span').evaluateAll((labels) => {
+          const boxes = labels.map((label) => label.getBoundingClientRect());
+          return Math.min(...boxes.slice(1).map(({ left }, place) => left - (boxes[place]?.right ?? 0)));
+        });
+      await expect.poll(leastGapPx, { timeout: 5_000 }).toSatisfy((px: number) => px >= 4 && px < Infinity);
+    }
+  });
+
+  it('the focus that returns from the menu of a message opens no tooltip', async () => {
+    const { page } = await openPlayground({ viewport: wide });
+    await stopClock(page);
+    await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+    await page.evaluate(() => whitewater.setLoad({ clients: 10, intervalMs: 10, readShare: 0 }));
+    await page.evaluate(async () => whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + 300));
+    await page.locator('.stage [data-node=n1]').press('ArrowRight');
+    await page.locator('.stage .tooltip').waitFor();
+    await page.keyboard.press('m');
+    await page.getByRole('menuitem', { name: /^Drop/ }).press('Enter');
+    await page.locator('.stage [data-node]:focus').waitFor();
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+    expect(await page.locator('.stage .tooltip').count()).toBe(0);
+  });
+
+  it('a form stays open if it opens before a closed list has returned the focus', async () => {
+    const { page } = await openPlayground({ viewport: wide });
+    await stopClock(page);
+    const timeouts = page.locator('.faults [aria-haspopup]', { hasText: 'Timeouts…' });
+    await timeouts.waitFor();
+    await page.getByRole('button', { name: 'Leader changes' }).click();
+    await page.locator('.leader-changes :focus').waitFor();
+    // The list returns the focus in a timer, and a busy browser handles input before timers.
+    await page.clock.install();
+    await page.clock.pauseAt(Date.now() + 60_000);
+    await page.keyboard.press('Escape');
+    await timeouts.click();
+    await page.clock.runFor(100);
+    expect(await timeouts.getAttribute('aria-expanded')).toBe('true');
+    await page.keyboard.press('Escape');
+    await page.clock.resume();
+    await page.locator('.faults :focus').waitFor();
   });
 
   it('the clock bar has its layout before the scrubber is loaded', async () => {

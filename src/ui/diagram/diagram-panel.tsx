@@ -7,7 +7,7 @@ import { leaderChangeAt } from '../../timeline/view.ts';
 import { countOf, durationOf, pluralize } from '../../timeline/words.ts';
 import { BreakMenu } from '../actions/action-menu.tsx';
 import { ExplainedText } from '../explained-text.tsx';
-import { useActions, usePlayground, usePlaygroundStore } from '../hooks.ts';
+import { keepMovedFocus, useActions, usePlayground, usePlaygroundStore } from '../hooks.ts';
 import { type EventFilter, type EventIndex, everything } from '../panels/event-index.ts';
 import { eventBreakpoints, useEventIndex } from '../panels/event-list.tsx';
 import { WatchAgain } from '../panels/leader-change.tsx';
@@ -210,7 +210,13 @@ function DiagramKey() {
     <Popover.Root>
       <Popover.Trigger className="key-button">Key</Popover.Trigger>
       <Popover.Portal>
-        <Popover.Content className="popover key diagram-key" side="top" align="start" sideOffset={4}>
+        <Popover.Content
+          className="popover key diagram-key"
+          onCloseAutoFocus={keepMovedFocus}
+          side="top"
+          align="start"
+          sideOffset={4}
+        >
           <ul>
             {marks.map(({ name, meaning, path }) => (
               <li key={name}>

@@ -6,7 +6,7 @@ import type { Action, Lateness, LinkQuality } from '../../timeline/action.ts';
 import { notLate } from '../../timeline/links.ts';
 import { validateAction } from '../../timeline/validate-action.ts';
 import { isSameData, type Machine } from '../../timeline/world.ts';
-import { useActions, useMedia, usePlayground, useShown } from '../hooks.ts';
+import { keepMovedFocus, useActions, useMedia, usePlayground, useShown } from '../hooks.ts';
 import type { ScreenRequest } from '../store.ts';
 import { NumberField, numbersOf, TimingFields, timingFrom } from './timing-fields.tsx';
 
@@ -93,6 +93,7 @@ function FaultPopover({ label, changed, request, example, Form }: FaultPopoverPr
       <Popover.Portal>
         <Popover.Content
           className="popover"
+          onCloseAutoFocus={keepMovedFocus}
           // Beside the button, a form has the whole height of the window.
           side={isNarrow ? 'top' : 'right'}
           align="start"

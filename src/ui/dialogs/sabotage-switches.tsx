@@ -1,6 +1,7 @@
 import { sabotageCatalog, type SabotageNeed } from '../../raft/sabotage.ts';
 import { type SabotageName, sabotageNames } from '../../raft/rules.ts';
 import { Popover } from 'radix-ui';
+import { keepMovedFocus } from '../hooks.ts';
 
 /** The conditions under which a sabotage has a visible effect. */
 const needs: Readonly<Record<SabotageNeed, string>> = {
@@ -77,7 +78,14 @@ export function SabotageMark({ names }: { readonly names: readonly SabotageName[
         </button>
       </Popover.Trigger>
       <Popover.Portal>
-        <Popover.Content className="popover" side="bottom" align="start" sideOffset={6} collisionPadding={8}>
+        <Popover.Content
+          className="popover"
+          onCloseAutoFocus={keepMovedFocus}
+          side="bottom"
+          align="start"
+          sideOffset={6}
+          collisionPadding={8}
+        >
           <h2>Broken on purpose</h2>
           <p className="lead">Every node of this cluster breaks {names.length === 1 ? 'this rule' : 'these rules'}.</p>
           <ul className="sabotage-list">

@@ -12,7 +12,7 @@ import { describeLeaderChange } from '../../timeline/describe.ts';
 import { describeUnsent, estimateUnsent } from '../../timeline/unsent-requests.ts';
 import type { Interruption, LeaderChange } from '../../timeline/view.ts';
 import { countOf, durationOf, pluralize, secondsOf } from '../../timeline/words.ts';
-import { useActions, usePlayground, useShown, useThrottledSelector } from '../hooks.ts';
+import { keepMovedFocus, useActions, usePlayground, useShown, useThrottledSelector } from '../hooks.ts';
 import type { Playground } from '../store.ts';
 import { describeCause, describeInterruption } from './leader-change.tsx';
 import { OVERWRITTEN, wasOverwritten } from './request-list.tsx';
@@ -49,6 +49,7 @@ export const AffectedRequests = memo(function AffectedRequests({ change, onOpenC
       <Popover.Portal>
         <Popover.Content
           className="popover affected"
+          onCloseAutoFocus={keepMovedFocus}
           aria-label="Delayed and failed requests"
           align="start"
           sideOffset={4}
@@ -99,6 +100,7 @@ export function LeaderChangeList() {
       <Popover.Portal>
         <Popover.Content
           className="popover affected leader-changes"
+          onCloseAutoFocus={keepMovedFocus}
           aria-label="Leader changes"
           align="start"
           sideOffset={4}

@@ -1,6 +1,6 @@
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
-import { useShown } from '../hooks.ts';
+import { keepMovedFocus, useShown } from '../hooks.ts';
 import { logMarks, Swatch } from './log-marks.tsx';
 
 export function LogKey() {
@@ -10,7 +10,13 @@ export function LogKey() {
     <Popover.Root open={isOpen} onOpenChange={setOpen}>
       <Popover.Trigger className="key-button">Key</Popover.Trigger>
       <Popover.Portal>
-        <Popover.Content className="popover key" side="top" align="start" sideOffset={4}>
+        <Popover.Content
+          className="popover key"
+          onCloseAutoFocus={keepMovedFocus}
+          side="top"
+          align="start"
+          sideOffset={4}
+        >
           <ul>
             {logMarks.map(({ swatch, meaning }) => (
               <li key={swatch}>

@@ -47,8 +47,8 @@ export function StageMenu({ request, onClose, onReturnFocus, onMessages }: Stage
           onKeyDown={chooseByKey}
           onCloseAutoFocus={(event) => {
             event.preventDefault();
-            // The command line may have taken the focus.
-            if (!(document.activeElement instanceof HTMLInputElement)) onReturnFocus();
+            // The command line or a popover may have taken the focus.
+            if (document.activeElement === document.body) onReturnFocus();
           }}
         >
           <PastNote />
