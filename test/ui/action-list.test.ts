@@ -32,6 +32,12 @@ describe('The menu of a node', () => {
     });
   });
 
+  it('warns of a transfer to a node that does not run', () => {
+    const view = { ...led, world: changeWorld(led.world, { type: 'kill', node: 'n4' }, 0) };
+    expect(transferTo(view, 'n4')?.risk).toBe('n4 is down, so writes stop until the transfer times out.');
+    expect(transferTo(view, 'n3')?.risk).toBeUndefined();
+  });
+
   it('refuses a transfer without a leader, and to the leader itself', () => {
     expect(transferTo(still, 'n4')?.reason).toBe('No leader, so there is no leadership to transfer.');
     expect(transferTo(led, 'n2')?.reason).toBe('n2 is the leader already. Choose this on the node that should lead.');

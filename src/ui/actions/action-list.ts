@@ -65,9 +65,13 @@ function transferItem(view: View, node: NodeId): ActionItem {
   const leader = leaderOf(view);
   const item = actionItem(view, 'Transfer leadership', { type: 'transfer', from: leader ?? node, to: node }, 'L');
   if (leader === undefined) return { ...item, reason: NO_LEADER_TO_TRANSFER };
-  return leader === node
-    ? { ...item, reason: `${node} is the leader already. Choose this on the node that should lead.` }
-    : item;
+  if (leader === node) {
+    return { ...item, reason: `${node} is the leader already. Choose this on the node that should lead.` };
+  }
+  const status = view.world.machines[node]?.status ?? 'up';
+  return status === 'up'
+    ? item
+    : { ...item, risk: `${node} is ${status}, so writes stop until the transfer times out.` };
 }
 
 function healItem(view: View, node: NodeId): ActionItem {
