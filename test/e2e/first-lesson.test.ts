@@ -125,15 +125,16 @@ describe('In a first lesson', () => {
 
   it.each([1024, 820])('the buttons of the guide fit into a window of %i px, also with a breakpoint', async (width) => {
     const { page } = await openPlayground({ viewport: { width, height: 768 } });
-    await stopClock(page);
-    await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await page.evaluate(() => localStorage.setItem('whitewater.tried', 'write kill'));
-    await page.evaluate(() => whitewater.reset({ seed: 3 }));
-    await stopClock(page);
-    const { term } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
-    await page.getByRole('button', { name: 'Split the network' }).click();
-    await stopClock(page);
-    await playUntil(page, (now) => now.leader !== undefined && now.term > term, 'another node leads');
+    await page.getByRole('button', { name: 'Split the network' }).waitFor();
+    await page.evaluate(async () => {
+      await whitewater.reset({ seed: 7 });
+      await whitewater.pause();
+      await whitewater.advanceTo(1_000);
+    });
+    await page.locator('.cluster-state', { hasText: 'Leader n4' }).waitFor();
+    await page.evaluate(() => whitewater.isolate('n4'));
+    await page.evaluate(() => whitewater.advanceTo(2_000));
     await page.getByText('still believes that it leads').waitFor();
     const hiddenPx = () => page.locator('.onboarding').evaluate((box) => box.scrollHeight - box.clientHeight);
     expect.soft(await page.getByRole('button', { name: 'Heal the cut' }).isVisible()).toBe(true);
@@ -141,7 +142,7 @@ describe('In a first lesson', () => {
     await page.evaluate(() => whitewater.heal());
     await page.evaluate(() => whitewater.advanceTo(5_000));
     await page.getByRole('button', { name: 'Go on with a story' }).waitFor();
-    await runCommand(page, 'break n2 votes');
+    await runCommand(page, 'break vote on 2');
     await page.locator('.breakpoints').waitFor();
     expect(await hiddenPx()).toBe(0);
   });
