@@ -14,15 +14,16 @@ afterEach(() => drawn.dispose());
 test('the ready-made split has two sectors, and a running majority without the leader, whichever follower is down', async () => {
   drawn = await drawScreen(null);
   await drawn.playTo(1_000);
-  const { leader } = await drawn.control.status();
+  const { control } = drawn;
+  const { leader } = await control.status();
   for (const down of nodes.filter((node) => node !== leader)) {
-    await act(() => drawn.control.kill(down));
+    await act(() => control.kill(down));
     await drawn.frame();
     const sides = halves(drawn.playground.store.getState().view);
     expect(findSectors(scene, sides)).toHaveLength(2);
     expect(sides[0]).toContain(leader);
     expect(sides[1]?.filter((node) => node !== down)).toHaveLength(3);
-    await act(() => drawn.control.revive(down));
+    await act(() => control.revive(down));
   }
 });
 

@@ -22,7 +22,8 @@ export function ClientPanel() {
   const text = usePlayground(({ view, timeline, clock }) => {
     if (said?.command?.type === 'transfer' && said.tone !== 'problem') {
       const { transferTo, toUs = 0 } = view.interruptions.at(-1) ?? {};
-      const startedUs = timeline.outline.actions.findLast(({ action }) => action.type === 'transfer')?.atUs ?? Infinity;
+      const startedUs =
+        timeline.outline.actions.filter(({ action }) => action.type === 'transfer').at(-1)?.atUs ?? Infinity;
       if (transferTo === said.command.to && toUs > startedUs) {
         return `The transfer to ${transferTo} timed out. The leader did not change.`;
       }
