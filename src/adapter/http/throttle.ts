@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import type { Server, Socket } from 'node:net';
-import { Server as SecureServer } from 'node:tls';
+import { Server as SecureServer, TLSSocket } from 'node:tls';
 import type { WebSocket } from 'ws';
 import { isRecord } from '../../kv/limits.ts';
 import { Problem } from './problem.ts';
@@ -138,6 +138,8 @@ export class ConnectionThrottle {
 
   #throttleReads(socket: Socket, isSecure: boolean): void {
     const name = nameOf(socket);
+    // Its TCP socket has gone, and has no address any more.
+    if (!this.#sockets.has(name)) return void socket.destroy();
     const push = socket.push.bind(socket);
     const read = socket._read.bind(socket);
     /** The rest of one read, which has a chunk for each TLS record. */
@@ -183,13 +185,20 @@ function callIfReading(socket: Socket, name: 'readStop' | 'readStart'): void {
 }
 
 const names = new WeakMap<Socket, string>();
+/** The name of the latest TCP socket between two addresses. A client can connect again from the same port before the first one closes. */
+const latestNames = new Map<string, string>();
+let connectionCount = 0;
 
-/** The same for a TLS socket and the TCP socket below it. */
+/** The same for a TLS socket and the TCP socket below it, and for no other. */
 export function nameOf(socket: Socket): string {
   const known = names.get(socket);
   if (known !== undefined) return known;
   const { remoteAddress, remotePort, localAddress, localPort } = socket;
-  const name = `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
+  const ends = `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
+  const name = (socket instanceof TLSSocket ? latestNames.get(ends) : undefined) ?? String((connectionCount += 1));
   names.set(socket, name);
+  if (socket instanceof TLSSocket) return name;
+  latestNames.set(ends, name);
+  socket.on('close', () => latestNames.get(ends) === name && latestNames.delete(ends));
   return name;
 }
