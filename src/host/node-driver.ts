@@ -11,7 +11,7 @@ import { returnReply } from './link-message.ts';
 import { HeldMessages, WaitingWrites } from './write-queue.ts';
 import { type Persist, type Recovered, StorageError } from './ports.ts';
 import { type FullOutcome, ProposalTracker, ReadTracker } from './request-tracker.ts';
-import type { LogCommand } from '../kv/command.ts';
+import type { KvCommand, LogCommand } from '../kv/command.ts';
 import { commandBytes } from '../kv/limits.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
 import type { Timing } from '../timeline/action.ts';
@@ -108,6 +108,10 @@ export class NodeDriver {
   #failure: { readonly atUs: number; readonly error: StorageError } | undefined;
   /** How far the clock of this leader is ahead of the time in the log, from the first command of its term on. */
   #clockLead = { term: 0, us: 0 };
+  /** A read that this leader proposes in this turn, only to bring its time into the log. */
+  #clockCommand: KvCommand | undefined;
+  /** The size of the commands that free no space since the disks are nearly full. */
+  #bytesOnFullDisks = 0;
 
   /** Runs the first turn of the node. */
   constructor(options: DriverOptions, ports: DriverPorts) {
@@ -178,6 +182,8 @@ export class NodeDriver {
       const taken = input.type === 'received' ? this.#receive(nowUs, input) : input;
       if (taken !== undefined) forCore.push(taken);
     }
+    if (this.#clockCommand !== undefined) forCore.push({ type: 'propose', proposalId: 0, command: this.#clockCommand });
+    this.#clockCommand = undefined;
     if (forCore.length > 0) this.#turn(nowUs, forCore);
   }
 
@@ -258,19 +264,38 @@ export class NodeDriver {
     if (this.#snapshots.isBehind && this.#ports.stageSnapshot !== undefined) return { type: 'busy' };
     const isAppend = command.operation.type === 'append';
     if (isAppend && this.#proposals.appendCount >= maxPendingAppends) return { type: 'busy' };
-    const { bytes, sessionBytes } = this.#machine;
+    const isOver = this.#machine.bytes >= quotaBytes;
+    const isDiskFull = this.#ports.isDiskFull?.() === true;
+    if (!isDiskFull) this.#bytesOnFullDisks = 0;
+    if (!isOver && !isDiskFull) return undefined;
+    const isRepeat = this.#machine.hasResultOf(command);
+    const full = { type: 'full', ...(isOver && { quotaBytes }) } as const;
+    if (isRepeat || !this.#enlargesStore(command, quotaBytes)) {
+      if (!isDiskFull || (!isRepeat && this.#freesKey(command))) return undefined;
+      this.#bytesOnFullDisks += commandBytes(command);
+      if (this.#bytesOnFullDisks <= MAX_BYTES_ON_FULL_DISKS) return undefined;
+      return isRepeat ? { type: 'busy' } : full;
+    }
+    if (isDiskFull || !this.#machine.forgetsClientsAt(command)) return full;
     // If all writes were refused, the time in the log would stand still, and the store would never forget unused clients.
-    const isOver = bytes >= quotaBytes && !this.#machine.forgetsClientsAt(command);
-    if (!isOver && this.#ports.isDiskFull?.() !== true) return undefined;
+    const sequence = this.#core.lastIndex + 1;
+    this.#clockCommand = { ...command, ...clockRead, sequence, firstUnanswered: sequence };
+    return { type: 'busy' };
+  }
+
+  #freesKey({ operation }: KvCommand): boolean {
+    return operation.type === 'delete' && this.#machine.get(operation.key) !== undefined;
+  }
+
+  #enlargesStore(command: KvCommand, quotaBytes: number): boolean {
+    const { bytes, sessionBytes } = this.#machine;
     const { operation, sequence, firstUnanswered } = command;
     // Even a read or a delete takes space if it starts a session, or if the session keeps earlier results.
     const growsSession = !this.#machine.hasSessionOf(command) || sequence > firstUnanswered;
-    const freesKey = operation.type === 'delete' && this.#machine.get(operation.key) !== undefined;
     const reserveBytes = quotaBytes * MAX_SESSION_SHARE;
-    const hasRoomForSession = sessionBytes <= reserveBytes || (freesKey && bytes <= quotaBytes + reserveBytes);
-    const takesSpace = 'value' in operation || (growsSession && !hasRoomForSession);
-    if (!takesSpace || this.#machine.hasResultOf(command)) return undefined;
-    return { type: 'full', ...(isOver && { quotaBytes }) };
+    const hasRoomForSession =
+      sessionBytes <= reserveBytes || (this.#freesKey(command) && bytes <= quotaBytes + reserveBytes);
+    return 'value' in operation || (growsSession && !hasRoomForSession);
   }
 
   #turn(nowUs: number, inputs: readonly Input[]): void {
@@ -374,6 +399,12 @@ function withTime(command: LogCommand, atUs: number): LogCommand {
 
 /** Beyond the quota, client sessions may use this share of it before the leader refuses commands that enlarge them. */
 const MAX_SESSION_SHARE = 0.25;
+
+/** On nearly full disks, the leader appends only this much of reads, repeats and deletes of absent keys. */
+const MAX_BYTES_ON_FULL_DISKS = 1_048_576;
+
+/** No client over HTTP can have this name, because it has a space. */
+const clockRead = { client: 'node clock', operation: { type: 'get', key: ' ' } } as const;
 
 /** A node with little space takes a snapshot early if its log is larger than its store, and than this. */
 const MIN_FREED_BYTES = 1_048_576;

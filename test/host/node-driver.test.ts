@@ -159,7 +159,8 @@ it('a store that is full of client sessions deletes keys, lets no read add resul
   expect(writeAs('client999', 10_000, { ...read, firstUnanswered: 2 })).toBe('applied');
   expect(writeAs('new', 10_000, { operation: { type: 'delete', key: 'x' } })).toBe('applied');
   expect(writeAs('later', SESSION_RETENTION_US - 1)).toBe('full');
-  expect(writeAs('later', SESSION_RETENTION_US + 100)).toBe('applied');
+  expect(writeAs('later', SESSION_RETENTION_US + 100)).toBe('busy');
+  expect(writeAs('later', SESSION_RETENTION_US + 101)).toBe('applied');
 });
 
 it('a leader appends no request for a session if sessions open by themselves', () => {
@@ -252,7 +253,7 @@ it('a few unused clients with long results do not fill the quota for good, also 
   commit('first', 5, { type: 'set', key: 'x', value: 'v'.repeat(60_000) });
   for (let count = 0; count < 100; count += 1) commit(`client${count}`, 10, append);
   commit('early', SESSION_RETENTION_US - 1, { type: 'set', key: 'early', value: '' });
-  commit('late', SESSION_RETENTION_US + 10, { type: 'set', key: 'late', value: '' });
+  for (const key of ['busy', 'late']) commit('late', SESSION_RETENTION_US + 10, { type: 'set', key, value: '' });
   expect(driver.store.keys()).toEqual(['late', 'x']);
   const replica = new KvStateMachine();
   for (const entry of driver.core.log.slice(1, driver.core.lastIndex)) {
@@ -291,3 +292,21 @@ it.each([
     expect([driver.core.snapshot?.index, driver.core.log.base.index]).toEqual([snapshot, base]);
   },
 );
+
+it('on nearly full disks a leader appends only a megabyte of repeats and reads, but every delete of a key', () => {
+  let isFull = false;
+  const { driver } = createDriver({}, { isDiskFull: () => isFull });
+  const countAppended = (sequence: number, operation: Operation): number => {
+    const before = driver.core.lastIndex;
+    propose(driver, sequence, [operation]);
+    commitAll(driver);
+    return driver.core.lastIndex - before;
+  };
+  const set: Operation = { type: 'set', key: 'x', value: 'v'.repeat(60_000) };
+  elect(driver);
+  countAppended(1, set);
+  isFull = true;
+  expect(Array.from({ length: 30 }, () => countAppended(1, set)).lastIndexOf(1)).toBe(16);
+  expect(countAppended(2, { type: 'get', key: 'x' })).toBe(0);
+  expect(countAppended(3, { type: 'delete', key: 'x' })).toBe(1);
+});

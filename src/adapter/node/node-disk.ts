@@ -394,6 +394,8 @@ const MIN_FREE_SHARE = 0.25;
  * same time.
  */
 const SNAPSHOTS_WITH_ROOM = 3;
+/** The share of the minimum of free space that must be left beside those snapshots. */
+const SPARE_SHARE = 0.75;
 /** The share of the quota from which on the node warns. */
 const WARNING_SHARE = 0.8;
 
@@ -418,6 +420,7 @@ export class SpaceMonitor {
   readonly #options: SpaceMonitorOptions;
   readonly #timer: NodeJS.Timeout;
   #freeBytes: number | undefined;
+  #reserveBytes = 0;
   #isDiskLow = false;
   #isStoreLarge = false;
   #uncheckedCharacters = 0;
@@ -437,7 +440,9 @@ export class SpaceMonitor {
   }
 
   get hasRoomForSnapshot(): boolean {
-    return this.#freeBytes === undefined || this.#freeBytes >= this.#snapshotBytes;
+    // LevelDB holds much of a snapshot twice while it compacts.
+    const spareBytes = Math.min(2 * this.#snapshotBytes, this.#reserveBytes * SPARE_SHARE);
+    return this.#freeBytes === undefined || this.#freeBytes >= this.#snapshotBytes + spareBytes;
   }
 
   get #snapshotBytes(): number {
@@ -462,7 +467,8 @@ export class SpaceMonitor {
     const space = await readSpace(folder).catch(() => undefined);
     if (space !== undefined) {
       const { freeBytes, totalBytes } = space;
-      const neededBytes = Math.min(MIN_FREE_BYTES, Math.ceil(totalBytes * MIN_FREE_SHARE)) + this.#snapshotBytes;
+      this.#reserveBytes = Math.min(MIN_FREE_BYTES, Math.ceil(totalBytes * MIN_FREE_SHARE));
+      const neededBytes = this.#reserveBytes + this.#snapshotBytes;
       const isLow = freeBytes < neededBytes;
       if (isLow && !this.#isDiskLow) {
         const free = `The disk with ${folder} is nearly full: ${byteCount(freeBytes)} are free, and ${byteCount(neededBytes)} are needed`;

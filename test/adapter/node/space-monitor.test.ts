@@ -57,7 +57,7 @@ it('a disk without room for snapshots of the store is nearly full', async () => 
   };
   expect(await isLowWith(3 * GIGABYTE)).toBe(false);
   expect(monitor?.hasRoomForSnapshot).toBe(true);
-  expect(await isLowWith(4 * GIGABYTE)).toBe(true);
+  expect(await isLowWith(3.3 * GIGABYTE)).toBe(true);
   expect(monitor?.hasRoomForSnapshot).toBe(false);
 });
 
