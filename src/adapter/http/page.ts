@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { extname } from 'node:path';
+import { Readable } from 'node:stream';
 import { ATTACH_PATH } from '../../cluster/remote/attach-protocol.ts';
 import type { AttachableNode } from '../attach/attachable-cluster-node.ts';
 import { type AttachOptions, AttachServer, markServedPage } from '../attach/attached-page.ts';
@@ -44,9 +45,17 @@ export function createPageHandler(folder: string, transform: (html: string) => s
       // File names under assets contain a hash of the content.
       'cache-control': path.startsWith('/assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
     });
-    response.end(request.method === 'HEAD' ? undefined : body);
+    if (request.method === 'HEAD') response.end();
+    else Readable.from(splitIntoPieces(body)).pipe(response);
     return true;
   };
+}
+
+/** TLS keeps a copy of all that is written, until the client has read it. */
+const PIECE_BYTES = 32_768;
+
+function* splitIntoPieces(body: Buffer): Generator<Buffer> {
+  for (let at = 0; at < body.length; at += PIECE_BYTES) yield body.subarray(at, at + PIECE_BYTES);
 }
 
 /** By inode and time of change, because a build may replace the files while the node runs. */

@@ -99,6 +99,8 @@ const READ_OVERHEAD_BYTES = 512;
 const SLICE_BYTES = 2_048;
 /** The most steps of TLS in one turn. A handshake has up to six, and each record is one. */
 const MAX_TLS_STEPS = 48;
+/** An unauthenticated connection has no reason to compute many more secrets than those of its handshake. */
+const MAX_SECRETS = 12;
 
 /** Gives unauthenticated connections only a part of each turn, whichever protocol they speak. */
 export class ConnectionThrottle {
@@ -115,7 +117,13 @@ export class ConnectionThrottle {
       socket.on('close', () => this.#sockets.delete(name));
     });
     server.on(isSecure ? 'secureConnection' : 'connection', (socket: Socket) => this.#throttleReads(socket, isSecure));
-    // `keylog` reports each secret that a handshake has computed.
+    // `keylog` reports each secret that TLS has computed.
+    const secrets = new WeakMap<Socket, number>();
+    server.on('keylog', (_line: Buffer, socket: Socket) => {
+      const count = (secrets.get(socket) ?? 0) + 1;
+      secrets.set(socket, count);
+      if (count > MAX_SECRETS && this.#sockets.has(nameOf(socket))) socket.destroy();
+    });
     for (const event of ['keylog', 'secureConnection', 'tlsClientError']) server.on(event, () => this.countTlsStep());
   }
 

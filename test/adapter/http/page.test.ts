@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer, get, type IncomingMessage } from 'node:http';
+import { createServer, get, type IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import { createPageHandler } from '../../../src/adapter/http/page.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'whitewater-page-'));
@@ -36,6 +36,14 @@ it('a response does not need its file any more once it has begun, and the next o
   expect(first.headers['content-type']).toBe('text/javascript');
   expect((await text(first)).includes('b')).toBe(false);
   expect((await text(await request('/assets/large.js'))).includes('a')).toBe(false);
+});
+
+it('a large file is written in pieces', async () => {
+  await writeFile(join(site, 'assets/pieces.js'), 'a'.repeat(100_000));
+  const write = vi.spyOn(ServerResponse.prototype, 'write');
+  expect(await text(await request('/assets/pieces.js'))).toHaveLength(100_000);
+  expect(write).toHaveBeenCalledTimes(4);
+  write.mockRestore();
 });
 
 it.each(['/../outside.txt', '/assets', '/index.html/more', '/absent.js'])('%s is not found', async (path) => {
