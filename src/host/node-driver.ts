@@ -360,15 +360,15 @@ export class NodeDriver {
 
   /** Replaces the store by a snapshot, from the disk at the start or from the leader later. */
   #restore(nowUs: number, { index, data }: Snapshot): void {
-    // Both stores together may not fit into the memory.
+    // Both stores together may not fit into the memory. An unfinished snapshot holds the old one too.
     this.#machine = new KvStateMachine(this.#storeOptions);
+    this.#snapshots.restored(data.length);
     const read = readSnapshot(data);
     if ('error' in read) {
       const problem = `the snapshot up to entry ${index} cannot be read: ${read.error}`;
       return this.fail(nowUs, new StorageError('corrupt', `${this.id} stops, because ${problem}.`));
     }
     this.#machine = KvStateMachine.restore(read.state, this.#storeOptions);
-    this.#snapshots.restored(data.length);
     const keys = this.#ports.listKeys?.(this.#machine) ?? { entries: [...this.#machine.entries()] };
     this.#ports.emit(nowUs, { type: 'store-restored', index, ...keys });
   }

@@ -235,7 +235,7 @@ export function outcomeOfFull(request: PendingRequest, quotaBytes: number | unde
   const why =
     quotaBytes === undefined
       ? 'Disks of the cluster are nearly full, so it accepts no writes. Free space on them'
-      : `The store has reached its quota of ${quotaBytes} bytes. Delete keys, or raise quotaBytes`;
+      : `The store has reached its quota of ${quotaBytes} bytes. Delete keys, or raise quotaBytes and the heap`;
   return request.maybeAcceptedBy.size === 0
     ? { type: 'failed', reason: `${why}.`, isFull: true }
     : { type: 'unknown', reason: `${why}. An earlier attempt may still be applied.` };

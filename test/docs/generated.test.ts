@@ -173,7 +173,7 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   maxUncommittedEntries: 'Uncommitted entries. Beyond that the leader refuses writes.',
   maxUncommittedBytes: 'Bytes of uncommitted entries. Beyond that the leader refuses writes.',
   quotaBytes:
-    'Bytes in the store. Beyond that the leader refuses writes; reads and deletes still work. Default: about a third of the heap of the leader.',
+    'Bytes in the store. Beyond that the leader refuses writes; reads and deletes still work. Default and maximum: about a third of the heap of the leader.',
   snapshot: 'When a node takes a snapshot, and how many entries it keeps before it.',
   reads: 'The consistency of reads that do not specify one.',
   leases: 'Leases `{ durationMs, driftPpm }`. A leader with a lease answers reads without asking the others.',

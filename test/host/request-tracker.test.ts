@@ -134,7 +134,7 @@ it('a leader whose store has reached its quota refuses writes, and accepts reads
   expect(outcomes[1]).toEqual({
     type: 'failed',
     isFull: true,
-    reason: 'The store has reached its quota of 2000 bytes. Delete keys, or raise quotaBytes.',
+    reason: 'The store has reached its quota of 2000 bytes. Delete keys, or raise quotaBytes and the heap.',
   });
 });
 

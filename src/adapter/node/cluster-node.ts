@@ -217,6 +217,7 @@ export class ClusterNode {
 
   #start(): void {
     const { id } = this;
+    this.#disk.forgetRecoveredLog();
     void this.#space.check();
     const { term } = this.#disk.recovered;
     if (term > MAX_TERM_STEP) {
@@ -578,15 +579,16 @@ async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId[]): Pr
   }
 }
 
-/** The shares of the heap that a node uses at most for its store, for uncommitted entries and for the log. */
+/**
+ * The shares of the heap that a node uses at most for its store, for uncommitted entries and for the log. The last two count
+ * UTF-8, and a text can need twice as much in the heap.
+ */
 const STORE_SHARE = 1 / 3;
-const UNCOMMITTED_SHARE = 1 / 20;
-const LOG_SHARE = 1 / 10;
-/** A configured quota counts only up to this share. */
-const MAX_STORE_SHARE = 1 / 2;
+const UNCOMMITTED_SHARE = 1 / 40;
+const LOG_SHARE = 1 / 20;
 /** The memory that an `append` operation may need, however short it is: a copy of the value, with two bytes a character. */
 const APPEND_COPY_BYTES = 2 * MAX_VALUE_BYTES;
-const MAX_PENDING_APPENDS = Math.ceil((DATA_HEAP_BYTES * UNCOMMITTED_SHARE) / APPEND_COPY_BYTES);
+const MAX_PENDING_APPENDS = Math.ceil((2 * DATA_HEAP_BYTES * UNCOMMITTED_SHARE) / APPEND_COPY_BYTES);
 
 /**
  * Adds the limits that a real node always has: 1 MiB per append, 8 MiB in flight, 64 MiB uncommitted, and the quota. With a small heap
@@ -597,10 +599,10 @@ export function withMemoryLimits(config: RunConfig, heapBytes: number): RunConfi
   const { snapshot } = config;
   return {
     maxBytesPerAppend: 1_048_576,
-    maxInflightBytes: 8_388_608,
     ...config,
+    maxInflightBytes: within(UNCOMMITTED_SHARE, config.maxInflightBytes ?? 8_388_608),
     maxUncommittedBytes: within(UNCOMMITTED_SHARE, config.maxUncommittedBytes ?? 67_108_864),
-    quotaBytes: within(MAX_STORE_SHARE, config.quotaBytes ?? within(STORE_SHARE)),
+    quotaBytes: within(STORE_SHARE, config.quotaBytes),
     ...(snapshot && {
       snapshot: {
         ...snapshot,

@@ -124,6 +124,11 @@ export class NodeDisk implements NodeStorage {
     return this.recovered;
   }
 
+  /** Empties {@link recovered} for all that refer to it. Otherwise its entries stay in memory after the log is compacted. */
+  forgetRecoveredLog(): void {
+    Object.assign(this.recovered, { entries: [], snapshot: undefined });
+  }
+
   async write(write: StorageWrite, options?: WriteOptions): Promise<void> {
     // Sequence numbers must grow even if the clock was set back since the last start.
     const sequence = Math.max(write.atUs, this.#sequence + 1);
@@ -461,7 +466,7 @@ export class SpaceMonitor {
     const isLarge = storeBytes() >= quotaBytes * WARNING_SHARE;
     if (isLarge && !this.#isStoreLarge) {
       const used = `The store uses ${byteCount(storeBytes())} of its quota of ${byteCount(quotaBytes)}`;
-      logger.warn({}, `${used}. Beyond it the leader refuses writes. Delete keys, or raise quotaBytes.`);
+      logger.warn({}, `${used}. Beyond it the leader refuses writes. Delete keys, or raise quotaBytes and the heap.`);
     }
     this.#isStoreLarge = isLarge;
     const space = await readSpace(folder).catch(() => undefined);

@@ -148,7 +148,7 @@ export const MAX_RECENT_EVENTS = 10_000;
 /** While a node has more events each second than that, it keeps only this many. The others would only keep the garbage collector busy. */
 export const MAX_BUSY_EVENTS = 1_000;
 /** With more characters of keys and values in them, fewer events are kept. */
-const MAX_RECENT_CHARACTERS = Math.min(4 * 1_048_576, MAX_WAITING_CHARACTERS);
+const MAX_RECENT_CHARACTERS = Math.min(4 * 1_048_576, MAX_WAITING_CHARACTERS / 2);
 
 /** Receives the events since its last call, in order. It must not throw. */
 export type EventListener = (events: readonly TimelineEvent[]) => void;

@@ -166,7 +166,7 @@ it('a store beyond its quota refuses writes with an error of their own, and acce
     expect(await parseProblem(await write())).toMatchObject({
       type: 'urn:whitewater:problem:no-space',
       status: 507,
-      detail: 'The store has reached its quota of 20000 bytes. Delete keys, or raise quotaBytes.',
+      detail: 'The store has reached its quota of 20000 bytes. Delete keys, or raise quotaBytes and the heap.',
     });
     expect((await fetch(`${small.url}/kv/k`)).status).toBe(200);
     expect(await (await fetch(`${small.url}/metrics`)).text()).toMatch(/whitewater_store_bytes\{node="n1"\} 2\d{4}\n/);

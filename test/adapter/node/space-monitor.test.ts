@@ -32,7 +32,7 @@ it('a node warns once when its disk is nearly full or its store near the quota, 
   expect(await isLowWith(1_000, 800)).toBe(true);
   expect(await isLowWith(2_000, 900)).toBe(true);
   expect(logged).toEqual([
-    'The store uses 800 bytes of its quota of 1,000 bytes. Beyond it the leader refuses writes. Delete keys, or raise quotaBytes.',
+    'The store uses 800 bytes of its quota of 1,000 bytes. Beyond it the leader refuses writes. Delete keys, or raise quotaBytes and the heap.',
     'The disk with /data/n1 is nearly full',
   ]);
   expect(await isLowWith(GIGABYTE, 0)).toBe(false);
@@ -69,9 +69,9 @@ it('a node checks its disk after each half megabyte that it writes', () => {
   expect(readSpace).toHaveBeenCalledTimes(2);
 });
 
-it('a quota counts only up to half of the heap', () => {
+it('a quota counts only up to a third of the heap', () => {
   const quotas = [1_000, 10 * GIGABYTE].map((quotaBytes) =>
     withMemoryLimits({ ...defaultRunConfig, quotaBytes }, GIGABYTE),
   );
-  expect(quotas.map(({ quotaBytes }) => quotaBytes)).toEqual([1_000, GIGABYTE / 2]);
+  expect(quotas.map(({ quotaBytes }) => quotaBytes)).toEqual([1_000, Math.floor(GIGABYTE / 3)]);
 });
