@@ -489,7 +489,9 @@ export class ClusterNode {
     const low = membersOf(configuration).filter((id) =>
       id === this.id ? this.#space.isDiskLow : this.transport.hasLowDisk(id),
     );
-    return low.length > 0 && !defaultRules.hasAnsweringMajority(configuration, low);
+    // Such as a node whose disk has filled up already.
+    const absent = membersOf(configuration).filter((id) => id !== this.id && this.transport.findNode(id) === undefined);
+    return low.length > 0 && !defaultRules.hasAnsweringMajority(configuration, [...low, ...absent]);
   }
 
   #readDiskSpace(): DiskSpace {

@@ -1,8 +1,10 @@
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { withMemoryLimits } from '../../../src/adapter/node/cluster-node.ts';
 import { silentLogger } from '../../../src/adapter/node/node-status.ts';
 import { SpaceMonitor } from '../../../src/adapter/node/node-disk.ts';
 import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ListeningNodes } from './listening-nodes.ts';
 
 const GIGABYTE = 2 ** 30;
 
@@ -74,4 +76,31 @@ it('a quota counts only up to a third of the heap', () => {
     withMemoryLimits({ ...defaultRunConfig, quotaBytes }, GIGABYTE),
   );
   expect(quotas.map(({ quotaBytes }) => quotaBytes)).toEqual([1_000, Math.floor(GIGABYTE / 3)]);
+});
+
+it('a leader refuses writes if one follower is down and the disk of the other is nearly full', async () => {
+  const cluster = new ListeningNodes(['n1', 'n2', 'n3']);
+  onTestFinished(() => cluster.end());
+  await cluster.startAll();
+  await cluster.stop('n3');
+  for (const { id, transport } of cluster.nodes.values()) {
+    vi.spyOn(transport, 'hasLowDisk').mockImplementation((other) => other !== id && other !== 'n3');
+  }
+  let sequence = 0;
+  const outcome = await eventually('a leader that has noticed the absence answers', async () => {
+    const leader = cluster.findLeader();
+    if (leader === undefined || leader.transport.findNode('n3') !== undefined) return undefined;
+    sequence += 1;
+    const command = {
+      client: 'c',
+      sequence,
+      firstUnanswered: 1,
+      operation: { type: 'set', key: 'k', value: '' },
+    } as const;
+    const type = await new Promise<string>((resolve) => {
+      leader.request({ type: 'client-request', requestId: `r${sequence}`, command }, (reply) => resolve(reply.type));
+    });
+    return type === 'full' || type === 'applied' ? type : undefined;
+  });
+  expect(outcome).toBe('full');
 });
