@@ -252,7 +252,9 @@ export class NodeDriver {
   #logTimeUs(nowUs: number): number {
     const { term } = this.#core;
     const readingUs = this.#ports.reading(nowUs);
-    if (this.#clockLead.term !== term) this.#clockLead = { term, us: readingUs - this.#machine.clockUs };
+    const us = readingUs - this.#machine.clockUs;
+    // A new leader may apply later times than those that it knew at its first command.
+    if (this.#clockLead.term !== term || us < this.#clockLead.us) this.#clockLead = { term, us };
     return readingUs - this.#clockLead.us;
   }
 

@@ -310,3 +310,19 @@ it('on nearly full disks a leader appends only a megabyte of repeats and reads, 
   expect(countAppended(2, { type: 'get', key: 'x' })).toBe(0);
   expect(countAppended(3, { type: 'delete', key: 'x' })).toBe(1);
 });
+
+it('a new leader continues the time of the entries that it applies after its first command', () => {
+  const command = { ...write(1).command, client: 'earlier', atUs: 8_000_000 };
+  const recovered = { ...nothing, term: 1, entries: [{ type: 'command', index: 1, term: 1, command }] } as const;
+  const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 1 });
+  const { driver } = createDriver({ raft, recovered, writesTime: true });
+  driver.handle(1, [{ type: 'time-out-now' }]);
+  driver.written(2);
+  propose(driver, 1, [append]);
+  for (const nowUs of [10, 110]) {
+    driver.handle(nowUs, [{ type: 'received', from: 'c1', message: write(nowUs) }]);
+    driver.written(nowUs);
+    driver.written(nowUs);
+  }
+  expect(driver.store.clockUs).toBe(8_000_100);
+});

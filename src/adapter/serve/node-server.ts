@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
@@ -93,7 +94,7 @@ export class NodeServer {
     try {
       const api = await ApiServer.listen({
         node,
-        config,
+        config: await fitConnections(config, logger),
         tls,
         version,
         logger,
@@ -151,6 +152,21 @@ export class NodeServer {
     this.#attachServer.close();
     await this.api.close();
   }
+}
+
+/** The open files that a node needs beside the connections of clients. */
+const RESERVED_FILES = 256;
+
+/** A node stops if its database cannot open a file, so connections must not use up the limit of the process. Only Linux tells it. */
+async function fitConnections(config: ClusterConfig, logger: FastifyBaseLogger): Promise<ClusterConfig> {
+  const text = await readFile('/proc/self/limits', 'utf8').catch(() => '');
+  const maxFiles = Number(/^Max open files +(\d+)/m.exec(text)?.[1] ?? Infinity);
+  const connections = Math.max(1, maxFiles - RESERVED_FILES);
+  if (config.limits.connections <= connections) return config;
+  logger.warn(
+    `The node accepts only ${connections} connections, because it can open only ${maxFiles} files. Raise that with ulimit -n.`,
+  );
+  return { ...config, limits: { ...config.limits, connections } };
 }
 
 /** While the files are being replaced, the certificate and the key may not match. */

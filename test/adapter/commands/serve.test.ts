@@ -3,6 +3,7 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { NodeDisk } from '../../../src/adapter/node/node-disk.ts';
 import { listen } from '../../../src/adapter/supervisor/supervisor.ts';
@@ -121,6 +122,14 @@ describe('whitewater serve', () => {
     taken?.close();
     await disk.close();
     expect([code, note]).toEqual([2, expect.stringContaining("n1's disk is in use")]);
+  });
+
+  it.skipIf(process.platform !== 'linux')('accepts fewer connections than it can open files, and says so', async () => {
+    const path = await writeConfig(`nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }\n`);
+    const args = [process.execPath, program, 'serve', '--config', path, '--id', 'n1'];
+    const child = spawn('bash', ['-c', 'ulimit -n 1024; exec "$0" "$@"', ...args]);
+    child.stdout.once('data', () => child.kill());
+    expect(await readText(child.stderr)).toContain('accepts only 768 connections');
   });
 
   it('exits with 4 when its disk fails, and keeps all acknowledged writes', async () => {
