@@ -14,7 +14,7 @@ export class TurnQueue {
   #used = 0;
   #isNextTurnPlanned = false;
 
-  /** Does the work now, or in a later turn if this one is used up. It returns the part of a turn that it has used. */
+  /** Does the work now, or in a later turn if this one is used up. The work returns the part of a turn that it has used. */
   run(work: () => number): void {
     this.#waiting.push(work);
     this.#runWaiting();
