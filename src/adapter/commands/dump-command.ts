@@ -29,7 +29,7 @@ Writes a folder for each node, and log.html with the recent events of all nodes 
   metadata.txt  commit length, term and vote
   dump.txt      its recent events, one per line
 
-A node keeps its last 10,000 events since its start (1,000 under heavy load), and its log since the last snapshot. If a node is unreachable, the others
+A node keeps its last 10,000 events since its start, and its log since the last snapshot. If a node is unreachable, the others
 are still written, and the exit code is 5.
 `;
 const json = '{"dumped":[{"node":"n1","folder":"…","entries":7},…],"html":"…/log.html"}.';

@@ -145,8 +145,6 @@ const ignore = (): void => undefined;
 export const silentLogger: NodeLogger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 export const MAX_RECENT_EVENTS = 10_000;
-/** While a node has more events each second than that, it keeps only this many. The others would only keep the garbage collector busy. */
-export const MAX_BUSY_EVENTS = 1_000;
 /** With more characters of keys and values in them, fewer events are kept. */
 const MAX_RECENT_CHARACTERS = Math.min(4 * 1_048_576, MAX_WAITING_CHARACTERS / 2);
 
@@ -160,7 +158,6 @@ export class EventRing {
   #events: TimelineEvent[] = [];
   /** The characters of keys and values in `#events`. A text counts for each event that holds it. */
   #characters = 0;
-  #maxEvents = MAX_RECENT_EVENTS;
   #unpublished: TimelineEvent[] = [];
   #unpublishedCharacters = 0;
   readonly #listeners = new Set<EventListener>();
@@ -175,15 +172,13 @@ export class EventRing {
       // One turn can apply a whole log, and each append in it makes a copy of its value.
       if (this.#unpublishedCharacters >= MAX_RECENT_CHARACTERS) this.publish();
     }
-    if (this.#events.length < this.#maxEvents && this.#characters < MAX_RECENT_CHARACTERS) return;
-    const seconds = (event.atUs - (this.#events[0]?.atUs ?? 0)) / 1_000_000;
-    this.#maxEvents = this.#events.length > seconds * MAX_RECENT_EVENTS ? MAX_BUSY_EVENTS : MAX_RECENT_EVENTS;
+    if (this.#events.length < MAX_RECENT_EVENTS && this.#characters < MAX_RECENT_CHARACTERS) return;
     this.#older = this.#events;
     this.#events = [];
     this.#characters = 0;
   }
 
-  /** The last events, at most {@link MAX_RECENT_EVENTS}, oldest first. */
+  /** The last {@link MAX_RECENT_EVENTS} events, oldest first. */
   recent(): readonly TimelineEvent[] {
     return [...this.#older, ...this.#events].slice(-MAX_RECENT_EVENTS);
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EventRing, MAX_BUSY_EVENTS, MAX_RECENT_EVENTS } from '../../../src/adapter/node/node-status.ts';
+import { EventRing, MAX_RECENT_EVENTS } from '../../../src/adapter/node/node-status.ts';
 import type { EventBody, TimelineEvent } from '../../../src/timeline/event.ts';
 
 const eventAt = (atUs: number): TimelineEvent => ({
@@ -26,17 +26,13 @@ describe('EventRing', () => {
     expect(received).toEqual([[2, 3], [4]]);
   });
 
-  it(`keeps the last ${MAX_RECENT_EVENTS} events, and fewer while they come fast`, () => {
+  it(`keeps the last ${MAX_RECENT_EVENTS} events`, () => {
     const ring = new EventRing();
-    let atUs = 0;
-    const countKept = (count: number, intervalUs: number): number => {
-      for (let added = 0; added < count; added++) ring.add(eventAt((atUs += intervalUs)));
-      expect(ring.recent().at(-1)?.atUs).toBe(atUs);
-      return ring.recent().length;
-    };
-    expect(countKept(MAX_RECENT_EVENTS - 1, 1)).toBe(MAX_RECENT_EVENTS - 1);
-    expect(countKept(2 * MAX_RECENT_EVENTS + 1, 50)).toBe(MAX_BUSY_EVENTS);
-    expect(countKept(2 * MAX_RECENT_EVENTS, 200)).toBe(MAX_RECENT_EVENTS);
+    for (let atUs = 1; atUs <= 3 * MAX_RECENT_EVENTS + 1; atUs++) ring.add(eventAt(atUs));
+    const recent = ring.recent();
+    expect(recent).toHaveLength(MAX_RECENT_EVENTS);
+    expect(recent[0]?.atUs).toBe(2 * MAX_RECENT_EVENTS + 2);
+    expect(recent.at(-1)?.atUs).toBe(3 * MAX_RECENT_EVENTS + 1);
   });
 });
 
