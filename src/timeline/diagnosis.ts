@@ -191,7 +191,8 @@ export function timingWarning(
     );
   }
   if (min >= MIN_BROADCASTS * broadcastMs) {
-    if (!isShared || max - min >= broadcastMs) return undefined;
+    // A form has a reversed range while a person types.
+    if (!isShared || max < min || max - min >= broadcastMs) return undefined;
     return (
       `The election timeouts (${countOf(min)} to ${countOf(max)} ms) are too close together: nodes become candidates at the same time, ` +
       `and their votes split. Let each node draw from a wider range, for example ${countOf(min)} to ${countOf(2 * min)} ms (§5.2).`

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { describeForceRisk } from '../../src/timeline/describe-membership.ts';
-import { electionWarning } from '../../src/timeline/diagnosis.ts';
+import { electionWarning, timingWarning } from '../../src/timeline/diagnosis.ts';
+import { defaultRunConfig } from '../../src/timeline/run.ts';
 
 // The scenarios in test/scenarios show what the page advises when a cluster is stuck.
 
@@ -22,4 +23,10 @@ it('names the nodes whose answers a forced change needs', () => {
   expect(describeForceRisk({ voters: ['n1', 'n2', 'n3'], silent: ['n1', 'n2', 'n3'] })).toBe(
     'Nothing commits until 2 of n1, n2 and n3 answer, not even the reverse change.',
   );
+});
+
+it('a reversed range of election timeouts is not called too narrow', () => {
+  const { network, disk } = defaultRunConfig;
+  const timing = { electionTimeoutMs: { min: 1_000, max: 300 }, heartbeatMs: 50 };
+  expect(timingWarning(timing, network.latency, disk)).toBeUndefined();
 });

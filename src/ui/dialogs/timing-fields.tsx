@@ -86,7 +86,7 @@ export function TimingFields({ initial, isShared = true }: TimingFieldsProps) {
     // The form stays open until this is mended.
     form
       .querySelector<HTMLInputElement>('input[name=max]')
-      ?.setCustomValidity(min > max ? `The timeout must be from ${min} ms to at least as much.` : '');
+      ?.setCustomValidity(min > max ? `The longest timeout must be at least ${min} ms.` : '');
   };
   return (
     <div className="timing-fields" onInput={onInput}>

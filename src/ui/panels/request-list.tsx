@@ -71,7 +71,7 @@ function NoRequests() {
   return (
     <p className="empty">
       {hasLoad
-        ? 'The plot above sums up the requests of the load. To find those that failed, search the timeline for “failed” or “unknown”. Your own requests appear here.'
+        ? 'The plot above sums up the requests of the load. “Leader changes” lists those that waited or failed. Your own requests appear here.'
         : 'Requests appear here with their outcome: committed, failed or unknown.'}{' '}
       Type <kbd>x=5</kbd> above to write a key.
     </p>

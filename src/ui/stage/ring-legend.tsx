@@ -97,8 +97,7 @@ export function RingLegend() {
               </li>
             ))}
             <li>
-              <CanvasSample shape={undefined} />
-              The network lost a message.
+              <CanvasSample shape={undefined} />A message was lost, or its receiver is down.
             </li>
             <li className="faded-sample">
               <CanvasSample shape={heartbeat} />
