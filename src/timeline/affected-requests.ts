@@ -1,8 +1,22 @@
 import type { TimelineEvent } from './event.ts';
 import type { Timeline } from './timeline.ts';
-import { type LeaderChange, leaderChangeAt, type RequestView } from './view.ts';
+import { type Interruption, type LeaderChange, leaderChangeAt, type RequestView } from './view.ts';
 
-/** A request that a {@link LeaderChange} counts as waiting or as failed. */
+/** A change of leader, or an interruption in the same form. That has no term, and `electedUs` is its end. */
+export type OutageCost = Omit<LeaderChange, 'term' | 'leader'> & { readonly term?: number };
+
+const costs = new WeakMap<Interruption, OutageCost>();
+
+/** Returns the same object for the same interruption, because results are cached by it. */
+export function costOf(outage: Interruption): OutageCost {
+  const { fromUs, toUs, waiting, failed } = outage;
+  const times = { lostUs: fromUs, leaderlessUs: fromUs, electedUs: toUs, committedUs: toUs };
+  const cost = costs.get(outage) ?? { ...times, waiting, retried: 0, failed };
+  costs.set(outage, cost);
+  return cost;
+}
+
+/** A request that an {@link OutageCost} counts as waiting or as failed. */
 export interface AffectedRequest
   extends Pick<RequestView, 'requestId' | 'client' | 'operation' | 'submittedUs'>, RequestEnd {
   /** The position of its first event on the timeline. */
@@ -15,13 +29,13 @@ interface RequestEnd extends Partial<Pick<RequestView, 'outcome' | 'endedUs'>> {
 }
 
 /** Results that cannot change any more, because scripts ask for the status often. */
-const finished = new WeakMap<LeaderChange, readonly AffectedRequest[]>();
+const finished = new WeakMap<OutageCost, readonly AffectedRequest[]>();
 
 /**
- * The requests that a change of leader delayed or failed, oldest first. They are read from the events on demand, so that a load
+ * The requests that an outage delayed or failed, oldest first. They are read from the events on demand, so that a load
  * does not slow down the fold. Requests are missing if the timeline dropped their events before.
  */
-export function findAffectedRequests(timeline: Timeline, change: LeaderChange): readonly AffectedRequest[] {
+export function findAffectedRequests(timeline: Timeline, change: OutageCost): readonly AffectedRequest[] {
   if (change.waiting + change.failed === 0) return [];
   const known = finished.get(change);
   if (known !== undefined) return known;
@@ -35,7 +49,7 @@ export function findAffectedRequests(timeline: Timeline, change: LeaderChange): 
 }
 
 /** Counts a request once if it was open at the election and failed before the first commit, unless its events are dropped. */
-export function countAffectedRequests(timeline: Timeline, change: LeaderChange): number {
+export function countAffectedRequests(timeline: Timeline, change: OutageCost): number {
   const { electedUs, committedUs = electedUs, waiting, failed } = change;
   if (failed === 0) return waiting;
   const inBoth = findAffectedRequests(timeline, change).filter(
@@ -60,17 +74,18 @@ export function hasAttemptTimedOut(timeline: Timeline, requests: readonly Affect
 }
 
 /** Reads from the end of the change backwards, until it has found as many requests as the change counts. */
-function searchBackwards(timeline: Timeline, change: LeaderChange): readonly AffectedRequest[] {
+function searchBackwards(timeline: Timeline, change: OutageCost): readonly AffectedRequest[] {
   const ends = new Map<string, RequestEnd>();
   const found: AffectedRequest[] = [];
   let { failed } = change;
   let waiting = change.waiting - change.retried;
-  let electedIndex = -1;
-  for (let index = endOf(timeline, change); waiting > 0 || failed > 0; index -= 1) {
+  const endIndex = endOf(timeline, change);
+  let electedIndex = change.term === undefined ? endIndex : -1;
+  for (let index = endIndex; waiting > 0 || failed > 0; index -= 1) {
     const timed = timeline.at(index);
     if (timed === undefined) break;
     const { atUs, actor, event } = timed;
-    if (leaderChangeAt(timeline.view, timed)?.term === change.term) electedIndex = index;
+    if (electedIndex < 0 && leaderChangeAt(timeline.view, timed)?.term === change.term) electedIndex = index;
     if (event.type === 'request-ended') ends.set(keyOf(actor, event), requestEndOf(timed, index));
     if (event.type !== 'request-submitted') continue;
     const end = ends.get(keyOf(actor, event)) ?? {};
@@ -86,7 +101,7 @@ function searchBackwards(timeline: Timeline, change: LeaderChange): readonly Aff
 }
 
 /** Reads from the election forwards, until it has found the requests that still went to the former leader. */
-function findRetried(timeline: Timeline, { term, electedUs, retried }: LeaderChange): readonly AffectedRequest[] {
+function findRetried(timeline: Timeline, { term = 0, electedUs, retried }: OutageCost): readonly AffectedRequest[] {
   const former = timeline.view.leaderChanges.filter((change) => change.term < term).at(-1)?.leader;
   const candidates = new Map<string, AffectedRequest>();
   const found: AffectedRequest[] = [];
@@ -108,12 +123,16 @@ function findRetried(timeline: Timeline, { term, electedUs, retried }: LeaderCha
 
 function addLaterEnds(
   timeline: Timeline,
-  change: LeaderChange,
+  change: OutageCost,
   requests: readonly AffectedRequest[],
 ): readonly AffectedRequest[] {
   const open = new Set(requests.flatMap((one) => (one.outcome === undefined ? keyOf(one.client, one) : [])));
   const ends = new Map<string, RequestEnd>();
-  for (let index = timeline.indexAt(change.electedUs) + 1; open.size > 0 && index < timeline.length; index += 1) {
+  for (
+    let index = Math.min(timeline.indexAt(change.electedUs), endOf(timeline, change)) + 1;
+    open.size > 0 && index < timeline.length;
+    index += 1
+  ) {
     const timed = timeline.at(index);
     if (timed?.event.type !== 'request-ended') continue;
     const key = keyOf(timed.actor, timed.event);
@@ -122,8 +141,12 @@ function addLaterEnds(
   return requests.map((one) => ({ ...one, ...ends.get(keyOf(one.client, one)) }));
 }
 
-function endOf(timeline: Timeline, { electedUs, committedUs }: LeaderChange): number {
-  return timeline.indexAt(committedUs ?? electedUs);
+function endOf(timeline: Timeline, { term, electedUs, committedUs }: OutageCost): number {
+  let index = timeline.indexAt(committedUs ?? electedUs);
+  if (term !== undefined) return index;
+  // Requests can start or end at the same moment, after the event that ended the interruption.
+  while (index > timeline.first && timeline.viewAfter(index - 1).interruptions.at(-1)?.toUs === electedUs) index -= 1;
+  return index;
 }
 
 function requestEndOf({ atUs, event }: TimelineEvent, endedIndex: number): RequestEnd {

@@ -53,7 +53,7 @@ export function describe({ atUs, actor, event }: TimelineEvent, context?: View):
 }
 
 /** `No commits for 340 ms, no leader for 312 ms; 12 requests waited, 1 failed`. See {@link LeaderChange}. */
-export function describeLeaderChange(change: LeaderChange): string {
+export function describeLeaderChange(change: Omit<LeaderChange, 'term' | 'leader'>): string {
   const { lostUs, leaderlessUs, electedUs, committedUs, waiting, retried, failed } = change;
   const between = (fromUs: number, toUs: number): string => `${countOf(Math.round((toUs - fromUs) / 1_000))} ms`;
   // During a transfer the leader still commits the writes that it accepted before.

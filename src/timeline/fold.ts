@@ -223,7 +223,14 @@ function updateState(draft: Draft, event: TimelineEvent['event']): void {
   const { lostUs: fromUs = atUs, leaderlessUs = atUs } = leadership;
   const elected = draft.leaderChanges.at(-1);
   if (isWritable && elected !== undefined && elected.electedUs < fromUs) {
-    const outage = { fromUs, toUs: atUs, ...(event.type === 'transfer-timed-out' && { transferTo: event.to }) };
+    const { pending: waiting, failed } = traffic;
+    const outage = {
+      fromUs,
+      toUs: atUs,
+      waiting,
+      failed,
+      ...(event.type === 'transfer-timed-out' && { transferTo: event.to }),
+    };
     draft.interruptions = [...draft.interruptions, outage].slice(-MAX_LEADER_CHANGES);
   }
   draft.leadership = {

@@ -1,8 +1,12 @@
-import { type AffectedRequest, countAffectedRequests, findAffectedRequests } from './affected-requests.ts';
+import {
+  type AffectedRequest,
+  countAffectedRequests,
+  findAffectedRequests,
+  type OutageCost,
+} from './affected-requests.ts';
 import { type Load, loadClients, MAX_PENDING_LOAD } from './load.ts';
 import type { Timeline } from './timeline.ts';
-import type { LeaderChange } from './view.ts';
-import { countOf } from './words.ts';
+import { countOf, pluralize } from './words.ts';
 
 interface LoadSpan extends Load {
   readonly fromUs: number;
@@ -13,10 +17,10 @@ interface LoadSpan extends Load {
 const estimates = new WeakMap<readonly AffectedRequest[], number>();
 
 /**
- * Estimates how many requests the load did not send during a change of leader, because its clients had too many open. Such
- * requests have no events. The result has two significant digits.
+ * Estimates how many requests the load did not send during an outage, because its clients had too many open. Such
+ * requests have no events.
  */
-export function estimateUnsent(timeline: Timeline, change: LeaderChange): number {
+function estimateUnsent(timeline: Timeline, change: OutageCost): number {
   const loads = findLoads(timeline, change);
   if (loads.length === 0) return 0;
   const requests = findAffectedRequests(timeline, change);
@@ -40,20 +44,33 @@ export function estimateUnsent(timeline: Timeline, change: LeaderChange): number
             ),
           ),
         );
-  const estimate = Math.max(0, Math.round(Number(count.toPrecision(2))));
-  estimates.set(requests, estimate);
-  return estimate;
+  estimates.set(requests, count);
+  return count;
 }
 
-/** A sentence that follows the count of requests. Empty if the load sent all. */
-export function describeUnsent(timeline: Timeline, change: LeaderChange): string {
-  const count = estimateUnsent(timeline, change);
-  if (count === 0) return '';
+/** A smaller share of unsent requests is within the error of the estimate. */
+const MIN_UNSENT_SHARE = 0.1;
+
+/** The affected requests including the unsent ones, with two significant digits. Undefined if the load sent nearly all. */
+export function estimateAffected(timeline: Timeline, change: OutageCost): number | undefined {
+  const sent = countAffectedRequests(timeline, change);
+  const unsent = estimateUnsent(timeline, change);
+  return unsent < Math.max(1, MIN_UNSENT_SHARE * sent) ? undefined : Math.round(Number((sent + unsent).toPrecision(2)));
+}
+
+/** Says why fewer requests waited than the outage affected. Empty if the load sent nearly all. */
+export function describeUnsent(timeline: Timeline, change: OutageCost): string {
+  const total = estimateAffected(timeline, change);
+  if (total === undefined) return '';
+  const sent = countAffectedRequests(timeline, change);
   const limit = findLoads(timeline, change).at(-1)?.maxPending ?? MAX_PENDING_LOAD;
-  return `About ${countOf(count)} more ${count === 1 ? 'was' : 'were'} never sent, because each client of the load stops at ${limit} open requests.`;
+  return (
+    `About ${countOf(total)} requests were affected. Only ${countOf(sent)} of them ${sent === 1 ? 'was' : 'were'} sent, ` +
+    `because each client of the load stops at ${pluralize(limit, 'open request')}.`
+  );
 }
 
-function findLoads({ outline }: Timeline, { lostUs, electedUs }: LeaderChange): readonly LoadSpan[] {
+function findLoads({ outline }: Timeline, { lostUs, electedUs }: OutageCost): readonly LoadSpan[] {
   const settings = outline.actions.flatMap(({ atUs, action }) =>
     action.type === 'set-load' ? { atUs, load: action.load } : [],
   );

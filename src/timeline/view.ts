@@ -103,6 +103,10 @@ export interface Outage {
 
 /** An outage after which the leader stayed. */
 export interface Interruption extends Outage {
+  /** The requests that had no outcome at its end. */
+  readonly waiting: number;
+  /** The requests that failed during it, or ended with an unknown outcome. */
+  readonly failed: number;
   /** The target of the transfer, if the outage ended because that transfer timed out. */
   readonly transferTo?: NodeId;
 }

@@ -41,7 +41,7 @@ test('an outage is remembered also if the leader gets its majority back', () => 
   simulator.advance(6_000_000);
   const view = fold(before, simulator.takeEvents());
   expect(view.leaderChanges).toHaveLength(1);
-  expect(outagesIn(view, simulator.nowUs).slice(1)).toEqual([{ fromUs: 1_000_000, toUs: 5_000_000 }]);
+  expect(outagesIn(view, simulator.nowUs).slice(1)).toMatchObject([{ fromUs: 1_000_000, toUs: 5_000_000 }]);
 });
 
 test(`the last ${MAX_LEADER_CHANGES} changes are kept, without late winners of older terms`, () => {

@@ -108,16 +108,17 @@ test('requests that still go to the dead leader after the election are counted a
 });
 
 test.each([1_000, 2_000])(
-  'the count and the list say how many requests were never sent in %i ms, and why',
+  'the count and the list include the requests that the load could not send in %i ms, and say why',
   async (ms) => {
     drawn = await drawScreen(<Scrubber />);
     await killWithTimeout(ms);
     const sent = (await drawn.control.events()).filter(({ event }) => event.type === 'request-submitted');
-    const unsent = Number(/~(\d+) unsent/.exec(drawn.text('.affected-button') ?? '')?.[1]);
-    expect(Math.abs(unsent / (1_000 - sent.length) - 1)).toBeLessThan(0.15);
+    const total = Number(/^~(\d+) requests$/.exec(drawn.text('.affected-button') ?? '')?.[1]);
+    const waiting = (await drawn.control.status()).leaderChanges.at(-1)?.waiting ?? 0;
+    expect(Math.abs((total - waiting) / (1_000 - sent.length) - 1)).toBeLessThan(0.15);
     await drawn.click(drawn.root.querySelector('.affected-button'));
     const text = document.querySelector('.affected')?.textContent;
-    expect(text).toContain(`About ${unsent} more were never sent, because`);
+    expect(text).toContain(`About ${total} requests were affected. Only ${waiting} of them were sent, because`);
     expect(text).toContain('waits 400 ms');
   },
 );
@@ -191,5 +192,61 @@ test('each change of leader names its cause', async () => {
     `${killed} was killed`,
     expect.stringMatching(/^n\d started a transfer$/),
     'First election',
+  ]);
+});
+
+test('an outage of the same leader lists every refused request, below a summary', async () => {
+  drawn = await drawScreen(<Scrubber />);
+  await transferUnderLoad(true);
+  const refused = (await drawn.control.events()).flatMap(({ event }) =>
+    event.type === 'request-attempted' && event.reason.includes('transferring') ? event.requestId : [],
+  );
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
+  const button = document.querySelector('.leader-changes li .affected-button');
+  await drawn.click(button);
+  const list = document.querySelector('[aria-label="Delayed and failed requests"]');
+  const rows = [...(list?.querySelectorAll('li') ?? [])].map(({ textContent }) => textContent);
+  expect(refused.length).toBeGreaterThan(5);
+  expect(refused.filter((id) => !rows.some((row) => row.includes(`${id}: `)))).toEqual([]);
+  expect(button?.textContent).toBe(`${rows.length} requests`);
+  const worstMs = Math.max(...rows.map((row) => Number(/after (\d+) ms/.exec(row)?.[1])));
+  expect(list?.textContent).toContain(`0 reads, ${rows.length} writes, worst wait ${worstMs} ms`);
+});
+
+test('an outage of the same leader lists a request that failed, and none from after its end', async () => {
+  drawn = await drawScreen(<Scrubber />);
+  const { control } = drawn;
+  await drawn.playTo(1_000);
+  const { leader, nodes } = await control.status();
+  const others = nodes.filter(({ id }) => id !== leader);
+  for (const { id } of others) await control.act({ type: 'pause', node: id });
+  void control.set('failing', '1');
+  await drawn.playTo(6_000);
+  void control.set('waiting', '1');
+  await drawn.playTo(6_010);
+  for (const { id } of others) await control.restart(id);
+  void control.set('after', '1');
+  await drawn.playTo(8_000);
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
+  expect(document.querySelector('.leader-changes li')?.textContent).toContain('Same leader');
+  await drawn.click(document.querySelector('.leader-changes li .affected-button'));
+  const text = document.querySelector('[aria-label="Delayed and failed requests"]')?.textContent;
+  expect(text?.match(/set \w+/g)).toEqual(['set failing', 'set waiting']);
+});
+
+test('each row of the leader changes has the start of its outage and the timeouts of that time', async () => {
+  drawn = await drawScreen(<Scrubber />);
+  await killWithTimeout(1_000);
+  await drawn.control.act({ type: 'set-timing', nodes: ['n1'], heartbeatMs: 20 });
+  await drawn.control.kill((await drawn.control.status()).leader ?? '');
+  await drawn.playTo(9_000);
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
+  const texts = (selector: string) => [...document.querySelectorAll(selector)].map(({ textContent }) => textContent);
+  expect.soft(texts('.leader-changes')[0]).toContain('Outage start');
+  expect.soft(texts('.leader-changes li > :first-child')).toEqual(['5.500 s', '1.500 s', '0.000 s']);
+  expect(texts('.change-timing')).toEqual([
+    'Election timeout 1,000–1,300 ms, heartbeat 20–50 ms (nodes differ)',
+    'Election timeout 1,000–1,300 ms, heartbeat 50 ms',
+    'Election timeout 150–300 ms, heartbeat 50 ms',
   ]);
 });

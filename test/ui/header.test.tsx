@@ -86,7 +86,7 @@ test('the header says that the clients of a load stop at a number of open reques
     await act(async () => cost.dispatchEvent(new Event('focusin', { bubbles: true })));
     return document.querySelector('.panel-tip')?.textContent ?? '';
   };
-  const limit = 'more were never sent, because each client of the load stops at 8 open requests.';
+  const limit = 'of them were sent, because each client of the load stops at 8 open requests.';
   expect(await adviceAfterKill(1_000)).not.toContain(limit);
   expect(await adviceAfterKill(5)).toContain(limit);
 });

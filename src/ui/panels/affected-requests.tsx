@@ -3,15 +3,19 @@ import { memo, useCallback, useState } from 'react';
 import { hasRun } from '../../cluster/cluster-control.ts';
 import {
   type AffectedRequest,
+  costOf,
   countAffectedRequests,
   findAffectedRequests,
   hasAttemptTimedOut,
+  type OutageCost,
 } from '../../timeline/affected-requests.ts';
 import { describeOperation } from '../../timeline/describe-message.ts';
 import { describeLeaderChange } from '../../timeline/describe.ts';
-import { describeUnsent, estimateUnsent } from '../../timeline/unsent-requests.ts';
+import type { Timeline } from '../../timeline/timeline.ts';
+import { describeUnsent, estimateAffected } from '../../timeline/unsent-requests.ts';
 import type { Interruption, LeaderChange } from '../../timeline/view.ts';
 import { countOf, durationOf, pluralize, secondsOf } from '../../timeline/words.ts';
+import { changeWorld, initialWorld, isSameData } from '../../timeline/world.ts';
 import { keepMovedFocus, useActions, usePlayground, useShown, useThrottledSelector } from '../hooks.ts';
 import type { Playground } from '../store.ts';
 import { describeCause, describeInterruption } from './leader-change.tsx';
@@ -23,28 +27,29 @@ const MAX_ROWS = 500;
 const DRAW_EVERY_MS = 500;
 
 interface AffectedRequestsProps {
-  readonly change: LeaderChange;
+  readonly change: OutageCost;
   readonly onOpenChange?: (term: number, isOpen: boolean) => void;
 }
 
-/** A button that lists the requests that a change of leader delayed or failed, if there are any. */
+/** A button that lists the requests that an outage delayed or failed, if there are any. */
 export const AffectedRequests = memo(function AffectedRequests({ change, onOpenChange }: AffectedRequestsProps) {
-  const unsent = useUnsent(change);
+  const selectEstimate = useCallback(
+    ({ liveTimeline }: Playground) => estimateAffected(liveTimeline, change),
+    [change],
+  );
+  const estimate = useThrottledSelector(selectEstimate, DRAW_EVERY_MS);
   const selectCount = useCallback(
     ({ liveTimeline }: Playground) => countAffectedRequests(liveTimeline, change),
     [change],
   );
   const count = useThrottledSelector(selectCount, DRAW_EVERY_MS);
   if (count <= 0) return null;
+  const { term } = change;
+  const name = term === undefined ? `the outage at ${secondsOf(change.lostUs)} s` : `the change to term ${term}`;
   return (
-    <Popover.Root onOpenChange={(isOpen) => onOpenChange?.(change.term, isOpen)}>
-      <Popover.Trigger
-        className="affected-button"
-
-        title={`List the requests that the change to term ${change.term} delayed or failed`}
-      >
-        {pluralize(count, 'request')}
-        {unsent > 0 && `, ~${countOf(unsent)} unsent`}
+    <Popover.Root onOpenChange={(isOpen) => term !== undefined && onOpenChange?.(term, isOpen)}>
+      <Popover.Trigger className="affected-button" title={`List the requests that ${name} delayed or failed`}>
+        {estimate === undefined ? pluralize(count, 'request') : `~${countOf(estimate)} requests`}
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content
@@ -55,7 +60,7 @@ export const AffectedRequests = memo(function AffectedRequests({ change, onOpenC
           sideOffset={4}
           collisionPadding={8}
         >
-          <h2>{`Requests during the change to term ${change.term}`}</h2>
+          <h2>{`Requests during ${name}`}</h2>
           <CostSummary change={change} />
           <RequestRows change={change} />
         </Popover.Content>
@@ -64,17 +69,14 @@ export const AffectedRequests = memo(function AffectedRequests({ change, onOpenC
   );
 });
 
-function useUnsent(change: LeaderChange): number {
-  const select = useCallback(({ liveTimeline }: Playground) => estimateUnsent(liveTimeline, change), [change]);
-  return useThrottledSelector(select, DRAW_EVERY_MS);
-}
-
 function CostSummary({ change }: AffectedRequestsProps) {
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
   return (
     <>
       <p className="lead">
-        {`${describeLeaderChange(change)}. `}
+        {change.term === undefined
+          ? `No new writes for ${durationOf(change.electedUs - change.lostUs)}. `
+          : `${describeLeaderChange(change)}. `}
         <strong>{describeUnsent(timeline, change)}</strong>
       </p>
       {change.leaderlessUs > change.lostUs && (
@@ -125,54 +127,76 @@ function LeaderChangeRows() {
   const changes = usePlayground(({ liveTimeline }) => liveTimeline.view.leaderChanges);
   const interruptions = usePlayground(({ liveTimeline }) => liveTimeline.view.interruptions);
   if (changes.length === 0) return <p className="lead">Each election appears here with its cost.</p>;
-  const rows = [
-    ...changes.map((change) => ({
-      atUs: change.electedUs,
-      row: <LeaderChangeRow key={`${change.term} ${change.leader}`} change={change} />,
-    })),
-    ...interruptions.map((outage) => ({
-      atUs: outage.fromUs,
-      row: <InterruptionRow key={`${outage.fromUs} ${outage.toUs}`} outage={outage} />,
-    })),
-  ];
-  return <ul>{rows.sort((one, other) => other.atUs - one.atUs).map(({ row }) => row)}</ul>;
+  const rows = [...changes, ...interruptions].sort((one, other) => endOf(other) - endOf(one));
+  return (
+    <>
+      <p className="lead">Outage start</p>
+      <ul>
+        {rows.map((outage) => (
+          <OutageRow
+            key={'term' in outage ? `${outage.term} ${outage.leader}` : `${outage.fromUs} ${outage.toUs}`}
+            outage={outage}
+          />
+        ))}
+      </ul>
+    </>
+  );
 }
 
-function LeaderChangeRow({ change }: { readonly change: LeaderChange }) {
+function endOf(outage: LeaderChange | Interruption): number {
+  return 'term' in outage ? outage.electedUs : outage.toUs;
+}
+
+function OutageRow({ outage }: { readonly outage: LeaderChange | Interruption }) {
   const { playback } = useActions();
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
-  const { term, leader, lostUs, electedUs, committedUs } = change;
+  // Files of other programs do not tell their timeouts.
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isChange = 'term' in outage;
+  const cost = isChange ? outage : costOf(outage);
+  const { lostUs, electedUs, committedUs } = cost;
   const duration = committedUs === undefined ? '' : ` for ${durationOf(committedUs - lostUs)}`;
   return (
     <li>
-      <button type="button" title="Show the election" onClick={() => playback.goTo(electedUs)}>
-        {`${secondsOf(electedUs)} s`}
+      <button type="button" title="Show the start of the outage" onClick={() => playback.goTo(lostUs)}>
+        {`${secondsOf(lostUs)} s`}
       </button>
-      <span>{`${leader}, term ${term}: no writes${duration}`}</span>
-      <AffectedRequests change={change} />
-      <span className="change-cause">{describeCause(timeline, change)}</span>
+      <span>{`${isChange ? `${outage.leader}, term ${outage.term}` : 'Same leader'}: no writes${duration}`}</span>
+      <AffectedRequests change={cost} />
+      <span className="change-cause">
+        {isChange ? describeCause(timeline, outage) : describeInterruption(timeline, outage)}
+      </span>
+      {!isFile && <span className="change-timing">{describeTiming(timeline, electedUs)}</span>}
     </li>
   );
 }
 
-function InterruptionRow({ outage }: { readonly outage: Interruption }) {
-  const { playback } = useActions();
-  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
-  const { fromUs, toUs } = outage;
-  return (
-    <li>
-      <button type="button" title="Show the start of the outage" onClick={() => playback.goTo(fromUs)}>
-        {`${secondsOf(fromUs)} s`}
-      </button>
-      <span>{`Same leader: no writes for ${durationOf(toUs - fromUs)}`}</span>
-      <span className="change-cause">{describeInterruption(timeline, outage)}</span>
-    </li>
-  );
+/** The timeouts at that moment. They come from the outline, because the timeline may have dropped the events. */
+function describeTiming({ config, outline }: Timeline, momentUs: number): string {
+  const { machines } = outline.actions
+    .filter(({ atUs, action: { type } }) => atUs < momentUs && (type === 'set-timing' || type === 'start-node'))
+    .reduce((world, { atUs, action }) => changeWorld(world, action, atUs), initialWorld(config));
+  const timings = Object.values(machines).map(({ timing }) => timing);
+  const rangeOf = (ms: readonly number[]): string =>
+    `${[...new Set([Math.min(...ms), Math.max(...ms)])].map(countOf).join('–')} ms`;
+  const timeout = rangeOf(timings.flatMap(({ electionTimeoutMs: { min, max } }) => [min, max]));
+  const heartbeat = rangeOf(timings.map(({ heartbeatMs }) => heartbeatMs));
+  const isShared = timings.every((timing) => isSameData(timing, timings[0]));
+  return `Election timeout ${timeout}, heartbeat ${heartbeat}${isShared ? '' : ' (nodes differ)'}`;
+}
+
+/** `3 reads, 12 writes, worst wait 420 ms`. */
+function summarize(requests: readonly AffectedRequest[]): string {
+  const reads = requests.filter(({ operation }) => operation.type === 'get').length;
+  const counts = `${pluralize(reads, 'read')}, ${pluralize(requests.length - reads, 'write')}`;
+  const worstUs = requests.reduce((worst, { submittedUs, endedUs = 0 }) => Math.max(worst, endedUs - submittedUs), 0);
+  const open = requests.filter(({ outcome }) => outcome === undefined).length;
+  return `${counts}${worstUs > 0 ? `, worst wait ${durationOf(worstUs)}` : ''}${open > 0 ? `, ${countOf(open)} still open` : ''}`;
 }
 
 const revisionOf = ({ revision }: Playground): number => revision;
 
-function RequestRows({ change }: { readonly change: LeaderChange }) {
+function RequestRows({ change }: AffectedRequestsProps) {
   const { playback } = useActions();
   useThrottledSelector(revisionOf, DRAW_EVERY_MS);
   const canReplay = usePlayground(({ clock }) => hasRun(clock));
@@ -181,7 +205,9 @@ function RequestRows({ change }: { readonly change: LeaderChange }) {
     liveTimeline.indexAt(change.lostUs) >= liveTimeline.first && timeline.view.atUs < endUs ? liveTimeline : timeline,
   );
   // An older stretch that was played again has its own view of the change.
-  const same = held.view.leaderChanges.find(({ term }) => term === change.term);
+  const same = [...held.view.leaderChanges, ...held.view.interruptions.map(costOf)].find(
+    ({ term, electedUs }: OutageCost) => term === change.term && electedUs === change.electedUs,
+  );
   const known = same === undefined ? [] : findAffectedRequests(held, same);
   const requests = known.filter(({ submittedIndex }) => submittedIndex >= held.first);
   const rows = [...requests.filter(hasFailed), ...requests.filter((one) => !hasFailed(one))].slice(0, MAX_ROWS);
@@ -197,6 +223,7 @@ function RequestRows({ change }: { readonly change: LeaderChange }) {
             'before it asks another. So a request can take longer than the outage. “New cluster” sets this timeout.'}
         </p>
       )}
+      {requests.length > 1 && <p className="affected-summary">{summarize(requests)}</p>}
       <ul>
         {rows.map((request) => (
           <RequestRow key={request.submittedIndex} request={request} />
