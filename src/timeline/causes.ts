@@ -127,6 +127,14 @@ function causesOf(timeline: Timeline, index: number): readonly number[] {
         one.type === 'commit-advanced' && one.commitIndex >= event.commitIndex;
       return [...step, ...find(isCommitted, message.from)];
     }
+    case 'entries-truncated':
+    case 'entries-appended': {
+      // A follower's acceptance is no cause of these: all three follow from the message.
+      const before = timeline.at(step[0] ?? -1)?.event.type;
+      if (before !== 'append-accepted' && before !== 'entries-truncated') return step;
+      const received = find(({ type }) => type === 'message-received');
+      return timeline.at(received[0] ?? -1)?.atUs === timed.atUs ? received : step;
+    }
     case 'applied':
       return find((one) => one.type === 'commit-advanced' && one.commitIndex >= event.entry.index);
     default:

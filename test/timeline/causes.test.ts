@@ -87,3 +87,22 @@ test('under load the cause of a disk write is the change that it stores', () => 
     );
   expect(new Set(causes)).toEqual(new Set(['became-candidate', 'vote-cast', 'entries-appended']));
 });
+
+test('the cause of an overwritten entry is the message of the leader', () => {
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  simulator.advance(600_000);
+  simulator.act({ type: 'request', client: 'c1', requestId: 'r1', operation: { type: 'set', key: 'x', value: '1' } });
+  simulator.advance(900_000);
+  simulator.act({ type: 'isolate', node: 'n5' });
+  simulator.act({ type: 'request', client: 'c1', requestId: 'r2', operation: { type: 'set', key: 'x', value: '2' } });
+  simulator.advance(2_000_000);
+  simulator.act({ type: 'heal', links: undefined });
+  simulator.advance(3_000_000);
+  const timeline = new Timeline(defaultRunConfig);
+  timeline.append(simulator.takeEvents());
+  const truncated = timeline.slice().findIndex(({ event }) => event.type === 'entries-truncated');
+  expect(timeline.at(causeOf(timeline, truncated) ?? -1)).toMatchObject({
+    actor: 'n5',
+    event: { type: 'message-received', messageType: 'append-entries' },
+  });
+});
