@@ -3,7 +3,7 @@ import type { Operation } from '../kv/command.ts';
 import type { InvariantName } from '../check/invariants/invariant-catalog.ts';
 import type { Configuration, NodeId, Role } from '../raft/types.ts';
 import type { Action, Delay, DirectedLink, DiskDamage, DiskWrites, LinkQuality, Timing } from '../timeline/action.ts';
-import { type Breakpoint, MAX_BREAKPOINTS } from '../timeline/breakpoint.ts';
+import type { Breakpoint } from '../timeline/breakpoint.ts';
 import type { TimelineEvent } from '../timeline/event.ts';
 import type { Load } from '../timeline/load.ts';
 import type { Membership } from '../timeline/membership.ts';
@@ -378,10 +378,6 @@ export const MAX_SPEED = 20;
 
 /** At this speed a message takes about a fifth of a second, and an election timeout nearly two. */
 export const DEFAULT_SPEED = 1 / 8;
-
-export function requireBreakpoints({ length }: readonly Breakpoint[]): void {
-  if (length > MAX_BREAKPOINTS) throw new ClusterError(`There can be at most ${MAX_BREAKPOINTS} breakpoints.`);
-}
 
 /** Throws a {@link ClusterError} if the clock cannot run that fast. */
 export function requireSpeed(timesRealTime: number): void {

@@ -251,7 +251,14 @@ const client = {
 
 const action: v.GenericSchema<unknown, ActionEvent> = of('action', { action: actionSchema });
 
-const bodySchema = schemaByType<EventBody>({ ...raft, ...host, ...client, action }, 'must be an event');
+const bodies = { ...raft, ...host, ...client, action };
+
+export const eventTypeSchema = v.custom<EventBody['type']>(
+  (type) => typeof type === 'string' && Object.hasOwn(bodies, type),
+  'must be a type of event',
+);
+
+const bodySchema = schemaByType<EventBody>(bodies, 'must be an event');
 
 /** An event from another machine. Drops unknown fields, which newer nodes may send, and rejects unknown types. */
 export const eventSchema: v.GenericSchema<unknown, TimelineEvent> = v.object({

@@ -1,6 +1,6 @@
 import { safeParse } from 'valibot';
 import { checkOperation } from '../kv/limits.ts';
-import { assertUnreachable, isVoter, type NodeId } from '../raft/types.ts';
+import { isVoter, type NodeId } from '../raft/types.ts';
 import {
   describeNodes,
   findMissingMajority,
@@ -112,7 +112,9 @@ function nodesOf(action: Action): readonly NodeId[] {
       if ('node' in action) return [action.node];
       if ('nodes' in action) return action.nodes ?? [];
       if ('links' in action) return linksOf(action).flatMap(({ from, to }) => [from, to]);
-      return assertUnreachable(action);
+      // A script can leave out `nodes` or `links`, which means all.
+      action satisfies never;
+      return [];
   }
 }
 

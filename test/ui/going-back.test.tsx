@@ -36,3 +36,31 @@ test('an undo says all the way that it goes back, and keeps the breakpoints in s
   await act(async () => playground.store.setState(({ clock }) => ({ clock: { ...clock, busy: 'going back' } })));
   await expect.poll(() => screen.text('.cluster-state')).toBe('Going back…');
 });
+
+test.each(
+  [
+    undefined,
+    'became-leader',
+    { event: 'became-leader' },
+    [null],
+    [{ type: 'became-leader' }],
+    [{ event: 'elected' }],
+    [{ event: 'applied', index: '7' }],
+    Array.from({ length: 21 }, () => ({ event: 'applied' })),
+  ].map((given) => ({ given })),
+)('malformed breakpoints get one error, and the earlier ones stay (%#)', async ({ given }) => {
+  const { control } = screen;
+  await control.setBreakpoints([{ event: 'became-leader' }]);
+  await expect(control.setBreakpoints(given as never)).rejects.toThrow(/breakpoints.* Example: /i);
+  expect((await control.status()).clock.breakpoints).toEqual([{ event: 'became-leader' }]);
+});
+
+test('an action of a script that leaves out its nodes or links applies to all', async () => {
+  const { control } = screen;
+  await act(() => control.isolate('n1'));
+  await act(() => control.act({ type: 'heal' } as never));
+  await act(() => control.act({ type: 'set-timing', heartbeatMs: 20 } as never));
+  await screen.playTo(2_000);
+  const { cuts, machines } = screen.playground.store.getState().view.world;
+  expect([cuts.size, machines['n5']?.timing.heartbeatMs]).toEqual([0, 20]);
+});

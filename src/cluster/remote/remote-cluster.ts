@@ -18,8 +18,8 @@ import {
   leaderOf,
   momentOf,
   NO_LEADER_TO_CHANGE,
-  requireBreakpoints,
 } from '../cluster-control.ts';
+import { parseBreakpoints } from '../parse-breakpoints.ts';
 import { statusOf } from '../cluster-status.ts';
 import { RequestIds, type Undoable, UndoStack } from '../run/action-log.ts';
 import type { FrameSource } from '../run/clock.ts';
@@ -178,8 +178,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   }
 
   async setBreakpoints(breakpoints: readonly Breakpoint[]): Promise<void> {
-    requireBreakpoints(breakpoints);
-    this.#open.view.breakpoints = breakpoints;
+    this.#open.view.breakpoints = parseBreakpoints(breakpoints);
     this.emitClock();
   }
 

@@ -16,7 +16,6 @@ import {
   loadChunk,
   type LoadOptions,
   momentOf,
-  requireBreakpoints,
   requireSpeed,
 } from '../cluster-control.ts';
 import type { RequestIds, Undoable, UndoStack } from './action-log.ts';
@@ -110,8 +109,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   }
 
   async setBreakpoints(breakpoints: readonly Breakpoint[]): Promise<void> {
-    requireBreakpoints(breakpoints);
-    this.#loop.breakpoints = structuredClone(breakpoints);
+    const { parseBreakpoints } = await loadChunk(import('../parse-breakpoints.ts'));
+    this.#loop.breakpoints = parseBreakpoints(breakpoints);
     this.emitClock();
   }
 

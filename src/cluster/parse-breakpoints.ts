@@ -1,0 +1,27 @@
+import * as v from 'valibot';
+import { type Breakpoint, MAX_BREAKPOINTS } from '../timeline/breakpoint.ts';
+import { eventTypeSchema } from '../timeline/event-schema.ts';
+import { actorName, whole } from '../timeline/message-schema.ts';
+import { faultOf } from '../timeline/run-schema.ts';
+import { ClusterError } from './cluster-control.ts';
+
+const schema = v.pipe(
+  v.array(
+    v.strictObject(
+      { event: eventTypeSchema, actor: v.exactOptional(actorName), index: v.exactOptional(whole) },
+      'must be an object with an event, and optionally an actor and an index',
+    ),
+    'must be an array',
+  ),
+  v.maxLength(MAX_BREAKPOINTS, `must have at most ${MAX_BREAKPOINTS} items`),
+);
+
+/** Returns a copy of the breakpoints from a script, or throws a {@link ClusterError}. */
+export function parseBreakpoints(given: unknown): readonly Breakpoint[] {
+  const parsed = v.safeParse(schema, given, { abortEarly: true });
+  if (parsed.success) return parsed.output;
+  const fault = faultOf(parsed.issues, 'The list');
+  throw new ClusterError(
+    `The breakpoints did not change. ${fault} Example: [{ event: 'became-leader', actor: 'n3' }].`,
+  );
+}
