@@ -165,6 +165,56 @@ describe('In a first lesson', () => {
     }
   });
 
+  it.each([1440, 1024, 390])(
+    'no control moves for a warning or a load, and no label is cut at %i px',
+    async (width) => {
+      const { page } = await openPlayground({ viewport: { width, height: 800 } });
+      await stopClock(page);
+      const placesOf = (selector: string) =>
+        page.locator(selector).evaluateAll((all) => all.map((one) => one.getBoundingClientRect().y));
+      await page.locator('.faults [aria-haspopup]', { hasText: 'Timeouts…' }).click();
+      await page.getByLabel('Election timeout, from').fill('200');
+      const fields = await placesOf('.popover :is(input, button)');
+      await page.getByLabel('Election timeout, from').fill('299');
+      const [form, set] = await Promise.all(
+        ['.popover', '.popover [type=submit]'].map((one) => page.locator(one).boundingBox()),
+      );
+      expect.soft((set?.y ?? 0) + (set?.height ?? 0)).toBeLessThan((form?.y ?? 0) + (form?.height ?? 0));
+      const warning = page.locator('.popover .warning');
+      expect.soft(await warning.evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
+      expect.soft(await placesOf('.popover :is(input, button)')).toEqual(fields);
+      await page.keyboard.press('Escape');
+
+      if (width < 820) await page.getByRole('tab', { name: 'Client' }).click();
+      await page.getByRole('switch', { name: 'Load' }).scrollIntoViewIfNeeded();
+      const buttons = await placesOf('.quick button, .load button');
+      await page.getByRole('switch', { name: 'Load' }).click();
+      const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+      await page.evaluate((id) => whitewater.kill(id), leader);
+      await page.evaluate(() => whitewater.advanceTo(6_001));
+      await page
+        .locator('.ticks > span', { hasText: /^[4-6] s/ })
+        .first()
+        .waitFor();
+      expect.soft(await placesOf('.quick button, .load button')).toEqual(buttons);
+      const overflowOf = (selector: string) =>
+        page.locator(selector).evaluate((box) => box.scrollWidth - box.clientWidth);
+      await page.locator('.load-strip .failed', { hasText: 'unconfirmed' }).evaluate((label) => {
+        label.textContent = '1,000 unconfirmed';
+      });
+      expect.soft(await overflowOf('.load-strip figcaption')).toBe(0);
+      expect.soft(await page.locator(`.stage [data-node=${leader}]`).textContent()).toContain('down');
+    },
+  );
+
+  it('the last time label of the scrubber does not pass the end of the track', async () => {
+    const { page } = await openPlayground({ viewport: { width: 1024, height: 768 } });
+    await stopClock(page);
+    await page.evaluate(() => whitewater.advanceTo(1_801));
+    await page.locator('.ticks > span', { hasText: '1,600 ms' }).waitFor();
+    expect(await page.locator('.scrubber .track').evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
+  });
+
   it('the focus that returns from the menu of a message opens no tooltip', async () => {
     const { page } = await openPlayground({ viewport: wide });
     await stopClock(page);

@@ -64,6 +64,10 @@ export function numbersOf(form: HTMLFormElement): (name: string) => number | und
 
 const MAX_MS = 60_000;
 
+const TIMING_NOTE =
+  'A follower starts an election if it hears no leader for a random time in this range. ' +
+  'A shorter timeout shortens an outage, but delayed heartbeats then start more elections (§5.2).';
+
 interface TimingFieldsProps {
   readonly initial: Timing;
   /** False if they are for a single node. */
@@ -107,11 +111,9 @@ export function TimingFields({ initial, isShared = true }: TimingFieldsProps) {
         step={1}
       />
       <NumberField name="heartbeat" label="Heartbeat every (ms)" initial={heartbeatMs} min={1} max={MAX_MS} step={1} />
-      {warning !== undefined && (
-        <p className="warning" role="status">
-          {warning}
-        </p>
-      )}
+      <p className={warning === undefined ? 'timing-note' : 'timing-note warning'} role="status">
+        {warning ?? TIMING_NOTE}
+      </p>
     </div>
   );
 }

@@ -46,9 +46,10 @@ export function ClientPanel() {
         ask={(operation) => run({ type: 'operation', operation })}
         refuse={(text) => say({ tone: 'problem', text })}
       />
-      <LoadControl />
-      <LoadStrip />
       <QuickActions run={run} showHelp={() => setHelp({ topic: undefined })} />
+      <LoadControl />
+      {/* Below all controls, because it appears with the first load. */}
+      <LoadStrip />
       {help === undefined ? (
         <RequestList />
       ) : (

@@ -355,6 +355,8 @@ function spaced<Mark>(
 
 /** The least distance between two labels of the axis. */
 const TICK_PX = 60;
+/** The greatest width of a character of a label. */
+const CHARACTER_PX = 8;
 
 const units = [
   { us: 3_600_000_000, name: 'h' },
@@ -363,7 +365,7 @@ const units = [
   { us: 1_000, name: 'ms' },
 ] as const;
 
-/** Round moments for the axis, with their units. */
+/** Round moments for the axis, with their units. A label that would pass the end is left out. */
 function ticksOf(
   { fromUs, toUs }: Range,
   count: number,
@@ -375,7 +377,8 @@ function ticksOf(
   const every = Math.ceil(TICK_PX / (toPx(ticks[1] ?? 0) - toPx(ticks[0] ?? 0)));
   return ticks
     .filter((_, place) => place % every === 0)
-    .map((value) => ({ atUs: value * unit.us, label: `${countOf(value)} ${unit.name}` }));
+    .map((value) => ({ atUs: value * unit.us, label: `${countOf(value)} ${unit.name}` }))
+    .filter(({ atUs, label }) => toPx(atUs / unit.us) + (label.length * CHARACTER_PX) / 2 <= widthPx + INSET_PX);
 }
 
 function stepsOver({ fromUs, toUs }: Range): ScaleLinear<number, number> {

@@ -221,6 +221,7 @@ function NodeLabel({ scene: { labels, nodes, nodeRadius }, place, status, commit
   const [right, up] = [Math.sin(place.angle), Math.cos(place.angle)];
   const isSmall = nodeRadius < SMALL_RADIUS;
   const isCrowded = nodes.length > CROWDED;
+  const isAlwaysNamed = status === 'leader' || status === 'down';
   if (!isSmall && fitsLabelBeside(place.angle) && (labels === 'beside' || (isCrowded && labels === 'above-below'))) {
     const x = Math.sign(right) * (nodeRadius + 24);
     return (
@@ -247,9 +248,9 @@ function NodeLabel({ scene: { labels, nodes, nodeRadius }, place, status, commit
     return (
       <text textAnchor={!isBeside ? 'middle' : right > 0 ? 'start' : 'end'} x={x} y={-up * far + 4}>
         <tspan className={isSmall ? 'node-name small' : 'node-name'}>{place.id}</tspan>
-        {status === 'leader' && (
+        {isAlwaysNamed && (
           <tspan className="node-role" x={x} dy={up > 0.5 ? -16 : 14}>
-            leader
+            {status}
           </tspan>
         )}
       </text>
@@ -265,12 +266,12 @@ function NodeLabel({ scene: { labels, nodes, nodeRadius }, place, status, commit
       y={up > -0.1 ? -far : far + 10}
     >
       <tspan className="node-name">{place.id}</tspan>
-      {(labels !== 'short' || status === 'leader') && (
+      {(labels !== 'short' || isAlwaysNamed) && (
         <tspan className="node-role" dx={5}>
           {commit === '' || labels === 'short' ? status : `${status},`}
         </tspan>
       )}
-      {(labels !== 'short' || status !== 'leader') && (
+      {(labels !== 'short' || !isAlwaysNamed) && (
         <tspan className="node-commit" dx={5}>
           {commit}
         </tspan>
