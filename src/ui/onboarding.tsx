@@ -154,10 +154,22 @@ function Explanation({
     }
     return stage.type === 'done' ? stage.outcome : explainStep(id, view, config);
   });
+  const [start = '', line, end] = text.split(/(x=7 on \d+)/);
   return (
     <>
       <p>
-        <ExplainedText text={text} />
+        <ExplainedText text={start} />
+        {line !== undefined && (
+          <button
+            type="button"
+            className="suggested-line"
+            title="Put it into the command line"
+            onClick={() => actions.draft(line)}
+          >
+            {line}
+          </button>
+        )}
+        {end}
       </p>
       {change !== undefined && <WatchAgain change={change} />}
       {id === 'split' && isSplit && stage.type === 'running' && (
@@ -224,6 +236,11 @@ function useStages(): Progress {
       }
       if (after === before) return;
       const stages = advanceStages(now.stages, before, after);
+      // The outcome of a split speaks of the nodes that ran then.
+      if (now.last === 'split' && now.stages.split.type === 'done' && after.world.machines !== before.world.machines) {
+        now = { ...now, last: undefined };
+        setProgress(now);
+      }
       before = after;
       // React would keep every update that changes nothing, with its views, until the next one that does.
       if (stages === now.stages) return;

@@ -123,3 +123,26 @@ test('the outcome of an election disappears when its winner no longer leads', as
   expect(outcome()).not.toContain('was elected');
   expect(doneTitles()).toEqual(['Kill the leader']);
 });
+
+test('the outcome of a split is no longer shown after a node is killed and revived', async () => {
+  const { control } = screen;
+  await act(() => control.isolate('n1'));
+  await screen.playTo(2_000);
+  await act(() => control.heal());
+  await screen.playTo(4_000);
+  expect(outcome()).toContain('Healed');
+  const follower = (await control.status()).leader === 'n1' ? 'n2' : 'n1';
+  await act(() => control.kill(follower));
+  await screen.playTo(4_500);
+  await act(() => control.revive(follower));
+  await screen.playTo(5_000);
+  expect(outcome()).not.toContain('Healed');
+});
+
+test('a click on the suggested write puts it into the command line', async () => {
+  const { leader = '' } = await screen.control.status();
+  await act(() => screen.control.isolate(leader));
+  await screen.playTo(3_000);
+  await screen.click(screen.root.querySelector('.suggested-line'));
+  expect(screen.playground.store.getState().draft).toBe(`x=7 on ${leader.slice(1)}`);
+});
