@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { experiments, type LabCase, playSample, runOfSample } from '../../src/sim/lab/experiments.ts';
-import { summarize } from '../../src/sim/lab/summary.ts';
+import { explainDashes, summarize } from '../../src/sim/lab/summary.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 
 /** The network of the thesis' experiment was slow: with 0.5 ms, candidates of 150 to 155 ms would seldom split the vote. */
@@ -13,6 +13,17 @@ function measure(one: LabCase | undefined, seeds: number) {
 }
 
 describe('The lab', () => {
+  it('says why a row has no times, but not before it is measured', () => {
+    const row = { type: 'failover', series: '1–5 ms', tookMs: [], withoutLeader: 3 } as const;
+    expect(explainDashes([row])).toMatch(/^With 1–5 ms no leader was elected within 10 s/);
+    expect(
+      explainDashes([
+        { ...row, withoutLeader: 0 },
+        { ...row, tookMs: [80] },
+      ]),
+    ).toBeUndefined();
+  });
+
   it('says that the heartbeat interval is that of the experiment', () => {
     expect(experiments.timeouts.remark).toContain('In this experiment, heartbeats come twice');
   });

@@ -15,7 +15,7 @@ export {
   SEEDS,
   settingsOf,
 } from '../../sim/lab/experiments.ts';
-export { csvOf, summarize, type Summary, tableOf } from '../../sim/lab/summary.ts';
+export { csvOf, explainDashes, summarize, type Summary, tableOf } from '../../sim/lab/summary.ts';
 
 /** Two, because the cluster on the page needs the other processors. */
 const WORKERS = 2;

@@ -1,4 +1,6 @@
+import { listed } from '../../timeline/words.ts';
 import type { LabCase, LabSample } from './experiments.ts';
+import { LIMIT_US } from './failover.ts';
 import { quantile } from './load.ts';
 
 /** The results of a case so far. Times are virtual milliseconds. */
@@ -61,6 +63,18 @@ export function tableOf(summaries: readonly Summary[], xTitle = 'x'): readonly (
       ? ['series', xTitle, 'requests/s', 'p50 ms', 'p99 ms']
       : ['series', 'crashes', 'median ms', 'p90 ms', 'p99 ms', 'worst ms', 'no leader'];
   return [head, ...rows];
+}
+
+/** Says why rows of the table have no times. Undefined if all measured rows have them. */
+export function explainDashes(summaries: readonly Summary[]): string | undefined {
+  const names = summaries.flatMap((one) =>
+    one.type === 'failover' && one.tookMs.length === 0 && one.withoutLeader > 0 ? one.series : [],
+  );
+  if (names.length === 0) return undefined;
+  return (
+    `With ${listed(names)} no leader was elected within ${LIMIT_US / 1_000_000} s. ` +
+    'Elections fail if the timeout runs out before the votes are stored and returned (§5.6).'
+  );
 }
 
 function shown(value: number | undefined): string {

@@ -3,6 +3,7 @@ import { useStore } from 'zustand';
 import { Button } from '../button.tsx';
 import {
   csvOf,
+  explainDashes,
   type Experiment,
   type ExperimentName,
   experimentNames,
@@ -270,6 +271,7 @@ function Results({ session, close }: { readonly session: LabSession; readonly cl
         </p>
       )}
       <ResultTable table={table} summaries={summaries} samples={samples} onOpen={open} />
+      <p className="lead">{explainDashes(summaries)}</p>
       <div className="form-buttons">
         <Button look="quiet" onClick={() => save('png')}>
           Save PNG
