@@ -116,13 +116,19 @@ const replication = {
     `${node} installs ${from}'s snapshot up to index ${index} and ${keepsLog ? 'keeps the entries after it' : 'discards its log'}`,
 } satisfies Partial<EventTexts>;
 
+/** `c1's`. Undefined if the id names the client itself, as those of a load do. */
+function ownerOf(client: string, requestId: string): string | undefined {
+  return requestId.startsWith(`${client}.`) ? undefined : `${client}'s`;
+}
+
 const client = {
   'request-submitted': ({ requestId, operation }, id) => `${id} submits ${requestId}: ${describeOperation(operation)}`,
   'request-attempted': ({ requestId, node, attempt, reason }, id) =>
     `${id} sends ${requestId} to ${node}${describeRetry(attempt, reason)}`,
   'request-ended': ({ requestId, outcome }, id) =>
-    `${id}'s ${requestId} ${outcome.type === 'unknown' ? 'is ' : ''}${describeRequestOutcome(outcome)}`,
-  'request-forwarded': ({ client, requestId, to }, node) => `${node} forwards ${client}'s ${requestId} to ${to}`,
+    `${ownerOf(id, requestId) ?? 'Request'} ${requestId} ${outcome.type === 'unknown' ? 'is ' : ''}${describeRequestOutcome(outcome)}`,
+  'request-forwarded': ({ client, requestId, to }, node) =>
+    `${node} forwards ${ownerOf(client, requestId) ?? 'request'} ${requestId} to ${to}`,
   'session-requested': ({ node, attempt, reason }, id) =>
     `${id} asks ${node} to open a session${describeRetry(attempt, reason)}`,
   'session-opened': ({ session }, id) => `${id} has session ${session}, named after the entry that opened it`,

@@ -238,7 +238,7 @@ function paletteItems({ view, clock, cursor, timeline, playback }: Playground): 
     ...view.world.nodes.flatMap((node) =>
       withLimits(nodeActions(view, node).flat(), clock).flatMap((entry) =>
         entry.type === 'item'
-          ? [actionItem(node, `${entry.label}${prepositions[entry.label] ?? ''} ${node}`, entry)]
+          ? [actionItem(node, `${labelsBeforeNode[entry.label] ?? entry.label} ${node}`, entry)]
           : entry.items.map((item) => actionItem(node, `${node}: ${entry.label}, ${item.label}`, item)),
       ),
     ),
@@ -256,8 +256,11 @@ function paletteItems({ view, clock, cursor, timeline, playback }: Playground): 
   ];
 }
 
-/** Between an action and the name of its node. */
-const prepositions: Readonly<Record<string, string>> = { 'Transfer leadership': ' to', 'Heal cuts': ' of' };
+/** The labels that change when the name of a node follows. */
+const labelsBeforeNode: Readonly<Record<string, string>> = {
+  'Transfer leadership here': 'Transfer leadership to',
+  'Heal cuts': 'Heal cuts of',
+};
 
 function actionItem(group: string, label: string, { action, reason, risk }: ActionItem): PaletteItem {
   return { label, group: risk ?? group, run: ({ actions }) => actions.act(action), reason };

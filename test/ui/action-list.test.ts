@@ -22,7 +22,7 @@ function itemOf(view: View, node: string, label: string): ActionItem | undefined
   const entries = nodeActions(view, node).flat();
   return entries.find((entry): entry is ActionItem => entry.type === 'item' && entry.label === label);
 }
-const transferTo = (view: View, node: string) => itemOf(view, node, 'Transfer leadership');
+const transferTo = (view: View, node: string) => itemOf(view, node, 'Transfer leadership here');
 
 describe('The menu of a node', () => {
   it('transfers leadership from the current leader to the node', () => {

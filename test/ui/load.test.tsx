@@ -1,6 +1,7 @@
 // @vitest-environment happy-dom
 import { afterEach, expect, test } from 'vitest';
 import { leaderOf } from '../../src/cluster/cluster-control.ts';
+import { describe } from '../../src/timeline/describe.ts';
 import { ClientPanel } from '../../src/ui/panels/client-panel.tsx';
 import { LogsPanel } from '../../src/ui/panels/logs-panel.tsx';
 import { TimelinePanel } from '../../src/ui/panels/timeline-panel.tsx';
@@ -53,4 +54,9 @@ test('under load the logs follow the committed entries, and say where a shorter 
   expect(drawn.text(`[data-node=${follower}] .log-end`)).toMatch(/ends at index \d+/);
   await drawn.click(drawn.root.querySelector('.log-newer'));
   expect(countCommitted()).toBe(0);
+});
+
+test('the events of a load do not name the client twice', () => {
+  const event = { type: 'request-ended', requestId: 'c109.1.11', outcome: { type: 'failed', reason: 'No.' } } as const;
+  expect(describe({ atUs: 0, actor: 'c109', event }).text).toMatch(/^Request c109\.1\.11 /);
 });

@@ -190,6 +190,9 @@ describe('the state', () => {
     const drawn = await withKey(<StatePanel />);
     expect(drawn.text('.panel-foot')).toBe('All 5 running nodes agree on 1 key.');
     expect(texts(drawn.root.querySelectorAll('.state-row .state-cell'))).toEqual(['5', '5', '5', '5', '5']);
+    for (const node of ['n1', 'n2', 'n3']) await drawn.control.kill(node);
+    await drawn.frame();
+    expect(drawn.text('.panel-foot')).toMatch(/^Both running nodes agree/);
   });
 
   test('shows only the keys that start with the text in the head of the column', async () => {

@@ -63,7 +63,7 @@ export function itemOfKey(view: View, node: NodeId, key: string, limits: Limits)
 
 function transferItem(view: View, node: NodeId): ActionItem {
   const leader = leaderOf(view);
-  const item = actionItem(view, 'Transfer leadership', { type: 'transfer', from: leader ?? node, to: node }, 'L');
+  const item = actionItem(view, 'Transfer leadership here', { type: 'transfer', from: leader ?? node, to: node }, 'L');
   if (leader === undefined) return { ...item, reason: NO_LEADER_TO_TRANSFER };
   if (leader === node) {
     return { ...item, reason: `${node} is the leader already. Choose this on the node that should lead.` };

@@ -186,7 +186,7 @@ function summaryOf({ keys, reference, differing }: StoreRows, view: View): strin
     if (keys.length === 0) return `All stores are empty.${also}`;
     return running === 1
       ? `${pluralize(keys.length, 'key')}.${also}`
-      : `All ${running} running nodes agree on ${pluralize(keys.length, 'key')}.${also}`;
+      : `${running === 2 ? 'Both' : `All ${running}`} running nodes agree on ${pluralize(keys.length, 'key')}.${also}`;
   }
   const counts = [...new Set(differing.map(({ keys: count }) => count))].sort((one, other) => one - other);
   const who = counts.map((count) => {
