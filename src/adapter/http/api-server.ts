@@ -163,7 +163,7 @@ export class ApiServer {
  */
 const MAX_PIPELINED_REQUESTS = 16;
 
-/** TLS 1.2 signs its first answer and renegotiates without an event that the throttle could count. */
+/** TLS 1.2 can renegotiate, which would escape the limit of a handshake's size. */
 const minVersion = 'TLSv1.3';
 
 const headerFields = Object.entries(defaultHeaders);

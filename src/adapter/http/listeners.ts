@@ -12,7 +12,7 @@ import { Server as SecureServer } from 'node:tls';
 import { TransientMap } from '../../kv/clerk-request.ts';
 import type { HostPort } from '../config/cluster-config.ts';
 import { defaultHeaders, Problem, refuseUpgrade } from './problem.ts';
-import { ConnectionThrottle, nameOf, parseThroughStream } from './throttle.ts';
+import { ConnectionThrottle, parseThroughStream, tcpSocketOf } from './throttle.ts';
 
 /** TCP keep-alive finds connections whose other end is gone. */
 export const socketSettings = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };
@@ -63,10 +63,10 @@ export const MAX_IDLE_CONNECTIONS = 64;
  */
 export class ConnectionLimiter {
   readonly #limit: number;
-  /** Connections without a place, the longest idle first. */
-  readonly #idle = new TransientMap<string, Socket>();
+  /** The TCP sockets of the connections without a place, the longest idle first. */
+  readonly #idle = new TransientMap<Socket, true>();
   /** Requests in progress on each connection with a place. A WebSocket is a request without an end. */
-  readonly #busy = new TransientMap<string, number>();
+  readonly #busy = new TransientMap<Socket, number>();
   readonly #throttle = new ConnectionThrottle();
 
   constructor(limit: number) {
@@ -82,12 +82,8 @@ export class ConnectionLimiter {
   watch(server: HttpServer): void {
     // TLS servers emit this event too, before the TLS handshake.
     server.on('connection', (socket: Socket) => {
-      const name = nameOf(socket);
-      this.#idle.set(name, socket);
-      socket.on('close', () => {
-        this.#idle.delete(name);
-        this.#busy.delete(name);
-      });
+      this.#idle.set(socket, true);
+      socket.on('close', () => this.#forget(socket));
       this.#closeIdle();
     });
     this.#throttle.watch(server);
@@ -96,39 +92,43 @@ export class ConnectionLimiter {
   /** Counts a request until its response is closed. Returns false if the limit is reached. */
   take({ socket }: IncomingMessage, response: ServerResponse): boolean {
     if (socket.destroyed) return true;
-    if (!this.#occupy(socket)) return false;
+    if (!this.takeSocket({ socket })) return false;
     response.on('close', () => this.release({ socket }));
     return true;
   }
 
   /** Counts a WebSocket, or a request until {@link release}. Returns false if the limit is reached. */
   takeSocket({ socket }: Pick<IncomingMessage, 'socket'>): boolean {
-    return socket.destroyed || this.#occupy(socket);
+    return socket.destroyed || this.#occupy(tcpSocketOf(socket));
   }
 
   /** A request has ended. */
-  release({ socket }: Pick<IncomingMessage, 'socket'>): void {
-    const name = nameOf(socket);
-    const others = (this.#busy.get(name) ?? 0) - 1;
-    if (others > 0) this.#busy.set(name, others);
-    else if (this.#busy.delete(name) && !socket.destroyed) this.#idle.set(name, socket);
+  release(request: Pick<IncomingMessage, 'socket'>): void {
+    const socket = tcpSocketOf(request.socket);
+    const others = (this.#busy.get(socket) ?? 0) - 1;
+    if (others > 0) this.#busy.set(socket, others);
+    else if (this.#busy.delete(socket) && !socket.destroyed) this.#idle.set(socket, true);
   }
 
   /** Counts the connection of a peer no longer, once its handshake has succeeded. */
-  exempt({ socket }: IncomingMessage): void {
+  exempt(request: IncomingMessage): void {
+    const socket = tcpSocketOf(request.socket);
     this.#throttle.lift(socket);
-    const name = nameOf(socket);
-    this.#idle.delete(name);
-    this.#busy.delete(name);
+    this.#forget(socket);
+  }
+
+  #forget(socket: Socket): void {
+    this.#idle.delete(socket);
+    this.#busy.delete(socket);
   }
 
   #occupy(socket: Socket): boolean {
+    if (socket.destroyed) return true;
     this.#throttle.lift(socket);
-    const name = nameOf(socket);
-    const others = this.#busy.get(name);
+    const others = this.#busy.get(socket);
     if (others === undefined && this.#busy.size >= this.#limit) return false;
-    this.#busy.set(name, (others ?? 0) + 1);
-    this.#idle.delete(name);
+    this.#busy.set(socket, (others ?? 0) + 1);
+    this.#idle.delete(socket);
     this.#closeIdle();
     return true;
   }
@@ -136,9 +136,9 @@ export class ConnectionLimiter {
   #closeIdle(): void {
     const maxIdle = Math.max(this.#limit - this.#busy.size, Math.min(MAX_IDLE_CONNECTIONS, this.#limit));
     if (this.#idle.size <= maxIdle) return;
-    for (const [name, socket] of this.#idle) {
+    for (const [socket] of this.#idle) {
       if (this.#idle.size <= maxIdle) return;
-      this.#idle.delete(name);
+      this.#idle.delete(socket);
       socket.destroy();
     }
   }

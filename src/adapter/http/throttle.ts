@@ -1,28 +1,38 @@
 import type { ServerResponse } from 'node:http';
 import type { Server, Socket } from 'node:net';
-import { Server as SecureServer, TLSSocket } from 'node:tls';
+import { Duplex } from 'node:stream';
+import { Server as SecureServer, type TLSSocket } from 'node:tls';
 import type { WebSocket } from 'ws';
 import { isRecord } from '../../kv/limits.ts';
 import { Problem } from './problem.ts';
 
 // Node.js reads all connections that have data before it runs a timer. A burst on many of them would delay heartbeats, and cause an election.
 
-/** Spreads costly work over turns of the event loop, so that the node works in between. A connection has at most one place in a queue. */
+/** Work that takes this long uses up a turn, whatever it reports. */
+const TURN_MS = 5;
+/** After a much longer turn, the queue rests for as long as the turn took, up to this limit. A write needs several turns. */
+const MAX_REST_MS = 100;
+
+/**
+ * Spreads costly work over turns of the event loop, so that the node works in between. A connection has at most one place in a queue.
+ * Groups, such as the addresses of clients, take turns.
+ */
 export class TurnQueue {
-  readonly #waiting: (() => number)[] = [];
+  readonly #waiting = new Map<string | undefined, (() => number)[]>();
   /** The part of the current turn that is used. */
   #used = 0;
+  #usedMs = 0;
   #isNextTurnPlanned = false;
 
   /** Does the work now, or in a later turn if this one is used up. The work returns the part of a turn that it has used. */
-  run(work: () => number): void {
-    this.#waiting.push(work);
+  run(work: () => number, group?: string): void {
+    this.defer(work, group);
     this.#runWaiting();
   }
 
   /** Lets running work continue after all other work. */
-  defer(work: () => number): void {
-    this.#waiting.push(work);
+  defer(work: () => number, group?: string): void {
+    if (this.#waiting.get(group)?.push(work) === undefined) this.#waiting.set(group, [work]);
   }
 
   /** Gives a request a turn of its own. Rejects with a Problem if the client has gone by then. */
@@ -37,17 +47,24 @@ export class TurnQueue {
   }
 
   #runWaiting(): void {
-    while (this.#used < 1) {
-      const work = this.#waiting.shift();
-      if (work === undefined) return;
+    for (const [group, works] of this.#waiting) {
+      if (this.#used >= 1) return;
+      const work = works.shift();
+      this.#waiting.delete(group);
+      if (works.length > 0) this.#waiting.set(group, works);
       if (!this.#isNextTurnPlanned) setImmediate(() => this.#startTurn());
       this.#isNextTurnPlanned = true;
-      const share = work();
-      this.#used += share;
+      const startedMs = performance.now();
+      const share = work?.() ?? 0;
+      this.#usedMs += performance.now() - startedMs;
+      this.#used = Math.max(this.#used + share, this.#usedMs / TURN_MS);
     }
   }
 
   #startTurn(): void {
+    const restMs = Math.min(this.#usedMs, MAX_REST_MS);
+    this.#usedMs = 0;
+    if (restMs > 4 * TURN_MS) return void setTimeout(() => this.#startTurn(), restMs);
     this.#used = 0;
     this.#isNextTurnPlanned = false;
     this.#runWaiting();
@@ -97,83 +114,52 @@ const PARSED_TURN_BYTES = 16_384;
 const READ_OVERHEAD_BYTES = 512;
 /** They take turns with slices of this size, so that `/health` and the first requests of clients do not wait behind long reads. */
 const SLICE_BYTES = 2_048;
-/** The most steps of TLS in one turn. A handshake has up to six, and each record is one. */
-const MAX_TLS_STEPS = 48;
-/** An unauthenticated connection has no reason to compute many more secrets than those of its handshake. */
-const MAX_SECRETS = 12;
 
 /** Gives unauthenticated connections only a part of each turn, whichever protocol they speak. */
 export class ConnectionThrottle {
-  /** The TCP sockets of the unauthenticated connections, by {@link nameOf}. */
-  readonly #sockets = new Map<string, Socket>();
   readonly #reads = new TurnQueue();
-  #tlsSteps = 0;
+  /** The TCP sockets of connections that have proved who they are. */
+  readonly #lifted = new WeakSet<Socket>();
 
   watch(server: Server): void {
-    const isSecure = server instanceof SecureServer;
-    server.on('connection', (socket: Socket) => {
-      const name = nameOf(socket);
-      this.#sockets.set(name, socket);
-      socket.on('close', () => this.#sockets.delete(name));
-    });
-    server.on(isSecure ? 'secureConnection' : 'connection', (socket: Socket) => this.#throttleReads(socket, isSecure));
-    // `keylog` reports each secret that TLS has computed.
-    const secrets = new WeakMap<Socket, number>();
-    server.on('keylog', (_line: Buffer, socket: Socket) => {
-      const count = (secrets.get(socket) ?? 0) + 1;
-      secrets.set(socket, count);
-      if (count > MAX_SECRETS && this.#sockets.has(nameOf(socket))) socket.destroy();
-    });
-    for (const event of ['keylog', 'secureConnection', 'tlsClientError']) server.on(event, () => this.countTlsStep());
+    server.on('connection', (socket: Socket) => this.#throttleReads(socket));
+    if (server instanceof SecureServer) decryptThroughStream(server);
   }
 
   /** The connection has proved who it is. */
   lift(socket: Socket): void {
-    this.#sockets.delete(nameOf(socket));
+    this.#lifted.add(socket);
   }
 
-  /** TLS works before any queue sees the data. So after the last step of a turn, no unauthenticated connection is read in it. */
-  countTlsStep(): void {
-    if (this.#tlsSteps === 0) setImmediate(() => (this.#tlsSteps = 0));
-    this.#tlsSteps += 1;
-    if (this.#tlsSteps !== MAX_TLS_STEPS) return;
-    const stopped = [...this.#sockets.values()];
-    for (const socket of stopped) callIfReading(socket, 'readStop');
-    setImmediate(() => {
-      for (const socket of stopped) callIfReading(socket, 'readStart');
-    });
-  }
-
-  #throttleReads(socket: Socket, isSecure: boolean): void {
-    const name = nameOf(socket);
-    // Its TCP socket has gone, and has no address any more.
-    if (!this.#sockets.has(name)) return void socket.destroy();
+  #throttleReads(socket: Socket): void {
+    const address = socket.remoteAddress;
     const push = socket.push.bind(socket);
     const read = socket._read.bind(socket);
-    /** The rest of one read, which has a chunk for each TLS record. */
-    let waiting: Buffer[] = [];
+    /** The rest of one read. */
+    let waiting: Buffer | undefined;
     let hasEnded = false;
     const pushSlice = (): number => {
-      const [first] = waiting;
-      if (first === undefined || socket.destroyed) return 0;
-      const data = waiting.length === 1 ? first : Buffer.concat(waiting);
-      const slice = this.#sockets.has(name) ? data.subarray(0, SLICE_BYTES) : data;
-      waiting = slice.length < data.length ? [data.subarray(slice.length)] : [];
-      if (waiting.length > 0) this.#reads.defer(pushSlice);
+      if (waiting === undefined || socket.destroyed) return 0;
+      const slice = this.#lifted.has(socket) ? waiting : waiting.subarray(0, SLICE_BYTES);
+      waiting = slice.length < waiting.length ? waiting.subarray(slice.length) : undefined;
+      if (waiting !== undefined) this.#reads.defer(pushSlice, address);
       push(slice);
-      if (hasEnded && waiting.length === 0) push(null);
+      if (hasEnded && waiting === undefined) push(null);
       return (Math.min(slice.length, SLICE_BYTES) + READ_OVERHEAD_BYTES) / PARSED_TURN_BYTES;
     };
     // After false, the socket reads nothing until the stream asks for more with `_read`.
     socket.push = (data: Buffer | null): boolean => {
-      if (waiting.length === 0 && (data === null || !this.#sockets.has(name))) return push(data);
-      if (isSecure) this.countTlsStep();
+      if (waiting === undefined && (data === null || this.#lifted.has(socket))) return push(data);
       if (data === null) hasEnded = true;
-      else if (waiting.push(data) === 1) this.#reads.run(pushSlice);
+      else if (waiting !== undefined) waiting = Buffer.concat([waiting, data]);
+      else {
+        waiting = data;
+        this.#reads.run(pushSlice, address);
+      }
       return false;
     };
     socket._read = (size): void => {
-      if (waiting.length === 0) read(size);
+      if (waiting === undefined) read(size);
     };
     parseThroughStream(socket);
   }
@@ -185,28 +171,69 @@ export function parseThroughStream(socket: Socket): void {
   socket.on('data', listener).off('data', listener);
 }
 
-/** TLS reads past the stream of its TCP socket, so `pause` has no effect. `reading` tells whether the TLS socket wants data. */
-function callIfReading(socket: Socket, name: 'readStop' | 'readStart'): void {
-  const handle: unknown = Reflect.get(socket, '_handle');
-  if (!isRecord(handle) || handle['reading'] !== true) return;
-  if (typeof handle[name] === 'function') Reflect.apply(handle[name], handle, []);
+/**
+ * The most bytes that a client may send in its TLS handshake. That is enough for a chain of four certificates. Node.js verifies all
+ * signatures of a chain in one step, even if no known authority has signed it.
+ */
+export const MAX_HANDSHAKE_BYTES = 12_288;
+
+/** The encrypted data of a TCP socket. Given the socket itself, TLS would read past its stream. */
+class EncryptedStream extends Duplex {
+  readonly socket: Socket;
+  handshakeBytes: number | undefined = 0;
+
+  constructor(socket: Socket) {
+    super({ allowHalfOpen: false });
+    this.socket = socket;
+    socket.on('data', (data: Buffer) => {
+      if (this.handshakeBytes !== undefined) this.handshakeBytes += data.length;
+      if ((this.handshakeBytes ?? 0) > MAX_HANDSHAKE_BYTES) this.destroy();
+      else if (!this.push(data)) socket.pause();
+    });
+    socket.on('end', () => this.push(null));
+    for (const event of ['error', 'close']) socket.on(event, () => this.destroy());
+  }
+
+  override _read(): void {
+    this.socket.resume();
+  }
+
+  override _write(data: Buffer, _encoding: string, done: () => void): void {
+    // A failed write closes the socket.
+    this.socket.write(data, () => done());
+  }
+
+  override _final(done: () => void): void {
+    this.socket.end(() => done());
+  }
+
+  override _destroy(_error: unknown, done: () => void): void {
+    this.socket.destroy();
+    done();
+  }
 }
 
-const names = new WeakMap<Socket, string>();
-/** The name of the latest TCP socket between two addresses. A client can connect again from the same port before the first one closes. */
-const latestNames = new Map<string, string>();
-let connectionCount = 0;
+const tcpSockets = new WeakMap<Socket, Socket>();
 
-/** The same for a TLS socket and the TCP socket below it, and for no other. */
-export function nameOf(socket: Socket): string {
-  const known = names.get(socket);
-  if (known !== undefined) return known;
-  const { remoteAddress, remotePort, localAddress, localPort } = socket;
-  const ends = `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
-  const name = (socket instanceof TLSSocket ? latestNames.get(ends) : undefined) ?? String((connectionCount += 1));
-  names.set(socket, name);
-  if (socket instanceof TLSSocket) return name;
-  latestNames.set(ends, name);
-  socket.on('close', () => latestNames.get(ends) === name && latestNames.delete(ends));
-  return name;
+/** Returns the TCP socket below a TLS socket of a throttled server, or the socket itself. */
+export function tcpSocketOf(socket: Socket): Socket {
+  return tcpSockets.get(socket) ?? socket;
+}
+
+function decryptThroughStream(server: SecureServer): void {
+  // The first listener is that of Node.js, which starts the handshake.
+  const [decrypt] = server.listeners('connection') as ((stream: Duplex) => void)[];
+  if (decrypt === undefined) return;
+  server.off('connection', decrypt).on('connection', (socket) => decrypt.call(server, new EncryptedStream(socket)));
+  server.prependListener('secureConnection', (socket: TLSSocket) => {
+    // Node.js has no public way from a TLS socket to its stream.
+    const stream = ['_handle', '_parentWrap', 'stream'].reduce<unknown>(
+      (owner, name) => (isRecord(owner) ? owner[name] : undefined),
+      socket,
+    );
+    if (!(stream instanceof EncryptedStream)) return void socket.destroy();
+    stream.handshakeBytes = undefined;
+    tcpSockets.set(socket, stream.socket);
+    Object.defineProperty(socket, 'remoteAddress', { value: stream.socket.remoteAddress });
+  });
 }

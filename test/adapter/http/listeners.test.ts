@@ -5,7 +5,6 @@ import { connect as connectSecurely } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { ConnectionLimiter, MAX_IDLE_CONNECTIONS, parseWholeRequest } from '../../../src/adapter/http/listeners.ts';
-import { nameOf } from '../../../src/adapter/http/throttle.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createCertificates } from '../transport/certificates.ts';
 import { dialAsPeer, identityOf } from '../transport/peer-identity.ts';
@@ -252,10 +251,4 @@ describe('ConnectionLimiter', () => {
     socket.destroy();
     await eventually('no connection is counted', () => (limiter.size === 0 ? true : undefined));
   });
-});
-
-it('two connections have different names, even if their addresses are the same', () => {
-  const [first, second] = [new Socket(), new Socket()];
-  expect(nameOf(first)).toBe(nameOf(first));
-  expect(nameOf(second)).not.toBe(nameOf(first));
 });

@@ -11,6 +11,7 @@ import { HttpClient } from '../../../src/adapter/client/http-client.ts';
 import { writeBackup } from '../../../src/adapter/http/cluster-routes.ts';
 import { ConnectionLimiter, readBody } from '../../../src/adapter/http/listeners.ts';
 import { respondAndClose } from '../../../src/adapter/http/problem.ts';
+import { TurnQueue } from '../../../src/adapter/http/throttle.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
 const token = 't'.repeat(24);
@@ -150,6 +151,33 @@ describe('A node', () => {
     const log = JSON.stringify(await (await fetch(`${node.url}/log`, { headers })).json());
     expect(log.length).toBeGreaterThan(8_000_000);
     expect(log.length).toBeLessThan(8_400_000);
+  });
+});
+
+describe('TurnQueue', () => {
+  it('lets groups take turns', () => {
+    vi.useFakeTimers();
+    const queue = new TurnQueue();
+    const order: string[] = [];
+    for (const group of 'aaaab') queue.run(() => order.push(group), group);
+    vi.runAllTimers();
+    expect(order.join('')).toBe('aabaa');
+  });
+
+  it('rests for as long as slow work took', () => {
+    vi.useFakeTimers({ toFake: ['setImmediate', 'setTimeout'] });
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+    const queue = new TurnQueue();
+    const next = vi.fn(() => 0);
+    queue.run(() => {
+      clock.mockReturnValue(60);
+      return 0;
+    });
+    queue.run(next);
+    vi.advanceTimersByTime(59);
+    expect(next).not.toHaveBeenCalled();
+    vi.advanceTimersByTime(1);
+    expect(next).toHaveBeenCalled();
   });
 });
 

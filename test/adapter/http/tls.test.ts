@@ -2,15 +2,17 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
-import { connect as connectTcp } from 'node:net';
+import { type AddressInfo, connect as connectTcp } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { connect } from 'node:tls';
+import { text } from 'node:stream/consumers';
+import { connect, createServer } from 'node:tls';
 import { generate, type SelfsignedOptions } from 'selfsigned';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
-import { ConnectionThrottle } from '../../../src/adapter/http/throttle.ts';
+import { ConnectionThrottle, MAX_HANDSHAKE_BYTES } from '../../../src/adapter/http/throttle.ts';
+import { eventually } from '../../support/eventually.ts';
 import { SocketClient } from '../../support/socket-client.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -105,25 +107,14 @@ describe('A node with TLS and no token', () => {
     await expect(requestStatus({ ca: foreign.cert })).rejects.toThrow(/self-signed|certificate/);
   });
 
-  it('completes a burst of handshakes over several turns of the event loop', async () => {
-    const sockets = Array.from({ length: 40 }, () => connectTcp(node.port, '127.0.0.1'));
-    // The node accepts connections in order, so it has all of them after this request.
-    await requestStatus({ ca: own.cert, agent: false });
-    const turns = new Map<number, number>();
-    let turn = 0;
-    const countTlsStep = Reflect.get(ConnectionThrottle.prototype, 'countTlsStep');
-    const spy = vi.spyOn(ConnectionThrottle.prototype, 'countTlsStep').mockImplementation(function (
-      this: ConnectionThrottle,
-    ) {
-      if (!turns.has(turn)) setImmediate(() => (turn += 1));
-      turns.set(turn, (turns.get(turn) ?? 0) + 1);
-      countTlsStep.call(this);
-    });
-    const secured = sockets.map((socket) => connect({ socket, host: '127.0.0.1', ca: own.cert }));
-    await Promise.all(secured.map((socket) => once(socket, 'secureConnect')));
-    spy.mockRestore();
-    for (const socket of secured) socket.destroy();
-    expect(Math.max(...turns.values())).toBeLessThan(60);
+  it('ends a handshake that exceeds its limit, and accepts a long body right after a short one', async () => {
+    const chainOf = (bytes: number): string => `${own.cert}\n`.repeat(bytes / new X509Certificate(own.cert).raw.length);
+    const client = { key: own.key, ca: own.cert, agent: false } as const;
+    await expect(requestStatus({ ...client, cert: chainOf(MAX_HANDSHAKE_BYTES + 1_000) })).rejects.toThrow();
+    const socket = connect({ port: node.port, host: '127.0.0.1', ...client, cert: chainOf(8_000) });
+    const head = 'PUT /kv/long HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 60000\r\n\r\n';
+    socket.write(head + 'x'.repeat(60_000));
+    expect(await text(socket)).toContain('HTTP/1.1 204');
   });
 
   it('refuses TLS 1.2', async () => {
@@ -155,4 +146,28 @@ describe('A node with TLS and no token', () => {
     expect(await socket.submit({ type: 'get', key: 'x' })).toMatchObject({ result: { type: 'ok', value: '1' } });
     socket.close();
   });
+});
+
+it('A throttled server answers a burst of TLS handshakes over several turns of the event loop', async () => {
+  const addresses: unknown[] = [];
+  const server = createServer(own, (socket) => addresses.push(socket.on('error', () => undefined).remoteAddress));
+  new ConnectionThrottle().watch(server);
+  const steps: string[] = [];
+  server.on('keylog', (line: Buffer) => {
+    if (!line.includes('SERVER_HANDSHAKE')) return;
+    steps.push('answer');
+    setImmediate(() => steps.push('turn'));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const sockets = [];
+  for (let count = 0; count < 40; count++) {
+    sockets.push(connectTcp((server.address() as AddressInfo).port, '127.0.0.1'));
+    await once(server, 'connection');
+  }
+  const secured = sockets.map((socket) => connect({ socket, host: '127.0.0.1', ca: own.cert }));
+  await eventually('all handshakes are complete', () => (addresses.length === 40 ? true : undefined));
+  for (const socket of secured) socket.destroy();
+  server.close();
+  expect(steps.slice(0, 30)).toContain('turn');
+  expect(new Set(addresses)).toEqual(new Set(['127.0.0.1']));
 });
