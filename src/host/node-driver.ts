@@ -12,7 +12,7 @@ import { HeldMessages, WaitingWrites } from './write-queue.ts';
 import { type Persist, type Recovered, StorageError } from './ports.ts';
 import { type FullOutcome, ProposalTracker, ReadTracker } from './request-tracker.ts';
 import type { KvCommand, LogCommand } from '../kv/command.ts';
-import { commandBytes } from '../kv/limits.ts';
+import { commandBytes, storedBytes } from '../kv/limits.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
 import type { Timing } from '../timeline/action.ts';
 import { microseconds } from '../timeline/links.ts';
@@ -241,11 +241,21 @@ export class NodeDriver {
       return isNeedless ? undefined : this.#proposals.take(nowUs, from, message);
     }
     if (message.type === 'client-read') return this.#reads.take(nowUs, from, message);
+    if (message.type === 'append-entries' && this.#isSnapshotBehind) {
+      // The follower takes only the heartbeat. The leader sends the entries again when the follower refuses a later append.
+      const heartbeat = { ...message, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+      return { type: 'message', from, disk, message: heartbeat };
+    }
     if (message.type !== 'client-reply') return { type: 'message', from, disk, message };
     // The reply to a request that this node forwarded for a client.
     const back = returnReply(message, from);
     if (back !== undefined) this.#ports.send(nowUs, back.client, back.reply);
     return undefined;
+  }
+
+  /** If a node accepted entries faster than its real disk takes snapshots, its log would outgrow the memory. */
+  get #isSnapshotBehind(): boolean {
+    return this.#snapshots.isBehind && this.#ports.stageSnapshot !== undefined;
   }
 
   /** Continues the time in the log. The clocks of machines may differ by years, which would end all sessions at once. */
@@ -262,8 +272,7 @@ export class NodeDriver {
   #refuseWithoutSpace(command: LogCommand, options: DriverOptions): FullOutcome | undefined {
     const { quotaBytes = Infinity, maxPendingAppends = Infinity } = options;
     if (this.#core.role !== 'leader' || !('operation' in command)) return undefined;
-    // If clients write faster than a real disk takes snapshots, the log outgrows the memory.
-    if (this.#snapshots.isBehind && this.#ports.stageSnapshot !== undefined) return { type: 'busy' };
+    if (this.#isSnapshotBehind) return { type: 'busy' };
     const isAppend = command.operation.type === 'append';
     if (isAppend && this.#proposals.appendCount >= maxPendingAppends) return { type: 'busy' };
     const isOver = this.#machine.bytes >= quotaBytes;
@@ -488,9 +497,9 @@ export class SnapshotMaker {
   }
 }
 
-/** The size of an entry, as the other limits in bytes count it. An append counts as its whole value, which each replay copies. */
+/** The approximate memory of an entry. An append counts as its whole value, which each replay copies. */
 function bytesOf(entry: Entry, change: Change | undefined): number {
-  const bytes = entry.type === 'command' ? commandBytes(entry.command) : 0;
+  const bytes = entry.type === 'command' ? commandBytes(entry.command, storedBytes) : 0;
   return ENTRY_OVERHEAD_BYTES + Math.max(bytes, change?.value?.length ?? 0);
 }
 

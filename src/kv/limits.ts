@@ -40,10 +40,16 @@ export function utf8Length(text: string): number {
   return bytes;
 }
 
+/** V8 keeps texts in pages of this size, and never splits one. So a text of 130 KB takes a whole page (Node.js 20.20). */
+const PAGE_BYTES = 262_144;
+const USABLE_PAGE_BYTES = 256_000;
+
 /** The approximate memory of a text, the same on every replica: two bytes a character unless all are ASCII. */
 export function storedBytes(text: string): number {
-  const bytes = utf8Length(text);
-  return bytes === text.length ? bytes : Math.max(bytes, 2 * text.length);
+  const encoded = utf8Length(text);
+  const bytes = encoded === text.length ? encoded : Math.max(encoded, 2 * text.length);
+  const textsPerPage = Math.floor(USABLE_PAGE_BYTES / bytes);
+  return textsPerPage > 0 && textsPerPage < 16 ? Math.ceil(PAGE_BYTES / textsPerPage) : bytes;
 }
 
 /** Returns true if the text has at most that many bytes in UTF-8. */
@@ -143,11 +149,11 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
 const COMMAND_OVERHEAD_BYTES = 24;
 
 /** The size of a command towards limits, the same on every node. Unknown commands have no texts. */
-export function commandBytes(value: unknown): number {
+export function commandBytes(value: unknown, measure = utf8Length): number {
   const command = parseCommand(value);
   if (command === undefined) return COMMAND_OVERHEAD_BYTES;
   const { client, operation } = command;
-  const written = 'value' in operation ? utf8Length(operation.value) : 0;
-  const expected = 'expected' in operation && operation.expected !== undefined ? utf8Length(operation.expected) : 0;
+  const written = 'value' in operation ? measure(operation.value) : 0;
+  const expected = 'expected' in operation && operation.expected !== undefined ? measure(operation.expected) : 0;
   return COMMAND_OVERHEAD_BYTES + utf8Length(client) + utf8Length(operation.key) + written + expected;
 }

@@ -202,6 +202,28 @@ it('a leader is busy while its snapshots are behind its log', () => {
   expect(outcomes).toEqual(['applied', 'busy', 'applied']);
 });
 
+it('a follower takes only heartbeats while its snapshots are behind its log', () => {
+  const staged: TakenSnapshot[] = [];
+  const snapshot = { everyBytes: 1, keepEntries: 0 };
+  const { driver, sent } = createDriver({ snapshot }, { stageSnapshot: (taken) => staged.push(taken) });
+  const receive = (index: number, nowUs: number): void => {
+    const entries = [{ type: 'no-op', index, term: 1 }] as const;
+    const place = { prevLogIndex: index - 1, prevLogTerm: Math.min(1, index - 1) };
+    const message = { type: 'append-entries', term: 1, ...place, entries, leaderCommit: index } as const;
+    driver.handle(nowUs, [{ type: 'received', from: 'n2', message }]);
+    driver.written(nowUs);
+  };
+  receive(1, 1);
+  receive(2, 1);
+  receive(3, 1_000_000);
+  expect(driver.core.lastIndex).toBe(2);
+  expect(driver.deadlineUs).toBeGreaterThan(1_000_000);
+  expect(sent.at(-1)?.message).toMatchObject({ success: true, matchIndex: 0 });
+  for (const taken of staged.splice(0)) driver.finishSnapshot(1_000_000, taken);
+  receive(3, 1_000_000);
+  expect(driver.core.lastIndex).toBe(3);
+});
+
 /** Gives the leader these operations of one client in one turn. */
 function propose(driver: NodeDriver, firstSequence: number, operations: readonly Operation[]): void {
   const inputs = operations.map((operation, at) => {

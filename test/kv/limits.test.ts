@@ -1,7 +1,15 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type KvCommand, MAX_KEY_BYTES, MAX_VALUE_BYTES, type Operation } from '../../src/kv/command.ts';
-import { checkOperation, commandBytes, fits, MAX_CLIENT_BYTES, parseCommand, utf8Length } from '../../src/kv/limits.ts';
+import {
+  checkOperation,
+  commandBytes,
+  fits,
+  MAX_CLIENT_BYTES,
+  parseCommand,
+  storedBytes,
+  utf8Length,
+} from '../../src/kv/limits.ts';
 
 const RAFT = '🛶';
 const HALF = '\ud83d';
@@ -126,4 +134,9 @@ describe('commandBytes', () => {
       expect(commandBytes(value)).toBe(24);
     }
   });
+});
+
+it('a long text counts as its share of a page of the heap', () => {
+  const texts = ['a'.repeat(1_000), 'ā'.repeat(1_000), 'a'.repeat(65_536), `ā${'a'.repeat(65_000)}`];
+  expect(texts.map(storedBytes)).toEqual([1_000, 2_000, 87_382, 262_144]);
 });

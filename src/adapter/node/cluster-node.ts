@@ -582,8 +582,8 @@ async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId[]): Pr
 }
 
 /**
- * The shares of the heap that a node uses at most for its store, for uncommitted entries and for the log. The last two count
- * UTF-8, and a text can need twice as much in the heap.
+ * The shares of the heap that a node uses at most for its store, for uncommitted entries and for the log. Uncommitted entries and
+ * those behind a snapshot count UTF-8, and a text can need four times as much in the heap.
  */
 const STORE_SHARE = 1 / 3;
 const UNCOMMITTED_SHARE = 1 / 40;
