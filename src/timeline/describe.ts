@@ -52,7 +52,7 @@ export function describe({ atUs, actor, event }: TimelineEvent, context?: View):
   return { text, ...(why !== undefined && { why }), kind, noise };
 }
 
-/** `No commits for 340 ms, no leader for 312 ms; 12 requests waited, 1 failed`. See {@link LeaderChange}. */
+/** `No commits for 340 ms, no leader for 312 ms; 12 requests waited, 1 failed or unknown`. See {@link LeaderChange}. */
 export function describeLeaderChange(change: Omit<LeaderChange, 'term' | 'leader'>): string {
   const { lostUs, leaderlessUs, electedUs, committedUs, waiting, retried, failed } = change;
   const between = (fromUs: number, toUs: number): string => `${countOf(Math.round((toUs - fromUs) / 1_000))} ms`;
@@ -62,7 +62,7 @@ export function describeLeaderChange(change: Omit<LeaderChange, 'term' | 'leader
   const requests = [
     waiting > retried && `${pluralize(waiting - retried, 'request')} waited`,
     retried > 0 && `${pluralize(retried, 'request')} went to the old leader after the election`,
-    failed > 0 && `${countOf(failed)} failed`,
+    failed > 0 && `${countOf(failed)} failed or unknown`,
   ].filter((part) => part !== false);
   return [`${commits}, no leader for ${between(leaderlessUs, electedUs)}`, requests.join(', ')]
     .filter((part) => part !== '')

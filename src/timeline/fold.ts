@@ -233,7 +233,10 @@ function updateState(draft: Draft, event: TimelineEvent['event']): void {
     };
     draft.interruptions = [...draft.interruptions, outage].slice(-MAX_LEADER_CHANGES);
   }
+  const endedUs = leadership.state === 'no-quorum' ? atUs - leadership.sinceUs : 0;
+  const noQuorumUs = (leadership.noQuorumUs ?? 0) + endedUs;
   draft.leadership = {
+    ...(!isWritable && noQuorumUs > 0 && { noQuorumUs }),
     state,
     sinceUs: state === leadership.state ? leadership.sinceUs : atUs,
     lostUs: isWritable ? undefined : fromUs,
@@ -246,10 +249,11 @@ function addChange(draft: Draft, leader: string, term: number): void {
   // A node can win after the next leader, if its last vote arrives late.
   if ((leaderChanges.at(-1)?.term ?? 0) > term) return;
   const { pending: waiting, failed } = draft.traffic;
-  const { lostUs = atUs, leaderlessUs = atUs } = hasCommitted(draft)
-    ? leadership
-    : (leaderChanges.at(-1) ?? leadership);
+  const unfinished = hasCommitted(draft) ? undefined : leaderChanges.at(-1);
+  const { lostUs = atUs, leaderlessUs = atUs } = unfinished ?? leadership;
+  const noQuorumUs = (unfinished?.noQuorumUs ?? 0) + (leadership.noQuorumUs ?? 0);
   const change = {
+    ...(noQuorumUs > 0 && { noQuorumUs }),
     term,
     leader,
     lostUs,

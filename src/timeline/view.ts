@@ -59,6 +59,8 @@ export interface Leadership {
   readonly lostUs: number | undefined;
   /** When the state was last `leader`, or 0. Undefined while it is. */
   readonly leaderlessUs: number | undefined;
+  /** How long the state was `no-quorum` since `lostUs`, before `sinceUs`. Absent if it never was. */
+  readonly noQuorumUs?: number;
 }
 
 /**
@@ -78,6 +80,8 @@ export interface LeaderChange {
   readonly lostUs: number;
   /** When the cluster lost its leader. Later than `lostUs` only after a transfer, in which the leader refused new writes. */
   readonly leaderlessUs: number;
+  /** For how much of the outage no node reached a majority. Absent if one always did. */
+  readonly noQuorumUs?: number;
   readonly electedUs: number;
   /** When the new leader first committed an entry. Undefined before. */
   readonly committedUs: number | undefined;

@@ -8,7 +8,7 @@ import { lastIndexOf, type NodeView, termAt, type View } from '../timeline/view.
 import { sidesOf } from '../timeline/links.ts';
 import { halves } from './actions/cluster-actions.ts';
 import { ExplainedText } from './explained-text.tsx';
-import { useActions, usePlayground, usePlaygroundStore, useShown } from './hooks.ts';
+import { useActions, useControl, usePlayground, usePlaygroundStore, useShown } from './hooks.ts';
 import { type Playground, type PlaygroundActions, recall, remember } from './store.ts';
 import { WatchAgain } from './panels/leader-change.tsx';
 import { majorityOf } from './stage/node-mark.tsx';
@@ -78,7 +78,7 @@ function Steps() {
             <Step
               key={id}
               id={id}
-              isOffered={stages[id].type === 'offered'}
+              isOffered={stages[id].type !== 'running'}
               isDone={isDone(id)}
               isExplained={id === explained}
             />
@@ -142,6 +142,7 @@ function Explanation({
   readonly sinceEventCount: number;
 }) {
   const actions = useActions();
+  const control = useControl();
   const isSplit = usePlayground(({ view }) => sidesOf(view.world).length > 1);
   const newTerm = stage.type === 'done' ? stage.term : undefined;
   const change = usePlayground(({ liveTimeline }) =>
@@ -154,19 +155,22 @@ function Explanation({
     }
     return stage.type === 'done' ? stage.outcome : explainStep(id, view, config);
   });
-  const [start = '', line, end] = text.split(/(x=7 on \d+)/);
+  const [start = '', node, end] = text.split(/x=7 on (\d+)/);
   return (
     <>
       <p>
         <ExplainedText text={start} />
-        {line !== undefined && (
+        {node !== undefined && (
           <button
             type="button"
             className="suggested-line"
-            title="Put it into the command line"
-            onClick={() => actions.draft(line)}
+            title="Send this write to that node only"
+            onClick={() => {
+              actions.rewind(undefined);
+              actions.attempt(() => control.set('x', '7', { node: `n${node}` }));
+            }}
           >
-            {line}
+            {writeLineFor(`n${node}`)}
           </button>
         )}
         {end}
@@ -362,5 +366,10 @@ export function explainStep(id: StepId, view: View, config: RunConfig): string {
   }
   const stale = view.world.nodes.find((node) => node !== leader && view.nodes[node]?.role === 'leader');
   if (stale === undefined) return `${leader} leads the majority, which continues.`;
+  const { operation, node } = view.requests.last() ?? {};
+  const log = view.nodes[stale];
+  if (node === stale && operation?.type !== 'get' && log !== undefined && lastIndexOf(log) > log.commitIndex) {
+    return `${stale} has appended the write, dashed, but cannot commit it. Heal the cut, and see what becomes of it.`;
+  }
   return `${leader} leads the majority. ${stale} still believes that it leads, but cannot commit: try ${writeLineFor(stale)}.`;
 }

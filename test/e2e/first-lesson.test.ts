@@ -199,8 +199,8 @@ describe('In a first lesson', () => {
       expect.soft(await placesOf('.quick button, .load button')).toEqual(buttons);
       const overflowOf = (selector: string) =>
         page.locator(selector).evaluate((box) => box.scrollWidth - box.clientWidth);
-      await page.locator('.load-strip .failed', { hasText: 'unconfirmed' }).evaluate((label) => {
-        label.textContent = '1,000 unconfirmed';
+      await page.locator('.load-strip .failed', { hasText: 'unknown' }).evaluate((label) => {
+        label.textContent = '1,000 failed or unknown';
       });
       expect.soft(await overflowOf('.load-strip figcaption')).toBe(0);
       expect.soft(await page.locator(`.stage [data-node=${leader}]`).textContent()).toContain('down');

@@ -33,7 +33,7 @@ test('a reset ends a step that runs, without an outcome', async () => {
   expect(doneTitles()).toEqual([]);
 });
 
-test('a finished step keeps its place and its outcome, and acts no more', async () => {
+test('a finished step keeps its place and its outcome', async () => {
   const before = titles();
   const write = screen.root.querySelector('.onboarding-step');
   await screen.click(write);
@@ -41,9 +41,6 @@ test('a finished step keeps its place and its outcome, and acts no more', async 
   expect(outcome()).toContain('Committed at index');
   expect(titles()).toEqual(before);
   expect(doneTitles()).toEqual(['Write a key']);
-  const { actions } = await screen.control.run();
-  await screen.click(write);
-  expect((await screen.control.run()).actions).toEqual(actions);
 });
 
 test('a person who has done all steps can go on with a story', async () => {
@@ -139,10 +136,24 @@ test('the outcome of a split is no longer shown after a node is killed and reviv
   expect(outcome()).not.toContain('Healed');
 });
 
-test('a click on the suggested write puts it into the command line', async () => {
+test('a click on the suggested write sends it to the old leader, and the guide says what to do next', async () => {
+  await screen.click(screen.root.querySelector('.onboarding-step'));
+  await screen.playTo(2_000);
   const { leader = '' } = await screen.control.status();
   await act(() => screen.control.isolate(leader));
   await screen.playTo(3_000);
   await screen.click(screen.root.querySelector('.suggested-line'));
-  expect(screen.playground.store.getState().draft).toBe(`x=7 on ${leader.slice(1)}`);
+  await screen.playTo(3_200);
+  expect(screen.text('.onboarding-outcome')).toContain(`${leader} has appended the write`);
+});
+
+test('a finished step can be done again', async () => {
+  const split = (): Element | undefined => screen.root.querySelectorAll('.onboarding-step')[2];
+  await screen.click(split());
+  await screen.playTo(3_000);
+  await act(() => screen.control.heal());
+  await screen.playTo(4_000);
+  expect(split()?.hasAttribute('data-done')).toBe(true);
+  await screen.click(split());
+  expect((await screen.control.status()).cuts).not.toEqual([]);
 });

@@ -31,7 +31,7 @@ test('the switch starts a load with the numbers beside it, and a killed leader s
   await drawn.playTo(1_500);
   await drawn.control.kill(leaderOf(view) ?? '');
   await drawn.playTo(3_000);
-  expect(drawn.text('.load-strip')).toMatch(/median \d+ ms.*worst \d{3} ms.*0 unconfirmed/);
+  expect(drawn.text('.load-strip')).toMatch(/median \d+ ms.*worst \d{3} ms.*0 failed or unknown/);
   expect(drawn.text('.load-top')).toMatch(/^Latency in the last 5 s.*scale 0–\d/);
   const { leaderChanges } = await drawn.control.status();
   expect(leaderChanges).toHaveLength(2);

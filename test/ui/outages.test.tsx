@@ -92,3 +92,31 @@ test('the list says that a later write went to the old leader and was overwritte
   expect.soft(text).not.toMatch(/may still be applied|waited/);
   expect.soft(text).toContain('1 request went to the old leader after the election');
 });
+
+test('a change of leader says how long there was no quorum, and how many writes have an unknown outcome', async () => {
+  const { control } = drawn;
+  const [first = '', second = ''] = others;
+  await runLine('y=1');
+  await drawn.playTo(2_000);
+  for (const line of ['x=1', 'get x']) await runLine(line);
+  await drawn.playTo(2_030);
+  await act(() => control.kill(leader));
+  await drawn.playTo(2_040);
+  for (const node of [first, second]) await act(() => control.kill(node));
+  await drawn.playTo(8_040);
+  await act(() => control.revive(first));
+  await drawn.playTo(10_000);
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
+  expect(document.querySelector('.change-cause')?.textContent).toBe(`${leader} was killed (no quorum for 6.00 s)`);
+  await drawn.click(document.querySelector('.affected-button'));
+  const text = document.querySelector('[aria-label="Delayed and failed requests"]')?.textContent;
+  expect.soft(text).toContain('2 failed or unknown');
+  expect.soft(text).toContain('1 write with unknown outcome');
+  expect.soft(text).toContain('No answer. A read changes nothing');
+});
+
+test('Send runs the command line if the form has no key', async () => {
+  await drawn.type(drawn.root.querySelector('.command-line input'), 'x=7');
+  await drawn.click(drawn.root.querySelector('.operation [type=submit]'));
+  expect(drawn.text('.said')).toContain('Sent: set x 7');
+});

@@ -79,6 +79,9 @@ function CostSummary({ change }: AffectedRequestsProps) {
           : `${describeLeaderChange(change)}. `}
         <strong>{describeUnsent(timeline, change)}</strong>
       </p>
+      {change.noQuorumUs !== undefined && (
+        <p className="lead">{`For ${durationOf(change.noQuorumUs)} there was no quorum. No timeout shortens that part.`}</p>
+      )}
       {change.leaderlessUs > change.lostUs && (
         <p className="lead">
           The old leader refused new writes during the transfer, and their clients waited before they tried again.
@@ -165,6 +168,7 @@ function OutageRow({ outage }: { readonly outage: LeaderChange | Interruption })
       <AffectedRequests change={cost} />
       <span className="change-cause">
         {isChange ? describeCause(timeline, outage) : describeInterruption(timeline, outage)}
+        {cost.noQuorumUs !== undefined && <strong>{` (no quorum for ${durationOf(cost.noQuorumUs)})`}</strong>}
       </span>
       {!isFile && <span className="change-timing">{describeTiming(timeline, electedUs)}</span>}
     </li>
@@ -191,7 +195,14 @@ function summarize(requests: readonly AffectedRequest[]): string {
   const counts = `${pluralize(reads, 'read')}, ${pluralize(requests.length - reads, 'write')}`;
   const worstUs = requests.reduce((worst, { submittedUs, endedUs = 0 }) => Math.max(worst, endedUs - submittedUs), 0);
   const open = requests.filter(({ outcome }) => outcome === undefined).length;
-  return `${counts}${worstUs > 0 ? `, worst wait ${durationOf(worstUs)}` : ''}${open > 0 ? `, ${countOf(open)} still open` : ''}`;
+  const unknown = requests.filter(({ operation, outcome }) => operation.type !== 'get' && outcome?.type === 'unknown');
+  const parts = [
+    counts,
+    worstUs > 0 && `worst wait ${durationOf(worstUs)}`,
+    open > 0 && `${countOf(open)} still open`,
+    unknown.length > 0 && `${pluralize(unknown.length, 'write')} with unknown outcome`,
+  ];
+  return parts.filter((part) => part !== false).join(', ');
 }
 
 const revisionOf = ({ revision }: Playground): number => revision;
@@ -252,6 +263,7 @@ function RequestRow({ request }: { readonly request: AffectedRequest }) {
     const own = outcome?.type === 'unknown' ? view.requests.findLast((one) => one.requestId === requestId) : undefined;
     return own !== undefined && wasOverwritten(own, view, timeline);
   });
+  const isUnansweredRead = operation.type === 'get' && outcome?.type === 'unknown';
   return (
     <li>
       <button type="button" title="Show the moment when it was submitted" onClick={() => rewind(submittedIndex)}>
@@ -266,7 +278,9 @@ function RequestRow({ request }: { readonly request: AffectedRequest }) {
         </button>
       )}
       {outcome !== undefined && outcome.type !== 'committed' && (
-        <span className="affected-reason">{isOverwritten ? OVERWRITTEN : outcome.reason}</span>
+        <span className="affected-reason">
+          {isOverwritten ? OVERWRITTEN : isUnansweredRead ? 'No answer. A read changes nothing.' : outcome.reason}
+        </span>
       )}
     </li>
   );

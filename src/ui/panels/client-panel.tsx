@@ -1,5 +1,5 @@
 import { useCallback, useMemo, useState } from 'react';
-import { CommandHelpList, CommandInput, useCommandLine } from './command-input.tsx';
+import { CommandHelpList, CommandInput, useCommandEditing, useCommandLine } from './command-input.tsx';
 import { LoadControl, LoadStrip } from './load-control.tsx';
 import { RequestList, wasOverwritten } from './request-list.tsx';
 import '../styles/panels.css';
@@ -18,6 +18,7 @@ export function ClientPanel() {
   const [help, setHelp] = useState<{ readonly topic: string | undefined }>();
   const onHelp = useCallback((command: { readonly topic: string | undefined }) => setHelp(command), []);
   const { said, runLine, run, say } = useCommandLine(onHelp);
+  const editing = useCommandEditing(runLine);
   const closeHelp = useCallback(() => setHelp(undefined), []);
   const text = usePlayground(({ view, timeline, clock }) => {
     if (said?.command?.type === 'transfer' && said.tone !== 'problem') {
@@ -38,13 +39,14 @@ export function ClientPanel() {
   });
   return (
     <section className="panel client" aria-label="Client: requests and their outcomes">
-      <CommandInput runLine={runLine} />
+      <CommandInput editing={editing} />
       <p className={`said ${said?.tone ?? 'info'}`} role="status" title={text}>
         {text ?? 'Read, write or inject faults. Tab completes, help lists the commands.'}
       </p>
       <OperationForm
         ask={(operation) => run({ type: 'operation', operation })}
         refuse={(text) => say({ tone: 'problem', text })}
+        submitLine={editing.line.trim() === '' ? undefined : editing.submit}
       />
       <QuickActions run={run} showHelp={() => setHelp({ topic: undefined })} />
       <LoadControl />
@@ -136,10 +138,12 @@ const kinds: readonly { readonly type: Operation['type']; readonly label: string
 export interface OperationFormProps {
   readonly ask: (operation: Operation) => void;
   readonly refuse: (description: string) => void;
+  /** Runs the command line above, if it has a text. A form without a key does that, because its button stands next to both. */
+  readonly submitLine: (() => void) | undefined;
 }
 
 /** The operations of the command line as a form. */
-export function OperationForm({ ask, refuse }: OperationFormProps) {
+export function OperationForm({ ask, refuse, submitLine }: OperationFormProps) {
   const [type, setType] = useState<Operation['type']>('set');
   const [key, setKey] = useState('');
   const [expected, setExpected] = useState('');
@@ -149,6 +153,7 @@ export function OperationForm({ ask, refuse }: OperationFormProps) {
   const hasValue = type !== 'get' && type !== 'delete';
   const unsupported = usePlayground(({ clock }) => clock.real?.unsupported.others?.[type]);
   const submit = (): void => {
+    if (key === '' && submitLine !== undefined) return submitLine();
     const operation = operationFrom(type, { key, expected, value, mode, notBefore });
     const problem = checkOperation(operation);
     if (problem === undefined) ask(operation);

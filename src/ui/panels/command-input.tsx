@@ -10,8 +10,7 @@ import { errorMessage } from '../../timeline/words.ts';
 import { isSameData } from '../../timeline/world.ts';
 import type { PlaygroundActions } from '../store.ts';
 
-export function CommandInput({ runLine }: { readonly runLine: (line: string) => boolean }) {
-  const editing = useCommandEditing(runLine);
+export function CommandInput({ editing }: { readonly editing: CommandEditing }) {
   const { line, offers, chosen } = editing;
   const list = useId();
   const input = useRef<HTMLInputElement>(null);

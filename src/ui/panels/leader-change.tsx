@@ -94,7 +94,9 @@ export function describeInterruption(timeline: Timeline, { fromUs, transferTo }:
 const MAX_CHECKED_ACTIONS = 4;
 
 /** True if no election could succeed in the middle of the outage, or just before one of its last actions. */
-function lackedQuorum(timeline: Timeline, { lostUs, electedUs, committedUs = electedUs }: LeaderChange): boolean {
+function lackedQuorum(timeline: Timeline, change: LeaderChange): boolean {
+  const { lostUs, electedUs, committedUs = electedUs, noQuorumUs } = change;
+  if (noQuorumUs !== undefined) return true;
   const actions = timeline.outline.actions.filter(({ atUs }) => atUs > lostUs && atUs <= committedUs);
   return [(lostUs + committedUs) / 2, ...actions.slice(-MAX_CHECKED_ACTIONS).map(({ atUs }) => atUs - 1)]
     .map((atUs) => timeline.indexAt(atUs))

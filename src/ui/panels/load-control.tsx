@@ -234,7 +234,7 @@ function Caption({ spans }: { readonly spans: readonly RequestSpan[] }) {
     <figcaption>
       <span className="median">{`median ${medianUs === undefined ? '–' : durationOf(medianUs)}`}</span>
       <span className="worst">{`worst ${worstUs === 0 ? '–' : durationOf(worstUs)}`}</span>
-      <span className="failed">{`${countOf(failed)} unconfirmed`}</span>
+      <span className="failed">{`${countOf(failed)} failed or unknown`}</span>
     </figcaption>
   );
 }
