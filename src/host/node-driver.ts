@@ -275,6 +275,7 @@ export class NodeDriver {
     if (this.#isSnapshotBehind) return { type: 'busy' };
     const isAppend = command.operation.type === 'append';
     if (isAppend && this.#proposals.appendCount >= maxPendingAppends) return { type: 'busy' };
+    if (this.#machine.size >= MAX_KEYS && this.#addsKey(command)) return { type: 'full', maxKeys: MAX_KEYS };
     const isOver = this.#machine.bytes >= quotaBytes;
     const isDiskFull = this.#ports.isDiskFull?.() === true;
     if (!isDiskFull) this.#bytesOnFullDisks = 0;
@@ -292,6 +293,12 @@ export class NodeDriver {
     const sequence = this.#core.lastIndex + 1;
     this.#clockCommand = { ...command, ...clockRead, sequence, firstUnanswered: sequence };
     return { type: 'busy' };
+  }
+
+  #addsKey(command: KvCommand): boolean {
+    const { operation } = command;
+    const isNew = 'value' in operation && this.#machine.get(operation.key) === undefined;
+    return isNew && !this.#machine.hasResultOf(command);
   }
 
   #freesKey({ operation }: KvCommand): boolean {
@@ -407,6 +414,9 @@ function withTime(command: LogCommand, atUs: number): LogCommand {
     ? { client, sequence, firstUnanswered, operation, atUs }
     : { client, session, sequence, firstUnanswered, operation, atUs };
 }
+
+/** A leader refuses further keys. A Map of V8 can overflow with twice as many, and each snapshot lists all of them in one step. */
+export const MAX_KEYS = 4_000_000;
 
 /** Beyond the quota, client sessions may use this share of it before the leader refuses commands that enlarge them. */
 const MAX_SESSION_SHARE = 0.25;

@@ -230,12 +230,16 @@ export function outcomeOfRefusal({ maybeAcceptedBy }: PendingRequest, why: strin
     : { type: 'unknown', reason: `${why}. It may still be applied.` };
 }
 
-/** The outcome of a command for which the cluster has no space. Without `quotaBytes` disks are nearly full. */
-export function outcomeOfFull(request: PendingRequest, quotaBytes: number | undefined): RequestOutcome {
-  const why =
-    quotaBytes === undefined
-      ? 'Disks of the cluster are nearly full, so it accepts no writes. Free space on them'
-      : `The store has reached its quota of ${quotaBytes} bytes. Delete keys, or raise quotaBytes and the heap`;
+/** The outcome of a command for which the cluster has no space. Without a limit, disks are nearly full. */
+export function outcomeOfFull(
+  request: PendingRequest,
+  { quotaBytes, maxKeys }: { readonly quotaBytes?: number; readonly maxKeys?: number },
+): RequestOutcome {
+  let why = 'Disks of the cluster are nearly full, so it accepts no writes. Free space on them';
+  if (maxKeys !== undefined) why = `The store has reached its limit of ${maxKeys} keys. Delete keys`;
+  if (quotaBytes !== undefined) {
+    why = `The store has reached its quota of ${quotaBytes} bytes. Delete keys, or raise quotaBytes and the heap`;
+  }
   return request.maybeAcceptedBy.size === 0
     ? { type: 'failed', reason: `${why}.`, isFull: true }
     : { type: 'unknown', reason: `${why}. An earlier attempt may still be applied.` };

@@ -217,7 +217,7 @@ export class Clerk {
         break;
       case 'full':
         this.#selector.setLeader(answeredBy);
-        this.#end(request, outcomeOfFull(request, outcome.quotaBytes));
+        this.#end(request, outcomeOfFull(request, outcome));
         this.#startQueued(nowUs);
         break;
       case 'transferring':

@@ -64,8 +64,8 @@ export interface ClientReply {
     | { readonly type: 'not-leader'; readonly leader: NodeId | undefined }
     /** The node did not accept the command, because it reached `limit`. */
     | { readonly type: 'busy'; readonly limit?: ProposalLimit }
-    /** The leader did not accept the command, because it needs space. Without `quotaBytes` disks are nearly full. */
-    | { readonly type: 'full'; readonly quotaBytes?: number }
+    /** The leader did not accept the command, because it needs space. Without a limit, disks are nearly full. */
+    | { readonly type: 'full'; readonly quotaBytes?: number; readonly maxKeys?: number }
     /** The node did not accept the command during a leadership transfer. */
     | { readonly type: 'transferring' }
     /** The node accepted the command but no longer leads. A new leader may still commit it. */
@@ -169,7 +169,7 @@ export function isReplyOutcome(value: unknown): value is ClientReply['outcome'] 
     case 'busy':
       return value['limit'] === undefined || isLimit(value['limit']);
     case 'full':
-      return value['quotaBytes'] === undefined || isCount(value['quotaBytes']);
+      return [value['quotaBytes'], value['maxKeys']].every((limit) => limit === undefined || isCount(limit));
     default:
       return value['type'] === 'transferring';
   }

@@ -234,6 +234,7 @@ function describeReply(outcome: ClientReply['outcome']): string {
       return `it is busy${limit === undefined ? '' : `: at most ${countOf(limit.max)} ${limit.unit} may be uncommitted`}`;
     }
     case 'full':
+      if (outcome.maxKeys !== undefined) return `the store has reached its limit of ${outcome.maxKeys} keys`;
       return outcome.quotaBytes === undefined
         ? 'disks are nearly full'
         : `the store has reached its quota of ${countOf(outcome.quotaBytes)} bytes`;

@@ -1,7 +1,8 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import {
   type DriverOptions,
   type DriverPorts,
+  MAX_KEYS,
   NodeDriver,
   raftConfigOf,
   type TakenSnapshot,
@@ -347,4 +348,16 @@ it('a new leader continues the time of the entries that it applies after its fir
     driver.written(nowUs);
   }
   expect(driver.store.clockUs).toBe(8_000_100);
+});
+
+it('a leader refuses only new keys while its store has the most keys', () => {
+  const { driver, sent } = createDriver();
+  elect(driver);
+  propose(driver, 1, [append]);
+  commitAll(driver);
+  vi.spyOn(driver.store, 'size', 'get').mockReturnValue(MAX_KEYS);
+  propose(driver, 2, [{ ...append, key: 'new' }, append, { type: 'delete', key: 'x' }]);
+  commitAll(driver);
+  const outcomes = sent.flatMap(({ message }) => ('outcome' in message ? [message.outcome.type] : []));
+  expect(outcomes).toEqual(['applied', 'full', 'applied', 'applied']);
 });

@@ -188,6 +188,7 @@ export const messages: Each<AnyMessage> = {
     { type: 'client-reply', requestId: 'r1', outcome: { type: 'busy' } },
     { type: 'client-reply', requestId: 'r1', outcome: { type: 'busy', limit: { unit: 'bytes', max: 1_000 } } },
     { type: 'client-reply', requestId: 'r1', outcome: { type: 'full' } },
+    { type: 'client-reply', requestId: 'r1', outcome: { type: 'full', maxKeys: 1_000 } },
     { type: 'client-reply', requestId: 'r1', outcome: { type: 'full', quotaBytes: 1_000 } },
     { type: 'client-reply', requestId: 'r1', outcome: { type: 'transferring' }, forwardedFor: 'c1' },
     { type: 'client-reply', requestId: 'r1', outcome: { type: 'transferring' }, answeredBy: 'n3' },

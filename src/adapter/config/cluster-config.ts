@@ -288,3 +288,11 @@ export function didYouMean(typed: string, names: readonly string[]): string {
   const closest = closestWord(typed, lowerCase);
   return closest === undefined ? '' : ` Did you mean ${names[lowerCase.indexOf(closest)]}?`;
 }
+
+/**
+ * Returns true if nodes ask callers for certificates, which they do only if a secret is missing. Node.js processes the certificates of a
+ * stranger before any code of ours can refuse them, and that can take seconds.
+ */
+export function requestsCertificates({ token, peerSecret, tls }: ClusterConfig): boolean {
+  return tls !== undefined && (token === undefined || peerSecret === undefined);
+}

@@ -6,7 +6,7 @@ import { Server as SecureServer } from 'node:tls';
 import { fastify, type FastifyBaseLogger, type FastifyInstance, LogController } from 'fastify';
 import { ATTACH_PATH } from '../../cluster/remote/attach-protocol.ts';
 import { type AsyncClient, localClient } from '../client/async-client.ts';
-import type { ClusterConfig } from '../config/cluster-config.ts';
+import { type ClusterConfig, requestsCertificates } from '../config/cluster-config.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
 import type { Supervision } from '../supervisor/supervised-process.ts';
 import { PEER_PATH } from '../transport/handshake.ts';
@@ -203,7 +203,7 @@ function createApp(
   };
   // Clients without a certificate may still have a token.
   const tlsSettings = {
-    requestCert: true,
+    requestCert: requestsCertificates(options.config),
     rejectUnauthorized: false,
     handshakeTimeout: requestMs,
     minVersion,

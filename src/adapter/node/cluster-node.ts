@@ -72,6 +72,8 @@ export interface ClusterNodeOptions {
   readonly peerSecret?: string | undefined;
   /** Makes peers use TLS and verify each other's certificates. Without `peerSecret` these must name the hosts of the nodes. */
   readonly tls?: PeerTls | undefined;
+  /** With `tls`, a peer that dials this node needs only `peerSecret`, and no certificate. Default: false. */
+  readonly isSecretEnough?: boolean | undefined;
   /** Whether faults can be injected. Default: false. */
   readonly faults?: boolean | undefined;
   readonly logger?: NodeLogger | undefined;
@@ -144,6 +146,7 @@ export class ClusterNode {
       isDiskLow: () => this.#space.isDiskLow,
       addresses,
       secret: peerSecret,
+      isSecretEnough: options.isSecretEnough,
       tls,
       faults: this.faults,
       logger: this.#logger,

@@ -9,7 +9,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { errorMessage } from '../../timeline/words.ts';
 import { AttachableClusterNode } from '../attach/attachable-cluster-node.ts';
 import { AttachServer, markServedPage } from '../attach/attached-page.ts';
-import { type ClusterConfig, formatHostPort, type HostPort } from '../config/cluster-config.ts';
+import { type ClusterConfig, formatHostPort, type HostPort, requestsCertificates } from '../config/cluster-config.ts';
 import { readTlsFiles, type TlsCredentials } from '../config/read-config.ts';
 import { builtPageFolder, readSharedSecret, restrictDataFolder } from '../files.ts';
 import { ApiServer } from '../http/api-server.ts';
@@ -82,6 +82,7 @@ export class NodeServer {
       folder: join(config.dataFolder, id),
       peerSecret: await readPeerSecret(config),
       tls,
+      isSecretEnough: !requestsCertificates(config),
       faults: config.faults,
       logger,
     });

@@ -45,6 +45,8 @@ export interface TransportOptions {
   /** The secret of all peers. Undefined if they have certificates instead, which must name their hosts. */
   readonly secret: string | undefined;
   readonly tls: PeerTls | undefined;
+  /** With `tls`, a peer that dials needs only the secret, and no certificate. Default: false. */
+  readonly isSecretEnough?: boolean | undefined;
   readonly faults: FaultLayer | undefined;
   readonly logger: NodeLogger;
   /** Called repeatedly for each known node that is not connected. */
@@ -341,7 +343,8 @@ export class Transport {
   #checkRequest(request: IncomingMessage, socket: Duplex): PeerIdentity | Rejection {
     const { id, tls, secret } = this.#options;
     if (this.#isClosed) return { status: 503, message: `${id} is stopping.` };
-    if (tls !== undefined && !hasVerifiedCertificate(socket)) {
+    const needsCertificate = tls !== undefined && (secret === undefined || this.#options.isSecretEnough !== true);
+    if (needsCertificate && !hasVerifiedCertificate(socket)) {
       return { status: 401, message: `${id} requires a certificate from the cluster's authority.` };
     }
     const peer = checkDialer(request.headers, this.#options.self(), secret, this.#challenges);

@@ -11,8 +11,10 @@ import { generate, type SelfsignedOptions } from 'selfsigned';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
+import { RaftStore } from '../../../src/adapter/embed/raft-store.ts';
 import { ConnectionThrottle, MAX_HANDSHAKE_BYTES } from '../../../src/adapter/http/throttle.ts';
 import { eventually } from '../../support/eventually.ts';
+import { reservePorts } from '../../support/free-ports.ts';
 import { SocketClient } from '../../support/socket-client.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -47,14 +49,12 @@ beforeAll(async () => {
 });
 afterAll(() => node.close());
 
-function requestStatus(client: {
-  readonly cert?: string;
-  readonly key?: string;
-  readonly ca?: string;
-  readonly agent?: false;
-}): Promise<number> {
+function requestStatus(
+  client: { readonly cert?: string; readonly key?: string; readonly ca?: string; readonly agent?: false },
+  url = node.url,
+): Promise<number> {
   return new Promise((resolve, reject) => {
-    const sent = request(`${node.url}/status`, client, (response) => {
+    const sent = request(`${url}/status`, client, (response) => {
       response.resume();
       resolve(response.statusCode ?? 0);
     });
@@ -146,6 +146,25 @@ describe('A node with TLS and no token', () => {
     expect(await socket.submit({ type: 'get', key: 'x' })).toMatchObject({ result: { type: 'ok', value: '1' } });
     socket.close();
   });
+});
+
+it('Nodes with TLS and both secrets ask for no certificates, and still form a cluster', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'whitewater-tls-'));
+  const pem = join(folder, 'own.pem');
+  await writeFile(pem, `${own.cert}\n${own.key}`);
+  const port = await reservePorts(2);
+  const settings = {
+    nodes: { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` },
+    token: 't'.repeat(24),
+    peerSecret: 'p'.repeat(24),
+    tls: { cert: pem, key: pem, ca: pem },
+    folder,
+  };
+  const stores = await Promise.all(['n1', 'n2'].map((id) => RaftStore.start({ ...settings, id })));
+  await stores[0]?.set('x', '1');
+  expect(await requestStatus({ ...own, ca: own.cert }, `https://127.0.0.1:${port}`)).toBe(401);
+  await Promise.all(stores.map((store) => store.close()));
+  await rm(folder, { recursive: true });
 });
 
 it('A throttled server answers a burst of TLS handshakes over several turns of the event loop', async () => {
