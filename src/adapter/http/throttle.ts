@@ -222,9 +222,11 @@ export function tcpSocketOf(socket: Socket): Socket {
 
 function decryptThroughStream(server: SecureServer): void {
   // The first listener is that of Node.js, which starts the handshake.
-  const [decrypt] = server.listeners('connection') as ((stream: Duplex) => void)[];
-  if (decrypt === undefined) return;
-  server.off('connection', decrypt).on('connection', (socket) => decrypt.call(server, new EncryptedStream(socket)));
+  const [decrypt, ...others] = server.listeners('connection');
+  server.removeAllListeners('connection').on('connection', (socket: Socket) => {
+    for (const listener of others) Reflect.apply(listener, server, [socket]);
+    if (decrypt !== undefined) Reflect.apply(decrypt, server, [new EncryptedStream(socket)]);
+  });
   server.prependListener('secureConnection', (socket: TLSSocket) => {
     // Node.js has no public way from a TLS socket to its stream.
     const stream = ['_handle', '_parentWrap', 'stream'].reduce<unknown>(

@@ -52,6 +52,9 @@ const HANDOVER_POLL_MS = 2;
 const MAX_CONNECT_MS = 1_000;
 const CONNECT_POLL_MS = 5;
 
+/** A leader whose disk write takes this long hands over its leadership, because it will soon refuse all writes. */
+const HUNG_DISK_MS = 3_000;
+
 /** The name of this node's own clients in its events. */
 const LOCAL_CLIENT: ActorId = 'c1';
 
@@ -454,7 +457,12 @@ export class ClusterNode {
     const hasOthers = this.core.role === 'leader' && this.core.configuration.voters.length > 2;
     const syncsInBackground = hasOthers && write.entries.length > 1;
     const freesSpace = write.snapshot !== undefined && this.#space.isDiskLow;
-    await this.#disk.write(write, { syncsInBackground, freesSpace });
+    const watchdog = setInterval(() => this.#leaveHungDisk(performance.now() - startedMs), HUNG_DISK_MS).unref();
+    try {
+      await this.#disk.write(write, { syncsInBackground, freesSpace });
+    } finally {
+      clearInterval(watchdog);
+    }
     this.#space.countWrite(countEntryCharacters(write.entries));
     const missingMs = startedMs + (this.faults?.drawWriteMs() ?? 0) - performance.now();
     if (missingMs > 0) await delay(missingMs);
@@ -507,6 +515,12 @@ export class ClusterNode {
   /** The disk of a leader must not decide how long the others accept writes. */
   #leaveLowDisk(): void {
     if (!this.#space.isDiskLow || this.core.role !== 'leader' || this.#isDiskFull()) return;
+    // It rejects if the node stops first.
+    void this.#transferToBestVoter().catch(() => undefined);
+  }
+
+  #leaveHungDisk(waitedMs: number): void {
+    this.#logger.warn({}, `${this.id} has waited ${Math.round(waitedMs / 1_000)} s for a write to its disk.`);
     // It rejects if the node stops first.
     void this.#transferToBestVoter().catch(() => undefined);
   }

@@ -54,6 +54,21 @@ function findFollower(): ClusterNode {
 }
 
 describe('Three nodes', () => {
+  it('get another leader if the disk of the leader hangs', async () => {
+    cluster = new ListeningNodes(three, { config: patient });
+    const open = vi.spyOn(NodeDisk, 'open');
+    const leader = await start();
+    await request(leader, write('x', 'y'));
+    const opened = open.mock.calls.findLastIndex(([, { node }]) => node === leader.id);
+    const disk = (await open.mock.results[opened]?.value) as NodeDisk;
+    open.mockRestore();
+    vi.spyOn(disk, 'write').mockReturnValue(new Promise(() => undefined));
+    leader.request(write('x', 'z'), () => undefined);
+    await eventually('another node leads', () =>
+      [...cluster.nodes.values()].find((node) => node !== leader && node.core.role === 'leader'),
+    );
+  });
+
   it('elect a leader and replicate writes that any of them receives', async () => {
     cluster = new ListeningNodes(three, { config: patient });
     await start();
