@@ -58,7 +58,7 @@ export function describeLeaderChange(change: Omit<LeaderChange, 'term' | 'leader
   const between = (fromUs: number, toUs: number): string => `${countOf(Math.round((toUs - fromUs) / 1_000))} ms`;
   // During a transfer the leader still commits the writes that it accepted before.
   const missing = leaderlessUs > lostUs ? 'new writes' : 'commits';
-  const commits = committedUs === undefined ? 'Nothing committed' : `No ${missing} for ${between(lostUs, committedUs)}`;
+  const commits = committedUs === undefined ? 'No commit yet' : `No ${missing} for ${between(lostUs, committedUs)}`;
   const requests = [
     waiting > retried && `${pluralize(waiting - retried, 'request')} waited`,
     retried > 0 && `${pluralize(retried, 'request')} went to the old leader after the election`,

@@ -275,7 +275,10 @@ function countRetry(
 ): void {
   const { leaderChanges, traffic, atUs } = draft;
   const last = leaderChanges.at(-1);
-  if (last === undefined) return;
+  // A later outage has its own requests.
+  const hasLaterOutage =
+    draft.leadership.lostUs !== undefined || (draft.interruptions.at(-1)?.toUs ?? 0) > (last?.electedUs ?? 0);
+  if (last === undefined || hasLaterOutage) return;
   const isMisdirected = event.node !== last.leader && event.node === leaderChanges.at(-2)?.leader;
   if (event.attempt === 1 && isMisdirected && atUs < last.electedUs + MISDIRECTED_WINDOW_US) {
     draft.traffic = { ...traffic, misdirected: [...traffic.misdirected, event.requestId].slice(-MAX_MISDIRECTED) };

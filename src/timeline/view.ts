@@ -87,7 +87,7 @@ export interface LeaderChange {
   readonly committedUs: number | undefined;
   /** The requests that had no outcome when the leader was elected, and those in `retried`. */
   readonly waiting: number;
-  /** The requests that still went to the former leader, up to {@link MISDIRECTED_WINDOW_US} after the election, and were sent again. */
+  /** The requests that still went to the former leader, up to {@link MISDIRECTED_WINDOW_US} after the election, and were sent again before the next outage. */
   readonly retried: number;
   /** The requests that failed, or ended with an unknown outcome, from `lostUs` to `committedUs`. */
   readonly failed: number;

@@ -8,6 +8,7 @@ import { validateAction } from '../timeline/validate-action.ts';
 import type { View } from '../timeline/view.ts';
 import { addNodeItems, leaveJointAction, nodeActions } from './actions/action-list.ts';
 import { type ActionItem, clusterActions, withLimits } from './actions/cluster-actions.ts';
+import { glossary } from './explained-text.tsx';
 import { useActions, usePlaygroundStore } from './hooks.ts';
 import { runOnPage } from './panels/command-input.tsx';
 import { jumpKinds } from './shortcuts.ts';
@@ -50,6 +51,7 @@ function Palette({ close, takeTyped }: PaletteProps) {
   // The list does not change while the palette is open. An action that has become impossible reports that when chosen.
   const [items] = useState(() => paletteItems(store.getState()));
   const found = findItems(text, items, store.getState());
+  const term = glossary.find(({ forms }) => new RegExp(`^(?:${forms})$`, 'i').test(text.trim()));
 
   const choose = (item: PaletteItem | undefined): void => {
     if (item === undefined || item.reason !== undefined) return;
@@ -107,7 +109,14 @@ function Palette({ close, takeTyped }: PaletteProps) {
           </button>
         ))}
       </div>
-      {found.length === 0 && <p className="palette-none">No action has that name. Try kill, split, heal or x=5.</p>}
+      {term !== undefined && (
+        <p className="palette-none">
+          <strong>{term.name}</strong> {term.meaning}
+        </p>
+      )}
+      {found.length === 0 && term === undefined && (
+        <p className="palette-none">No action has that name. Try kill, split, heal or x=5.</p>
+      )}
     </>
   );
 }

@@ -11,6 +11,7 @@ import { ExplainedText } from './explained-text.tsx';
 import { useActions, useControl, usePlayground, usePlaygroundStore, useShown } from './hooks.ts';
 import { type Playground, type PlaygroundActions, recall, remember } from './store.ts';
 import { WatchAgain } from './panels/leader-change.tsx';
+import { wasOverwritten } from './panels/request-list.tsx';
 import { majorityOf } from './stage/node-mark.tsx';
 import { writeLineFor } from './stage/use-node-keys.ts';
 
@@ -148,12 +149,16 @@ function Explanation({
   const change = usePlayground(({ liveTimeline }) =>
     liveTimeline.view.leaderChanges.find(({ term }) => term === newTerm),
   );
-  const text = usePlayground(({ view, config }) => {
+  const text = usePlayground(({ view, config, timeline }) => {
     if (id === 'split' && isSplit) return explainStep(id, view, config);
     if (view.eventCount < sinceEventCount) {
       return 'This is an earlier moment. Go back to live to see how the step went on.';
     }
-    return stage.type === 'done' ? stage.outcome : explainStep(id, view, config);
+    if (stage.type !== 'done') return explainStep(id, view, config);
+    const last = view.requests.last();
+    return id === 'split' && last !== undefined && wasOverwritten(last, view, timeline)
+      ? `Healed. ${last.node} has replaced the write with the leader’s entries, because it was never committed.`
+      : stage.outcome;
   });
   const [start = '', node, end] = text.split(/x=7 on (\d+)/);
   return (

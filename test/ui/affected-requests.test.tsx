@@ -250,3 +250,15 @@ test('each row of the leader changes has the start of its outage and the timeout
     'Election timeout 150–300 ms, heartbeat 50 ms',
   ]);
 });
+
+test('the scrubber puts no count of requests above a longer outage', async () => {
+  drawn = await drawScreen(<Scrubber />);
+  await killLeaderUnderLoad();
+  const { control } = drawn;
+  await control.act({ type: 'set-load' });
+  const { leader, nodes } = await control.status();
+  const others = nodes.filter(({ id, status }) => id !== leader && status === 'up');
+  for (const { id } of others) await control.kill(id);
+  await drawn.playTo(40_000);
+  expect(drawn.root.querySelector('.leader-marks .affected-button')).toBeNull();
+});

@@ -145,15 +145,18 @@ test('a click on the suggested write sends it to the old leader, and the guide s
   await screen.click(screen.root.querySelector('.suggested-line'));
   await screen.playTo(3_200);
   expect(screen.text('.onboarding-outcome')).toContain(`${leader} has appended the write`);
+  await act(() => screen.control.heal());
+  await screen.playTo(4_000);
+  expect(screen.text('.onboarding-outcome')).toContain(`${leader} has replaced the write`);
 });
 
 test('a finished step can be done again', async () => {
-  const split = (): Element | undefined => screen.root.querySelectorAll('.onboarding-step')[2];
+  const split = (): Element => screen.root.querySelectorAll('.onboarding-step').item(2);
   await screen.click(split());
   await screen.playTo(3_000);
   await act(() => screen.control.heal());
   await screen.playTo(4_000);
-  expect(split()?.hasAttribute('data-done')).toBe(true);
+  expect(split().hasAttribute('data-done')).toBe(true);
   await screen.click(split());
   expect((await screen.control.status()).cuts).not.toEqual([]);
 });

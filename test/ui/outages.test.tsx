@@ -120,3 +120,16 @@ test('Send runs the command line if the form has no key', async () => {
   await drawn.click(drawn.root.querySelector('.operation [type=submit]'));
   expect(drawn.text('.said')).toContain('Sent: set x 7');
 });
+
+test('requests that a later outage delays do not count for the change of leader before it', async () => {
+  const { control } = drawn;
+  const [next = '', ...rest] = others;
+  await runLine('x=1');
+  await drawn.playTo(2_000);
+  await act(() => control.transfer(next));
+  await drawn.playTo(3_000);
+  for (const node of [leader, ...rest]) await act(() => control.kill(node));
+  await runLine('x=2');
+  await drawn.playTo(5_000);
+  expect((await control.status()).leaderChanges.at(-1)).toMatchObject({ leader: next, waiting: 0, requests: [] });
+});

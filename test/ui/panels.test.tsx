@@ -757,6 +757,13 @@ describe('the command palette', () => {
     expect(texts(lines()).join()).toMatch(/Pause when a leader is elected.*Remove all breakpoints/);
   });
 
+  test('explains a word of the glossary', async () => {
+    screen = await drawScreen(<PaletteButton />);
+    await screen.press(document.body, 'k', { ctrlKey: true });
+    await screen.type(input(), 'No-op');
+    expect(document.querySelector('.palette-none')?.textContent).toContain('An entry without a command');
+  });
+
   test(`lists at most ${MAX_LISTED} commands`, async () => {
     screen = await drawScreen(<PaletteButton />);
     await screen.playTo(1_000);

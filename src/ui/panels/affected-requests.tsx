@@ -219,6 +219,7 @@ function RequestRows({ change }: AffectedRequestsProps) {
   const same = [...held.view.leaderChanges, ...held.view.interruptions.map(costOf)].find(
     ({ term, electedUs }: OutageCost) => term === change.term && electedUs === change.electedUs,
   );
+  // It also has requests whose events the timeline has dropped since the first search.
   const known = same === undefined ? [] : findAffectedRequests(held, same);
   const requests = known.filter(({ submittedIndex }) => submittedIndex >= held.first);
   const rows = [...requests.filter(hasFailed), ...requests.filter((one) => !hasFailed(one))].slice(0, MAX_ROWS);
@@ -234,7 +235,7 @@ function RequestRows({ change }: AffectedRequestsProps) {
             'before it asks another. So a request can take longer than the outage. “New cluster” sets this timeout.'}
         </p>
       )}
-      {requests.length > 1 && <p className="affected-summary">{summarize(requests)}</p>}
+      {known.length > 1 && <p className="affected-summary">{summarize(known)}</p>}
       <ul>
         {rows.map((request) => (
           <RequestRow key={request.submittedIndex} request={request} />

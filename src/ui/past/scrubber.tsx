@@ -202,16 +202,17 @@ const Track = memo(function Track({ held }: { readonly held: Range | undefined }
     width: `${Math.max(0, share(endUs) - share(startUs))}%`,
   });
   const { outline, view } = liveTimeline;
+  const outages = outagesIn(view, toUs);
   const isWide = (span: Range): boolean => share(span.toUs) - share(span.fromUs) >= MIN_BAND;
   return (
     <div className="track">
-      <LeaderMarks changes={view.leaderChanges} share={share} />
+      <LeaderMarks changes={view.leaderChanges} outages={outages} share={share} />
       <div className="bands" aria-hidden="true">
         {outline.leaders.filter(isWide).map(({ index, term, ...span }) => {
           const background = termColor(term, view.termHues);
           return <div key={index} className="band" style={{ ...place(span.fromUs, span.toUs), background }} />;
         })}
-        {outagesIn(view, toUs).map((outage) => (
+        {outages.map((outage) => (
           <div key={outage.fromUs} className="outage" style={place(outage.fromUs, outage.toUs)} />
         ))}
         {!hasRun(clock) && liveTimeline.first > 0 && (
@@ -232,11 +233,12 @@ const Track = memo(function Track({ held }: { readonly held: Range | undefined }
 
 interface LeaderMarksProps {
   readonly changes: readonly LeaderChange[];
+  readonly outages: readonly Range[];
   readonly share: ScaleLinear<number, number>;
 }
 
 /** A button for each change of leader, with the number of the term. It plays the change again, slowly. */
-function LeaderMarks({ changes, share }: LeaderMarksProps) {
+function LeaderMarks({ changes, outages, share }: LeaderMarksProps) {
   // An open list keeps its button, also when the track has no room for it any more.
   const [openTerm, setOpenTerm] = useState<number>();
   const trackOpen = useCallback(
@@ -253,17 +255,24 @@ function LeaderMarks({ changes, share }: LeaderMarksProps) {
   const canHaveUnsent = marked.some(({ waiting }) => waiting >= MAX_PENDING_LOAD);
   /** The width of the button for requests, in percent of the track. It goes to a side of the term that has room. */
   const width = (canHaveUnsent ? { narrow: 100, medium: 32, wide: 19 } : { narrow: 50, medium: 15, wide: 13 })[layout];
-  const isFree = (from: number, to: number): boolean =>
-    from >= 0 && to <= 100 && !places.some((at) => at > from && at < to);
+  /** A button above a longer outage would seem to count the requests of that one. */
+  const isFree = ({ lostUs, electedUs, committedUs = electedUs }: LeaderChange, from: number, to: number): boolean =>
+    from >= 0 &&
+    to <= 100 &&
+    !places.some((at) => at > from && at < to) &&
+    !outages.some(
+      ({ fromUs, toUs }) =>
+        fromUs !== lostUs && toUs - fromUs > committedUs - lostUs && share(toUs) > from && share(fromUs) < to,
+    );
   return (
     <div className="leader-marks">
       {changes
         .filter((change) => change.term === openTerm || marked.includes(change))
         .map((change) => {
           const at = share(change.electedUs);
-          const style = isFree(at - width, at)
+          const style = isFree(change, at - width, at)
             ? { right: `calc(${100 - at}% + 12px)` }
-            : (change.term === openTerm || isFree(at, Math.max(at + width, Math.min(100, at + 2 * width)))) && {
+            : (change.term === openTerm || isFree(change, at, Math.max(at + width, Math.min(100, at + 2 * width)))) && {
                 left: `calc(${at}% + 12px)`,
               };
           return (
