@@ -86,7 +86,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     if (takeTokenFromAddress() && isServedPage()) {
       playground.actions.attempt(() => playground.actions.clusters.attach(location.origin));
     }
-    if (location.hash === '') return;
+    if (location.hash === '' && !recall('story', 'sessionStorage')) return;
     playground.actions.attempt(async () => (await import('./links/open-link.ts')).openLink(playground));
   };
   addEventListener('hashchange', openLink);

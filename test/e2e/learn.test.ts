@@ -102,6 +102,21 @@ it('puts the link to a story into the address bar if the browser refuses to copy
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 
+it('continues a story at its step after a reload, and not after its end', async () => {
+  const { page, consoleErrors, pageErrors } = await openPlayground();
+  const story = await openSplitStory(page);
+  await story.locator('.story-next').first().click();
+  await story.getByText(', 2 of 5').waitFor();
+  await page.reload();
+  await story.getByText(', 2 of 5').waitFor();
+  await page.getByRole('button', { name: 'Back to my cluster' }).click();
+  await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
+  await page.reload();
+  await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
+  expect(await page.evaluate(() => sessionStorage.getItem('whitewater.story'))).toBe('');
+  expect([...consoleErrors, ...pageErrors]).toEqual([]);
+});
+
 /** Opens the story of a split network, and returns its card. */
 async function openSplitStory(page: Page): Promise<Locator> {
   await page.getByRole('button', { name: 'Learn', exact: true }).click();

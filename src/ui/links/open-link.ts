@@ -2,7 +2,7 @@ import { type ClusterControl, ClusterError } from '../../cluster/cluster-control
 import { decodeLink, decodeStory, STORY_PREFIX } from '../../cluster/run/run-link.ts';
 import { createWorkerCluster } from '../../cluster/workers/worker-cluster.ts';
 import { InvariantWatcher } from '../app.tsx';
-import { remember } from '../store.ts';
+import { recall, remember } from '../store.ts';
 import type { WiredPlayground } from '../playground.ts';
 import { savedRunsOf, UNNAMED } from '../runs/saved-runs.ts';
 import { showBeside, showLinked } from './links.ts';
@@ -17,9 +17,12 @@ type StartPage = (control: ClusterControl, title: string) => WiredPlayground;
  */
 export async function openLink(page: WiredPlayground | StartPage): Promise<void> {
   const { hash } = location;
-  if (hash.startsWith(`#${STORY_PREFIX}`) && typeof page !== 'function') {
-    await openLinkedStory(page);
-    return;
+  const reloadedStory = recall('story', 'sessionStorage') ?? '';
+  remember('story', '', 'sessionStorage');
+  if (typeof page !== 'function') {
+    if (hash.startsWith(`#${STORY_PREFIX}`)) return openLinkedStory(page);
+    if (hash === '' && reloadedStory !== '')
+      return showStory(page, reloadedStory, Number(recall('story-step', 'sessionStorage')));
   }
   const linked = await decodeLink(hash);
   if (linked === undefined) return;
@@ -48,7 +51,11 @@ async function openLinkedStory(page: WiredPlayground): Promise<void> {
   const yaml = await decodeStory(location.hash);
   history.replaceState(history.state, '', location.pathname + location.search);
   if (yaml === undefined) throw new ClusterError('The link has no readable story: it was cut off or changed.');
+  await showStory(page, yaml);
+}
+
+async function showStory(page: WiredPlayground, yaml: string, step?: number): Promise<void> {
   const { openStory } = await import('../learn/story-session.ts');
-  await openStory(page, yaml);
+  await openStory(page, yaml, step);
   page.actions.show('story');
 }
