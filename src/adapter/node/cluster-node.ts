@@ -19,7 +19,7 @@ import type { RunConfig } from '../../timeline/run.ts';
 import { byteCount } from '../../timeline/words.ts';
 import type { PeerTls } from '../transport/dialer.ts';
 import { FaultLayer } from '../transport/fault-layer.ts';
-import { isNodeName } from '../config/cluster-config.ts';
+import { isLoopback, isNodeName, parseHostPort } from '../config/cluster-config.ts';
 import { Transport } from '../transport/transport.ts';
 import { ClusterAdmission, legacyClusterId } from './cluster-admission.ts';
 import { NodeDisk, SpaceMonitor } from './node-disk.ts';
@@ -239,6 +239,10 @@ export class ClusterNode {
       folder,
       quotaBytes: this.config.quotaBytes,
       storeBytes: () => this.store.bytes,
+      countLocalNodes: () => {
+        const ownHosts = this.#ownAddresses.map(hostOf);
+        return this.peers().filter(({ addresses }) => addresses.some((one) => ownHosts.includes(hostOf(one)))).length;
+      },
       logger: this.#logger,
       onChecked: () => this.#leaveLowDisk(),
     });
@@ -574,6 +578,12 @@ export class ClusterNode {
       if (this.#failure === undefined) throw error;
     }
   }
+}
+
+/** All loopback addresses are one host. */
+function hostOf(address: string): string {
+  const host = parseHostPort(address)?.host ?? address;
+  return isLoopback(host) ? 'localhost' : host;
 }
 
 function settingsWarnings(config: RunConfig, quotaBytes: number): readonly string[] {

@@ -396,7 +396,7 @@ const MIN_FREE_BYTES = 256 * 1_048_576;
 const MIN_FREE_SHARE = 0.25;
 /**
  * A snapshot of the store must fit, too, beside the old one. The nodes of one machine often share a disk, and take their snapshots at the
- * same time.
+ * same time. Containers hide that they do, so there is room for at least this many.
  */
 const SNAPSHOTS_WITH_ROOM = 3;
 /** The share of the minimum of free space that must be left beside those snapshots. */
@@ -413,6 +413,8 @@ interface SpaceMonitorOptions {
   readonly folder: string;
   readonly quotaBytes: number;
   readonly storeBytes: () => number;
+  /** The number of nodes with the same host as this one, including it. Left out: 1. */
+  readonly countLocalNodes?: () => number;
   readonly logger: NodeLogger;
   /** Called after each check. */
   readonly onChecked: () => void;
@@ -426,6 +428,7 @@ export class SpaceMonitor {
   readonly #timer: NodeJS.Timeout;
   #freeBytes: number | undefined;
   #reserveBytes = 0;
+  #localNodes = 1;
   #isDiskLow = false;
   #isStoreLarge = false;
   #uncheckedCharacters = 0;
@@ -451,7 +454,7 @@ export class SpaceMonitor {
   }
 
   get #snapshotBytes(): number {
-    return SNAPSHOTS_WITH_ROOM * this.#options.storeBytes();
+    return Math.max(SNAPSHOTS_WITH_ROOM, this.#localNodes) * this.#options.storeBytes();
   }
 
   /** Counts the keys and values of a write, because clients can fill a small disk between two regular checks. */
@@ -463,6 +466,7 @@ export class SpaceMonitor {
   async check(): Promise<void> {
     this.#uncheckedCharacters = 0;
     const { folder, quotaBytes, storeBytes, logger, onChecked, readSpace = readDiskSpace } = this.#options;
+    this.#localNodes = this.#options.countLocalNodes?.() ?? 1;
     const isLarge = storeBytes() >= quotaBytes * WARNING_SHARE;
     if (isLarge && !this.#isStoreLarge) {
       const used = `The store uses ${byteCount(storeBytes())} of its quota of ${byteCount(quotaBytes)}`;

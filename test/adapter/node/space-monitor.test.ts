@@ -44,12 +44,13 @@ it('a node warns once when its disk is nearly full or its store near the quota, 
 
 it('a disk without room for snapshots of the store is nearly full', async () => {
   const [freeBytes, totalBytes] = [10 * GIGABYTE, 100 * GIGABYTE];
-  const isLowWith = async (storeBytes: number): Promise<boolean> => {
+  const isLowWith = async (storeBytes: number, localNodes = 1): Promise<boolean> => {
     monitor?.close();
     monitor = new SpaceMonitor({
       folder: '/data/n1',
       quotaBytes: Infinity,
       storeBytes: () => storeBytes,
+      countLocalNodes: () => localNodes,
       logger: silentLogger,
       onChecked: () => undefined,
       readSpace: () => Promise.resolve({ freeBytes, totalBytes }),
@@ -61,6 +62,7 @@ it('a disk without room for snapshots of the store is nearly full', async () => 
   expect(monitor?.hasRoomForSnapshot).toBe(true);
   expect(await isLowWith(3.3 * GIGABYTE)).toBe(true);
   expect(monitor?.hasRoomForSnapshot).toBe(false);
+  expect(await isLowWith(2 * GIGABYTE, 5)).toBe(true);
 });
 
 it('a node checks its disk after each half megabyte that it writes', () => {
