@@ -488,7 +488,7 @@ export class SnapshotMaker {
   begin(store: KvStateMachine, nowUs: number): void {
     this.#entries = 0;
     this.#bytes = 0;
-    this.#writing = { writer: new SnapshotWriter(store.save(), store.bytes), dueUs: nowUs };
+    this.#writing = { writer: new SnapshotWriter(store.freeze(), store.bytes), dueUs: nowUs };
   }
 
   /** Writes the next slice. Returns the snapshot after the last one. */

@@ -30,12 +30,16 @@ const RESULT_OVERHEAD_BYTES = 100;
  */
 export class Sessions {
   readonly #expiryUs: number | undefined;
-  /** The least recently used one comes first. */
   readonly #sessions = new Map<string, Session>();
-  /** The last one, if it is known. */
+  /** The ends of a list in the order of use. A Map in that order would be slow, because each iterator passes its deleted keys. */
+  #oldest: Session | undefined;
   #newest: Session | undefined;
+  /** Counts the calls of {@link freeze}. Sessions of an earlier epoch may be part of a snapshot in progress, and must not change. */
+  #epoch = 0;
   /** The client that was forgotten first comes first. */
   readonly #forgotten = new Set<string>();
+  /** Stands before the first of them, once there are too many. */
+  #forgottenOrder: Iterator<string, undefined> | undefined;
   #clockUs = 0;
   readonly #memory: MemoryCount = { bytes: 0 };
 
@@ -75,22 +79,19 @@ export class Sessions {
     this.#clockUs = Math.max(this.#clockUs, atUs);
     // Asked for every entry, and most stores have few clients.
     if (this.#expiryUs === undefined && this.#sessions.size <= MAX_SESSIONS && !evicts) return;
-    for (const [key, session] of this.#sessions) {
-      if (!this.#isExpired(session, atUs, evicts)) break;
-      if (this.#expiryUs === undefined) this.#forgotten.add(session.client);
-      this.#delete(key);
+    while (this.#oldest !== undefined && this.#isExpired(this.#oldest, atUs, evicts)) {
+      if (this.#expiryUs === undefined) this.#forgotten.add(this.#oldest.client);
+      this.#delete(this.#oldest);
     }
-    // With one iterator, because each new one would pass all the names that were deleted before.
-    for (const client of this.#forgotten) {
-      if (this.#forgotten.size <= MAX_FORGOTTEN_CLIENTS) break;
-      this.#forgotten.delete(client);
+    while (this.#forgotten.size > MAX_FORGOTTEN_CLIENTS) {
+      this.#forgottenOrder ??= this.#forgotten.values();
+      this.#forgotten.delete(this.#forgottenOrder.next().value ?? '');
     }
   }
 
   /** Returns true if {@link advanceClock} removes sessions at `atUs`. */
   hasExpired(atUs: number | undefined, evicts = false): boolean {
-    const [oldest] = this.#sessions.values();
-    return atUs !== undefined && oldest !== undefined && this.#isExpired(oldest, atUs, evicts);
+    return atUs !== undefined && this.#oldest !== undefined && this.#isExpired(this.#oldest, atUs, evicts);
   }
 
   /** The leader asks this and writes the answer into the log, so that logs of earlier versions give the same store as before. */
@@ -111,7 +112,7 @@ export class Sessions {
   /** Opens a session with the entry at `index`. */
   open(client: string, index: number): void {
     this.#dropOldest();
-    this.#put(new Session(client, index, this.#memory), index);
+    this.#touch(this.#add(new Session(client, index, this.#memory)), index);
   }
 
   /** The session of the command in the entry at `index`. Undefined if it was never opened, has expired or is forgotten. */
@@ -120,11 +121,11 @@ export class Sessions {
     const opened = this.#expiryUs === undefined ? undefined : (command.session ?? 0);
     const key = keyOf(client, opened);
     const session = this.#sessions.get(key);
-    if (session !== undefined) return this.#put(session, index);
+    if (session !== undefined) return this.#touch(this.#thaw(session), index);
     if (opened !== undefined || this.#forgotten.has(client)) return undefined;
     // Logs of simulations and of earlier versions contain no times. They must give the same store as before.
     if (atUs === undefined) this.#dropOldest();
-    return this.#put(new Session(client, undefined, this.#memory), index);
+    return this.#touch(this.#add(new Session(client, undefined, this.#memory)), index);
   }
 
   /** The session of a command that is not in the log yet. */
@@ -132,38 +133,68 @@ export class Sessions {
     return this.#sessions.get(keyOf(client, this.#expiryUs === undefined ? undefined : (session ?? 0)));
   }
 
-  save(): readonly SavedSession[] {
-    return Array.from(this.#sessions.values(), (session) => session.save());
+  /** Returns all sessions, the least recently used one first. They no longer change, because later commands get copies. */
+  freeze(): readonly Pick<Session, 'save'>[] {
+    const all: Session[] = [];
+    for (let session = this.#oldest; session !== undefined; session = session.newer) all.push(session);
+    this.#epoch += 1;
+    return all;
   }
 
   restore(saved: readonly SavedSession[], clockUs: number, forgotten: readonly string[]): void {
     this.#clockUs = clockUs;
-    for (const one of saved) {
-      this.#sessions.set(keyOf(one.client, one.opened), Session.restore(one, this.#memory));
-    }
+    for (const one of saved) this.#add(Session.restore(one, this.#memory));
     for (const client of forgotten) this.#forgotten.add(client);
   }
 
   #dropOldest(): void {
-    const [oldest] = this.#sessions.keys();
-    if (this.#sessions.size >= MAX_SESSIONS && oldest !== undefined) this.#delete(oldest);
+    if (this.#sessions.size >= MAX_SESSIONS && this.#oldest !== undefined) this.#delete(this.#oldest);
   }
 
-  #delete(key: string): void {
-    this.#newest = undefined;
-    this.#memory.bytes -= this.#sessions.get(key)?.bytes ?? 0;
-    this.#sessions.delete(key);
+  #thaw(session: Session): Session {
+    return session.epoch === this.#epoch ? session : this.#add(Session.restore(session.save(), this.#memory));
   }
 
-  #put(session: Session, index: number): Session {
+  /** Adds the session as the newest, in place of one with the same key. */
+  #add(session: Session): Session {
+    const key = keyOf(session.client, session.opened);
+    const replaced = this.#sessions.get(key);
+    if (replaced !== undefined) this.#delete(replaced);
+    session.epoch = this.#epoch;
+    this.#sessions.set(key, session);
+    this.#link(session);
+    return session;
+  }
+
+  #delete(session: Session): void {
+    this.#memory.bytes -= session.bytes;
+    this.#sessions.delete(keyOf(session.client, session.opened));
+    this.#unlink(session);
+  }
+
+  #touch(session: Session, index: number): Session {
     session.lastUsed = index;
     session.lastUsedUs = this.#clockUs;
-    if (session === this.#newest) return session;
-    const key = keyOf(session.client, session.opened);
-    this.#sessions.delete(key);
-    this.#sessions.set(key, session);
-    this.#newest = session;
+    this.#unlink(session);
+    this.#link(session);
     return session;
+  }
+
+  #link(session: Session): void {
+    session.older = this.#newest;
+    if (this.#newest === undefined) this.#oldest = session;
+    else this.#newest.newer = session;
+    this.#newest = session;
+  }
+
+  #unlink(session: Session): void {
+    const { older, newer } = session;
+    if (older === undefined) this.#oldest = newer;
+    else older.newer = newer;
+    if (newer === undefined) this.#newest = older;
+    else newer.older = older;
+    session.older = undefined;
+    session.newer = undefined;
   }
 }
 
@@ -195,6 +226,10 @@ class Session {
   readonly opened: number | undefined;
   lastUsed = 0;
   lastUsedUs = 0;
+  epoch = 0;
+  /** Its neighbours in the order of use. */
+  older: Session | undefined;
+  newer: Session | undefined;
   readonly #memory: MemoryCount;
   #bytes = 0;
   #firstUnanswered = 1;

@@ -40,6 +40,11 @@ export interface StoreState {
   readonly forgotten?: readonly string[];
 }
 
+/** A state whose sessions become plain data only when they are read. */
+export interface FrozenState extends Omit<StoreState, 'sessions'> {
+  readonly sessions: { readonly length: number; slice(from: number, to: number): readonly SavedSession[] };
+}
+
 /** Selects keys, in the order of their UTF-16 code units. */
 export interface KeyRange {
   /** Default: all keys. */
@@ -210,15 +215,22 @@ export class KvStateMachine {
     return succeeded(undefined);
   }
 
-  /** The current state, for a snapshot. This is fast for any amount of data, because the state shares the immutable strings. */
+  /** The current state as plain data. It shares the immutable strings with the store. */
   save(): StoreState {
+    const state = this.freeze();
+    return { ...state, sessions: state.sessions.slice(0, Infinity) };
+  }
+
+  /** The current state, for a snapshot that is written in slices. It is faster than {@link save} if there are many sessions. */
+  freeze(): FrozenState {
     const { clockUs, forgotten } = this.#sessions;
+    const sessions = this.#rules.sessionsInSnapshot(this.#sessions.freeze());
     return {
       lastApplied: this.#lastApplied,
       ...(clockUs > 0 && { clockUs }),
       keys: [...this.#map.keys()],
       values: [...this.#map.values()],
-      sessions: this.#rules.sessionsInSnapshot(this.#sessions.save()),
+      sessions: { length: sessions.length, slice: (from, to) => sessions.slice(from, to).map((one) => one.save()) },
       ...(forgotten.size > 0 && { forgotten: [...forgotten] }),
     };
   }

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { OperationResult } from './command.ts';
 import { decodeRecord, encodeRecord } from './record.ts';
 import type { SavedSession } from './sessions.ts';
-import type { StoreState } from './state-machine.ts';
+import type { FrozenState, StoreState } from './state-machine.ts';
 
 // A snapshot consists of slices: a header, then keys with their values, then client sessions, then the names of forgotten clients. Each slice is a record with its
 // own checksum, preceded by its length (four bytes, big-endian). Equal stores have equal snapshots, byte for byte.
@@ -66,7 +66,7 @@ const forgottenSchema: v.GenericSchema<unknown, Slice> = v.strictObject({ forgot
 
 /** Encodes a store's state slice by slice, so that the caller can do other work in between. */
 export class SnapshotWriter {
-  readonly #state: StoreState;
+  readonly #state: FrozenState;
   /** The slices since the last call of {@link takePart}, and room for more. */
   #buffer: Uint8Array;
   #length = 0;
@@ -75,7 +75,7 @@ export class SnapshotWriter {
   #nextForgotten = 0;
 
   /** With the approximate size of the snapshot, no slice has to copy the ones before it. */
-  constructor(state: StoreState, bytes = SLICE_UNITS) {
+  constructor(state: FrozenState, bytes = SLICE_UNITS) {
     this.#state = state;
     this.#buffer = new Uint8Array(bytes);
     const { lastApplied, clockUs, keys, sessions, forgotten } = state;
@@ -130,12 +130,13 @@ export class SnapshotWriter {
   }
 
   #addSessions(room: number): void {
-    const first = this.#nextSession;
-    const { sessions } = this.#state;
-    for (let items = 0; items < room && this.#nextSession < sessions.length; this.#nextSession++) {
-      items += 1 + (sessions[this.#nextSession]?.results.length ?? 0);
+    const { sessions: all } = this.#state;
+    const sessions: SavedSession[] = [];
+    for (let items = 0; items < room && this.#nextSession < all.length; this.#nextSession++) {
+      sessions.push(...all.slice(this.#nextSession, this.#nextSession + 1));
+      items += 1 + (sessions.at(-1)?.results.length ?? 0);
     }
-    if (this.#nextSession > first) this.#add({ sessions: sessions.slice(first, this.#nextSession) });
+    if (sessions.length > 0) this.#add({ sessions });
   }
 
   #add(slice: unknown): void {

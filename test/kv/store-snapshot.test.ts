@@ -51,6 +51,19 @@ function restored(data: Uint8Array): KvStateMachine {
 }
 
 describe('A snapshot of the store', () => {
+  it('has the sessions of its start, and the store goes on as if there were no snapshot', () => {
+    fc.assert(
+      fc.property(fc.array(anyOperation), fc.array(anyOperation), (before, after) => {
+        const store = storeOf(before);
+        const frozen = store.freeze();
+        for (const [at, operation] of after.entries()) store.apply(entryOf(before.length + at + 1, operation));
+        expect(bytesOf(new SnapshotWriter(frozen))).toEqual(snapshotOf(storeOf(before)));
+        const plain = storeOf([...before, ...after]);
+        expect([store.bytes, store.save()]).toEqual([plain.bytes, plain.save()]);
+      }),
+    );
+  });
+
   it('restores the same store: the order of keys, the sessions, and the results of later commands', () => {
     fc.assert(
       fc.property(fc.array(anyOperation), fc.array(anyOperation), (before, after) => {

@@ -23,7 +23,7 @@ import { once } from 'node:events';
 import { PassThrough, type Writable } from 'node:stream';
 import { getHeapStatistics } from 'node:v8';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { StoreState } from '../../kv/state-machine.ts';
+import type { FrozenState } from '../../kv/state-machine.ts';
 import { SnapshotWriter } from '../../kv/store-snapshot.ts';
 import { encodeBackupStart } from '../backup/backup-file.ts';
 import type { AsyncClient } from '../client/async-client.ts';
@@ -242,7 +242,7 @@ export function addBackupRoute(
     const read = await client.submit({ type: 'get', key: 'any', mode: 'follower' });
     if (read.type !== 'committed') throw new Problem('not-executed', read.reason);
     const { clusterId = '' } = node.status();
-    const store = node.store.save();
+    const store = node.store.freeze();
     const index = store.lastApplied;
     const term = node.core.log.termAt(index) ?? 0;
     const start = encodeBackupStart({ cluster, clusterId, node: node.id, index, term, createdMs: Date.now() });
@@ -258,7 +258,7 @@ export function addBackupRoute(
 }
 
 /** Encodes one slice at a time when the client has room for it, and lets the node work in between. */
-export async function writeBackup(output: Writable, store: StoreState, readHeap = getHeapStatistics): Promise<void> {
+export async function writeBackup(output: Writable, store: FrozenState, readHeap = getHeapStatistics): Promise<void> {
   const writer = new SnapshotWriter(store);
   let isHeapLow = false;
   while (!output.destroyed) {
