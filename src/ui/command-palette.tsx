@@ -90,6 +90,11 @@ function Palette({ close, takeTyped }: PaletteProps) {
         }}
         onKeyDown={onKeyDown}
       />
+      {term !== undefined && (
+        <p className="palette-none">
+          <strong>{term.name}</strong> {term.meaning}
+        </p>
+      )}
       <div id={list} className="palette-list" role="listbox" aria-label="Actions">
         {found.map((item, index) => (
           <button
@@ -109,11 +114,6 @@ function Palette({ close, takeTyped }: PaletteProps) {
           </button>
         ))}
       </div>
-      {term !== undefined && (
-        <p className="palette-none">
-          <strong>{term.name}</strong> {term.meaning}
-        </p>
-      )}
       {found.length === 0 && term === undefined && (
         <p className="palette-none">No action has that name. Try kill, split, heal or x=5.</p>
       )}
