@@ -7,6 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../src/adapter/embed/raft-store.ts';
 import { eventually } from '../support/eventually.ts';
@@ -358,4 +360,17 @@ describe('RaftStore', () => {
     await first.set('x', '2');
     await Promise.all([first.close(), second.close()]);
   });
+});
+
+it('a store does not keep the text of which a value is a part', async () => {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc') as () => void;
+  const nodes = { n1: `127.0.0.1:${await reservePorts(1)}` };
+  const store = await RaftStore.start({ id: 'n1', nodes, folder: join(folder, 'parts') });
+  collectGarbage();
+  const before = process.memoryUsage().heapUsed;
+  for (let at = 0; at < 100; at++) await store.set(`key${at}`, `${at}`.padEnd(500_000).slice(0, 40));
+  collectGarbage();
+  expect(process.memoryUsage().heapUsed - before).toBeLessThan(25_000_000);
+  await store.close();
 });

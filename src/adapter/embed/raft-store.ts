@@ -308,7 +308,8 @@ export class RaftStore {
     this.#requireOpen();
     const invalid = checkArguments(operation) ?? checkOperation(operation);
     if (invalid !== undefined) throw invalidArgument(invalid);
-    const outcome = await this.#client.submit(operation);
+    // A copy, because in V8 a part of a string keeps the whole string in memory.
+    const outcome = await this.#client.submit(structuredClone(operation));
     if (outcome.type === 'failed') {
       // Before the cluster exists, the node knows better what is missing.
       throw new RaftStoreError(
