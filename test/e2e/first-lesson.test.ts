@@ -447,3 +447,17 @@ describe('In a first lesson', () => {
     }
   });
 });
+
+it('the event list shows the start of an outage that has to be played again', async () => {
+  const { page } = await openPlayground({ viewport: wide });
+  await stopClock(page);
+  await page.evaluate(async () => {
+    await whitewater.setLoad({ clients: 10, intervalMs: 50, readShare: 0.8 });
+    await whitewater.advanceTo(14_357);
+    await whitewater.kill((await whitewater.status()).leader ?? '');
+    await whitewater.advanceTo(70_000);
+  });
+  await page.getByRole('button', { name: 'Leader changes' }).click();
+  await page.getByRole('button', { name: '14.357 s' }).click();
+  await expect.poll(() => selectedEvent(page)).toContain('Kill');
+});

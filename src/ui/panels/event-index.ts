@@ -45,6 +45,11 @@ export class EventIndex {
     return this.#foundBefore - this.#shown.dropped;
   }
 
+  /** The oldest position that the search has covered. */
+  get coveredFrom(): number {
+    return this.#back;
+  }
+
   /** How many events are folded. */
   get folded(): number {
     return this.#folded.size;

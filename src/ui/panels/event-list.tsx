@@ -243,10 +243,11 @@ function useRows(scroller: { readonly current: HTMLDivElement | null }, index: E
   }, [live, follow]);
   const revealCursor = useEffectEvent((position: number) => reveal(Math.max(0, index.rowOf(position))));
   const isCursorFound = cursor !== undefined && index.covers(cursor);
+  const { coveredFrom } = index;
   useEffect(() => {
-    // New events do not scroll the list. Only the cursor does, and a new filter, once it has searched that far.
+    // New events do not scroll the list. Only the cursor does, and a search that has passed it, because that adds rows above.
     if (cursor !== undefined && isCursorFound) revealCursor(cursor);
-  }, [cursor, index, isCursorFound]);
+  }, [cursor, index, isCursorFound, coveredFrom]);
   return span;
 }
 
