@@ -9,9 +9,15 @@ const costs = new WeakMap<Interruption, OutageCost>();
 
 /** Returns the same object for the same interruption, because results are cached by it. */
 export function costOf(outage: Interruption): OutageCost {
-  const { fromUs, toUs, waiting, failed } = outage;
+  const { fromUs, toUs, waiting, failed, noQuorumUs } = outage;
   const times = { lostUs: fromUs, leaderlessUs: fromUs, electedUs: toUs, committedUs: toUs };
-  const cost = costs.get(outage) ?? { ...times, waiting, retried: 0, failed };
+  const cost = costs.get(outage) ?? {
+    ...times,
+    waiting,
+    retried: 0,
+    failed,
+    ...(noQuorumUs !== undefined && { noQuorumUs }),
+  };
   costs.set(outage, cost);
   return cost;
 }

@@ -221,6 +221,8 @@ function updateState(draft: Draft, event: TimelineEvent['event']): void {
   if (state === leadership.state && isWritable === wasWritable) return;
   if (wasWritable && hasCommitted(draft)) draft.traffic = { ...traffic, failed: 0 };
   const { lostUs: fromUs = atUs, leaderlessUs = atUs } = leadership;
+  const endedUs = leadership.state === 'no-quorum' ? atUs - leadership.sinceUs : 0;
+  const noQuorumUs = (leadership.noQuorumUs ?? 0) + endedUs;
   const elected = draft.leaderChanges.at(-1);
   if (isWritable && elected !== undefined && elected.electedUs < fromUs) {
     const { pending: waiting, failed } = traffic;
@@ -229,12 +231,11 @@ function updateState(draft: Draft, event: TimelineEvent['event']): void {
       toUs: atUs,
       waiting,
       failed,
+      ...(noQuorumUs > 0 && { noQuorumUs }),
       ...(event.type === 'transfer-timed-out' && { transferTo: event.to }),
     };
     draft.interruptions = [...draft.interruptions, outage].slice(-MAX_LEADER_CHANGES);
   }
-  const endedUs = leadership.state === 'no-quorum' ? atUs - leadership.sinceUs : 0;
-  const noQuorumUs = (leadership.noQuorumUs ?? 0) + endedUs;
   draft.leadership = {
     ...(!isWritable && noQuorumUs > 0 && { noQuorumUs }),
     state,
@@ -251,7 +252,9 @@ function addChange(draft: Draft, leader: string, term: number): void {
   const { pending: waiting, failed } = draft.traffic;
   const unfinished = hasCommitted(draft) ? undefined : leaderChanges.at(-1);
   const { lostUs = atUs, leaderlessUs = atUs } = unfinished ?? leadership;
-  const noQuorumUs = (unfinished?.noQuorumUs ?? 0) + (leadership.noQuorumUs ?? 0);
+  // If the earlier leader never accepted writes, the state has counted on.
+  const earlierUs = leadership.lostUs === lostUs ? 0 : (unfinished?.noQuorumUs ?? 0);
+  const noQuorumUs = earlierUs + (leadership.noQuorumUs ?? 0);
   const change = {
     ...(noQuorumUs > 0 && { noQuorumUs }),
     term,

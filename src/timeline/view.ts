@@ -106,7 +106,7 @@ export interface Outage {
 }
 
 /** An outage after which the leader stayed. */
-export interface Interruption extends Outage {
+export interface Interruption extends Outage, Pick<LeaderChange, 'noQuorumUs'> {
   /** The requests that had no outcome at its end. */
   readonly waiting: number;
   /** The requests that failed during it, or ended with an unknown outcome. */

@@ -102,7 +102,7 @@ it('puts the link to a story into the address bar if the browser refuses to copy
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 
-it('continues a story at its step after a reload, and not after its end', async () => {
+it('continues a story at its step after a reload, unless the person has left it', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground();
   const story = await openSplitStory(page);
   await story.locator('.story-next').first().click();
@@ -111,9 +111,10 @@ it('continues a story at its step after a reload, and not after its end', async 
   await story.getByText(', 2 of 5').waitFor();
   await page.getByRole('button', { name: 'Back to my cluster' }).click();
   await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
+  // The page reads and clears this text when it starts.
+  await page.addInitScript(() => Reflect.set(globalThis, 'keptStory', sessionStorage.getItem('whitewater.story')));
   await page.reload();
-  await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
-  expect(await page.evaluate(() => sessionStorage.getItem('whitewater.story'))).toBe('');
+  expect(await page.evaluate('keptStory')).toBe('');
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 

@@ -133,3 +133,15 @@ test('requests that a later outage delays do not count for the change of leader 
   await drawn.playTo(5_000);
   expect((await control.status()).leaderChanges.at(-1)).toMatchObject({ leader: next, waiting: 0, requests: [] });
 });
+
+test('an outage of the same leader says how long there was no quorum', async () => {
+  const [first = '', ...rest] = others;
+  for (const node of [first, ...rest.slice(1)]) await act(() => drawn.control.kill(node));
+  await drawn.playTo(3_000);
+  await act(() => drawn.control.revive(first));
+  await drawn.playTo(4_000);
+  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
+  expect(document.querySelector('.change-cause')?.textContent).toBe(
+    `${leader} lost its majority (no quorum for 2.00 s)`,
+  );
+});
