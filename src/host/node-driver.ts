@@ -12,7 +12,7 @@ import { HeldMessages, WaitingWrites } from './write-queue.ts';
 import { type Persist, type Recovered, StorageError } from './ports.ts';
 import { type FullOutcome, ProposalTracker, ReadTracker } from './request-tracker.ts';
 import type { KvCommand, LogCommand } from '../kv/command.ts';
-import { commandBytes, storedBytes } from '../kv/limits.ts';
+import { commandBytes, heapBytes } from '../kv/limits.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
 import type { Timing } from '../timeline/action.ts';
 import { microseconds } from '../timeline/links.ts';
@@ -509,7 +509,7 @@ export class SnapshotMaker {
 
 /** The approximate memory of an entry. An append counts as its whole value, which each replay copies. */
 function bytesOf(entry: Entry, change: Change | undefined): number {
-  const bytes = entry.type === 'command' ? commandBytes(entry.command, storedBytes) : 0;
+  const bytes = entry.type === 'command' ? commandBytes(entry.command, heapBytes) : 0;
   return ENTRY_OVERHEAD_BYTES + Math.max(bytes, change?.value?.length ?? 0);
 }
 

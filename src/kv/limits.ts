@@ -40,14 +40,22 @@ export function utf8Length(text: string): number {
   return bytes;
 }
 
+/**
+ * The approximate memory of a text: two bytes a character unless all are ASCII. It decides which sessions the store keeps, so another
+ * formula would change the meaning of existing logs.
+ */
+export function storedBytes(text: string): number {
+  const bytes = utf8Length(text);
+  return bytes === text.length ? bytes : Math.max(bytes, 2 * text.length);
+}
+
 /** V8 keeps texts in pages of this size, and never splits one. So a text of 130 KB takes a whole page (Node.js 20.20). */
 const PAGE_BYTES = 262_144;
 const USABLE_PAGE_BYTES = 256_000;
 
-/** The approximate memory of a text, the same on every replica: two bytes a character unless all are ASCII. */
-export function storedBytes(text: string): number {
-  const encoded = utf8Length(text);
-  const bytes = encoded === text.length ? encoded : Math.max(encoded, 2 * text.length);
+/** Like {@link storedBytes}, but a long text counts as its share of a page. Only for limits that no replica has to agree on. */
+export function heapBytes(text: string): number {
+  const bytes = storedBytes(text);
   const textsPerPage = Math.floor(USABLE_PAGE_BYTES / bytes);
   return textsPerPage > 0 && textsPerPage < 16 ? Math.ceil(PAGE_BYTES / textsPerPage) : bytes;
 }

@@ -38,7 +38,7 @@ export class Sessions {
   #epoch = 0;
   /** The client that was forgotten first comes first. */
   readonly #forgotten = new Set<string>();
-  /** Stands before the first of them, once there are too many. */
+  /** Returns the oldest name next. It is kept, because a new iterator would pass all deleted names again. */
   #forgottenOrder: Iterator<string, undefined> | undefined;
   #clockUs = 0;
   readonly #memory: MemoryCount = { bytes: 0 };

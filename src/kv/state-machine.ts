@@ -7,7 +7,7 @@ import {
   parseCommand,
   parseOpenSession,
   SESSION_WINDOW,
-  storedBytes,
+  heapBytes,
   utf8Length,
 } from './limits.ts';
 import { type SavedSession, SESSION_RETENTION_US, Sessions } from './sessions.ts';
@@ -256,7 +256,7 @@ export class KvStateMachine {
         return this.#write(key, operation.value);
       case 'delete':
         this.#map.delete(key);
-        if (current !== undefined) this.#bytes -= PAIR_OVERHEAD_BYTES + storedBytes(key) + storedBytes(current);
+        if (current !== undefined) this.#bytes -= PAIR_OVERHEAD_BYTES + heapBytes(key) + heapBytes(current);
         return succeeded(undefined, current === undefined ? undefined : { key, value: undefined });
       case 'append': {
         const value = (current ?? '') + operation.value;
@@ -280,8 +280,8 @@ export class KvStateMachine {
 
   #put(key: string, value: string): void {
     const before = this.#map.get(key);
-    this.#bytes += storedBytes(value);
-    this.#bytes += before === undefined ? PAIR_OVERHEAD_BYTES + storedBytes(key) : -storedBytes(before);
+    this.#bytes += heapBytes(value);
+    this.#bytes += before === undefined ? PAIR_OVERHEAD_BYTES + heapBytes(key) : -heapBytes(before);
     this.#map.set(key, value);
   }
 }

@@ -7,7 +7,7 @@ import {
   fits,
   MAX_CLIENT_BYTES,
   parseCommand,
-  storedBytes,
+  heapBytes,
   utf8Length,
 } from '../../src/kv/limits.ts';
 
@@ -138,5 +138,5 @@ describe('commandBytes', () => {
 
 it('a long text counts as its share of a page of the heap', () => {
   const texts = ['a'.repeat(1_000), 'ā'.repeat(1_000), 'a'.repeat(65_536), `ā${'a'.repeat(65_000)}`];
-  expect(texts.map(storedBytes)).toEqual([1_000, 2_000, 87_382, 262_144]);
+  expect(texts.map(heapBytes)).toEqual([1_000, 2_000, 87_382, 262_144]);
 });

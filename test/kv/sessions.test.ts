@@ -208,3 +208,16 @@ it('a snapshot with forgotten clients and many keys is readable although it has 
   const state = { lastApplied: 9, keys, values: keys, sessions: [], forgotten: ['c1'] };
   expect(readSnapshot(wholeSnapshot(KvStateMachine.restore(state)))).toEqual({ state });
 });
+
+it('the size of sessions does not count pages of the heap, because existing logs depend on it', () => {
+  const store = new KvStateMachine();
+  const operations = [
+    { type: 'set', key: 'x', value: 'v'.repeat(65_536) },
+    { type: 'get', key: 'x' },
+  ] as const;
+  for (const [at, operation] of operations.entries()) {
+    const command = { client: 'c', sequence: at + 1, firstUnanswered: at + 1, operation };
+    store.apply({ type: 'command', index: at + 1, term: 1, command });
+  }
+  expect(store.sessionBytes).toBe(66_037);
+});
