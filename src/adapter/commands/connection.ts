@@ -188,7 +188,9 @@ export function responseError(client: HttpClient, response: HttpResponse, { meth
   const detail = client.fieldOf(response, 'detail');
   if (status === 401) {
     const problem = client.hasToken ? 'The token is wrong. The right one' : 'The cluster requires a token. It';
-    const certificate = client.url.startsWith('https:') ? ', or a certificate with --cert and --key' : '';
+    const certificate = client.url.startsWith('https:')
+      ? '. A cluster without token or peerSecret also accepts --cert and --key'
+      : '';
     const message = `${problem} is in cluster.yml. Set WHITEWATER_TOKEN or use --token-file${certificate}.`;
     return new CommandError(message, EXIT.invalid);
   }

@@ -18,7 +18,7 @@ export interface ServedNode {
   readonly id: NodeId;
   /** Read-only for the server. */
   readonly core: Pick<RaftNode, 'log' | 'leader'>;
-  readonly store: Pick<KvStateMachine, 'save' | 'keys'>;
+  readonly store: Pick<KvStateMachine, 'freeze' | 'keys'>;
   /** Why the cluster has to take this node in before it can answer clients, as a sentence. */
   readonly exclusion: string | undefined;
   status(): NodeStatus;

@@ -10,8 +10,6 @@ import { Problem } from './problem.ts';
 
 /** Work that takes this long uses up a turn, whatever it reports. */
 const TURN_MS = 5;
-/** After a much longer turn, the queue rests for as long as the turn took, up to this limit. A write needs several turns. */
-const MAX_REST_MS = 100;
 
 /**
  * Spreads costly work over turns of the event loop, so that the node works in between. A connection has at most one place in a queue.
@@ -23,6 +21,12 @@ export class TurnQueue {
   #used = 0;
   #usedMs = 0;
   #isNextTurnPlanned = false;
+  readonly #maxRestMs: number;
+
+  /** After a very long turn, the queue rests for as long as the turn took, up to `maxRestMs`. That leaves time for the node's own work. */
+  constructor(maxRestMs = 0) {
+    this.#maxRestMs = maxRestMs;
+  }
 
   /** Does the work now, or in a later turn if this one is used up. The work returns the part of a turn that it has used. */
   run(work: () => number, group?: string): void {
@@ -62,7 +66,7 @@ export class TurnQueue {
   }
 
   #startTurn(): void {
-    const restMs = Math.min(this.#usedMs, MAX_REST_MS);
+    const restMs = Math.min(this.#usedMs, this.#maxRestMs);
     this.#usedMs = 0;
     if (restMs > 4 * TURN_MS) return void setTimeout(() => this.#startTurn(), restMs);
     this.#used = 0;
@@ -114,10 +118,11 @@ const PARSED_TURN_BYTES = 16_384;
 const READ_OVERHEAD_BYTES = 512;
 /** They take turns with slices of this size, so that `/health` and the first requests of clients do not wait behind long reads. */
 const SLICE_BYTES = 2_048;
+const MAX_REST_MS = 100;
 
 /** Gives unauthenticated connections only a part of each turn, whichever protocol they speak. */
 export class ConnectionThrottle {
-  readonly #reads = new TurnQueue();
+  readonly #reads = new TurnQueue(MAX_REST_MS);
   /** The TCP sockets of connections that have proved who they are. */
   readonly #lifted = new WeakSet<Socket>();
 
@@ -191,7 +196,9 @@ class EncryptedStream extends Duplex {
       else if (!this.push(data)) socket.pause();
     });
     socket.on('end', () => this.push(null));
-    for (const event of ['error', 'close']) socket.on(event, () => this.destroy());
+    socket.on('error', () => this.destroy());
+    // After a regular end, the reader still gets what has arrived.
+    socket.on('close', () => socket.readableEnded || this.destroy());
   }
 
   override _read(): void {

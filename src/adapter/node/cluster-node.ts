@@ -73,7 +73,7 @@ export interface ClusterNodeOptions {
   readonly folder: string;
   /** The secret by which peers recognise each other. It is never sent. Without it, `tls` must be given. */
   readonly peerSecret?: string | undefined;
-  /** Makes peers use TLS and verify each other's certificates. Without `peerSecret` these must name the hosts of the nodes. */
+  /** Makes peers use TLS and verify certificates. Without `peerSecret` these must name the hosts of the nodes. */
   readonly tls?: PeerTls | undefined;
   /** With `tls`, a peer that dials this node needs only `peerSecret`, and no certificate. Default: false. */
   readonly isSecretEnough?: boolean | undefined;
@@ -98,7 +98,7 @@ export class ClusterNode {
   readonly faults: FaultLayer | undefined;
   /** Milliseconds since 1970. */
   readonly startedMs = Date.now();
-  /** Give it the upgrade requests on `/peer`. With TLS, the HTTP server must request certificates, not require them. */
+  /** Give it the upgrade requests on `/peer`. With TLS and without `isSecretEnough`, the HTTP server must request certificates. */
   readonly transport: Transport;
   readonly #logger: NodeLogger;
   readonly #disk: NodeDisk;
@@ -241,7 +241,9 @@ export class ClusterNode {
       storeBytes: () => this.store.bytes,
       countLocalNodes: () => {
         const ownHosts = this.#ownAddresses.map(hostOf);
-        return this.peers().filter(({ addresses }) => addresses.some((one) => ownHosts.includes(hostOf(one)))).length;
+        const members = membersOf(this.core.configuration);
+        const isLocal = (address: string): boolean => ownHosts.includes(hostOf(address));
+        return this.peers().filter(({ id, addresses }) => members.includes(id) && addresses.some(isLocal)).length;
       },
       logger: this.#logger,
       onChecked: () => this.#leaveLowDisk(),
@@ -461,12 +463,7 @@ export class ClusterNode {
     const hasOthers = this.core.role === 'leader' && this.core.configuration.voters.length > 2;
     const syncsInBackground = hasOthers && write.entries.length > 1;
     const freesSpace = write.snapshot !== undefined && this.#space.isDiskLow;
-    const watchdog = setInterval(() => this.#leaveHungDisk(performance.now() - startedMs), HUNG_DISK_MS).unref();
-    try {
-      await this.#disk.write(write, { syncsInBackground, freesSpace });
-    } finally {
-      clearInterval(watchdog);
-    }
+    await this.#watchWrite(this.#disk.write(write, { syncsInBackground, freesSpace }));
     this.#space.countWrite(countEntryCharacters(write.entries));
     const missingMs = startedMs + (this.faults?.drawWriteMs() ?? 0) - performance.now();
     if (missingMs > 0) await delay(missingMs);
@@ -523,10 +520,14 @@ export class ClusterNode {
     void this.#transferToBestVoter().catch(() => undefined);
   }
 
-  #leaveHungDisk(waitedMs: number): void {
-    this.#logger.warn({}, `${this.id} has waited ${Math.round(waitedMs / 1_000)} s for a write to its disk.`);
-    // It rejects if the node stops first.
-    void this.#transferToBestVoter().catch(() => undefined);
+  /** A write that blocks the thread is not noticed here. It stops the heartbeats, so the others elect a leader. */
+  #watchWrite(write: Promise<void>): Promise<void> {
+    const watchdog = setInterval(() => {
+      this.#logger.warn({}, `${this.id} has waited more than ${HUNG_DISK_MS / 1_000} s for a write to its disk.`);
+      // With two voters, the other one would need a vote from this disk. The transfer rejects if the node stops first.
+      if (this.core.configuration.voters.length > 2) void this.#transferToBestVoter().catch(() => undefined);
+    }, HUNG_DISK_MS).unref();
+    return write.finally(() => clearInterval(watchdog));
   }
 
   /** Prefers connected voters with space on their disk, then the one with the highest match index. */

@@ -167,7 +167,7 @@ describe('TurnQueue', () => {
   it('rests for as long as slow work took', () => {
     vi.useFakeTimers({ toFake: ['setImmediate', 'setTimeout'] });
     const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-    const queue = new TurnQueue();
+    const queue = new TurnQueue(100);
     const next = vi.fn(() => 0);
     queue.run(() => {
       clock.mockReturnValue(60);

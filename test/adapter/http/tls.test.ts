@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
-import { type AddressInfo, connect as connectTcp } from 'node:net';
+import { type AddressInfo, connect as connectTcp, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -189,4 +189,17 @@ it('A throttled server answers a burst of TLS handshakes over several turns of t
   server.close();
   expect(steps.slice(0, 30)).toContain('turn');
   expect(new Set(addresses)).toEqual(new Set(['127.0.0.1']));
+});
+
+it('A throttled server keeps the data of a TLS client that has closed, until it is read', async () => {
+  const server = createServer(own);
+  new ConnectionThrottle().watch(server);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const closed = new Promise((resolve) => server.on('connection', (socket: Socket) => socket.on('close', resolve)));
+  const secured = new Promise<Socket>((resolve) => server.on('secureConnection', resolve));
+  const client = connect({ port: (server.address() as AddressInfo).port, host: '127.0.0.1', ca: own.cert });
+  client.end('x'.repeat(25_000)).resume();
+  await closed;
+  expect(await text(await secured)).toHaveLength(25_000);
+  server.close();
 });

@@ -56,10 +56,10 @@ function findFollower(): ClusterNode {
 describe('Three nodes', () => {
   it('get another leader if the disk of the leader hangs', async () => {
     cluster = new ListeningNodes(three, { config: patient });
-    const open = vi.spyOn(NodeDisk, 'open');
+    const open = vi.spyOn(NodeDisk, 'open').mockClear();
     const leader = await start();
     await request(leader, write('x', 'y'));
-    const opened = open.mock.calls.findLastIndex(([, { node }]) => node === leader.id);
+    const opened = open.mock.calls.findIndex(([, { node }]) => node === leader.id);
     const disk = (await open.mock.results[opened]?.value) as NodeDisk;
     open.mockRestore();
     vi.spyOn(disk, 'write').mockReturnValue(new Promise(() => undefined));
