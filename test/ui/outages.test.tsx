@@ -136,7 +136,8 @@ test('requests that a later outage delays do not count for the change of leader 
 
 test('an outage of the same leader says how long there was no quorum', async () => {
   const [first = '', ...rest] = others;
-  for (const node of [first, ...rest.slice(1)]) await act(() => drawn.control.kill(node));
+  const { control } = drawn;
+  for (const node of [first, ...rest.slice(1)]) await act(() => control.kill(node));
   await drawn.playTo(3_000);
   await act(() => drawn.control.revive(first));
   await drawn.playTo(4_000);

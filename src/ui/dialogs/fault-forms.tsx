@@ -225,7 +225,7 @@ function TimingForm({ onDone }: FormProps) {
   return (
     <FaultForm
       title="Timeouts"
-      lead="In virtual time. They hold at once. “New cluster” sets the attempt timeout of clients."
+      lead="In virtual time. “New cluster” sets the attempt timeout of clients."
       actionsFor={(valueOf) => [{ type: 'set-timing', nodes, ...timingFrom(valueOf, present) }]}
       normal={[{ type: 'set-timing', nodes, electionTimeoutMs, heartbeatMs }]}
       onDone={onDone}

@@ -21,8 +21,8 @@ export async function openLink(page: WiredPlayground | StartPage): Promise<void>
   remember('story', '', 'sessionStorage');
   if (typeof page !== 'function') {
     if (hash.startsWith(`#${STORY_PREFIX}`)) return openLinkedStory(page);
-    if (hash === '' && reloadedStory !== '')
-      return showStory(page, reloadedStory, Number(recall('story-step', 'sessionStorage')));
+    const step = Number(recall('story-step', 'sessionStorage'));
+    if (hash === '' && reloadedStory !== '') return showStory(page, reloadedStory, step);
   }
   const linked = await decodeLink(hash);
   if (linked === undefined) return;
