@@ -354,6 +354,9 @@ export class Transport {
       const message = `The certificate of ${peer.id} does not name its host as a subjectAltName, or is only for clients. Use another one, or set peerSecret.`;
       return { status: 401, message };
     }
+    if (this.#isReplaced(peer)) {
+      return { status: 409, message: `Another machine is the member ${peer.id}. Stop the one that it has replaced.` };
+    }
     const objection = this.#options.objectTo(peer);
     if (objection !== undefined) {
       this.#logObjection(peer.id, objection);
@@ -372,10 +375,16 @@ export class Transport {
     return peer;
   }
 
+  /** Returns true if the member of that name is connected, and has another disk. The two would push each other out without end. */
+  #isReplaced({ id, disk }: PeerIdentity): boolean {
+    const connected = this.#links.get(id)?.connection?.ends.peer;
+    return connected !== undefined && connected.disk !== disk && this.#options.isMember(id, connected.disk);
+  }
+
   #connect(socket: WebSocket, ends: ConnectionEnds): void {
     const { peer, dialer } = ends;
     const link = this.#linkTo(peer.id);
-    if (link === undefined || this.#isClosed) return socket.terminate();
+    if (link === undefined || this.#isClosed || this.#isReplaced(peer)) return socket.terminate();
     const objection = this.#options.objectTo(peer);
     if (objection !== undefined) {
       this.#logObjection(peer.id, objection);

@@ -78,6 +78,18 @@ describe('Two nodes', () => {
     expect(n1.transport.status()).toMatchObject([{ id: 'n2', addresses: [n2.address] }]);
   });
 
+  it('stay connected if the machine that one of them has replaced runs again', async () => {
+    const [n1, n2] = [await start('n1'), await start('n2')];
+    dial(n2, n1);
+    await waitForConnection(n1, n2);
+    const old = await start('n2', { self: () => identityOf('n2', { disk: 'old disk', incarnation: 2 }) });
+    dial(old, n1);
+    const line = await eventually('the old machine has an answer', () => old.logged[0]);
+    expect(line).toContain('Another machine is the member n2');
+    send(n1, createMessage('n1', 'n2', 1));
+    expect(await waitForMessages(n2, 1)).toHaveLength(1);
+  });
+
   it('reconnect after a lost connection and after a restart', async () => {
     const [n1, n2] = [await start('n1'), await start('n2')];
     dial(n1, n2);
