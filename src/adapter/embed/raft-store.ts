@@ -8,6 +8,7 @@ import { type AsyncClient, localClient } from '../client/async-client.ts';
 import { HttpClient, type HttpRequest, NoResponseError } from '../client/http-client.ts';
 import { type ClusterConfig, formatHostPort } from '../config/cluster-config.ts';
 import { buildConfig, checkExposure, readTlsFiles, type TlsCredentials } from '../config/read-config.ts';
+import { copyText } from '../node/text-size.ts';
 import { NodeServer } from '../serve/node-server.ts';
 
 // Programs get only the declarations of this file, so its public signatures must not use types of other modules.
@@ -308,8 +309,7 @@ export class RaftStore {
     this.#requireOpen();
     const invalid = checkArguments(operation) ?? checkOperation(operation);
     if (invalid !== undefined) throw invalidArgument(invalid);
-    // A copy, because in V8 a part of a string keeps the whole string in memory.
-    const outcome = await this.#client.submit(structuredClone(operation));
+    const outcome = await this.#client.submit(copyOperation(operation));
     if (outcome.type === 'failed') {
       // Before the cluster exists, the node knows better what is missing.
       throw new RaftStoreError(
@@ -423,4 +423,11 @@ function readOptions(options: RaftStoreOptions): ClusterConfig {
   const read = buildConfig({ ...rest, data: folder }, process.cwd(), {}, () => '');
   if ('error' in read) throw invalidOption(read.error);
   return read.config;
+}
+
+function copyOperation(operation: Operation): Operation {
+  const copy = { ...operation, key: copyText(operation.key) };
+  if ('value' in copy) copy.value = copyText(copy.value);
+  if ('expected' in copy && copy.expected !== undefined) copy.expected = copyText(copy.expected);
+  return copy;
 }

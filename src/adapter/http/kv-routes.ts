@@ -16,6 +16,7 @@ import { requireMember, type ServedNode } from './served-node.ts';
 import { TurnQueue } from './throttle.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { HttpClient, NoResponseError } from '../client/http-client.ts';
+import { copyText } from '../node/text-size.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
 
 interface KeyRoute {
@@ -210,11 +211,6 @@ export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
       });
     },
   };
-}
-
-/** In V8, a part of a string keeps the whole string in memory. A stored key must not keep its request. */
-function copyText(text: string): string {
-  return Buffer.from(text).toString();
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

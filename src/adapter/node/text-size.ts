@@ -57,3 +57,11 @@ function countResult(result: OperationResult | undefined): number {
 function countText(text: unknown): number {
   return typeof text === 'string' ? text.length : 0;
 }
+
+/**
+ * Copies a well-formed text for the store. In V8, a part of a string keeps the whole string in memory, and has two bytes a character if
+ * that has.
+ */
+export function copyText(text: string): string {
+  return Buffer.from(text).toString();
+}
