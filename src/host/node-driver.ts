@@ -170,6 +170,11 @@ export class NodeDriver {
     return this.#snapshots.dueUs;
   }
 
+  /** If a node accepted entries faster than its real disk takes snapshots, its log would outgrow the memory. */
+  get isSnapshotBehind(): boolean {
+    return this.#snapshots.isBehind && this.#ports.stageSnapshot !== undefined;
+  }
+
   /** How many commands of clients wait to be applied. */
   get pendingCount(): number {
     return this.#proposals.size;
@@ -241,7 +246,7 @@ export class NodeDriver {
       return isNeedless ? undefined : this.#proposals.take(nowUs, from, message);
     }
     if (message.type === 'client-read') return this.#reads.take(nowUs, from, message);
-    if (message.type === 'append-entries' && this.#isSnapshotBehind) {
+    if (message.type === 'append-entries' && this.isSnapshotBehind) {
       // The follower takes only the heartbeat. The leader sends the entries again when the follower refuses a later append.
       const heartbeat = { ...message, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
       return { type: 'message', from, disk, message: heartbeat };
@@ -251,11 +256,6 @@ export class NodeDriver {
     const back = returnReply(message, from);
     if (back !== undefined) this.#ports.send(nowUs, back.client, back.reply);
     return undefined;
-  }
-
-  /** If a node accepted entries faster than its real disk takes snapshots, its log would outgrow the memory. */
-  get #isSnapshotBehind(): boolean {
-    return this.#snapshots.isBehind && this.#ports.stageSnapshot !== undefined;
   }
 
   /** Continues the time in the log. The clocks of machines may differ by years, which would end all sessions at once. */
@@ -272,7 +272,7 @@ export class NodeDriver {
   #refuseWithoutSpace(command: LogCommand, options: DriverOptions): FullOutcome | undefined {
     const { quotaBytes = Infinity, maxPendingAppends = Infinity } = options;
     if (this.#core.role !== 'leader' || !('operation' in command)) return undefined;
-    if (this.#isSnapshotBehind) return { type: 'busy' };
+    if (this.isSnapshotBehind) return { type: 'busy' };
     const isAppend = command.operation.type === 'append';
     if (isAppend && this.#proposals.appendCount >= maxPendingAppends) return { type: 'busy' };
     if (this.#machine.size >= MAX_KEYS && this.#addsKey(command)) return { type: 'full', maxKeys: MAX_KEYS };

@@ -52,8 +52,10 @@ const HANDOVER_POLL_MS = 2;
 const MAX_CONNECT_MS = 1_000;
 const CONNECT_POLL_MS = 5;
 
-/** A leader whose disk write takes this long hands over its leadership, because it will soon refuse all writes. */
+/** A leader hands over its leadership if a disk write takes this long, or if its snapshot makes it refuse writes for this long. */
 const HUNG_DISK_MS = 3_000;
+/** After a slow snapshot it tries that again only after this time, because the other disks may be just as slow. */
+const SLOW_SNAPSHOT_RETRY_MS = 60_000;
 
 /** The name of this node's own clients in its events. */
 const LOCAL_CLIENT: ActorId = 'c1';
@@ -118,6 +120,8 @@ export class ClusterNode {
   readonly #members: readonly NodeId[];
   /** The characters in the requests of local clients since the node was last idle. */
   #requestCharacters = 0;
+  /** When this leader hands over if its snapshot stays behind its log. Infinity while it is not behind. */
+  #handoverDueMs = Infinity;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
 
@@ -246,7 +250,10 @@ export class ClusterNode {
         return this.peers().filter(({ id, addresses }) => members.includes(id) && addresses.some(isLocal)).length;
       },
       logger: this.#logger,
-      onChecked: () => this.#leaveLowDisk(),
+      onChecked: () => {
+        this.#leaveLowDisk();
+        this.#leaveSlowSnapshot();
+      },
     });
   }
 
@@ -522,12 +529,24 @@ export class ClusterNode {
 
   /** A write that blocks the thread is not noticed here. It stops the heartbeats, so the others elect a leader. */
   #watchWrite(write: Promise<void>): Promise<void> {
-    const watchdog = setInterval(() => {
-      this.#logger.warn({}, `${this.id} has waited more than ${HUNG_DISK_MS / 1_000} s for a write to its disk.`);
-      // With two voters, the other one would need a vote from this disk. The transfer rejects if the node stops first.
-      if (this.core.configuration.voters.length > 2) void this.#transferToBestVoter().catch(() => undefined);
-    }, HUNG_DISK_MS).unref();
+    const watchdog = setInterval(() => this.#leaveSlowDisk('a write to its disk'), HUNG_DISK_MS).unref();
     return write.finally(() => clearInterval(watchdog));
+  }
+
+  #leaveSlowSnapshot(): void {
+    const nowMs = performance.now();
+    if (this.core.role !== 'leader' || !this.#eventLoop.driver.isSnapshotBehind) this.#handoverDueMs = Infinity;
+    else if (this.#handoverDueMs === Infinity) this.#handoverDueMs = nowMs + HUNG_DISK_MS;
+    else if (nowMs >= this.#handoverDueMs) {
+      this.#handoverDueMs = nowMs + SLOW_SNAPSHOT_RETRY_MS;
+      this.#leaveSlowDisk('its snapshot, and refuses writes meanwhile');
+    }
+  }
+
+  #leaveSlowDisk(awaited: string): void {
+    this.#logger.warn({}, `${this.id} has waited more than ${HUNG_DISK_MS / 1_000} s for ${awaited}.`);
+    // With two voters, the other one would need a vote from this disk. The transfer rejects if the node stops first.
+    if (this.core.configuration.voters.length > 2) void this.#transferToBestVoter().catch(() => undefined);
   }
 
   /** Prefers connected voters with space on their disk, then the one with the highest match index. */

@@ -54,20 +54,25 @@ function findFollower(): ClusterNode {
 }
 
 describe('Three nodes', () => {
-  it('get another leader if the disk of the leader hangs', async () => {
-    cluster = new ListeningNodes(three, { config: patient });
-    const open = vi.spyOn(NodeDisk, 'open').mockClear();
-    const leader = await start();
-    await request(leader, write('x', 'y'));
-    const opened = open.mock.calls.findIndex(([, { node }]) => node === leader.id);
-    const disk = (await open.mock.results[opened]?.value) as NodeDisk;
-    open.mockRestore();
-    vi.spyOn(disk, 'write').mockReturnValue(new Promise(() => undefined));
-    leader.request(write('x', 'z'), () => undefined);
-    await eventually('another node leads', () =>
-      [...cluster.nodes.values()].find((node) => node !== leader && node.core.role === 'leader'),
-    );
-  });
+  it.each(['write', 'stageSnapshot'] as const)(
+    'get another leader if %s hangs on the disk of the leader',
+    async (method) => {
+      const snapshot = { everyBytes: 2_000, keepEntries: 100 };
+      cluster = new ListeningNodes(three, { config: { ...patient, snapshot } });
+      const open = vi.spyOn(NodeDisk, 'open').mockClear();
+      const leader = await start();
+      await request(leader, write('x', 'y'));
+      const opened = open.mock.calls.findIndex(([, { node }]) => node === leader.id);
+      const disk = (await open.mock.results[opened]?.value) as NodeDisk;
+      open.mockRestore();
+      vi.spyOn(disk, method).mockReturnValue(new Promise(() => undefined));
+      // The first write starts a snapshot, which is behind after the second.
+      for (const key of ['x', 'y']) await request(leader, write(key, 'v'.repeat(2_000)));
+      await eventually('another node leads', () =>
+        [...cluster.nodes.values()].find((node) => node !== leader && node.core.role === 'leader'),
+      );
+    },
+  );
 
   it('elect a leader and replicate writes that any of them receives', async () => {
     cluster = new ListeningNodes(three, { config: patient });
