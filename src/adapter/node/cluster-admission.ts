@@ -25,8 +25,8 @@ export interface AdmissionPorts {
   readonly configuration: () => Configuration;
   /** The node belongs to a cluster now. `created` is the first configuration, if the node was created with the cluster. */
   readonly onJoined: (created: Configuration | undefined) => void;
-  /** A learner that was added before it ran has connected. Only the leader can tell the others the name of its disk. */
-  readonly onFirstDisk: (learner: NodeId) => void;
+  /** A member that was added while it was not connected has connected. Only the leader can tell the others the name of its disk. */
+  readonly onFirstDisk: (member: NodeId) => void;
 }
 
 /**
@@ -79,8 +79,16 @@ export class ClusterAdmission {
   review(): void {
     if (this.#isJoining) return;
     const peers = this.#ports.connectedPeers();
-    if (this.identity.clusterId === undefined) this.#createIfComplete(peers);
-    else this.#admitKnown(peers.filter((peer) => !this.isAdmitted(peer)));
+    if (this.identity.clusterId === undefined) return this.#createIfComplete(peers);
+    this.#admitKnown(peers.filter((peer) => !this.isAdmitted(peer)));
+    // A former member is admitted already. Its messages count only when the configuration names its disk again.
+    const configuration = this.#ports.configuration();
+    for (const peer of peers) {
+      const isUnnamed = peer.disk !== undefined && configuration.disks?.[peer.id] === undefined;
+      if (isUnnamed && this.isAdmitted(peer) && membersOf(configuration).includes(peer.id)) {
+        this.#ports.onFirstDisk(peer.id);
+      }
+    }
   }
 
   /** `peer` takes this node into its cluster, or tells that it belongs to the same. */

@@ -113,8 +113,8 @@ export class ClusterNode {
   readonly #clientRequests = new PendingClientRequests();
   readonly #snapshotWaiters = new SnapshotWaiters();
   readonly #failureListeners = new Set<(failure: NodeFailure) => void>();
-  /** Learners that were added before they ran, and have connected since. The configuration does not name their disks yet. */
-  readonly #unnamedLearners = new Set<NodeId>();
+  /** Members that were added while they were not connected, and have connected since. The configuration does not name their disks yet. */
+  readonly #unnamedMembers = new Set<NodeId>();
   readonly #ownAddresses: readonly string[];
   /** The voters of a new cluster. */
   readonly #members: readonly NodeId[];
@@ -193,7 +193,7 @@ export class ClusterNode {
         if (created !== undefined) this.#eventLoop.push({ type: 'create-cluster', configuration: created });
         this.transport.reviewPeers();
       },
-      onFirstDisk: (learner) => this.#unnamedLearners.add(learner),
+      onFirstDisk: (member) => this.#unnamedMembers.add(member),
     });
     this.#space = this.#watchSpace(options.folder);
     const { created } = disk.identity;
@@ -216,7 +216,7 @@ export class ClusterNode {
       flush: () => this.transport.flush(),
       onIdle: () => {
         this.#requestCharacters = 0;
-        if (this.#unnamedLearners.size > 0) this.#nameLearners();
+        if (this.#unnamedMembers.size > 0) this.#nameMembers();
         this.#events.publish();
         this.#clientRequests.deliver();
       },
@@ -437,14 +437,14 @@ export class ClusterNode {
     await this.#closeDisk();
   }
 
-  /** Only one change of the configuration can be pending, so this waits until the learner's addition is committed. */
-  #nameLearners(): void {
+  /** Only one change of the configuration can be pending, so this waits until the member's addition is committed. */
+  #nameMembers(): void {
     const { role, term, log, commitIndex, configurationIndex, configuration } = this.core;
     if (role !== 'leader' || commitIndex < configurationIndex || log.termAt(commitIndex) !== term) return;
-    for (const node of this.#unnamedLearners) {
-      this.#unnamedLearners.delete(node);
-      if (!configuration.learners.includes(node) || configuration.disks?.[node] !== undefined) continue;
-      // It rejects if this node stops first. Then the next leader names the learner.
+    for (const node of this.#unnamedMembers) {
+      this.#unnamedMembers.delete(node);
+      if (!membersOf(configuration).includes(node) || configuration.disks?.[node] !== undefined) continue;
+      // It rejects if this node stops first. Then the next leader names the disk.
       void this.changeMembership({ type: 'replace', node }).catch(() => undefined);
       return;
     }

@@ -278,3 +278,22 @@ describe('A node that is added before it runs', () => {
     expect(keysOf(n4)).toEqual(['x', 'y']);
   });
 });
+
+describe('A former member that is added again while it is down', () => {
+  it.each([
+    { type: 'add-voter', node: 'n3' },
+    { type: 'set-voters', voters: three, autoLeave: true },
+  ] as const)('counts as a voter once it runs, after $type', async (change) => {
+    await startAll();
+    await writeAll('x');
+    await changeMembers({ type: 'remove', node: 'n3' });
+    await cluster.stop('n3');
+    await writeAll('y');
+    await changeMembers(change);
+    const n3 = await cluster.start('n3');
+    await eventually('its disk is that of a voter', () => {
+      const { voters, disks } = n3.core.configuration;
+      return voters.includes('n3') && disks?.['n3'] === n3.core.disk && keysOf(n3).includes('y') ? true : undefined;
+    });
+  });
+});
