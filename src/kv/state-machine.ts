@@ -4,10 +4,10 @@ import { type KvCommand, MAX_VALUE_BYTES, type Operation, type OperationResult }
 import {
   checkOperation,
   fits,
+  heapBytes,
   parseCommand,
   parseOpenSession,
   SESSION_WINDOW,
-  heapBytes,
   utf8Length,
 } from './limits.ts';
 import { type SavedSession, SESSION_RETENTION_US, Sessions } from './sessions.ts';

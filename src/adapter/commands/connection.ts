@@ -189,7 +189,7 @@ export function responseError(client: HttpClient, response: HttpResponse, { meth
   if (status === 401) {
     const problem = client.hasToken ? 'The token is wrong. The right one' : 'The cluster requires a token. It';
     const certificate = client.url.startsWith('https:')
-      ? '. A cluster without token or peerSecret also accepts --cert and --key'
+      ? '. Unless the cluster has both token and peerSecret, --cert and --key work too'
       : '';
     const message = `${problem} is in cluster.yml. Set WHITEWATER_TOKEN or use --token-file${certificate}.`;
     return new CommandError(message, EXIT.invalid);

@@ -118,6 +118,7 @@ const PARSED_TURN_BYTES = 16_384;
 const READ_OVERHEAD_BYTES = 512;
 /** They take turns with slices of this size, so that `/health` and the first requests of clients do not wait behind long reads. */
 const SLICE_BYTES = 2_048;
+/** After a very long turn, they wait at most this long, milliseconds. */
 const MAX_REST_MS = 100;
 
 /** Gives unauthenticated connections only a part of each turn, whichever protocol they speak. */

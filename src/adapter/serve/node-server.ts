@@ -64,6 +64,11 @@ export class NodeServer {
     this.#clientSockets = clientSockets;
     this.#attachServer = attachServer;
     if (options.tls === undefined) return;
+    const { config, id, logger } = options;
+    if (requestsCertificates(config)) {
+      const risk = `${id} asks callers for certificates, and a stranger's certificate can keep it busy for seconds.`;
+      logger.warn({}, `${risk} Protect its port with a firewall, or set both token and peerSecret.`);
+    }
     this.#reportCertificateProblem(findCertificateProblem(options.tls), false);
     this.#certificateTimer = setInterval(() => void this.reloadCertificates(), CERTIFICATE_CHECK_MS).unref();
   }

@@ -100,6 +100,10 @@ describe('A node whose certificate is renewed', () => {
 });
 
 describe('A node with TLS and no token', () => {
+  it('warns at its start that it needs a firewall', () => {
+    expect(node.logged()).toContain('Protect its port with a firewall, or set both token and peerSecret.');
+  });
+
   it('accepts only requests with a certificate of its authority', async () => {
     expect(await requestStatus({ ...own, ca: own.cert })).toBe(200);
     expect(await requestStatus({ ca: own.cert })).toBe(401);
