@@ -58,10 +58,13 @@ function countText(text: unknown): number {
   return typeof text === 'string' ? text.length : 0;
 }
 
+/** V8 copies shorter parts of a string by itself. */
+const MIN_SLICED_LENGTH = 13;
+
 /**
- * Copies a well-formed text for the store. In V8, a part of a string keeps the whole string in memory, and has two bytes a character if
- * that has.
+ * Copies a well-formed text for the store. In V8, a part of a string keeps the whole string in memory. It also takes two bytes a
+ * character if the whole string does.
  */
 export function copyText(text: string): string {
-  return Buffer.from(text).toString();
+  return text.length < MIN_SLICED_LENGTH ? text : Buffer.from(text).toString();
 }
