@@ -145,6 +145,7 @@ export class ClusterNode {
         id,
         disk: disk.identity.disk,
         lastWrite: disk.lastWrite,
+        writeGaps: peerDisks.writeGapsOf(id, disk.identity.disk),
         members,
         incarnation: this.startedMs,
         addresses: addresses.get(id),
@@ -470,7 +471,11 @@ export class ClusterNode {
     const hasOthers = this.core.role === 'leader' && this.core.configuration.voters.length > 2;
     const syncsInBackground = hasOthers && write.entries.length > 1;
     const freesSpace = write.snapshot !== undefined && this.#space.isDiskLow;
-    await this.#watchWrite(this.#disk.write(write, { syncsInBackground, freesSpace }));
+    const disk = this.#disk;
+    const before = disk.lastWrite;
+    await this.#watchWrite(disk.write(write, { syncsInBackground, freesSpace }));
+    if (before === disk.recovered.atUs)
+      this.#peerDisks.addWriteGap(this.id, disk.identity.disk, [before, disk.lastWrite]);
     this.#space.countWrite(countEntryCharacters(write.entries));
     const missingMs = startedMs + (this.faults?.drawWriteMs() ?? 0) - performance.now();
     if (missingMs > 0) await delay(missingMs);
@@ -575,7 +580,8 @@ export class ClusterNode {
     if (this.#failure !== undefined || this.#closing !== undefined) return;
     const { id } = this;
     this.#eventLoop.stop();
-    const message = `${id} stopped, because its disk is an older copy and has forgotten what ${id} promised since. Move its data folder away, start it again, and run whitewater member replace ${id}. If a majority has lost its disks, use whitewater recover.`;
+    const advice = `Move its data folder away, start it again, and run whitewater member replace ${id}. Use whitewater recover instead if a majority has lost its disks, or if a peer reports that the replicas may differ.`;
+    const message = `${id} stopped, because its disk is an older copy and has forgotten what ${id} promised since. ${advice}`;
     this.#fail({ reason: 'corrupt', message });
   }
 

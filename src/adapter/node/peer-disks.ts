@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
-import type { NodeId } from '../../raft/types.ts';
+import type { DiskId, NodeId } from '../../raft/types.ts';
 import { replaceFile } from '../files.ts';
-import type { PeerIdentity } from '../transport/handshake.ts';
+import { MAX_WRITE_GAPS, type PeerIdentity, type WriteGap } from '../transport/handshake.ts';
 
 /** The name of the file in a node's folder. */
 export const PEER_DISKS = 'peer-disks.json';
@@ -10,15 +10,25 @@ export const PEER_DISKS = 'peer-disks.json';
 /** The shortest time between two saves, milliseconds. Each save syncs the folder, and the writes of all nodes on that disk wait. */
 const SAVE_INTERVAL_MS = 10_000;
 
-const fileSchema = v.record(v.string(), v.object({ disk: v.string(), lastWrite: v.number() }));
+const writeNumber = v.pipe(v.number(), v.safeInteger(), v.minValue(-1));
+const gapsSchema = v.pipe(v.array(v.pipe(v.tuple([writeNumber, writeNumber]), v.readonly())), v.readonly());
+/** Only the record of the node's own disk has `writeGaps`. */
+const fileSchema = v.record(
+  v.string(),
+  v.object({ disk: v.string(), lastWrite: v.number(), writeGaps: v.exactOptional(gapsSchema) }),
+);
 type KnownDisks = v.InferOutput<typeof fileSchema>;
 
 /** `incarnation` is undefined for the disk of a node that does not run. */
-type DiskState = Pick<PeerIdentity, 'id' | 'disk' | 'lastWrite'> & Partial<Pick<PeerIdentity, 'incarnation'>>;
+type DiskState = Pick<PeerIdentity, 'id' | 'disk' | 'lastWrite' | 'writeGaps'> &
+  Partial<Pick<PeerIdentity, 'incarnation'>>;
 
 /**
  * Remembers the last write that each peer is known to have had on its disk, also across restarts. So a node notices a peer that comes
  * back with an older copy of its disk, which has forgotten votes and entries.
+ *
+ * Write numbers are clock times, so a copy soon has a later write than any that it lacks. But the lacking ones lie in a gap between two of
+ * its runs. So each node also remembers its own gaps, and tells them to its peers.
  */
 export class PeerDisks {
   readonly #path: string;
@@ -55,14 +65,33 @@ export class PeerDisks {
     this.#saveTimer ??= setTimeout(() => this.#save(), SAVE_INTERVAL_MS).unref();
   }
 
-  /** Describes in one sentence that the peer has an older copy of its disk. Undefined if it has not. */
-  objectTo({ id, disk, lastWrite, incarnation }: DiskState): string | undefined {
+  /** The gaps in the writes of the node that owns this file. */
+  writeGapsOf(id: NodeId, disk: DiskId | undefined): readonly WriteGap[] {
+    const known = this.#known.get(id);
+    return (known?.disk === disk ? known?.writeGaps : undefined) ?? [];
+  }
+
+  /** Call it when the first write since the start of this node is durable. */
+  addWriteGap(id: NodeId, disk: DiskId | undefined, gap: WriteGap): void {
+    if (disk === undefined) return;
+    const writeGaps = [...this.writeGapsOf(id, disk), gap].slice(-MAX_WRITE_GAPS);
+    this.#known.set(id, { disk, lastWrite: gap[1], writeGaps });
+    this.#save();
+  }
+
+  /** Says that the peer has an older copy of its disk, and what to do. Undefined if it has not. */
+  objectTo({ id, disk, lastWrite, writeGaps = [], incarnation }: DiskState): string | undefined {
     const known = this.#known.get(id);
     this.#outdated.delete(id);
     // If two nodes dial each other at the same time, one request can arrive after news of later writes.
     if (incarnation !== undefined && this.#incarnations.get(id) === incarnation) return undefined;
-    if (known === undefined || known.disk !== disk || lastWrite >= known.lastWrite) return undefined;
-    const problem = `${id} came back with an older copy of its disk and has forgotten what it promised since, so it neither votes nor counts. Move its data folder away, start it again, and run whitewater member replace ${id}.`;
+    if (known === undefined || known.disk !== disk) return undefined;
+    const hasWrittenSince = writeGaps.some(([before, after]) => before < known.lastWrite && known.lastWrite < after);
+    if (lastWrite >= known.lastWrite && !hasWrittenSince) return undefined;
+    const advice = hasWrittenSince
+      ? 'It has run with that copy, so the replicas may differ. Stop all nodes, and compare their disks with whitewater recover.'
+      : `Move its data folder away, start it again, and run whitewater member replace ${id}.`;
+    const problem = `${id} came back with an older copy of its disk and has forgotten what it promised since, so it neither votes nor counts. ${advice}`;
     this.#outdated.set(id, problem);
     return problem;
   }

@@ -220,9 +220,13 @@ function idOf({ cluster, clusterId = legacyClusterId(cluster) }: Pick<Identity, 
 }
 
 /** Returns undefined if no other folder shows that the disk had later writes. */
-function describeOlderCopy({ node, disk, state }: FoundDisk, all: readonly FoundDisk[]): string | undefined {
+function describeOlderCopy(
+  { node, disk, state, peers: own }: FoundDisk,
+  all: readonly FoundDisk[],
+): string | undefined {
   const newer = all.find((one) => one.node === node && one.disk === disk && one.state.atUs > state.atUs);
   if (newer !== undefined) return `It is an older copy of ${newer.folder}.`;
-  const peer = all.find(({ peers }) => peers.objectTo({ id: node, disk, lastWrite: state.atUs }));
+  const writes = { id: node, disk, lastWrite: state.atUs, writeGaps: own.writeGapsOf(node, disk) };
+  const peer = all.find(({ peers }) => peers.objectTo(writes));
   return peer && `It is an older copy of the disk, because ${peer.node} knows of later writes.`;
 }

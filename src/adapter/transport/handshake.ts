@@ -10,6 +10,11 @@ import { areNodeAddresses, isNodeName, MAX_ADDRESSES } from '../config/cluster-c
 export const PEER_PROTOCOL = 3;
 export const PEER_PATH = '/peer';
 
+/** The numbers of the last write before a start of a node, and of the first one after it. Its disk never had a write in between. */
+export type WriteGap = readonly [before: number, after: number];
+/** A node remembers the gaps of its latest starts. */
+export const MAX_WRITE_GAPS = 32;
+
 /** The identity that a node sends when it connects to a peer. */
 export interface PeerIdentity {
   /** The cluster's name, from its configuration. */
@@ -21,6 +26,8 @@ export interface PeerIdentity {
   readonly disk?: DiskId | undefined;
   /** The number of the last write on its disk. -1 if there was none. */
   readonly lastWrite: number;
+  /** Earlier versions send none. */
+  readonly writeGaps?: readonly WriteGap[] | undefined;
   /** The voters of a new cluster according to its configuration. Empty for a node that joins one. */
   readonly members: readonly NodeId[];
   /** When the node started, milliseconds since 1970. It differs after a restart. */
@@ -51,6 +58,7 @@ const CLUSTER_ID = 'whitewater-cluster-id';
 const NODE = 'whitewater-node';
 const DISK = 'whitewater-disk';
 const LAST_WRITE = 'whitewater-last-write';
+const WRITE_GAPS = 'whitewater-write-gaps';
 const MEMBERS = 'whitewater-members';
 const TARGET = 'whitewater-target';
 const INCARNATION = 'whitewater-incarnation';
@@ -59,6 +67,8 @@ export const CHALLENGE = 'whitewater-challenge';
 export const CONNECTED = 'whitewater-connected';
 /** Tells a node that it has an older copy of its disk. */
 export const OUTDATED = 'whitewater-outdated';
+/** The WebSocket close code that tells the same to a node that was dialled. */
+export const OUTDATED_CLOSE_CODE = 4009;
 const NONCE = 'whitewater-nonce';
 const PROOF = 'whitewater-proof';
 
@@ -111,6 +121,7 @@ function identityHeaders(self: PeerIdentity): Headers {
     [NODE]: self.id,
     ...(self.disk !== undefined && { [DISK]: self.disk }),
     [LAST_WRITE]: String(self.lastWrite),
+    ...(self.writeGaps !== undefined && { [WRITE_GAPS]: self.writeGaps.map((gap) => gap.join(':')).join(',') }),
     [MEMBERS]: self.members.join(','),
     [INCARNATION]: String(self.incarnation),
   };
@@ -236,7 +247,10 @@ function readIdentity(headers: IncomingHttpHeaders, self: PeerIdentity): PeerIde
   const lastWrite = Number(headers[LAST_WRITE]);
   const members = typeof headers[MEMBERS] === 'string' ? headers[MEMBERS].split(',').filter((name) => name !== '') : [];
   const [disk, clusterId] = [headers[DISK], headers[CLUSTER_ID]].map((value) => value?.toString());
-  const areNumbers = [incarnation, lastWrite].every((value) => Number.isSafeInteger(value) && value >= -1);
+  const writeGaps = headers[WRITE_GAPS]?.toString().split(',').filter(Boolean).map(parseWriteGap);
+  const areNumbers = [incarnation, lastWrite, ...(writeGaps ?? []).flat()].every(
+    (value) => Number.isSafeInteger(value) && value >= -1,
+  );
   if (!isNodeName(id) || !areNumbers || !members.every(isNodeName) || disk === '' || clusterId === '') {
     return { status: 400, message: 'The other node does not say correctly who it is.' };
   }
@@ -245,8 +259,13 @@ function readIdentity(headers: IncomingHttpHeaders, self: PeerIdentity): PeerIde
     return { status: OTHER_CLUSTER, message };
   }
   if (id === self.id) return { status: 409, message: `Two nodes have the name ${id}.` };
-  const peer = { cluster: self.cluster, clusterId, id, disk, lastWrite, members, incarnation };
+  const peer = { cluster: self.cluster, clusterId, id, disk, lastWrite, writeGaps, members, incarnation };
   return checkCluster(self, peer) ?? peer;
+}
+
+function parseWriteGap(text: string): WriteGap {
+  const [before, after] = text.split(':');
+  return [Number(before), Number(after)];
 }
 
 /** Two clusters may have the same name. Their nodes exchange no messages. */

@@ -39,6 +39,13 @@ export interface ConnectionEnds {
   readonly remote: string | undefined;
 }
 
+/** Closes the connection, and ends it if the peer does not answer in time. */
+export function closeSocket(socket: WebSocket, code?: number, reason?: string): void {
+  // Without a listener, an invalid frame in the meantime would end the process.
+  socket.on('error', () => socket.terminate()).close(code, reason);
+  setTimeout(() => socket.terminate(), CLOSE_TIMEOUT_MS).unref();
+}
+
 /** An open WebSocket to an authenticated peer. */
 export class PeerConnection {
   readonly ends: ConnectionEnds;
@@ -114,8 +121,7 @@ export class PeerConnection {
   }
 
   close(code?: number, reason?: string): void {
-    this.#socket.close(code, reason);
-    setTimeout(() => this.#socket.terminate(), CLOSE_TIMEOUT_MS).unref();
+    closeSocket(this.#socket, code, reason);
   }
 
   /** Ends the connection without waiting for the peer. */

@@ -25,10 +25,11 @@ import {
   checkDialer,
   hasVerifiedCertificate,
   OUTDATED,
+  OUTDATED_CLOSE_CODE,
   type PeerIdentity,
   type Rejection,
 } from './handshake.ts';
-import { type ConnectionEnds, PeerConnection, PING_MS } from './peer-connection.ts';
+import { closeSocket, type ConnectionEnds, PeerConnection, PING_MS } from './peer-connection.ts';
 import { type LinkStatus, PeerLink } from './peer-link.ts';
 import { RefusalLog } from './refusal-log.ts';
 
@@ -388,7 +389,7 @@ export class Transport {
     const objection = this.#options.objectTo(peer);
     if (objection !== undefined) {
       this.#logObjection(peer.id, objection);
-      return socket.terminate();
+      return closeSocket(socket, OUTDATED_CLOSE_CODE);
     }
     const previous = link.connection;
     // If both nodes dial at the same time, both keep the connection that the node with the higher number dialled.
@@ -399,6 +400,9 @@ export class Transport {
       onLastWrite: (lastWrite) => this.#options.onLastWrite(peer, lastWrite),
       onSent: () => link.flush(),
       onClosed: (problem) => this.#disconnect(link, connection, problem),
+    });
+    socket.once('close', (code) => {
+      if (code === OUTDATED_CLOSE_CODE) this.#options.onOutdated();
     });
     link.connect(connection);
     this.#endContact(peer.id, false);

@@ -265,6 +265,28 @@ describe('A member that comes back with an older copy of its disk', () => {
     );
     expect(restored.map(({ core }) => core.role)).not.toContain('leader');
   });
+
+  it('is noticed and stops, although it has written and restarted before it meets the peer that knows better', async () => {
+    await startAll();
+    await writeAll('x');
+    await waitForCopies('n2', 'n3');
+    for (const id of ['n2', 'n3']) await cluster.stop(id);
+    const [folder, copy] = [join(cluster.folder, 'n3'), join(cluster.folder, 'copy')];
+    await cp(folder, copy, { recursive: true });
+    await cluster.start('n3');
+    await writeAll('y');
+    for (const id of ['n3', 'n1']) await cluster.stop(id);
+    await rm(folder, { recursive: true });
+    await cp(copy, folder, { recursive: true });
+    for (const id of ['n2', 'n3']) await cluster.start(id);
+    await writeAll('z');
+    for (const id of ['n2', 'n3']) await cluster.stop(id);
+    // It knows no addresses, so n1 dials.
+    const n3 = await cluster.start('n3', { addresses: new Map() });
+    await cluster.start('n1');
+    await eventually('it has stopped', () => n3.status().failure);
+    expect(errors.join()).toMatch(/n3 came back with an older copy of its disk.* the replicas may differ/);
+  });
 });
 
 describe('A node that is added before it runs', () => {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { PeerDisks } from '../../../src/adapter/node/peer-disks.ts';
+import { MAX_WRITE_GAPS, type WriteGap } from '../../../src/adapter/transport/handshake.ts';
 import { identityOf } from '../transport/peer-identity.ts';
 
 it('objects to an older copy of a disk after a restart of the peer, but not to a late request of the same process', async () => {
@@ -20,4 +21,27 @@ it('objects to an older copy of a disk after a restart of the peer, but not to a
   disks.record(peer, 20);
   expect(disks.objectTo(restarted)).toBeUndefined();
   await disks.close();
+});
+
+it('objects to a disk with a gap around a known write, but not to a gap that begins or ends with it', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'whitewater-test-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const disks = await PeerDisks.open(join(folder, 'peer-disks.json'));
+  disks.record(identityOf('n2', { disk: 'a disk' }), 20);
+  const isRefused = (gap: WriteGap): boolean =>
+    disks.objectTo({ id: 'n2', disk: 'a disk', lastWrite: 40, writeGaps: [[-1, 5], gap] }) !== undefined;
+  expect([isRefused([10, 20]), isRefused([19, 21]), isRefused([20, 30])]).toEqual([false, true, false]);
+  await disks.close();
+});
+
+it('remembers the latest gaps of its own disk across restarts, and none of another disk', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'whitewater-test-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'peer-disks.json');
+  const gaps = Array.from({ length: MAX_WRITE_GAPS + 1 }, (_, at): WriteGap => [10 * at, 10 * at + 5]);
+  const disks = await PeerDisks.open(path);
+  for (const gap of gaps) disks.addWriteGap('n1', 'a disk', gap);
+  await disks.close();
+  const reopened = await PeerDisks.open(path);
+  expect([reopened.writeGapsOf('n1', 'a disk'), reopened.writeGapsOf('n1', 'another')]).toEqual([gaps.slice(1), []]);
 });
