@@ -13,6 +13,9 @@ import {
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
 
+/** Otherwise glibc keeps freed memory for each thread of a node, and keeps the large buffers of earlier snapshots. */
+const MALLOC_SETTINGS = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };
+
 /** How long a process may take to listen, and to stop, milliseconds. */
 const START_TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 8_000;
@@ -159,8 +162,8 @@ export class Supervisor implements Supervision {
     const child = spawn(program?.path ?? process.execPath, argsOf(node, joins), {
       stdio: ['ignore', 'pipe', 'pipe', ...(program === undefined ? (['ipc'] as const) : [])],
       detached: true,
-      // The logs of all processes together would hide what matters. glibc would keep freed memory for each thread of a node.
-      env: program?.env ?? { WHITEWATER_LOG_LEVEL: 'error', MALLOC_ARENA_MAX: '1', ...process.env },
+      // The logs of all processes together would hide what matters.
+      env: program?.env ?? { WHITEWATER_LOG_LEVEL: 'error', ...MALLOC_SETTINGS, ...process.env },
     });
     if (program !== undefined) signalAfterExit(child, 'KILL');
     let earlyOutput = '';
