@@ -25,6 +25,8 @@ export interface WriteOptions {
   readonly syncsInBackground?: boolean;
   /** The space of deleted records is needed now. */
   readonly freesSpace?: boolean;
+  /** After this write the disk has no entry up to this index. */
+  readonly baseIndex?: number;
 }
 
 /** The log on a disk: entries after `base`, up to `lastIndex`. */
@@ -255,7 +257,7 @@ export class LevelStorage implements NodeStorage {
       ...(snapshot === undefined ? [] : [...this.#dropStagedBefore(snapshot), ...this.#finishStaging(snapshot)]),
       ...logOperations(write, before, after),
     ];
-    await this.#commit(operations, options);
+    await this.#commit(operations, { baseIndex: after.base.index, ...options });
     this.#state = after;
   }
 

@@ -11,6 +11,7 @@ import {
   ftruncateSync,
   openSync,
   readSync,
+  statfsSync,
   writeSync,
 } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -31,16 +32,20 @@ const FILES = ['journal-0', 'journal-1'] as const;
 const NUMBER_KEY = entryKey(0);
 /** No entry has this version. The journals of version 2 have no salt. */
 const NUMBER_VERSION = 4;
-/** The database gets the operations in the journal when they have this size. */
-const CHECKPOINT_BYTES = 1_048_576;
+/** The database gets the records of the journal in batches of about this size. */
+const BATCH_BYTES = 1_048_576;
+/** A file is full at this size. With little free space it is full at this share of that space, or at one batch. */
+const MAX_FILE_BYTES = 16 * BATCH_BYTES;
+const MAX_FILE_SHARE = 1 / 256;
 /** At this size, writes wait until the database has got the earlier ones, so that memory stays bounded. */
-const MAX_PENDING_BYTES = 32 * CHECKPOINT_BYTES;
+const MAX_PENDING_BYTES = 32 * BATCH_BYTES;
 /** After this many written bytes, the database frees the space of deleted records. LevelDB alone keeps up to a gigabyte of them. */
 const COMPACTION_BYTES = 64 * 1_048_576;
-/** A file grows by this much more than it needs, so that most syncs write no metadata. */
+/** A file grows by this much more than it needs, or by this share of its size, so that most syncs write no metadata. */
 const GROWTH_BYTES = 65_536;
-/** A file keeps its space up to this size. */
-const MAX_KEPT_BYTES = 8 * CHECKPOINT_BYTES;
+const GROWTH_SHARE = 1 / 32;
+/** A file keeps its space unless a burst has made it this much larger than a full one. */
+const MAX_EXCESS_BYTES = 7 * BATCH_BYTES;
 
 /** Larger records are synced in another thread. */
 const MAX_BLOCKING_BYTES = 65_536;
@@ -51,19 +56,30 @@ const CAUTION_MS = 10_000;
 
 const SYNCED = { sync: true };
 
+interface JournalOptions {
+  /** A database whose journal lacks a record opens with the writes before it. No node may use it. */
+  readonly isRescue?: boolean;
+  /** The size at which a file of the journal is full. Default: depends on the free space. */
+  readonly fileBytes?: number;
+}
+
 /**
  * A LevelDB database behind a journal. A write is durable when it is in the journal, and the database gets many of them in one batch.
+ * It never gets the log entries that were compacted by then.
  * A sync of LevelDB's own log takes several times as long, because that file grows with each write
  * (docs/decisions/journal.md). Opening the database applies what the journal holds.
  */
 export class JournaledDatabase implements RecordDatabase {
   readonly #database: ClassicLevel<string, Uint8Array>;
   readonly #folder: string;
-  readonly #isRescue: boolean;
+  readonly #options: JournalOptions;
+  #fileBytes = BATCH_BYTES;
   /** They take turns: the first one takes new records, while the database gets those of the second. */
   #files: readonly [JournalFile, JournalFile];
   /** The number of the last record. */
   #number = 0;
+  /** There is no entry up to this index after the last record. */
+  #baseIndex = 0;
   #hasAppended = false;
   /** Resolves when the database has got the operations of a full file. Never rejects. */
   #checkpoint: Promise<void> | undefined;
@@ -74,10 +90,9 @@ export class JournaledDatabase implements RecordDatabase {
   #compaction: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  /** `isRescue`: a database whose journal lacks a record opens with the writes before it. No node may use it. */
-  constructor(database: ClassicLevel<string, Uint8Array>, folder: string, isRescue = false) {
+  constructor(database: ClassicLevel<string, Uint8Array>, folder: string, options: JournalOptions = {}) {
     this.#database = database;
-    this.#isRescue = isRescue;
+    this.#options = options;
     this.#folder = folder;
     this.#files = [new JournalFile(folder, FILES[0]), new JournalFile(folder, FILES[1])];
   }
@@ -85,6 +100,7 @@ export class JournaledDatabase implements RecordDatabase {
   async open(): Promise<void> {
     await this.#database.open();
     try {
+      this.#fileBytes = this.#options.fileBytes ?? chooseFileBytes(this.#folder);
       this.#number = readNumber(await this.#database.get(NUMBER_KEY));
       const runs = await Promise.all(FILES.map((name) => readJournal(join(this.#folder, name))));
       const missing = runs
@@ -92,7 +108,8 @@ export class JournaledDatabase implements RecordDatabase {
         .filter(({ number }) => number > this.#number)
         .sort((one, other) => one.number - other.number);
       const gap = missing.findIndex(({ number }, at) => number !== this.#number + 1 + at);
-      if (gap >= 0 && !this.#isRescue) throw new JournalError(`its journal lacks record ${this.#number + 1 + gap}`);
+      if (gap >= 0 && this.#options.isRescue !== true)
+        throw new JournalError(`its journal lacks record ${this.#number + 1 + gap}`);
       const records = gap < 0 ? missing : missing.slice(0, gap);
       this.#number += records.length;
       if (records.length > 0) await this.#writeToDatabase(records);
@@ -132,19 +149,17 @@ export class JournaledDatabase implements RecordDatabase {
     };
   }
 
-  batch(
-    operations: readonly RecordOperation[],
-    { isUnordered, syncsInBackground, freesSpace }: WriteOptions,
-  ): Promise<void> {
-    if (freesSpace === true) this.#bytesSinceCompaction = COMPACTION_BYTES;
-    if (isUnordered !== true) return this.#append(operations, syncsInBackground);
+  batch(operations: readonly RecordOperation[], options: WriteOptions): Promise<void> {
+    if (options.freesSpace === true) this.#bytesSinceCompaction = COMPACTION_BYTES;
+    if (options.isUnordered !== true) return this.#append(operations, options);
     for (const operation of operations) {
       if (operation.type === 'put') this.#bytesSinceCompaction += operation.value.length;
     }
     return this.#database.batch([...operations], SYNCED);
   }
 
-  async #append(operations: readonly RecordOperation[], syncsInBackground = false): Promise<void> {
+  async #append(operations: readonly RecordOperation[], options: WriteOptions): Promise<void> {
+    const { syncsInBackground = false, baseIndex = 0 } = options;
     if (this.#files[0].usedBytes >= MAX_PENDING_BYTES) await this.#checkpoint;
     this.#throwFailure();
     try {
@@ -160,7 +175,10 @@ export class JournaledDatabase implements RecordDatabase {
       throw error;
     }
     this.#number += 1;
-    const isDue = this.#files[0].usedBytes >= CHECKPOINT_BYTES || this.#isCompactionDue;
+    // Right after a compaction of the log, the database needs the fewest entries.
+    const dueBytes = baseIndex > this.#baseIndex ? this.#fileBytes / 2 : this.#fileBytes;
+    this.#baseIndex = baseIndex;
+    const isDue = this.#files[0].usedBytes >= dueBytes || this.#isCompactionDue;
     if (isDue && this.#checkpoint === undefined) this.#startCheckpoint();
   }
 
@@ -168,28 +186,39 @@ export class JournaledDatabase implements RecordDatabase {
    * The batch must be short-lived, because classic-level frees its memory only when it is garbage collected
    * (findings/classic-level-keeps-written-batches.sh).
    */
-  async #writeToDatabase(records: readonly JournalRecord[]): Promise<void> {
+  async #writeToDatabase(
+    records: readonly JournalRecord[],
+    isNeedless?: (operation: RecordOperation) => boolean,
+  ): Promise<void> {
     // A chained batch takes each operation as it is. An array of them would be copied and validated first.
     const batch = this.#database.batch();
     for (const { bytes } of records) {
-      this.#bytesSinceCompaction += bytes.length;
       for (const operation of decodeOperations(bytes)) {
-        if (operation.type === 'put') batch.put(operation.key, operation.value);
-        else {
+        if (isNeedless?.(operation) === true) continue;
+        if (operation.type === 'put') {
+          batch.put(operation.key, operation.value);
+          this.#bytesSinceCompaction += operation.value.length;
+        } else {
           batch.del(operation.key);
           this.#lastDeleted.set(operation.key.charAt(0), operation.key);
         }
       }
     }
-    await batch.put(NUMBER_KEY, encodeRecord(this.#number, NUMBER_VERSION)).write(SYNCED);
+    await batch.put(NUMBER_KEY, encodeRecord(records.at(-1)?.number ?? this.#number, NUMBER_VERSION)).write(SYNCED);
   }
 
-  /** Reads the records from their file, because keeping them in memory costs more time in the garbage collector. */
+  /**
+   * Reads the records from their file, because keeping them in memory costs more time in the garbage collector. Between two batches the
+   * database may lack entries. The remaining records compact them, also after a crash.
+   */
   async #emptyIntoDatabase(file: JournalFile): Promise<void> {
-    const records = file.takeRecords();
-    if (records.at(-1)?.number !== this.#number) throw new JournalError('its journal has changed since it was written');
-    await this.#writeToDatabase(records);
-    file.shrink();
+    const baseKey = entryKey(this.#baseIndex);
+    const compacted = { gt: NUMBER_KEY, lte: baseKey };
+    const [lastStored = ''] = await this.#database.keys({ ...compacted, reverse: true, limit: 1 }).all();
+    const isNeedless = ({ type, key }: RecordOperation): boolean =>
+      key > NUMBER_KEY && key <= baseKey && (type === 'put' || key > lastStored);
+    for (const records of file.readBatches()) await this.#writeToDatabase(records, isNeedless);
+    file.clear(this.#fileBytes + MAX_EXCESS_BYTES);
     if (!this.#isCompactionDue) return;
     this.#compaction = this.#compactDeleted().then(() => {
       this.#compaction = undefined;
@@ -239,6 +268,16 @@ export class JournaledDatabase implements RecordDatabase {
   }
 }
 
+function chooseFileBytes(folder: string): number {
+  try {
+    const { bavail, bsize } = statfsSync(folder);
+    return Math.max(BATCH_BYTES, Math.min(MAX_FILE_BYTES, bavail * bsize * MAX_FILE_SHARE));
+  } catch {
+    // Some file systems do not tell.
+    return BATCH_BYTES;
+  }
+}
+
 function readNumber(value: Uint8Array | undefined): number {
   if (value === undefined) return 0;
   const decoded = decodeRecord(value, v.number(), [2, NUMBER_VERSION]);
@@ -258,6 +297,8 @@ class JournalFile {
   #offset = 0;
   #size = 0;
   #salt = 0;
+  /** The records in groups of about {@link BATCH_BYTES}. */
+  #batches: { readonly start: number; end: number; lastNumber: number }[] = [];
   /** The last syncs that were slow. A single one may only mean that the processor was busy. */
   #slowSyncs = 0;
   /** Until then syncs do not block this thread. */
@@ -268,17 +309,20 @@ class JournalFile {
     this.#name = name;
   }
 
-  /** The size of the records since {@link takeRecords}. */
+  /** The size of the records since {@link clear}. */
   get usedBytes(): number {
     return this.#offset;
   }
 
-  /** Returns the records. The next ones overwrite them. */
-  takeRecords(): readonly JournalRecord[] {
-    const bytes = Buffer.allocUnsafe(this.#offset);
-    const length = readSync(this.#open(), bytes, 0, bytes.length, 0);
-    this.#offset = 0;
-    return splitRecords(bytes.subarray(0, length));
+  /** Throws if a record is damaged. */
+  *readBatches(): Generator<readonly JournalRecord[]> {
+    for (const { start, end, lastNumber } of this.#batches) {
+      const bytes = Buffer.allocUnsafe(end - start);
+      const length = readSync(this.#open(), bytes, 0, bytes.length, start);
+      const records = splitRecords(bytes.subarray(0, length), this.#salt);
+      if (records.at(-1)?.number !== lastNumber) throw new JournalError('its journal has changed since it was written');
+      yield records;
+    }
   }
 
   /** Throws if the disk fails. The record is durable when it returns, or when its promise resolves. */
@@ -295,9 +339,12 @@ class JournalFile {
     }
     const record = encodeJournalRecord(number, operations, this.#salt);
     const end = this.#offset + record.length;
-    const zeros = end > this.#size ? GROWTH_BYTES : 0;
+    const zeros = end > this.#size ? Math.max(GROWTH_BYTES, Math.ceil(end * GROWTH_SHARE)) : 0;
     writeAll(descriptor, zeros === 0 ? record : Buffer.concat([record], record.length + zeros), this.#offset);
     this.#size = Math.max(this.#size, end + zeros);
+    const batch = this.#batches.at(-1);
+    if (batch !== undefined && batch.end - batch.start < BATCH_BYTES) Object.assign(batch, { end, lastNumber: number });
+    else this.#batches.push({ start: this.#offset, end, lastNumber: number });
     this.#offset = end;
     const startedMs = performance.now();
     const onSynced = (): void => {
@@ -320,9 +367,11 @@ class JournalFile {
     });
   }
 
-  /** Frees the space that a burst has taken. The database must have all records. */
-  shrink(): void {
-    if (this.#size <= MAX_KEPT_BYTES) return;
+  /** The database must have all records, because the next ones overwrite them. Frees the space of a file that is too large. */
+  clear(maxBytes: number): void {
+    this.#offset = 0;
+    this.#batches = [];
+    if (this.#size <= maxBytes) return;
     ftruncateSync(this.#open());
     this.#size = 0;
   }
@@ -417,18 +466,17 @@ async function readJournal(path: string): Promise<readonly JournalRecord[]> {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return Buffer.alloc(0);
     throw error;
   });
-  return splitRecords(bytes);
+  const isSalted = bytes.length >= FILE_HEADER_BYTES && bytes.readUInt32BE(0) === SALT_MARK;
+  return isSalted ? splitRecords(bytes.subarray(FILE_HEADER_BYTES), bytes.readUInt32BE(4)) : splitRecords(bytes, 0);
 }
 
 /**
  * Reads the records of a file up to the first one that is torn or left from earlier. A damaged record looks like a torn one. The durability
  * marker of the node tells that writes are missing.
  */
-function splitRecords(bytes: Buffer): readonly JournalRecord[] {
+function splitRecords(bytes: Buffer, salt: number): readonly JournalRecord[] {
   const records: JournalRecord[] = [];
-  const isSalted = bytes.length >= FILE_HEADER_BYTES && bytes.readUInt32BE(0) === SALT_MARK;
-  const salt = isSalted ? bytes.readUInt32BE(4) : 0;
-  for (let at = isSalted ? FILE_HEADER_BYTES : 0; at + HEADER_BYTES <= bytes.length;) {
+  for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
     const record = bytes.subarray(at, at + bytes.readUInt32BE(at));
     if (record.length < HEADER_BYTES || record.length !== bytes.readUInt32BE(at)) break;
     if (record.readUInt32BE(4) !== checksumOf(record, salt)) break;

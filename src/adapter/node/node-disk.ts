@@ -237,7 +237,10 @@ export async function readDiskOwner(path: string): Promise<Decoded<Identity> | u
 /** All records of a copy of a disk, by key. If its journal is damaged, those before the damage. */
 export async function readRecords(path: string): Promise<ReadonlyMap<string, Uint8Array>> {
   const database = new ClassicLevel<string, Uint8Array>(path, { valueEncoding: 'view', createIfMissing: false });
-  const storage = await LevelStorage.open(new JournaledDatabase(database, path, true), { cluster: '', node: '' });
+  const storage = await LevelStorage.open(new JournaledDatabase(database, path, { isRescue: true }), {
+    cluster: '',
+    node: '',
+  });
   try {
     return await storage.readRecords();
   } finally {

@@ -3,12 +3,13 @@ import { createHash } from 'node:crypto';
 import { cp, mkdtemp, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { openDirectoryStorage, readRecords } from '../../../src/adapter/node/node-disk.ts';
 import { JournaledDatabase } from '../../../src/adapter/node/journaled-database.ts';
 import { crc32 } from '../../../src/kv/record.ts';
 import { configurationOf } from '../../../src/raft/types.ts';
-import { decodeEntry, entryKey } from '../../../src/storage/codec.ts';
+import { decodeEntry, entryKey, indexOfKey } from '../../../src/storage/codec.ts';
+import { LevelStorage } from '../../../src/storage/level-storage.ts';
 import { eventually } from '../../support/eventually.ts';
 
 let folder = '';
@@ -18,7 +19,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
 function databaseIn(path: string): JournaledDatabase {
-  return new JournaledDatabase(new ClassicLevel(path, { valueEncoding: 'view' }), path);
+  return new JournaledDatabase(new ClassicLevel(path, { valueEncoding: 'view' }), path, { fileBytes: 1_048_576 });
 }
 
 async function openIn(path: string): Promise<JournaledDatabase> {
@@ -189,6 +190,57 @@ it('a journal of an earlier version, which has no salt, is applied', async () =>
   const database = await openIn(path);
   expect(await contentOf(database)).toEqual(['last = 1']);
   await database.close();
+});
+
+/** Opens a disk whose journal is full at 8 MiB. */
+async function openLog(path: string): Promise<{ storage: LevelStorage; level: ClassicLevel<string, Uint8Array> }> {
+  const level = new ClassicLevel<string, Uint8Array>(path, { valueEncoding: 'view' });
+  const database = new JournaledDatabase(level, path, { fileBytes: 8 * 1_048_576 });
+  return { storage: await LevelStorage.open(database, { cluster: 'test', node: 'n1' }), level };
+}
+
+/** Appends entries of 300 KB, and then compacts all but the last two. */
+async function writeAndCompact(storage: LevelStorage, first: number, last: number): Promise<void> {
+  const state = { term: 1, votedFor: undefined, truncateFrom: undefined, atUs: last };
+  for (let index = first; index <= last; index += 1) {
+    await storage.write({ ...state, entries: [{ type: 'command', index, term: 1, command: 'x'.repeat(300_000) }] });
+  }
+  const snapshot = { index: last, term: 1, configuration: configurationOf(['n1']), data: text('store') };
+  await storage.write({ ...state, entries: [], snapshot, compactTo: { index: last - 2, term: 1 } });
+}
+
+it('the database never gets entries that were compacted before their checkpoint, and loses those that it had', async () => {
+  const { storage, level } = await openLog(join(folder, 'one'));
+  await storage.load();
+  const written: string[] = [];
+  level.on('write', (operations: readonly { type: string; key: string }[]) => {
+    for (const { type, key } of operations) if (indexOfKey(key)) written.push(`${type} ${indexOfKey(key)}`);
+  });
+  await writeAndCompact(storage, 1, 10);
+  await storage.readRecords();
+  await writeAndCompact(storage, 11, 20);
+  await storage.close();
+  expect(written).toEqual(['put 9', 'put 10', 'put 19', 'put 20', 'del 9', 'del 10']);
+});
+
+it.each([1, 2, 3])('a disk has its whole log if batch %i of a checkpoint is the first that is lost', async (lost) => {
+  const path = join(folder, 'one');
+  const { storage, level } = await openLog(path);
+  await storage.load();
+  await writeAndCompact(storage, 1, 3);
+  await storage.readRecords();
+  await writeAndCompact(storage, 4, 13);
+  const createBatch = level.batch.bind(level);
+  let batches = 0;
+  vi.spyOn(level, 'batch').mockImplementation(() => {
+    if (++batches === lost) throw new Error('The power has failed.');
+    return createBatch();
+  });
+  await expect(storage.close()).rejects.toThrow('The power has failed.');
+  const reopened = await openLog(path);
+  const { entries, snapshot } = await reopened.storage.load();
+  await reopened.storage.close();
+  expect([entries.map(({ index }) => index), snapshot?.index]).toEqual([[12, 13], 13]);
 });
 
 async function measureFolder(path: string): Promise<number> {
