@@ -1,4 +1,4 @@
-import type { ClassicLevel } from 'classic-level';
+import type { ChainedBatch, ClassicLevel } from 'classic-level';
 import { Buffer } from 'node:buffer';
 import { randomInt } from 'node:crypto';
 import {
@@ -26,7 +26,7 @@ import type { RecordDatabase, WriteOptions } from '../../storage/level-storage.t
 /** The names of the journal's files, in the folder of the database. LevelDB ignores them. */
 const FILES = ['journal-0', 'journal-1'] as const;
 /**
- * The database holds all operations up to the record with this number. {@link JournaledDatabase.iterator} leaves it out. Versions without
+ * The database no longer needs the records up to this number. {@link JournaledDatabase.iterator} leaves it out. Versions without
  * a journal take it for a log entry of a later format. So they refuse the database, and ask for a later version.
  */
 const NUMBER_KEY = entryKey(0);
@@ -34,12 +34,12 @@ const NUMBER_KEY = entryKey(0);
 const NUMBER_VERSION = 4;
 /** The database gets the records of the journal in batches of about this size. */
 const BATCH_BYTES = 1_048_576;
-/** A file is full at this size. With little free space it is full at this share of that space, or at one batch. */
+/** The size of a full file. It is at most this share of the free space, but at least one batch. */
 const MAX_FILE_BYTES = 16 * BATCH_BYTES;
 const MAX_FILE_SHARE = 1 / 256;
 /** At this size, writes wait until the database has got the earlier ones, so that memory stays bounded. */
 const MAX_PENDING_BYTES = 32 * BATCH_BYTES;
-/** After this many written bytes, the database frees the space of deleted records. LevelDB alone keeps up to a gigabyte of them. */
+/** After it has got this many bytes, the database frees the space of deleted records. LevelDB alone keeps up to a gigabyte of them. */
 const COMPACTION_BYTES = 64 * 1_048_576;
 /** A file grows by this much more than it needs, or by this share of its size, so that most syncs write no metadata. */
 const GROWTH_BYTES = 65_536;
@@ -55,6 +55,8 @@ const MAX_SLOW_SYNCS = 2;
 const CAUTION_MS = 10_000;
 
 const SYNCED = { sync: true };
+
+type Batch = ChainedBatch<ClassicLevel<string, Uint8Array>, string, Uint8Array>;
 
 interface JournalOptions {
   /** A database whose journal lacks a record opens with the writes before it. No node may use it. */
@@ -108,11 +110,12 @@ export class JournaledDatabase implements RecordDatabase {
         .filter(({ number }) => number > this.#number)
         .sort((one, other) => one.number - other.number);
       const gap = missing.findIndex(({ number }, at) => number !== this.#number + 1 + at);
-      if (gap >= 0 && this.#options.isRescue !== true)
+      if (gap >= 0 && this.#options.isRescue !== true) {
         throw new JournalError(`its journal lacks record ${this.#number + 1 + gap}`);
+      }
       const records = gap < 0 ? missing : missing.slice(0, gap);
       this.#number += records.length;
-      if (records.length > 0) await this.#writeToDatabase(records);
+      if (records.length > 0) await this.#writeToDatabase(splitIntoBatches(records));
     } catch (error) {
       await this.#database.close();
       throw error;
@@ -150,7 +153,6 @@ export class JournaledDatabase implements RecordDatabase {
   }
 
   batch(operations: readonly RecordOperation[], options: WriteOptions): Promise<void> {
-    if (options.freesSpace === true) this.#bytesSinceCompaction = COMPACTION_BYTES;
     if (options.isUnordered !== true) return this.#append(operations, options);
     for (const operation of operations) {
       if (operation.type === 'put') this.#bytesSinceCompaction += operation.value.length;
@@ -159,8 +161,8 @@ export class JournaledDatabase implements RecordDatabase {
   }
 
   async #append(operations: readonly RecordOperation[], options: WriteOptions): Promise<void> {
-    const { syncsInBackground = false, baseIndex = 0 } = options;
-    if (this.#files[0].usedBytes >= MAX_PENDING_BYTES) await this.#checkpoint;
+    const { syncsInBackground = false, baseIndex = 0, freesSpace = false } = options;
+    if (freesSpace || this.#files[0].usedBytes >= MAX_PENDING_BYTES) await this.#checkpoint;
     this.#throwFailure();
     try {
       if (!this.#hasAppended) {
@@ -178,47 +180,54 @@ export class JournaledDatabase implements RecordDatabase {
     // Right after a compaction of the log, the database needs the fewest entries.
     const dueBytes = baseIndex > this.#baseIndex ? this.#fileBytes / 2 : this.#fileBytes;
     this.#baseIndex = baseIndex;
-    const isDue = this.#files[0].usedBytes >= dueBytes || this.#isCompactionDue;
-    if (isDue && this.#checkpoint === undefined) this.#startCheckpoint();
+    const isDue = freesSpace || this.#files[0].usedBytes >= dueBytes || this.#isCompactionDue;
+    if (isDue && this.#checkpoint === undefined) this.#startCheckpoint(freesSpace);
   }
 
   /**
-   * The batch must be short-lived, because classic-level frees its memory only when it is garbage collected
-   * (findings/classic-level-keeps-written-batches.sh).
+   * Writes the records up to that number. The number comes last, because the database can lack entries between two batches. After a
+   * crash or a damaged record, the next start applies all of them again, without skipping any.
    */
   async #writeToDatabase(
-    records: readonly JournalRecord[],
-    isNeedless?: (operation: RecordOperation) => boolean,
+    batches: Iterable<readonly JournalRecord[]>,
+    number = this.#number,
+    shouldSkip?: (operation: RecordOperation) => boolean,
   ): Promise<void> {
-    // A chained batch takes each operation as it is. An array of them would be copied and validated first.
-    const batch = this.#database.batch();
-    for (const { bytes } of records) {
-      for (const operation of decodeOperations(bytes)) {
-        if (isNeedless?.(operation) === true) continue;
-        if (operation.type === 'put') {
-          batch.put(operation.key, operation.value);
-          this.#bytesSinceCompaction += operation.value.length;
-        } else {
-          batch.del(operation.key);
-          this.#lastDeleted.set(operation.key.charAt(0), operation.key);
+    for (const records of batches) {
+      // A chained batch takes each operation as it is. An array of them would be copied and validated first. It must be short-lived,
+      // because classic-level frees its memory only when it is garbage collected (findings/classic-level-keeps-written-batches.sh).
+      const batch = this.#database.batch();
+      for (const { bytes } of records) {
+        for (const operation of decodeOperations(bytes)) {
+          if (shouldSkip?.(operation) !== true) this.#addTo(batch, operation);
         }
       }
+      await batch.write(SYNCED);
     }
-    await batch.put(NUMBER_KEY, encodeRecord(records.at(-1)?.number ?? this.#number, NUMBER_VERSION)).write(SYNCED);
+    await this.#database.put(NUMBER_KEY, encodeRecord(number, NUMBER_VERSION), SYNCED);
   }
 
-  /**
-   * Reads the records from their file, because keeping them in memory costs more time in the garbage collector. Between two batches the
-   * database may lack entries. The remaining records compact them, also after a crash.
-   */
-  async #emptyIntoDatabase(file: JournalFile): Promise<void> {
-    const baseKey = entryKey(this.#baseIndex);
+  #addTo(batch: Batch, operation: RecordOperation): void {
+    if (operation.type === 'put') {
+      batch.put(operation.key, operation.value);
+      this.#bytesSinceCompaction += operation.value.length;
+    } else {
+      batch.del(operation.key);
+      this.#lastDeleted.set(operation.key.charAt(0), operation.key);
+    }
+  }
+
+  /** Reads the records from their file, because keeping them in memory costs more time in the garbage collector. */
+  async #emptyIntoDatabase(file: JournalFile, freesSpace: boolean): Promise<void> {
+    const [number, baseKey] = [this.#number, entryKey(this.#baseIndex)];
     const compacted = { gt: NUMBER_KEY, lte: baseKey };
     const [lastStored = ''] = await this.#database.keys({ ...compacted, reverse: true, limit: 1 }).all();
-    const isNeedless = ({ type, key }: RecordOperation): boolean =>
+    // A compacted entry needs no put, and a delete only if an earlier checkpoint may have stored it.
+    const shouldSkip = ({ type, key }: RecordOperation): boolean =>
       key > NUMBER_KEY && key <= baseKey && (type === 'put' || key > lastStored);
-    for (const records of file.readBatches()) await this.#writeToDatabase(records, isNeedless);
+    await this.#writeToDatabase(file.readBatches(), number, shouldSkip);
     file.clear(this.#fileBytes + MAX_EXCESS_BYTES);
+    if (freesSpace) this.#bytesSinceCompaction = COMPACTION_BYTES;
     if (!this.#isCompactionDue) return;
     this.#compaction = this.#compactDeleted().then(() => {
       this.#compaction = undefined;
@@ -240,10 +249,10 @@ export class JournaledDatabase implements RecordDatabase {
   }
 
   /** The last checkpoint must have ended, so that the other file is free. */
-  #startCheckpoint(): void {
+  #startCheckpoint(freesSpace = false): void {
     const [full, free] = this.#files;
     this.#files = [free, full];
-    this.#checkpoint = this.#emptyIntoDatabase(full).then(
+    this.#checkpoint = this.#emptyIntoDatabase(full, freesSpace).then(
       () => {
         this.#checkpoint = undefined;
       },
@@ -276,6 +285,20 @@ function chooseFileBytes(folder: string): number {
     // Some file systems do not tell.
     return BATCH_BYTES;
   }
+}
+
+function splitIntoBatches(records: readonly JournalRecord[]): readonly (readonly JournalRecord[])[] {
+  const batches: JournalRecord[][] = [];
+  let size = Infinity;
+  for (const record of records) {
+    if (size >= BATCH_BYTES) {
+      batches.push([]);
+      size = 0;
+    }
+    batches.at(-1)?.push(record);
+    size += record.bytes.length;
+  }
+  return batches;
 }
 
 function readNumber(value: Uint8Array | undefined): number {

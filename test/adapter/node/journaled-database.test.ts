@@ -149,7 +149,7 @@ it('a write that syncs in another thread is durable when it resolves', async () 
   await reopened.close();
 });
 
-it('a journal that is damaged before its checkpoint fails, and the database gets none of its records', async () => {
+it('a journal that is damaged before its checkpoint fails, and its records do not count as applied', async () => {
   const path = join(folder, 'one');
   const database = await openIn(path);
   await writeNumbers(database, 1, 3);
@@ -241,6 +241,19 @@ it.each([1, 2, 3])('a disk has its whole log if batch %i of a checkpoint is the 
   const { entries, snapshot } = await reopened.storage.load();
   await reopened.storage.close();
   expect([entries.map(({ index }) => index), snapshot?.index]).toEqual([[12, 13], 13]);
+});
+
+it('a rescue finds all entries before a damaged record, although the checkpoint has skipped them', async () => {
+  const path = join(folder, 'one');
+  const { storage } = await openLog(path);
+  await storage.load();
+  await writeAndCompact(storage, 1, 10);
+  const file = await open(join(path, 'journal-0'), 'r+');
+  await file.write(Buffer.alloc(4), 0, 4, 6.5 * 300_000);
+  await file.close();
+  await expect(storage.close()).rejects.toThrow('its journal has changed since it was written');
+  const indexes = [...(await readRecords(path)).keys()].flatMap((key) => indexOfKey(key) ?? []);
+  expect(indexes).toEqual([1, 2, 3, 4, 5, 6]);
 });
 
 async function measureFolder(path: string): Promise<number> {
