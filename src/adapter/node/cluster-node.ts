@@ -145,7 +145,7 @@ export class ClusterNode {
         id,
         disk: disk.identity.disk,
         lastWrite: disk.lastWrite,
-        writeGaps: peerDisks.writeGapsOf(id, disk.identity.disk),
+        writeGaps: peerDisks.writeGapsOf({ id, disk: disk.identity.disk, lastWrite: disk.lastWrite }),
         members,
         incarnation: this.startedMs,
         addresses: addresses.get(id),
@@ -474,8 +474,8 @@ export class ClusterNode {
     const disk = this.#disk;
     const before = disk.lastWrite;
     await this.#watchWrite(disk.write(write, { syncsInBackground, freesSpace }));
-    if (before === disk.recovered.atUs)
-      this.#peerDisks.addWriteGap(this.id, disk.identity.disk, [before, disk.lastWrite]);
+    const isFirstWrite = before === disk.recovered.atUs;
+    if (isFirstWrite) this.#peerDisks.addWriteGap(this.id, disk.identity.disk, [before, disk.lastWrite]);
     this.#space.countWrite(countEntryCharacters(write.entries));
     const missingMs = startedMs + (this.faults?.drawWriteMs() ?? 0) - performance.now();
     if (missingMs > 0) await delay(missingMs);
@@ -580,7 +580,7 @@ export class ClusterNode {
     if (this.#failure !== undefined || this.#closing !== undefined) return;
     const { id } = this;
     this.#eventLoop.stop();
-    const advice = `Move its data folder away, start it again, and run whitewater member replace ${id}. Use whitewater recover instead if a majority has lost its disks, or if a peer reports that the replicas may differ.`;
+    const advice = `If a majority has lost its disks, or a peer reports that the replicas may differ, use whitewater recover. Otherwise move its data folder away, start it again, and run whitewater member replace ${id}.`;
     const message = `${id} stopped, because its disk is an older copy and has forgotten what ${id} promised since. ${advice}`;
     this.#fail({ reason: 'corrupt', message });
   }

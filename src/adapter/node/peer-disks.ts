@@ -20,15 +20,15 @@ const fileSchema = v.record(
 type KnownDisks = v.InferOutput<typeof fileSchema>;
 
 /** `incarnation` is undefined for the disk of a node that does not run. */
-type DiskState = Pick<PeerIdentity, 'id' | 'disk' | 'lastWrite' | 'writeGaps'> &
+export type DiskState = Pick<PeerIdentity, 'id' | 'disk' | 'lastWrite' | 'writeGaps'> &
   Partial<Pick<PeerIdentity, 'incarnation'>>;
 
 /**
  * Remembers the last write that each peer is known to have had on its disk, also across restarts. So a node notices a peer that comes
  * back with an older copy of its disk, which has forgotten votes and entries.
  *
- * Write numbers are clock times, so a copy soon has a later write than any that it lacks. But the lacking ones lie in a gap between two of
- * its runs. So each node also remembers its own gaps, and tells them to its peers.
+ * Write numbers are clock times, so a copy soon has a later write than all that it has lost. But the numbers of the lost writes lie in a
+ * gap between two of its runs. So each node also remembers its own gaps, and sends them to its peers.
  */
 export class PeerDisks {
   readonly #path: string;
@@ -38,6 +38,7 @@ export class PeerDisks {
   /** When each peer started that has connected since this node started. */
   readonly #incarnations = new Map<NodeId, number>();
   #saveTimer: NodeJS.Timeout | undefined;
+  #isClosed = false;
   #lastSave: Promise<void> = Promise.resolve();
 
   private constructor(path: string, known: KnownDisks) {
@@ -45,7 +46,7 @@ export class PeerDisks {
     this.#known = new Map(Object.entries(known));
   }
 
-  /** A file that is missing or damaged counts as empty. Then older copies are noticed again once the peers have connected. */
+  /** A file that is missing or damaged counts as empty. Then the node forgets its gaps, and the last writes of peers until they connect. */
   static async open(path: string): Promise<PeerDisks> {
     const text = await readFile(path, 'utf8').catch(() => '{}');
     try {
@@ -65,28 +66,29 @@ export class PeerDisks {
     this.#saveTimer ??= setTimeout(() => this.#save(), SAVE_INTERVAL_MS).unref();
   }
 
-  /** The gaps in the writes of the node that owns this file. */
-  writeGapsOf(id: NodeId, disk: DiskId | undefined): readonly WriteGap[] {
+  /** The gaps in the writes of the node that owns this file. Gaps after its last write are those of a database that was swapped out. */
+  writeGapsOf({ id, disk, lastWrite }: DiskState): readonly WriteGap[] {
     const known = this.#known.get(id);
-    return (known?.disk === disk ? known?.writeGaps : undefined) ?? [];
+    if (known === undefined || known.disk !== disk) return [];
+    return (known.writeGaps ?? []).filter(([, after]) => after <= lastWrite);
   }
 
   /** Call it when the first write since the start of this node is durable. */
   addWriteGap(id: NodeId, disk: DiskId | undefined, gap: WriteGap): void {
-    if (disk === undefined) return;
-    const writeGaps = [...this.writeGapsOf(id, disk), gap].slice(-MAX_WRITE_GAPS);
+    if (disk === undefined || this.#isClosed) return;
+    const writeGaps = [...this.writeGapsOf({ id, disk, lastWrite: gap[0] }), gap].slice(-MAX_WRITE_GAPS);
     this.#known.set(id, { disk, lastWrite: gap[1], writeGaps });
     this.#save();
   }
 
-  /** Says that the peer has an older copy of its disk, and what to do. Undefined if it has not. */
+  /** Returns an error message if the peer has an older copy of its disk. */
   objectTo({ id, disk, lastWrite, writeGaps = [], incarnation }: DiskState): string | undefined {
     const known = this.#known.get(id);
     this.#outdated.delete(id);
     // If two nodes dial each other at the same time, one request can arrive after news of later writes.
     if (incarnation !== undefined && this.#incarnations.get(id) === incarnation) return undefined;
     if (known === undefined || known.disk !== disk) return undefined;
-    const hasWrittenSince = writeGaps.some(([before, after]) => before < known.lastWrite && known.lastWrite < after);
+    const hasWrittenSince = isInGap(known.lastWrite, writeGaps);
     if (lastWrite >= known.lastWrite && !hasWrittenSince) return undefined;
     const advice = hasWrittenSince
       ? 'It has run with that copy, so the replicas may differ. Stop all nodes, and compare their disks with whitewater recover.'
@@ -102,6 +104,7 @@ export class PeerDisks {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     if (this.#saveTimer !== undefined) this.#save();
     await this.#lastSave;
   }
@@ -110,7 +113,11 @@ export class PeerDisks {
     clearTimeout(this.#saveTimer);
     this.#saveTimer = undefined;
     const text = `${JSON.stringify(Object.fromEntries(this.#known))}\n`;
-    // Without the file only older copies after a restart of all nodes pass unnoticed.
+    // Without the file the node works, but older copies of disks can pass unnoticed.
     this.#lastSave = this.#lastSave.then(() => replaceFile(this.#path, text)).catch(() => undefined);
   }
+}
+
+export function isInGap(write: number, gaps: readonly WriteGap[]): boolean {
+  return gaps.some(([before, after]) => before < write && write < after);
 }

@@ -10,7 +10,8 @@ import { recoverIntactPart } from '../../storage/recover.ts';
 import { toStorageError } from '../../storage/storage-failure.ts';
 import { errorMessage, shown } from '../../timeline/words.ts';
 import { describeLockHolder, describeReadError, findLockHolder, isPresent, isSystemError } from '../files.ts';
-import { PEER_DISKS, PeerDisks } from '../node/peer-disks.ts';
+import { type DiskState, isInGap, PEER_DISKS, PeerDisks } from '../node/peer-disks.ts';
+import type { WriteGap } from '../transport/handshake.ts';
 import { isNodeName } from '../config/cluster-config.ts';
 import type { SurvivingDisk } from './compare-logs.ts';
 import { legacyClusterId } from '../node/cluster-admission.ts';
@@ -220,13 +221,22 @@ function idOf({ cluster, clusterId = legacyClusterId(cluster) }: Pick<Identity, 
 }
 
 /** Returns undefined if no other folder shows that the disk had later writes. */
-function describeOlderCopy(
-  { node, disk, state, peers: own }: FoundDisk,
-  all: readonly FoundDisk[],
-): string | undefined {
-  const newer = all.find((one) => one.node === node && one.disk === disk && one.state.atUs > state.atUs);
+function describeOlderCopy(found: FoundDisk, all: readonly FoundDisk[]): string | undefined {
+  const writes = writesOf(found);
+  const newer = all.find((one) => {
+    const { id, disk, lastWrite, writeGaps } = writesOf(one);
+    if (id !== writes.id || disk !== writes.disk) return false;
+    // A copy that has run has later writes than the original.
+    return (
+      isInGap(lastWrite, writes.writeGaps) || (lastWrite > writes.lastWrite && !isInGap(writes.lastWrite, writeGaps))
+    );
+  });
   if (newer !== undefined) return `It is an older copy of ${newer.folder}.`;
-  const writes = { id: node, disk, lastWrite: state.atUs, writeGaps: own.writeGapsOf(node, disk) };
-  const peer = all.find(({ peers }) => peers.objectTo(writes));
+  const peer = all.find(({ node, peers }) => node !== found.node && peers.objectTo(writes) !== undefined);
   return peer && `It is an older copy of the disk, because ${peer.node} knows of later writes.`;
+}
+
+function writesOf({ node, disk, state, peers }: FoundDisk): DiskState & { readonly writeGaps: readonly WriteGap[] } {
+  const last = { id: node, disk, lastWrite: state.atUs };
+  return { ...last, writeGaps: peers.writeGapsOf(last) };
 }

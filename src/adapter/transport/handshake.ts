@@ -10,7 +10,7 @@ import { areNodeAddresses, isNodeName, MAX_ADDRESSES } from '../config/cluster-c
 export const PEER_PROTOCOL = 3;
 export const PEER_PATH = '/peer';
 
-/** The numbers of the last write before a start of a node, and of the first one after it. Its disk never had a write in between. */
+/** The numbers of the last write before a start of a node, and of the first one after it. This copy of its disk has no write in between. */
 export type WriteGap = readonly [before: number, after: number];
 /** A node remembers the gaps of its latest starts. */
 export const MAX_WRITE_GAPS = 32;

@@ -34,7 +34,7 @@ it('objects to a disk with a gap around a known write, but not to a gap that beg
   await disks.close();
 });
 
-it('remembers the latest gaps of its own disk across restarts, and none of another disk', async () => {
+it('remembers the latest gaps of its own disk across restarts, and none of another disk or database', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-test-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const path = join(folder, 'peer-disks.json');
@@ -43,5 +43,10 @@ it('remembers the latest gaps of its own disk across restarts, and none of anoth
   for (const gap of gaps) disks.addWriteGap('n1', 'a disk', gap);
   await disks.close();
   const reopened = await PeerDisks.open(path);
-  expect([reopened.writeGapsOf('n1', 'a disk'), reopened.writeGapsOf('n1', 'another')]).toEqual([gaps.slice(1), []]);
+  const own = { id: 'n1', disk: 'a disk', lastWrite: 1_000 };
+  expect([reopened.writeGapsOf(own), reopened.writeGapsOf({ ...own, disk: 'another' })]).toEqual([gaps.slice(1), []]);
+  // The database was swapped for one whose last write lies in the second gap.
+  reopened.addWriteGap('n1', 'a disk', [22, 900]);
+  expect(reopened.writeGapsOf(own)).toEqual([gaps[1], [22, 900]]);
+  await reopened.close();
 });

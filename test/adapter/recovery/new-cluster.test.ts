@@ -182,4 +182,33 @@ describe('whitewater recover', () => {
     });
     expect(await recover(folderOf('n1'), older)).toContain(`It is an older copy of ${folderOf('n1')}.`);
   });
+
+  it('does not take a disk for an older copy of its own copy that has run later', async () => {
+    await startAll();
+    await write('x');
+    for (const id of three) await waitForCopy(id);
+    await stopAll();
+    const original = join(cluster.folder, 'original');
+    for (const id of three) await cp(folderOf(id), join(cluster.folder, 'copies', id), { recursive: true });
+    await startAll();
+    await write('y');
+    await waitForCopy('n1');
+    await stopAll();
+    await rename(folderOf('n1'), original);
+    for (const id of three) {
+      await rm(folderOf(id), { recursive: true, force: true });
+      await rename(join(cluster.folder, 'copies', id), folderOf(id));
+    }
+    await startAll();
+    await write('z');
+    await waitForCopy('n1');
+    await stopAll();
+    const report = JSON.parse(await recover(original, folderOf('n1'), '--json')) as {
+      readonly disks: readonly { readonly folder: string; readonly damage?: string }[];
+    };
+    expect(Object.fromEntries(report.disks.map(({ folder, damage }) => [folder, damage]))).toEqual({
+      [original]: undefined,
+      [folderOf('n1')]: `It is an older copy of ${original}.`,
+    });
+  });
 });
