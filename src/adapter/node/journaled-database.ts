@@ -167,7 +167,7 @@ export class JournaledDatabase implements RecordDatabase {
     try {
       if (!this.#hasAppended) {
         // Earlier versions must refuse the database before it depends on a journal that they cannot read.
-        await this.#writeToDatabase([]);
+        await this.#writeToDatabase([[]]);
         this.#hasAppended = true;
       }
       const syncing = this.#files[0].append(this.#number + 1, operations, syncsInBackground);
@@ -185,7 +185,7 @@ export class JournaledDatabase implements RecordDatabase {
   }
 
   /**
-   * Writes the records up to that number. The number comes last, because the database can lack entries between two batches. After a
+   * Writes the records up to that number. Only the last batch has the number, because the database can lack entries between two batches. After a
    * crash or a damaged record, the next start applies all of them again, without skipping any.
    */
   async #writeToDatabase(
@@ -202,9 +202,10 @@ export class JournaledDatabase implements RecordDatabase {
           if (shouldSkip?.(operation) !== true) this.#addTo(batch, operation);
         }
       }
+      const isLast = (records.at(-1)?.number ?? number) === number;
+      if (isLast) batch.put(NUMBER_KEY, encodeRecord(number, NUMBER_VERSION));
       await batch.write(SYNCED);
     }
-    await this.#database.put(NUMBER_KEY, encodeRecord(number, NUMBER_VERSION), SYNCED);
   }
 
   #addTo(batch: Batch, operation: RecordOperation): void {
