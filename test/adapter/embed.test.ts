@@ -151,7 +151,7 @@ async function startAlone(name: string): Promise<{ readonly store: RaftStore; re
 describe('RaftStore', () => {
   it('rejects invalid options with a message', async () => {
     const nodes = { n1: '127.0.0.1:4101' };
-    await expect(RaftStore.start({ id: 'n2', nodes, folder })).rejects.toThrow('n2 is not among the nodes.');
+    await expect(RaftStore.start({ id: 'n2', nodes, folder })).rejects.toThrow('id must be one of n1, but is n2.');
     await expect(RaftStore.start({ id: 'n1', nodes, folder, heartbeatMs: 1_000 })).rejects.toMatchObject({
       code: 'WHITEWATER_INVALID_OPTION',
       message:
