@@ -178,6 +178,8 @@ export async function makeFolder(path: string): Promise<void> {
     if (!(await isFolder(parent))) await makeFolder(parent);
     await make();
   }
+  // A power failure must not lose the new name. The parent may be closed to reading.
+  await syncFolder(dirname(path)).catch(() => undefined);
 }
 
 export async function isPresent(path: string): Promise<boolean> {

@@ -6,7 +6,7 @@ import type { NodeId, Snapshot } from '../../raft/types.ts';
 import { decodeIdentity, type Identity, IDENTITY_KEY } from '../../storage/codec.ts';
 import { LevelStorage, type WriteOptions } from '../../storage/level-storage.ts';
 import { corruptMessage, toStorageError } from '../../storage/storage-failure.ts';
-import { describeLockHolder, findLockHolder, lockFolder, makeFolder, restrictToUser } from '../files.ts';
+import { describeLockHolder, findLockHolder, lockFolder, makeFolder, restrictToUser, syncFolder } from '../files.ts';
 import { ClassicLevel } from 'classic-level';
 import { crc32, type Decoded } from '../../kv/record.ts';
 import { JournaledDatabase } from './journaled-database.ts';
@@ -96,7 +96,10 @@ export class NodeDisk implements NodeStorage {
       const recovered = await storage.load(marked !== 'new' && marked >= 0);
       if (marked === 'new' && recovered.atUs >= 0) throw corrupt(node, 'its durability marker is missing');
       if (marked !== 'new' && recovered.atUs < marked) throw corrupt(node, 'its last writes are gone');
-      if (marked === 'new') await marker.initialize();
+      if (marked === 'new') {
+        await marker.initialize();
+        await syncFolder(folder);
+      }
       marker.record(recovered.atUs);
       return new NodeDisk(folder, storage, marker, recovered);
     } catch (error) {
@@ -298,9 +301,9 @@ export class DurabilityMarker {
     return new DurabilityMarker(file, sequences.length === 0 ? undefined : Math.max(...sequences));
   }
 
-  /** Reserves the space of a new file. */
+  /** Reserves the space of a new file, and syncs it with the number -1. A power failure can lose all later numbers. */
   async initialize(): Promise<void> {
-    await this.#file.write(Buffer.alloc(FILE_BYTES), 0, FILE_BYTES, 0);
+    await this.#file.write(Buffer.concat([encodeSlot(-1)], FILE_BYTES), 0, FILE_BYTES, 0);
     await this.#file.sync();
   }
 
@@ -309,16 +312,20 @@ export class DurabilityMarker {
    * take about two microseconds, and an asynchronous write costs a change of threads.
    */
   record(sequence: number): void {
-    const slot = Buffer.alloc(USED_BYTES);
-    slot.writeDoubleBE(sequence, 0);
-    slot.writeUInt32BE(crc32(slot.subarray(0, CHECKSUM_OFFSET)), CHECKSUM_OFFSET);
     this.#slot = (this.#slot + 1) % SLOTS;
-    writeSync(this.#file.fd, slot, 0, USED_BYTES, this.#slot * SLOT_BYTES);
+    writeSync(this.#file.fd, encodeSlot(sequence), 0, USED_BYTES, this.#slot * SLOT_BYTES);
   }
 
   async close(): Promise<void> {
     await this.#file.close();
   }
+}
+
+function encodeSlot(sequence: number): Buffer {
+  const slot = Buffer.alloc(USED_BYTES);
+  slot.writeDoubleBE(sequence, 0);
+  slot.writeUInt32BE(crc32(slot.subarray(0, CHECKSUM_OFFSET)), CHECKSUM_OFFSET);
+  return slot;
 }
 
 function readSlot(bytes: Buffer, slot: number): number | undefined {

@@ -44,6 +44,11 @@ describe('A durability marker', () => {
     expect(await recover()).toBe(2_000_000_000_000_000);
   });
 
+  it('is not new if a power failure has lost all that was not synced', async () => {
+    await record();
+    expect(await recover()).toBe(-1);
+  });
+
   it('holds the previous sequence number if its last write is torn', async () => {
     await record(7, 8);
     await tear(8);
