@@ -69,7 +69,7 @@ export interface RaftConfig extends RaftTiming {
   readonly keepsMajority?: boolean;
   /** How many entries stay in the log behind a snapshot, for followers that lag a little. Default: 0. */
   readonly keepEntries?: number;
-  /** The maximum size of those entries in bytes. Default: no limit. */
+  /** The maximum size of those entries in bytes. With it, a leader also keeps the entries that its followers still need. Default: no limit. */
   readonly keepBytes?: number;
   /** The maximum size of the snapshot data in one message, above 0. Default: {@link SNAPSHOT_CHUNK_BYTES}. */
   readonly snapshotChunkBytes?: number;

@@ -2,7 +2,7 @@ import { inFlightLimit, type Persisted, type RaftConfig, type RaftTiming } from 
 import { Durability } from './durability.ts';
 import type { Effect } from './inputs-and-effects.ts';
 import type { RaftEvent } from './event.ts';
-import { ConfigurationHistory, emptyLogPlace, findLogFault, Log, type ReadonlyLog, sizeOfEntry } from './log.ts';
+import { ConfigurationHistory, emptyLogPlace, findLogFault, Log, sizeOfEntry } from './log.ts';
 import type { Message } from './message.ts';
 import { between, createRandom, nextUint32, type Random } from './random.ts';
 import type { RuleId } from './rule-catalog.ts';
@@ -273,8 +273,8 @@ export class RaftCore {
 
   /** Removes the log up to the snapshot at `snapshotIndex`, except for the entries that are kept for slow followers (§7). */
   compactLog(snapshotIndex: number, keepsNone = false): void {
-    const { log, config, lastApplied, rules } = this;
-    const keepEntries = keepsNone ? 0 : countKept(config, log, snapshotIndex);
+    const { log, lastApplied, rules } = this;
+    const keepEntries = keepsNone ? 0 : countKept(this, snapshotIndex);
     const index = rules.compactionIndex(snapshotIndex, keepEntries, lastApplied);
     const term = log.termAt(index);
     if (index <= log.base.index || term === undefined) return;
@@ -389,15 +389,21 @@ export class RaftCore {
   }
 }
 
-/** How many entries stay in the log behind a snapshot, which both limits allow. */
-function countKept(config: RaftConfig, log: ReadonlyLog, snapshotIndex: number): number {
+/** How many entries stay in the log behind a snapshot. Within `keepBytes`, a leader also keeps those that its followers still need. */
+function countKept({ config, log, role, peers, nowUs }: RaftCore, snapshotIndex: number): number {
   const { keepEntries = 0, keepBytes = Infinity } = config;
   if (keepBytes === Infinity) return keepEntries;
-  for (let kept = 0; kept < keepEntries; kept += 1) {
+  // A follower that is catching up would otherwise need the next snapshot as soon as it has this one.
+  const answering = peers.filter(
+    (peer) => role === 'leader' && nowUs - peer.lastContactUs < config.electionTimeoutMaxUs,
+  );
+  const lacking = answering.map(({ sending, matchIndex }) => snapshotIndex - (sending?.snapshot.index ?? matchIndex));
+  const wanted = Math.max(keepEntries, ...lacking);
+  for (let kept = 0; kept < wanted; kept += 1) {
     const before = snapshotIndex - kept - 1;
     if (before < log.base.index || log.bytesBetween(before, snapshotIndex) > keepBytes) return kept;
   }
-  return keepEntries;
+  return wanted;
 }
 
 /** Equal configurations have equal keys, whatever the order of their fields. */

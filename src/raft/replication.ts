@@ -266,8 +266,11 @@ function sendSnapshot(core: RaftCore, peer: Peer): boolean {
   if (sending === undefined || (sending.inFlight && !core.heartbeatDue)) return false;
   const { snapshot, heldBytes: offset } = sending;
   const totalBytes = snapshot.data.length;
+  const { snapshotChunkBytes = SNAPSHOT_CHUNK_BYTES } = core.config;
+  // Repeats of a large chunk could fill the link, so the heartbeat repeats only its first byte.
+  const length = sending.inFlight && snapshotChunkBytes > SNAPSHOT_CHUNK_BYTES ? 1 : snapshotChunkBytes;
   // `slice` copies. A `subarray` would carry the whole snapshot into a message to another worker.
-  const data = snapshot.data.slice(offset, offset + (core.config.snapshotChunkBytes ?? SNAPSHOT_CHUNK_BYTES));
+  const data = snapshot.data.slice(offset, offset + length);
   const message = addRound(core, {
     type: 'install-snapshot',
     term: core.term,

@@ -56,6 +56,34 @@ describe('§7: a leader that has compacted entries which a follower needs', () =
     expect(one.sent['n2']).toMatchObject({ type: 'append-entries', entries: [] });
   });
 
+  test('repeats only the first byte of a large chunk', () => {
+    const one = new OneNode({ config: { snapshotChunkBytes: 100_000 } }).lead().flush().receive('n2', success(1, 1));
+    one.turn({ type: 'snapshot-taken', index: 1, data: bytes(300_000) }).flush();
+    one
+      .propose(1)
+      .timeOut()
+      .receive('n3', refusal(1, 1, 1));
+    expect(chunkTo(one.timeOut(), 'n3').data).toHaveLength(1);
+    one.receive('n3', installSnapshotReply(1, [1, 1], { nextOffset: 1 }));
+    expect([chunkTo(one, 'n3').offset, chunkTo(one, 'n3').data.length]).toEqual([1, 100_000]);
+  });
+
+  test.each([
+    { keepBytes: 1_000, base: 4 },
+    { keepBytes: 150, base: 6 },
+  ])('keeps the entries after a snapshot that it is sending, up to $keepBytes bytes', ({ keepBytes, base }) => {
+    const one = new OneNode({ config: { snapshotChunkBytes: 4, keepBytes, sizeOf: () => 100 } }).lead().flush();
+    one.propose(1, 2, 3).flush().receive('n2', success(1, 4));
+    one.turn({ type: 'snapshot-taken', index: 4, data: bytes(10), freesSpace: true }).flush();
+    one
+      .receive('n3', refusal(1, 1, 1))
+      .propose(4, 5, 6)
+      .flush()
+      .receive('n2', success(1, 7));
+    one.turn({ type: 'snapshot-taken', index: 7, data: bytes(10) });
+    expect(one.node.log.base.index).toBe(base);
+  });
+
   test('continues where the follower says, even at the start', () => {
     const one = sendingLeader().receive('n3', installSnapshotReply(1, [4, 1], { nextOffset: 4 }));
     one.receive('n3', installSnapshotReply(1, [4, 1], { offset: 4, nextOffset: 0 }));
