@@ -56,6 +56,8 @@ const emptyLog: LogPlace = { index: 0, term: 0 };
  * common type.
  */
 export interface RecordDatabase {
+  /** It deletes the entries up to {@link WriteOptions.baseIndex} by itself, so a write need not list them. */
+  readonly deletesCompactedEntries?: true;
   open(): Promise<void>;
   close(): Promise<void>;
   iterator(options: { readonly highWaterMarkBytes?: number }): {
@@ -255,9 +257,12 @@ export class LevelStorage implements NodeStorage {
       ...(before.torn === undefined ? [] : [{ type: 'del', key: before.torn } as const]),
       ...replacedParts(before.snapshot, after.snapshot),
       ...(snapshot === undefined ? [] : [...this.#dropStagedBefore(snapshot), ...this.#finishStaging(snapshot)]),
+      ...(this.#database.deletesCompactedEntries
+        ? []
+        : deleteEntries(before.base.index + 1, Math.min(after.base.index, before.lastIndex))),
       ...logOperations(write, before, after),
     ];
-    await this.#commit(operations, { baseIndex: after.base.index, ...options });
+    await this.#commit(operations, options, after);
     this.#state = after;
   }
 
@@ -284,9 +289,9 @@ export class LevelStorage implements NodeStorage {
     return operations;
   }
 
-  async #commit(operations: () => RecordOperation[], options: WriteOptions = {}): Promise<void> {
+  async #commit(operations: () => RecordOperation[], options: WriteOptions = {}, after = this.#state): Promise<void> {
     try {
-      await this.#database.batch(operations(), options);
+      await this.#database.batch(operations(), { baseIndex: after?.base.index ?? 0, ...options });
     } catch (error) {
       this.#failure = toStorageError(this.#identity.node, 'write', error);
       throw this.#failure;
@@ -323,18 +328,19 @@ export function checkWrite(write: StorageWrite, log: LogExtent): string | undefi
   return stray && `entry ${stray.index} does not follow the end of the log at entry ${end}`;
 }
 
+function deleteEntries(from: number, to: number): RecordOperation[] {
+  const operations: RecordOperation[] = [];
+  for (let index = from; index <= to; index += 1) operations.push({ type: 'del', key: entryKey(index) });
+  return operations;
+}
+
 function logOperations(
   { term, votedFor, atUs, entries }: StorageWrite,
   before: LogExtent,
   after: DiskState,
 ): RecordOperation[] {
   const { base, lastIndex, snapshot } = after;
-  const operations: RecordOperation[] = [];
-  const removeEntries = (from: number, to: number): void => {
-    for (let index = from; index <= to; index += 1) operations.push({ type: 'del', key: entryKey(index) });
-  };
-  removeEntries(before.base.index + 1, Math.min(base.index, before.lastIndex));
-  removeEntries(lastIndex + 1, before.lastIndex);
+  const operations = deleteEntries(lastIndex + 1, before.lastIndex);
   for (const entry of entries) operations.push({ type: 'put', key: entryKey(entry.index), value: encodeEntry(entry) });
   const state = { term, votedFor, atUs, lastIndex, base: base.index > 0 ? base : undefined, snapshot };
   operations.push({ type: 'put', key: HARD_STATE_KEY, value: encodeHardState(state) });

@@ -19,7 +19,7 @@ import { platform } from 'node:os';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { crc32, decodeRecord, encodeRecord } from '../../kv/record.ts';
-import { entryKey } from '../../storage/codec.ts';
+import { decodeHardState, entryKey, HARD_STATE_KEY } from '../../storage/codec.ts';
 import type { RecordOperation } from '../../storage/damage.ts';
 import type { RecordDatabase, WriteOptions } from '../../storage/level-storage.ts';
 
@@ -30,10 +30,12 @@ const FILES = ['journal-0', 'journal-1'] as const;
  * a journal take it for a log entry of a later format. So they refuse the database, and ask for a later version.
  */
 const NUMBER_KEY = entryKey(0);
-/** No entry has this version. The journals of version 2 have no salt. */
-const NUMBER_VERSION = 4;
+/** No entry has this version. The journals of version 2 have no salt. Up to version 4 they list each compacted entry. */
+const NUMBER_VERSION = 5;
 /** The database gets the records of the journal in batches of about this size. */
 const BATCH_BYTES = 1_048_576;
+/** One batch deletes at most this many compacted entries. */
+const BATCH_DELETES = 10_000;
 /** The size of a full file. It is at most this share of the free space, but at least one batch. */
 const MAX_FILE_BYTES = 16 * BATCH_BYTES;
 const MAX_FILE_SHARE = 1 / 256;
@@ -72,6 +74,7 @@ interface JournalOptions {
  * (docs/decisions/journal.md). Opening the database applies what the journal holds.
  */
 export class JournaledDatabase implements RecordDatabase {
+  readonly deletesCompactedEntries = true;
   readonly #database: ClassicLevel<string, Uint8Array>;
   readonly #folder: string;
   readonly #options: JournalOptions;
@@ -115,7 +118,7 @@ export class JournaledDatabase implements RecordDatabase {
       }
       const records = gap < 0 ? missing : missing.slice(0, gap);
       this.#number += records.length;
-      if (records.length > 0) await this.#writeToDatabase(splitIntoBatches(records));
+      if (records.length > 0) await this.#writeToDatabase(splitIntoBatches(records), findBaseIndex(records));
     } catch (error) {
       await this.#database.close();
       throw error;
@@ -167,7 +170,7 @@ export class JournaledDatabase implements RecordDatabase {
     try {
       if (!this.#hasAppended) {
         // Earlier versions must refuse the database before it depends on a journal that they cannot read.
-        await this.#writeToDatabase([[]]);
+        await this.#writeToDatabase([[]], 0);
         this.#hasAppended = true;
       }
       const syncing = this.#files[0].append(this.#number + 1, operations, syncsInBackground);
@@ -185,26 +188,37 @@ export class JournaledDatabase implements RecordDatabase {
   }
 
   /**
-   * Writes the records up to that number. Only the last batch has the number, because the database can lack entries between two batches. After a
-   * crash or a damaged record, the next start applies all of them again, without skipping any.
+   * Writes the records up to the latest one, without the entries up to `baseIndex`. The database can lack entries between two batches, so
+   * only the last batch has the number. After a crash or a damaged record, the next start applies the records again.
    */
-  async #writeToDatabase(
-    batches: Iterable<readonly JournalRecord[]>,
-    number = this.#number,
-    shouldSkip?: (operation: RecordOperation) => boolean,
-  ): Promise<void> {
+  async #writeToDatabase(batches: Iterable<readonly JournalRecord[]>, baseIndex: number): Promise<void> {
+    const [number, baseKey] = [this.#number, entryKey(baseIndex)];
     for (const records of batches) {
+      const isLast = (records.at(-1)?.number ?? number) === number;
+      // Not earlier, because a rescue needs those entries if a record is damaged.
+      if (isLast) await this.#deleteEntriesUpTo(baseKey);
       // A chained batch takes each operation as it is. An array of them would be copied and validated first. It must be short-lived,
       // because classic-level frees its memory only when it is garbage collected (findings/classic-level-keeps-written-batches.sh).
       const batch = this.#database.batch();
       for (const { bytes } of records) {
         for (const operation of decodeOperations(bytes)) {
-          if (shouldSkip?.(operation) !== true) this.#addTo(batch, operation);
+          if (operation.key <= NUMBER_KEY || operation.key > baseKey) this.#addTo(batch, operation);
         }
       }
-      const isLast = (records.at(-1)?.number ?? number) === number;
       if (isLast) batch.put(NUMBER_KEY, encodeRecord(number, NUMBER_VERSION));
       await batch.write(SYNCED);
+    }
+  }
+
+  /** In batches, because half a million deletes in one step would block the node for a second. */
+  async #deleteEntriesUpTo(lastKey: string): Promise<void> {
+    for (let after = NUMBER_KEY; after < lastKey;) {
+      const keys = await this.#database.keys({ gt: after, lte: lastKey, limit: BATCH_DELETES }).all();
+      if (keys.length === 0) return;
+      const batch = this.#database.batch();
+      for (const key of keys) this.#addTo(batch, { type: 'del', key });
+      await batch.write(SYNCED);
+      after = keys.at(-1) ?? lastKey;
     }
   }
 
@@ -220,13 +234,7 @@ export class JournaledDatabase implements RecordDatabase {
 
   /** Reads the records from their file, because keeping them in memory costs more time in the garbage collector. */
   async #emptyIntoDatabase(file: JournalFile, freesSpace: boolean): Promise<void> {
-    const [number, baseKey] = [this.#number, entryKey(this.#baseIndex)];
-    const compacted = { gt: NUMBER_KEY, lte: baseKey };
-    const [lastStored = ''] = await this.#database.keys({ ...compacted, reverse: true, limit: 1 }).all();
-    // A compacted entry needs no put, and a delete only if an earlier checkpoint may have stored it.
-    const shouldSkip = ({ type, key }: RecordOperation): boolean =>
-      key > NUMBER_KEY && key <= baseKey && (type === 'put' || key > lastStored);
-    await this.#writeToDatabase(file.readBatches(), number, shouldSkip);
+    await this.#writeToDatabase(file.readBatches(), this.#baseIndex);
     file.clear(this.#fileBytes + MAX_EXCESS_BYTES);
     if (freesSpace) this.#bytesSinceCompaction = COMPACTION_BYTES;
     if (!this.#isCompactionDue) return;
@@ -288,6 +296,17 @@ function chooseFileBytes(folder: string): number {
   }
 }
 
+/** The index up to which the log is compacted after the records. 0 if they do not tell. */
+function findBaseIndex(records: readonly JournalRecord[]): number {
+  for (const { bytes } of [...records].reverse()) {
+    const operation = decodeOperations(bytes).find(({ key }) => key === HARD_STATE_KEY);
+    if (operation === undefined) continue;
+    const state = operation.type === 'put' ? decodeHardState(operation.value) : undefined;
+    return (state?.type === 'ok' ? state.value.base?.index : undefined) ?? 0;
+  }
+  return 0;
+}
+
 function splitIntoBatches(records: readonly JournalRecord[]): readonly (readonly JournalRecord[])[] {
   const batches: JournalRecord[][] = [];
   let size = Infinity;
@@ -304,7 +323,7 @@ function splitIntoBatches(records: readonly JournalRecord[]): readonly (readonly
 
 function readNumber(value: Uint8Array | undefined): number {
   if (value === undefined) return 0;
-  const decoded = decodeRecord(value, v.number(), [2, NUMBER_VERSION]);
+  const decoded = decodeRecord(value, v.number(), [2, 4, NUMBER_VERSION]);
   if (decoded.type === 'ok') return decoded.value;
   throw new JournalError('the number of its last journal record is damaged');
 }

@@ -135,7 +135,7 @@ it('versions without a journal refuse a database from its first write on', async
   const [first] = await plain.iterator().all();
   await plain.close();
   expect(first?.[0]).toBe(entryKey(0));
-  expect(decodeEntry(first?.[1] ?? new Uint8Array())).toEqual({ type: 'other-version', version: 4 });
+  expect(decodeEntry(first?.[1] ?? new Uint8Array())).toEqual({ type: 'other-version', version: 5 });
 });
 
 it('a write that syncs in another thread is durable when it resolves', async () => {
@@ -220,27 +220,49 @@ it('the database never gets entries that were compacted before their checkpoint,
   await storage.readRecords();
   await writeAndCompact(storage, 11, 20);
   await storage.close();
-  expect(written).toEqual(['put 9', 'put 10', 'put 19', 'put 20', 'del 9', 'del 10']);
+  expect(written).toEqual(['put 9', 'put 10', 'del 9', 'del 10', 'put 19', 'put 20']);
 });
 
-it.each([1, 2, 3])('a disk has its whole log if batch %i of a checkpoint is the first that is lost', async (lost) => {
+it.each([1, 2, 3, 4])(
+  'a disk has its whole log if batch %i of a checkpoint is the first that is lost',
+  async (lost) => {
+    const path = join(folder, 'one');
+    const { storage, level } = await openLog(path);
+    await storage.load();
+    await writeAndCompact(storage, 1, 3);
+    await storage.readRecords();
+    await writeAndCompact(storage, 4, 13);
+    const createBatch = level.batch.bind(level);
+    let batches = 0;
+    vi.spyOn(level, 'batch').mockImplementation(() => {
+      if (++batches === lost) throw new Error('The power has failed.');
+      return createBatch();
+    });
+    await expect(storage.close()).rejects.toThrow('The power has failed.');
+    const reopened = await openLog(path);
+    const { entries, snapshot } = await reopened.storage.load();
+    await reopened.storage.close();
+    expect([entries.map(({ index }) => index), snapshot?.index]).toEqual([[12, 13], 13]);
+  },
+);
+
+it('a long log is compacted without a long record in the journal or a long batch for the database', async () => {
   const path = join(folder, 'one');
   const { storage, level } = await openLog(path);
   await storage.load();
-  await writeAndCompact(storage, 1, 3);
+  const entries = Array.from({ length: 25_000 }, (_, at) => ({ type: 'no-op', index: at + 1, term: 1 }) as const);
+  await storage.write({ term: 1, votedFor: undefined, truncateFrom: undefined, atUs: 1, entries });
   await storage.readRecords();
-  await writeAndCompact(storage, 4, 13);
-  const createBatch = level.batch.bind(level);
-  let batches = 0;
-  vi.spyOn(level, 'batch').mockImplementation(() => {
-    if (++batches === lost) throw new Error('The power has failed.');
-    return createBatch();
+  const deletes: number[] = [];
+  level.on('write', (operations: readonly { type: string }[]) => {
+    deletes.push(operations.filter(({ type }) => type === 'del').length);
   });
-  await expect(storage.close()).rejects.toThrow('The power has failed.');
-  const reopened = await openLog(path);
-  const { entries, snapshot } = await reopened.storage.load();
-  await reopened.storage.close();
-  expect([entries.map(({ index }) => index), snapshot?.index]).toEqual([[12, 13], 13]);
+  await writeAndCompact(storage, 25_001, 25_002);
+  const copy = await openLog(await copyAsKilled('killed'));
+  await storage.close();
+  expect(deletes.filter((count) => count > 0)).toEqual([10_000, 10_000, 5_000]);
+  expect((await copy.storage.load()).entries.map(({ index }) => index)).toEqual([25_001, 25_002]);
+  await copy.storage.close();
 });
 
 it('a rescue finds all entries before a damaged record, although the checkpoint has skipped them', async () => {
