@@ -120,7 +120,7 @@ export class NodeDriver {
     this.#ports = ports;
     this.#storeOptions = options.store;
     this.#machine = new KvStateMachine(this.#storeOptions);
-    this.#snapshots = new SnapshotMaker(options.snapshot);
+    this.#snapshots = new SnapshotMaker(options.snapshot, ports.stageSnapshot === undefined ? 0 : ENTRY_OBJECT_BYTES);
     this.#proposals = new ProposalTracker(options.forwarding, {
       leader: () => this.#core.leader,
       // Leaders write the time into commands, so that sessions end at the same entry on all replicas.
@@ -173,6 +173,12 @@ export class NodeDriver {
   /** If a node accepted entries faster than its real disk takes snapshots, its log would outgrow the memory. */
   get isSnapshotBehind(): boolean {
     return this.#snapshots.isBehind && this.#ports.stageSnapshot !== undefined;
+  }
+
+  /** The size of the snapshot and of the applied entries in the log. A new snapshot can replace both. */
+  get savedBytes(): number {
+    const { log, lastApplied, snapshot } = this.#core;
+    return log.bytesBetween(log.base.index, lastApplied) + (snapshot?.data.length ?? 0);
   }
 
   /** How many commands of clients wait to be applied. */
@@ -331,10 +337,11 @@ export class NodeDriver {
   #isSnapshotDue(): boolean {
     const space = this.#ports.diskSpace?.() ?? 'enough';
     if (space !== 'low') return space === 'enough' && this.#snapshots.isDue;
-    const { log, lastApplied, snapshot } = this.#core;
-    const isLogLong = log.bytesBetween(log.base.index, lastApplied) > Math.max(this.#machine.bytes, MIN_FREED_BYTES);
+    const { lastApplied, snapshot } = this.#core;
+    // A snapshot takes space before it frees any.
+    const freesSpace = this.savedBytes > Math.max(2 * this.#machine.bytes, MIN_FREED_BYTES);
     const canTake = lastApplied > (snapshot?.index ?? 0) && !this.#snapshots.isWriting;
-    return this.#snapshots.isDue || (isLogLong && canTake);
+    return this.#snapshots.isDue || (freesSpace && canTake);
   }
 
   #execute(nowUs: number, effect: Effect): void {
@@ -427,8 +434,11 @@ const MAX_BYTES_ON_FULL_DISKS = 1_048_576;
 /** No client over HTTP can have this name, because it has a space. */
 const clockRead = { client: 'node clock', operation: { type: 'get', key: ' ' } } as const;
 
-/** A node with little space takes a snapshot early if its log is larger than its store, and than this. */
+/** A node with little space takes a snapshot early if its log and snapshot are twice as large as its store, and larger than this. */
 const MIN_FREED_BYTES = 1_048_576;
+
+/** On a real node, the objects of a log entry take about this much memory beside its texts. */
+const ENTRY_OBJECT_BYTES = 250;
 
 /** The time between two slices of a snapshot, microseconds. The node handles other input in between. */
 export const SLICE_US = 1_000;
@@ -439,14 +449,21 @@ export const SLICE_US = 1_000;
  */
 export class SnapshotMaker {
   readonly #config: SnapshotConfig | undefined;
+  readonly #extraBytes: number;
   /** Entries and bytes applied since the last snapshot was started or restored. */
   #bytes = 0;
   #entries = 0;
   #lastSnapshotBytes = 0;
   #writing: { readonly writer: SnapshotWriter; readonly dueUs: number } | undefined;
 
-  constructor(config: SnapshotConfig | undefined) {
+  /** Each entry counts `extraBytes` more towards `everyBytes`. */
+  constructor(config: SnapshotConfig | undefined, extraBytes = 0) {
     this.#config = config;
+    this.#extraBytes = extraBytes;
+  }
+
+  get #isLogFull(): boolean {
+    return this.#bytes + this.#entries * this.#extraBytes >= (this.#config?.everyBytes ?? Infinity);
   }
 
   /** When the next slice is due; Infinity if there is none. */
@@ -460,7 +477,7 @@ export class SnapshotMaker {
 
   /** True if the bytes for the next snapshot were applied before the current one is complete. */
   get isBehind(): boolean {
-    return this.isWriting && this.#bytes >= (this.#config?.everyBytes ?? Infinity);
+    return this.isWriting && this.#isLogFull;
   }
 
   applied(entry: Entry, change: Change | undefined): void {
@@ -479,9 +496,9 @@ export class SnapshotMaker {
   /** True if enough was applied since the last snapshot and none is being written. */
   get isDue(): boolean {
     if (this.#config === undefined || this.#writing !== undefined) return false;
-    const { everyEntries = Infinity, everyBytes = Infinity, minShare = 0 } = this.#config;
+    const { everyEntries = Infinity, minShare = 0 } = this.#config;
     const isLongEnough = this.#entries >= everyEntries && this.#bytes >= minShare * this.#lastSnapshotBytes;
-    return isLongEnough || this.#bytes >= everyBytes;
+    return isLongEnough || this.#isLogFull;
   }
 
   /** Starts a snapshot of the current store, in place of an unfinished one. */

@@ -316,6 +316,54 @@ it.each([
   },
 );
 
+it('with low space a node takes a snapshot only if that frees more than it takes, also if its log is short', () => {
+  const config = { ...defaultRunConfig, nodes: 3, maxUncommittedBytes: 1e9, snapshot: { keepEntries: 0 } };
+  const { driver } = createDriver(
+    { raft: raftConfigOf('n1', config), snapshot: config.snapshot },
+    { diskSpace: () => 'low' },
+  );
+  const keys = Array.from({ length: 30 }, (_, at) => `key ${at}`);
+  elect(driver);
+  propose(
+    driver,
+    1,
+    keys.map((key) => ({ type: 'set', key, value: 'v'.repeat(60_000) })),
+  );
+  propose(
+    driver,
+    31,
+    keys.slice(0, 5).map((key) => ({ type: 'delete', key })),
+  );
+  commitAll(driver);
+  expect([driver.snapshotDueUs, driver.core.snapshot]).toEqual([Infinity, undefined]);
+  driver.takeSnapshot(5);
+  while (driver.snapshotDueUs < Infinity) driver.continueSnapshot(5);
+  driver.written(5);
+  propose(
+    driver,
+    36,
+    keys.slice(5).map((key) => ({ type: 'delete', key })),
+  );
+  commitAll(driver);
+  expect(driver.core.snapshot?.index).toBe(61);
+});
+
+it('on a real disk, the objects of short entries count towards the bytes between two snapshots', () => {
+  const staged: number[] = [];
+  const { driver } = createDriver(
+    { snapshot: { everyBytes: 10_000, keepEntries: 0 } },
+    { stageSnapshot: ({ index }) => staged.push(index) },
+  );
+  elect(driver);
+  propose(
+    driver,
+    1,
+    Array.from({ length: 40 }, () => ({ type: 'set', key: 'x', value: '' })),
+  );
+  commitAll(driver);
+  expect(staged).toEqual([41]);
+});
+
 it('on nearly full disks a leader appends only a megabyte of repeats and reads, but every delete of a key', () => {
   let isFull = false;
   const { driver } = createDriver({}, { isDiskFull: () => isFull });
