@@ -20,6 +20,8 @@ export interface AdmissionPorts {
   readonly members: readonly NodeId[];
   readonly logger: NodeLogger;
   readonly connectedPeers: () => readonly PeerIdentity[];
+  /** Returns false while nodes beyond `members` may still answer the first attempt to reach them. */
+  readonly hasTriedOthers: () => boolean;
   readonly admit: (peer: NodeId, admission: Admission) => void;
   /** The latest configuration in this node's log. */
   readonly configuration: () => Configuration;
@@ -127,7 +129,8 @@ export class ClusterAdmission {
     if (missing.length > 0) {
       return this.#wait(`${this.#id} waits for ${listed(missing)} before it creates cluster ${name}.`);
     }
-    void this.#join(clusterIdOf(disks), { members, disks });
+    // The cluster may exist already: it can have grown beyond its first members, whose disks were then lost.
+    if (this.#ports.hasTriedOthers()) void this.#join(clusterIdOf(disks), { members, disks });
   }
 
   #wait(reason: string, isLeftOut = false): void {

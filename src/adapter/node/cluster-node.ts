@@ -122,6 +122,7 @@ export class ClusterNode {
   #requestCharacters = 0;
   /** When this leader hands over if its snapshot stays behind its log. Infinity while it is not behind. */
   #handoverDueMs = Infinity;
+  #hasTriedOthers = false;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
 
@@ -185,6 +186,7 @@ export class ClusterNode {
       members,
       logger: this.#logger,
       connectedPeers: () => this.transport.connectedPeers(),
+      hasTriedOthers: () => this.#hasTriedOthers,
       admit: (peer, admission) => {
         this.transport.admit(peer, admission);
         this.transport.reviewPeers();
@@ -206,7 +208,10 @@ export class ClusterNode {
       config: this.config,
       seed: randomInt(2 ** 32),
       recovered: disk.recovered,
-      storage: { write: (write) => this.#write(write), stageSnapshot: (snapshot) => disk.stageSnapshot(snapshot) },
+      storage: {
+        write: (write) => this.#write(write),
+        stageSnapshot: (snapshot) => this.#space.reserveFor(snapshot.data.length, disk.stageSnapshot(snapshot)),
+      },
       isDiskFull: () => this.#isDiskFull(),
       diskSpace: () => this.#readDiskSpace(),
       maxPendingAppends: MAX_PENDING_APPENDS,
@@ -236,7 +241,17 @@ export class ClusterNode {
       this.#logger.error({ term }, `${problem} If no leader is elected, stop all nodes and use whitewater recover.`);
     }
     this.transport.start();
+    void this.#tryOthers();
     this.#admission.review();
+  }
+
+  /** A node with an empty disk dials the nodes that are no first members once, before it creates a cluster. */
+  async #tryOthers(): Promise<void> {
+    const canCreate = this.#disk.identity.clusterId === undefined && this.#members.includes(this.id);
+    const others = canCreate ? this.transport.status().filter(({ id }) => !this.#members.includes(id)) : [];
+    if (others.length > 0) await Promise.all(others.map(({ id }) => this.transport.contact(id)));
+    this.#hasTriedOthers = true;
+    if (this.#failure === undefined && this.#closing === undefined) this.#admission.review();
   }
 
   #watchSpace(folder: string): SpaceMonitor {
@@ -244,6 +259,7 @@ export class ClusterNode {
       folder,
       quotaBytes: this.config.quotaBytes,
       storeBytes: () => this.store.bytes,
+      savedBytes: () => this.#eventLoop.driver.savedBytes,
       countLocalNodes: () => {
         const ownHosts = this.#ownAddresses.map(hostOf);
         const members = membersOf(this.core.configuration);
@@ -646,7 +662,7 @@ const APPEND_COPY_BYTES = 2 * MAX_VALUE_BYTES;
 const MAX_PENDING_APPENDS = Math.ceil((2 * DATA_HEAP_BYTES * UNCOMMITTED_SHARE) / APPEND_COPY_BYTES);
 
 /**
- * Adds the limits that a real node always has: 1 MiB per append, 8 MiB in flight, 64 MiB uncommitted, and the quota. With a small heap
+ * Adds the limits that a real node always has: 1 MiB per append and snapshot chunk, 8 MiB in flight, 64 MiB uncommitted, and the quota. With a small heap
  * the node takes snapshots more often and keeps a shorter log.
  */
 export function withMemoryLimits(config: RunConfig, heapBytes: number): RunConfig & { readonly quotaBytes: number } {
@@ -660,6 +676,8 @@ export function withMemoryLimits(config: RunConfig, heapBytes: number): RunConfi
     quotaBytes: within(STORE_SHARE, config.quotaBytes),
     ...(snapshot && {
       snapshot: {
+        // A leader sends one chunk per round trip.
+        chunkBytes: 1_048_576,
         ...snapshot,
         everyBytes: within(LOG_SHARE, snapshot.everyBytes),
         keepBytes: within(LOG_SHARE / 2, snapshot.keepBytes),

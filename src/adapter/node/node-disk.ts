@@ -405,10 +405,12 @@ const CHECK_CHARACTERS = 524_288;
 const MIN_FREE_BYTES = 256 * 1_048_576;
 const MIN_FREE_SHARE = 0.25;
 /**
- * A snapshot of the store must fit, too, beside the old one. The nodes of one machine often share a disk, and take their snapshots at the
- * same time. Containers hide that they do, so there is room for at least this many.
+ * Each node also needs room for its next snapshot. The nodes of one machine often share a disk, and take their snapshots at the same time.
+ * Containers hide that, so a node assumes that at least this many share its disk.
  */
-const SNAPSHOTS_WITH_ROOM = 3;
+const MIN_SHARING_NODES = 3;
+/** While LevelDB compacts, it holds about this much of a node's data twice. */
+const COMPACTION_BYTES = 64 * 1_048_576;
 /** The share of the minimum of free space that must be left beside those snapshots. */
 const SPARE_SHARE = 0.75;
 /** The share of the quota from which on the node warns. */
@@ -423,6 +425,8 @@ interface SpaceMonitorOptions {
   readonly folder: string;
   readonly quotaBytes: number;
   readonly storeBytes: () => number;
+  /** The size of the node's log and snapshot. Left out: 0. */
+  readonly savedBytes?: () => number;
   /** The number of nodes with the same host as this one, including it. Left out: 1. */
   readonly countLocalNodes?: () => number;
   readonly logger: NodeLogger;
@@ -438,7 +442,9 @@ export class SpaceMonitor {
   readonly #timer: NodeJS.Timeout;
   #freeBytes: number | undefined;
   #reserveBytes = 0;
-  #localNodes = 1;
+  #sharingNodes = MIN_SHARING_NODES;
+  /** The size of the snapshot that is being written. The store may have shrunk since it began. */
+  #stagingBytes = 0;
   #isDiskLow = false;
   #isStoreLarge = false;
   #uncheckedCharacters = 0;
@@ -464,7 +470,16 @@ export class SpaceMonitor {
   }
 
   get #snapshotBytes(): number {
-    return Math.max(SNAPSHOTS_WITH_ROOM, this.#localNodes) * this.#options.storeBytes();
+    return this.#sharingNodes * Math.max(this.#options.storeBytes(), this.#stagingBytes);
+  }
+
+  /** Keeps room for a snapshot of that size until it is written. */
+  async reserveFor(snapshotBytes: number, writing: Promise<void>): Promise<void> {
+    this.#stagingBytes = snapshotBytes;
+    await writing;
+    this.#stagingBytes = 0;
+    // The next snapshot must not rely on a reading from before this one.
+    await this.check();
   }
 
   /** Counts the keys and values of a write, because clients can fill a small disk between two regular checks. */
@@ -476,7 +491,7 @@ export class SpaceMonitor {
   async check(): Promise<void> {
     this.#uncheckedCharacters = 0;
     const { folder, quotaBytes, storeBytes, logger, onChecked, readSpace = readDiskSpace } = this.#options;
-    this.#localNodes = this.#options.countLocalNodes?.() ?? 1;
+    this.#sharingNodes = Math.max(MIN_SHARING_NODES, this.#options.countLocalNodes?.() ?? 1);
     const isLarge = storeBytes() >= quotaBytes * WARNING_SHARE;
     if (isLarge && !this.#isStoreLarge) {
       const used = `The store uses ${byteCount(storeBytes())} of its quota of ${byteCount(quotaBytes)}`;
@@ -487,7 +502,8 @@ export class SpaceMonitor {
     if (space !== undefined) {
       const { freeBytes, totalBytes } = space;
       this.#reserveBytes = Math.min(MIN_FREE_BYTES, Math.ceil(totalBytes * MIN_FREE_SHARE));
-      const neededBytes = this.#reserveBytes + this.#snapshotBytes;
+      const compactionBytes = this.#sharingNodes * Math.min(COMPACTION_BYTES, this.#options.savedBytes?.() ?? 0);
+      const neededBytes = this.#reserveBytes + this.#snapshotBytes + compactionBytes;
       const isLow = freeBytes < neededBytes;
       if (isLow && !this.#isDiskLow) {
         const free = `The disk with ${folder} is nearly full: ${byteCount(freeBytes)} are free, and ${byteCount(neededBytes)} are needed`;

@@ -289,6 +289,23 @@ describe('A member that comes back with an older copy of its disk', () => {
   });
 });
 
+describe('The only first member of a cluster that has grown', () => {
+  it('creates no second cluster when it has lost its disk', async () => {
+    await cluster.start('n1', { members: ['n1'] });
+    await writeAll('x');
+    const n2 = await cluster.start('n2', { members: [] });
+    await changeMembers({ type: 'add-voter', node: 'n2' });
+    await eventually('n2 has the write', () => (keysOf(n2).includes('x') ? true : undefined));
+    await cluster.stop('n1');
+    await rm(join(cluster.folder, 'n1'), { recursive: true });
+    const n1 = await cluster.start('n1', { members: ['n1'] });
+    const { clusterId, waiting } = await eventually('it has decided', () =>
+      (n1.exclusion ?? n1.status().clusterId) === undefined ? undefined : n1.status(),
+    );
+    expect([clusterId, waiting]).toEqual([undefined, expect.stringContaining('whitewater member replace n1')]);
+  });
+});
+
 describe('A node that is added before it runs', () => {
   it('costs no majority, and joins when it starts', async () => {
     await startAll();

@@ -210,7 +210,7 @@ describe('Three nodes', () => {
 });
 
 describe('A single node', () => {
-  it('dials a known node only when that is a member', async () => {
+  it('dials a known node before it creates its cluster, and then only when that is a member', async () => {
     const server = createServer((_request, response) => response.writeHead(404).end());
     let dialled = 0;
     server.on('upgrade', (_request, socket: Duplex) => {
@@ -222,6 +222,8 @@ describe('A single node', () => {
     cluster = new ListeningNodes(['n1'], { addresses: new Map([['n9', [address]]]) });
     await cluster.startAll();
     const node = await eventually('the node leads', () => cluster.findLeader());
+    expect(dialled).toBeGreaterThan(0);
+    dialled = 0;
     for (let round = 0; round < 50; round++) await request(node, write('x', `${round}`));
     expect(dialled).toBe(0);
     expect(await node.changeMembership({ type: 'add-learner', node: 'n9' })).toEqual({ type: 'accepted' });

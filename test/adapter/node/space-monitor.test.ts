@@ -65,6 +65,29 @@ it('a disk without room for snapshots of the store is nearly full', async () => 
   expect(await isLowWith(2 * GIGABYTE, 5)).toBe(true);
 });
 
+it('a disk needs room for a snapshot in progress although the store has shrunk, and for compactions of the log', async () => {
+  let savedBytes = 0;
+  monitor = new SpaceMonitor({
+    folder: '/data/n1',
+    quotaBytes: Infinity,
+    storeBytes: () => 0,
+    savedBytes: () => savedBytes,
+    logger: silentLogger,
+    onChecked: () => undefined,
+    readSpace: () => Promise.resolve({ freeBytes: 400_000_000, totalBytes: 100 * GIGABYTE }),
+  });
+  const areLow: boolean[] = [];
+  const check = async (): Promise<void> => {
+    await monitor?.check();
+    areLow.push(monitor?.isDiskLow === true);
+  };
+  await monitor.reserveFor(50_000_000, Promise.resolve().then(check));
+  await check();
+  savedBytes = 50_000_000;
+  await check();
+  expect(areLow).toEqual([true, false, true]);
+});
+
 it('a node checks its disk after each half megabyte that it writes', () => {
   const readSpace = vi.fn<() => Promise<never>>(() => Promise.reject(new Error('Unknown.')));
   const options = { folder: '/data/n1', quotaBytes: Infinity, logger: silentLogger, readSpace };
