@@ -174,8 +174,9 @@ export class RaftStore {
   static async start(options: RaftStoreOptions): Promise<RaftStore> {
     const config = readOptions(options);
     const { id } = options;
-    if (!config.nodes.has(id))
+    if (!config.nodes.has(id)) {
       throw invalidOption(`id must be one of ${[...config.nodes.keys()].join(', ')}, but is ${id}.`);
+    }
     const exposure = checkExposure(config, id);
     if (exposure !== undefined) throw invalidOption(exposure);
     const credentials = config.tls === undefined ? { tls: undefined } : await readTlsFiles(config.tls, id);

@@ -181,23 +181,7 @@ export class ClusterNode {
       onMessage: ({ messageId, from, message }, sender) =>
         this.#eventLoop.push({ type: 'received', from, disk: sender, message }, messageId),
     });
-    this.#admission = new ClusterAdmission({
-      disk,
-      members,
-      logger: this.#logger,
-      connectedPeers: () => this.transport.connectedPeers(),
-      hasTriedOthers: () => this.#hasTriedOthers,
-      admit: (peer, admission) => {
-        this.transport.admit(peer, admission);
-        this.transport.reviewPeers();
-      },
-      configuration: () => this.core.configuration,
-      onJoined: (created) => {
-        if (created !== undefined) this.#eventLoop.push({ type: 'create-cluster', configuration: created });
-        this.transport.reviewPeers();
-      },
-      onFirstDisk: (member) => this.#unnamedMembers.add(member),
-    });
+    this.#admission = this.#createAdmission();
     this.#space = this.#watchSpace(options.folder);
     const { created } = disk.identity;
     this.#eventLoop = new NodeEventLoop({
@@ -252,6 +236,26 @@ export class ClusterNode {
     if (others.length > 0) await Promise.all(others.map(({ id }) => this.transport.contact(id)));
     this.#hasTriedOthers = true;
     if (this.#failure === undefined && this.#closing === undefined) this.#admission.review();
+  }
+
+  #createAdmission(): ClusterAdmission {
+    return new ClusterAdmission({
+      disk: this.#disk,
+      members: this.#members,
+      logger: this.#logger,
+      connectedPeers: () => this.transport.connectedPeers(),
+      hasTriedOthers: () => this.#hasTriedOthers,
+      admit: (peer, admission) => {
+        this.transport.admit(peer, admission);
+        this.transport.reviewPeers();
+      },
+      configuration: () => this.core.configuration,
+      onJoined: (created) => {
+        if (created !== undefined) this.#eventLoop.push({ type: 'create-cluster', configuration: created });
+        this.transport.reviewPeers();
+      },
+      onFirstDisk: (member) => this.#unnamedMembers.add(member),
+    });
   }
 
   #watchSpace(folder: string): SpaceMonitor {
