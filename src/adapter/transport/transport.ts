@@ -171,6 +171,8 @@ export class Transport {
     // The backoff can take most of the time that the node has to answer.
     link.dialer.endBackoff();
     this.#dialPeers();
+    // Stops dialling a node that is no member.
+    void answer.then(() => this.#dialPeers());
     return answer;
   }
 

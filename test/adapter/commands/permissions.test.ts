@@ -40,7 +40,7 @@ describe.skipIf(process.platform === 'win32')('Data folders with a wide umask', 
     ({ command } = first);
     const before = await readdir(join(data, 'n1/disk'));
     // So much that the database creates further files.
-    for (let at = 0; at < 100; at++) {
+    for (let at = 0; at < 400; at++) {
       const write = { method: 'PUT', headers: first.authorized, body: 'x'.repeat(60_000) };
       expect((await fetch(`${first.urls[0]}/kv/k${at}`, write)).status).toBe(204);
     }
