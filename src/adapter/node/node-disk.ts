@@ -20,6 +20,9 @@ export const MARKER = 'marker';
 /** The marker's name in the folders of earlier versions. */
 export const EARLIER_MARKER = 'witness';
 
+/** LevelDB syncs several times for each table that it writes or moves. With its default of 2 MiB, snapshots took twice as long on slow disks. */
+const TABLE_BYTES = 8 * 1_048_576;
+
 /** LevelDB's file names. */
 const MANIFEST = /^MANIFEST-/;
 const RECORDS = /^\d+\.(?:log|ldb|sst)$/;
@@ -224,7 +227,10 @@ function corrupt(node: NodeId, problem: string): StorageError {
  * write resolves when the operating system has synced it. Rejects with a StorageError if the database cannot be opened.
  */
 export function openDirectoryStorage(path: string, identity: Identity): Promise<LevelStorage> {
-  return LevelStorage.open(new JournaledDatabase(new ClassicLevel(path, { valueEncoding: 'view' }), path), identity);
+  return LevelStorage.open(
+    new JournaledDatabase(new ClassicLevel(path, { valueEncoding: 'view', maxFileSize: TABLE_BYTES }), path),
+    identity,
+  );
 }
 
 /** Reads the owner of a disk. Undefined if the database has no record of it, or if LevelDB cannot open it. */
