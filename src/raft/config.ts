@@ -71,7 +71,7 @@ export interface RaftConfig extends RaftTiming {
   readonly keepEntries?: number;
   /** The maximum size of those entries in bytes. With it, a leader also keeps the entries that its followers still need. Default: no limit. */
   readonly keepBytes?: number;
-  /** The maximum size of the snapshot data in one message, above 0. Default: {@link SNAPSHOT_CHUNK_BYTES}. */
+  /** The maximum size of the snapshot data in one message, above 0. Default: {@link SNAPSHOT_CHUNK_BYTES}. Chunks exceed that default only on links that are fast enough. */
   readonly snapshotChunkBytes?: number;
   /** The maximum size of a snapshot that the node takes or receives. Default: {@link MAX_SNAPSHOT_BYTES}. */
   readonly maxSnapshotBytes?: number;

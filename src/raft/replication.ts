@@ -61,8 +61,7 @@ export function sendAppends(core: RaftCore): void {
     const isFull = isWindowFull(core, peer);
     if (!heartbeatDue && !(lacksEntries && !isFull) && !(eager && lacksCommit(core, peer))) continue;
     const prevLogIndex = peer.nextIndex - 1;
-    // The heartbeat repeats a probe. To a peer with a full window it goes without entries.
-    const end = isFull && peer.state === 'replicate' ? prevLogIndex : endOfAppend(core, prevLogIndex);
+    const end = isFull ? endOfHeartbeat(core, peer) : endOfAppend(core, prevLogIndex);
     // Peers with the same next index share one message.
     if (message?.prevLogIndex !== prevLogIndex || prevLogIndex + message.entries.length !== end) {
       message = createAppend(core, prevLogIndex, end);
@@ -110,6 +109,15 @@ function isWindowFull({ maxInflightMessages, maxInflightBytes }: RaftCore, peer:
   if (peer.state === 'probe') return peer.probeSent;
   const { messages, bytes } = peer.inFlight;
   return messages >= maxInflightMessages || bytes >= maxInflightBytes;
+}
+
+/** Repeats of a larger probe could fill the link. */
+const MAX_REPEATED_BYTES = 4_096;
+
+/** To a peer that must answer first, the heartbeat goes without entries, unless it repeats a small probe. */
+function endOfHeartbeat(core: RaftCore, { state, nextIndex }: Peer): number {
+  const end = state === 'probe' ? endOfAppend(core, nextIndex - 1) : nextIndex - 1;
+  return core.log.bytesBetween(nextIndex - 1, end) > MAX_REPEATED_BYTES ? nextIndex - 1 : end;
 }
 
 /** The last index of an append after `prevLogIndex`. An entry that is larger than the limit is sent alone. */
@@ -268,7 +276,10 @@ function sendSnapshot(core: RaftCore, peer: Peer): boolean {
   const totalBytes = snapshot.data.length;
   const { snapshotChunkBytes = SNAPSHOT_CHUNK_BYTES } = core.config;
   // Repeats of a large chunk could fill the link, so the heartbeat repeats only its first byte.
-  const length = sending.inFlight && snapshotChunkBytes > SNAPSHOT_CHUNK_BYTES ? 1 : snapshotChunkBytes;
+  const length =
+    sending.inFlight && snapshotChunkBytes > SNAPSHOT_CHUNK_BYTES
+      ? 1
+      : Math.min(sending.chunkBytes, snapshotChunkBytes);
   // `slice` copies. A `subarray` would carry the whole snapshot into a message to another worker.
   const data = snapshot.data.slice(offset, offset + length);
   const message = addRound(core, {
@@ -283,6 +294,7 @@ function sendSnapshot(core: RaftCore, peer: Peer): boolean {
     done: offset + data.length === totalBytes,
   });
   core.send(peer.id, message);
+  if (!sending.inFlight) sending.sentUs = core.nowUs;
   sending.inFlight = true;
   return true;
 }
@@ -292,7 +304,7 @@ function startSnapshotTransfer(core: RaftCore, peer: Peer): SentSnapshot | undef
   if (snapshot === undefined) return undefined;
   peer.probeFrom(snapshot.index + 1);
   peer.state = 'snapshot';
-  peer.sending = { snapshot, heldBytes: 0, inFlight: false };
+  peer.sending = { snapshot, heldBytes: 0, inFlight: false, sentUs: 0, chunkBytes: SNAPSHOT_CHUNK_BYTES };
   emitProgress(core, peer, 'snapshot-needed');
   emitSnapshotProgress(core, peer.id, peer.sending);
   return peer.sending;
@@ -327,8 +339,18 @@ export function handleInstallSnapshotReply(core: RaftCore, from: NodeId, message
   }
   sending.inFlight = false;
   if (nextOffset === sending.heldBytes) return;
+  sending.chunkBytes = nextChunkBytes(core, nextOffset - sending.heldBytes, core.nowUs - sending.sentUs);
   sending.heldBytes = nextOffset;
   emitSnapshotProgress(core, from, sending);
+}
+
+/**
+ * One chunk travels per round trip, so a long link needs large chunks. But the peer hears and answers nothing while a chunk is on a slow
+ * link. So chunks grow only while their answers come within half an election timeout.
+ */
+function nextChunkBytes({ config }: RaftCore, answeredBytes: number, elapsedUs: number): number {
+  const factor = Math.min(2, config.electionTimeoutMinUs / 2 / Math.max(1, elapsedUs));
+  return Math.max(SNAPSHOT_CHUNK_BYTES, Math.floor(answeredBytes * factor));
 }
 
 /** A follower accepts or refuses entries (§5.3; Figure 2, AppendEntries RPC, receiver implementation). */

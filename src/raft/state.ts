@@ -110,6 +110,10 @@ export interface SentSnapshot {
   heldBytes: number;
   /** A chunk is unanswered. The next one waits for the answer, or the heartbeat repeats this one. */
   inFlight: boolean;
+  /** When that chunk was sent first. */
+  sentUs: number;
+  /** The size of the next chunk, unless the configuration allows less. */
+  chunkBytes: number;
 }
 
 /** A snapshot transfer from a leader to this node. */

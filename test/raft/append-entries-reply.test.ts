@@ -133,6 +133,13 @@ test('after many refusals of a pipeline the leader goes back once, and probes wi
   expect(appendTo(one, 'n2')).toMatchObject({ prevLogIndex: 7, entries: [{ index: 8 }] });
 });
 
+test('the heartbeat repeats a large probe without its entries, and the answer releases them', () => {
+  const one = new OneNode({ config: { sizeOf: () => 5_000 } }).lead().flush().propose(1).flush();
+  expect(one.receive('n2', refusal(1, 1, 1)).sent['n2']).toMatchObject({ entries: [{ index: 1 }, { index: 2 }] });
+  expect(one.timeOut().sent['n2']).toMatchObject({ prevLogIndex: 0, entries: [] });
+  expect(one.receive('n2', success(1, 0)).sent['n2']).toMatchObject({ entries: [{ index: 1 }, { index: 2 }] });
+});
+
 test('the heartbeat repeats a lost probe', () => {
   const one = new OneNode({ term: 1, log: logOf(1, 1, 1) })
     .lead()

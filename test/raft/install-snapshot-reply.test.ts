@@ -65,7 +65,24 @@ describe('§7: a leader that has compacted entries which a follower needs', () =
       .receive('n3', refusal(1, 1, 1));
     expect(chunkTo(one.timeOut(), 'n3').data).toHaveLength(1);
     one.receive('n3', installSnapshotReply(1, [1, 1], { nextOffset: 1 }));
-    expect([chunkTo(one, 'n3').offset, chunkTo(one, 'n3').data.length]).toEqual([1, 100_000]);
+    expect([chunkTo(one, 'n3').offset, chunkTo(one, 'n3').data.length]).toEqual([1, 65_536]);
+  });
+
+  test('doubles its chunks up to the limit while answers come at once, and shrinks them when an answer is late', () => {
+    const one = new OneNode({ config: { snapshotChunkBytes: 300_000 } }).lead().flush().receive('n2', success(1, 1));
+    one.turn({ type: 'snapshot-taken', index: 1, data: bytes(2_000_000) }).flush();
+    one
+      .propose(1)
+      .timeOut()
+      .receive('n3', refusal(1, 1, 1));
+    const { electionTimeoutMinUs } = coreOf(one.node).config;
+    const lengths = [0, 0, 0, electionTimeoutMinUs, 0].map((delayUs) => {
+      const { offset, data } = chunkTo(one, 'n3');
+      one.nowUs += delayUs;
+      one.receive('n3', installSnapshotReply(1, [1, 1], { offset, nextOffset: offset + data.length }));
+      return data.length;
+    });
+    expect(lengths).toEqual([65_536, 131_072, 262_144, 300_000, 150_000]);
   });
 
   test.each([

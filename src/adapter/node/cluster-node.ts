@@ -680,7 +680,6 @@ export function withMemoryLimits(config: RunConfig, heapBytes: number): RunConfi
     quotaBytes: within(STORE_SHARE, config.quotaBytes),
     ...(snapshot && {
       snapshot: {
-        // A leader sends one chunk per round trip.
         chunkBytes: 1_048_576,
         ...snapshot,
         everyBytes: within(LOG_SHARE, snapshot.everyBytes),
