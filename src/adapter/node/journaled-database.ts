@@ -325,6 +325,7 @@ function readNumber(value: Uint8Array | undefined): number {
   if (value === undefined) return 0;
   const decoded = decodeRecord(value, v.number(), [2, 4, NUMBER_VERSION]);
   if (decoded.type === 'ok') return decoded.value;
+  if (decoded.type === 'other-version') throw new DOMException(`Journal version ${decoded.version}`, 'VersionError');
   throw new JournalError('the number of its last journal record is damaged');
 }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { openDirectoryStorage, readRecords } from '../../../src/adapter/node/node-disk.ts';
 import { JournaledDatabase } from '../../../src/adapter/node/journaled-database.ts';
-import { crc32 } from '../../../src/kv/record.ts';
+import { crc32, encodeRecord } from '../../../src/kv/record.ts';
 import { configurationOf } from '../../../src/raft/types.ts';
 import { decodeEntry, entryKey, indexOfKey } from '../../../src/storage/codec.ts';
 import { LevelStorage } from '../../../src/storage/level-storage.ts';
@@ -136,6 +136,13 @@ it('versions without a journal refuse a database from its first write on', async
   await plain.close();
   expect(first?.[0]).toBe(entryKey(0));
   expect(decodeEntry(first?.[1] ?? new Uint8Array())).toEqual({ type: 'other-version', version: 5 });
+});
+
+it('a database with a journal of a later version asks for an update, and is not called corrupt', async () => {
+  const plain = new ClassicLevel<string, Uint8Array>(folder, { valueEncoding: 'view' });
+  await plain.put(entryKey(0), encodeRecord(1, 99));
+  await plain.close();
+  await expect(openDirectoryStorage(folder, { cluster: 'test', node: 'n1' })).rejects.toThrow('Update Whitewater');
 });
 
 it('a write that syncs in another thread is durable when it resolves', async () => {
