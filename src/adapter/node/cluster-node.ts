@@ -229,7 +229,7 @@ export class ClusterNode {
     this.#admission.review();
   }
 
-  /** A node with an empty disk dials the nodes that are no first members once, before it creates a cluster. */
+  /** Before it creates a cluster, a node tries to reach the known nodes that are not among the first members. */
   async #tryOthers(): Promise<void> {
     const canCreate = this.#disk.identity.clusterId === undefined && this.#members.includes(this.id);
     const others = canCreate ? this.transport.status().filter(({ id }) => !this.#members.includes(id)) : [];

@@ -171,7 +171,7 @@ export class Transport {
     // The backoff can take most of the time that the node has to answer.
     link.dialer.endBackoff();
     this.#dialPeers();
-    // Stops dialling a node that is no member.
+    // Stops dialling a node that is not a member.
     void answer.then(() => this.#dialPeers());
     return answer;
   }
