@@ -229,5 +229,8 @@ describe('The window of time', () => {
     expect(summarizeWindow(timeline.outline, shown, 2_000_000)).toBe(
       'From 0.000 s to 2.000 s. 2 leaders: n5 in term 1 from 0.233 s to 0.900 s and n4 in term 3 from 1.253 s. Kill n5 at 0.900 s.',
     );
+    // The election can be the last event of a paused run.
+    const electedUs = timeline.outline.leaders.at(-1)?.fromUs ?? 0;
+    expect(summarizeWindow(timeline.outline, shown, electedUs)).toContain('2 leaders');
   });
 });

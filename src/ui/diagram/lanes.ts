@@ -91,7 +91,7 @@ const MAX_NAMED = 5;
 export function summarizeWindow(outline: Outline, { fromUs, toUs }: TimeWindow, endUs: number): string {
   if (fromUs > endUs) return `No events after ${secondsOf(endUs)} s.`;
   const untilUs = Math.min(toUs, endUs);
-  const leaders = outline.leaders.filter((span) => span.toUs > fromUs && span.fromUs < untilUs);
+  const leaders = outline.leaders.filter((span) => span.toUs > fromUs && span.fromUs <= untilUs);
   const names = leaders.slice(0, MAX_NAMED).map(({ node, term, fromUs: sinceUs, toUs: lastUs }) => {
     const since = sinceUs > fromUs ? ` from ${secondsOf(sinceUs)} s` : '';
     return `${node} in term ${term}${since}${lastUs < untilUs ? ` to ${secondsOf(lastUs)} s` : ''}`;
