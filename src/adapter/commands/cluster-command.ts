@@ -39,7 +39,7 @@ With --engine etcd, the nodes are real etcd processes on the same page. Links ca
 reach each other through proxies. So they use no TLS.
 
 Output with --json, one line per event:
-  {"type":"listening","node":"n1","url":"…","page":"…"}    page: the address with the token
+  {"type":"listening","node":"n1","url":"…","page":"…","pid":123}    page: the address with the token
   {"type":"data","folder":"…","config":"…"}
   {"type":"ready","leader":"n1"}
   {"type":"ended","node":"n1","how":"SIGKILL"}    a node ended unexpectedly
@@ -178,7 +178,11 @@ class LocalCluster {
     for (const [node, url] of this.#urls) {
       // Browsers do not send what follows the # to any server.
       const page = `${url}/#token=${encodeURIComponent(this.#token)}`;
-      this.#print({ type: 'listening', node, url, page }, `${node.padEnd(4)} ${page}`);
+      const pid = this.#supervisor.states().find((state) => state.node === node)?.pid;
+      this.#print(
+        { type: 'listening', node, url, page, pid },
+        `${node.padEnd(4)} ${page}  (process ${pid ?? 'ended'})`,
+      );
     }
     const { path, configPath } = this.#folder;
     const hasPage = existsSync(join(builtPageFolder, 'index.html'));

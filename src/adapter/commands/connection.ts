@@ -80,8 +80,8 @@ export class CommandError extends Error {
   override readonly name = 'CommandError';
   readonly code: number;
 
-  constructor(message: string, code: number) {
-    super(message);
+  constructor(message: string, code: number, options?: ErrorOptions) {
+    super(message, options);
     this.code = code;
   }
 }
@@ -157,7 +157,10 @@ export async function withClient(
     return (await run(client)) ?? EXIT.ok;
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    return reportError(terminal, flags, error.message, error.code);
+    const isDefault = (flags.url ?? process.env['WHITEWATER_URL']) === undefined;
+    const isAbsent = isDefault && error.cause instanceof NoResponseError && error.cause.wasNeverSent;
+    const advice = isAbsent ? ' Start a cluster with whitewater cluster, or name a node with --url.' : '';
+    return reportError(terminal, flags, error.message + advice, error.code);
   } finally {
     client?.close();
   }
@@ -177,7 +180,9 @@ export async function sendRequest(client: HttpClient, request: HttpRequest): Pro
   } catch (error) {
     if (!(error instanceof NoResponseError)) throw error;
     const { message, wasNeverSent } = error;
-    if (wasNeverSent || request.method === 'GET') throw new CommandError(message, EXIT.unavailable);
+    if (wasNeverSent || request.method === 'GET') {
+      throw new CommandError(message, EXIT.unavailable, { cause: error });
+    }
     throw new CommandError(`${message} The request may have been executed.`, EXIT.unknown);
   }
 }

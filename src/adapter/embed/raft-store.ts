@@ -8,6 +8,7 @@ import { type AsyncClient, localClient } from '../client/async-client.ts';
 import { HttpClient, type HttpRequest, NoResponseError } from '../client/http-client.ts';
 import { type ClusterConfig, formatHostPort } from '../config/cluster-config.ts';
 import { buildConfig, checkExposure, readTlsFiles, type TlsCredentials } from '../config/read-config.ts';
+import { explainFailure } from '../node/node-status.ts';
 import { copyText } from '../node/text-size.ts';
 import { NodeServer } from '../serve/node-server.ts';
 
@@ -313,13 +314,14 @@ export class RaftStore {
     if (invalid !== undefined) throw invalidArgument(invalid);
     const outcome = await this.#client.submit(copyOperation(operation));
     if (outcome.type === 'failed') {
-      // Before the cluster exists, the node knows better what is missing.
       throw new RaftStoreError(
         outcome.isFull === true ? 'WHITEWATER_NO_SPACE' : 'WHITEWATER_UNAVAILABLE',
-        this.#server.node.status().waiting ?? outcome.reason,
+        explainFailure(this.#server.node.status(), outcome.reason),
       );
     }
-    if (outcome.type === 'unknown') throw new RaftStoreError('WHITEWATER_TIMEOUT', outcome.reason);
+    if (outcome.type === 'unknown') {
+      throw new RaftStoreError('WHITEWATER_TIMEOUT', explainFailure(this.#server.node.status(), outcome.reason));
+    }
     const { result } = outcome;
     if (result.type !== 'refused' && result.type !== 'expired') return outcome;
     throw new RaftStoreError('WHITEWATER_REFUSED', result.message);

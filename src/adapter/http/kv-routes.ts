@@ -16,6 +16,7 @@ import { requireMember, type ServedNode } from './served-node.ts';
 import { TurnQueue } from './throttle.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { HttpClient, NoResponseError } from '../client/http-client.ts';
+import { explainFailure } from '../node/node-status.ts';
 import { copyText } from '../node/text-size.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
 
@@ -251,9 +252,9 @@ interface Result {
 function resultOf(outcome: RequestOutcome, node: Pick<ServedNode, 'status'>): Result {
   if (outcome.type === 'failed') {
     const type = outcome.isFull === true ? 'no-space' : 'not-executed';
-    throw new Problem(type, node.status().waiting ?? outcome.reason);
+    throw new Problem(type, explainFailure(node.status(), outcome.reason));
   }
-  if (outcome.type === 'unknown') throw new Problem('outcome-unknown', outcome.reason);
+  if (outcome.type === 'unknown') throw new Problem('outcome-unknown', explainFailure(node.status(), outcome.reason));
   return { index: outcome.index, via: outcome.via ?? 'log', value: valueOf(outcome.result) };
 }
 

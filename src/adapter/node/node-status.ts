@@ -1,7 +1,9 @@
 import type { NodeDriver } from '../../host/node-driver.ts';
 import type { NodeEventLoop, NodeFailure } from '../../host/node-event-loop.ts';
-import type { Configuration, DiskId, NodeId, Role } from '../../raft/types.ts';
+import { defaultRules } from '../../raft/rules.ts';
+import { type Configuration, type DiskId, membersOf, type NodeId, type Role } from '../../raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
+import { listed } from '../../timeline/words.ts';
 import type { LinkStatus } from '../transport/peer-link.ts';
 import { countEventCharacters, MAX_WAITING_CHARACTERS } from './text-size.ts';
 
@@ -56,6 +58,16 @@ export interface NodeStatus {
   /** Counts of the node's work since it started. */
   readonly counts: Readonly<NodeEventLoop['counts'] & NodeCounter['counts']>;
   readonly failure: NodeFailure | undefined;
+}
+
+/** Adds to the reason why a request has failed what the node knows about the cause. */
+export function explainFailure({ id, configuration, peers, waiting }: NodeStatus, reason: string): string {
+  // Before the cluster exists, the node knows better what is missing.
+  if (waiting !== undefined) return waiting;
+  const isConnected = (node: NodeId): boolean => peers.some((peer) => peer.id === node && peer.connected);
+  const absent = membersOf(configuration).filter((node) => node !== id && !isConnected(node));
+  if (defaultRules.hasAnsweringMajority(configuration, absent)) return reason;
+  return `${reason} ${id} reaches no majority, because it has no connection to ${listed(absent)}.`;
 }
 
 export function statusOf(
