@@ -176,7 +176,7 @@ export class NodeDriver {
   }
 
   /** The size of the snapshot and of the applied entries in the log. A new snapshot can replace both. */
-  get savedBytes(): number {
+  get logAndSnapshotBytes(): number {
     const { log, lastApplied, snapshot } = this.#core;
     return log.bytesBetween(log.base.index, lastApplied) + (snapshot?.data.length ?? 0);
   }
@@ -233,6 +233,11 @@ export class NodeDriver {
     const { stageSnapshot } = this.#ports;
     if (stageSnapshot === undefined) this.finishSnapshot(nowUs, taken);
     else stageSnapshot(taken);
+  }
+
+  /** That share of the snapshot, from 0 to 1, is on the disk. */
+  recordSnapshotProgress(taken: TakenSnapshot, share: number): void {
+    this.#snapshots.recordProgress(taken, share);
   }
 
   finishSnapshot(nowUs: number, taken: TakenSnapshot): void {
@@ -339,7 +344,7 @@ export class NodeDriver {
     if (space !== 'low') return space === 'enough' && this.#snapshots.isDue;
     const { lastApplied, snapshot } = this.#core;
     // A snapshot takes space before it frees any.
-    const freesSpace = this.savedBytes > Math.max(2 * this.#machine.bytes, MIN_FREED_BYTES);
+    const freesSpace = this.logAndSnapshotBytes > Math.max(2 * this.#machine.bytes, MIN_FREED_BYTES);
     const canTake = lastApplied > (snapshot?.index ?? 0) && !this.#snapshots.isWriting;
     return this.#snapshots.isDue || (freesSpace && canTake);
   }
@@ -454,6 +459,8 @@ export class SnapshotMaker {
   #bytes = 0;
   #entries = 0;
   #lastSnapshotBytes = 0;
+  /** The share of the current snapshot that is on the disk. */
+  #stagedShare = 0;
   #writing: { readonly writer: SnapshotWriter; readonly dueUs: number } | undefined;
 
   /** Each entry counts `extraBytes` more towards `everyBytes`. */
@@ -462,8 +469,9 @@ export class SnapshotMaker {
     this.#extraBytes = extraBytes;
   }
 
-  get #isLogFull(): boolean {
-    return this.#bytes + this.#entries * this.#extraBytes >= (this.#config?.everyBytes ?? Infinity);
+  /** The share of `everyBytes` that was applied. */
+  get #logShare(): number {
+    return (this.#bytes + this.#entries * this.#extraBytes) / (this.#config?.everyBytes ?? Infinity);
   }
 
   /** When the next slice is due; Infinity if there is none. */
@@ -475,9 +483,12 @@ export class SnapshotMaker {
     return this.#writing !== undefined;
   }
 
-  /** True if the bytes for the next snapshot were applied before the current one is complete. */
+  /**
+   * True if the log grows faster than the current snapshot is written. Half of the bytes for the next snapshot are allowed at once, and the
+   * rest in step with the disk. So writes slow down instead of waiting for the whole snapshot.
+   */
   get isBehind(): boolean {
-    return this.isWriting && this.#isLogFull;
+    return this.isWriting && this.#logShare >= (1 + this.#stagedShare) / 2;
   }
 
   applied(entry: Entry, change: Change | undefined): void {
@@ -498,13 +509,14 @@ export class SnapshotMaker {
     if (this.#config === undefined || this.#writing !== undefined) return false;
     const { everyEntries = Infinity, minShare = 0 } = this.#config;
     const isLongEnough = this.#entries >= everyEntries && this.#bytes >= minShare * this.#lastSnapshotBytes;
-    return isLongEnough || this.#isLogFull;
+    return isLongEnough || this.#logShare >= 1;
   }
 
   /** Starts a snapshot of the current store, in place of an unfinished one. */
   begin(store: KvStateMachine, nowUs: number): void {
     this.#entries = 0;
     this.#bytes = 0;
+    this.#stagedShare = 0;
     this.#writing = { writer: new SnapshotWriter(store.freeze(), store.bytes), dueUs: nowUs };
   }
 
@@ -518,9 +530,18 @@ export class SnapshotMaker {
     return data && { index: writer.lastApplied, data };
   }
 
+  recordProgress(taken: TakenSnapshot, share: number): void {
+    if (this.#isCurrent(taken)) this.#stagedShare = share;
+  }
+
   /** The next snapshot may begin. */
-  finish({ index }: TakenSnapshot): void {
-    if (this.#writing?.dueUs === Infinity && this.#writing.writer.lastApplied === index) this.#writing = undefined;
+  finish(taken: TakenSnapshot): void {
+    if (this.#isCurrent(taken)) this.#writing = undefined;
+  }
+
+  /** A snapshot from the leader can overtake one that is being staged. */
+  #isCurrent({ index }: TakenSnapshot): boolean {
+    return this.#writing?.dueUs === Infinity && this.#writing.writer.lastApplied === index;
   }
 }
 

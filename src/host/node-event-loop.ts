@@ -16,6 +16,8 @@ import { listFirstKeys } from './state-report.ts';
 
 /** At this many inputs a turn starts at once instead of waiting for more, so that memory stays bounded. */
 export const MAX_TURN_INPUTS = 4_096;
+/** A restarted node applies its log in steps of this many entries, and sends heartbeats in between. */
+export const MAX_APPLIED_PER_TURN = 10_000;
 /** How long an idle leader waits for entries that can carry the commit index, microseconds. */
 const COMMIT_DELAY_US = 2_000;
 /** The longest delay that `setTimeout` takes, milliseconds. */
@@ -113,6 +115,7 @@ export class NodeEventLoop {
           disks,
           disk,
           commitDelayUs: COMMIT_DELAY_US,
+          maxAppliedPerTurn: MAX_APPLIED_PER_TURN,
           // The leader's quota limits the store. A node that refused a snapshot could never compact its log or catch up.
           maxSnapshotBytes: Infinity,
         },
@@ -213,6 +216,12 @@ export class NodeEventLoop {
   #finishTurn(): void {
     this.#options.onIdle();
     this.#scheduleWake();
+    if (this.#hasEntriesToApply) this.#schedule();
+  }
+
+  get #hasEntriesToApply(): boolean {
+    const { lastApplied, commitIndex } = this.driver.core;
+    return lastApplied < commitIndex;
   }
 
   /** Input goes before the timer, so that a heartbeat that is already here prevents an election. */
@@ -229,7 +238,7 @@ export class NodeEventLoop {
       }
       inputs.push(input);
     }
-    if (driver.deadlineUs <= nowUs) inputs.push({ type: 'timer' });
+    if (driver.deadlineUs <= nowUs || this.#hasEntriesToApply) inputs.push({ type: 'timer' });
     this.counts.turns += 1;
     this.counts.inputs += inputs.length;
     if (inputs.length > 0) driver.handle(nowUs, inputs);
@@ -279,7 +288,7 @@ export class NodeEventLoop {
 
   async #stageSnapshot(taken: TakenSnapshot): Promise<void> {
     try {
-      await this.#options.storage.stageSnapshot?.(taken);
+      await this.#options.storage.stageSnapshot?.(taken, (share) => this.driver.recordSnapshotProgress(taken, share));
     } catch (error) {
       this.driver.fail(this.#options.nowUs(), error);
       this.#schedule();

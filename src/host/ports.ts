@@ -38,7 +38,7 @@ export interface NodeStorage {
   /** The write is durable when this returns or its promise resolves. */
   write(write: StorageWrite): void | Promise<void>;
   /** Writes the data of a large snapshot in advance, so that the write that refers to it does not take long. */
-  stageSnapshot?(snapshot: Pick<Snapshot, 'index' | 'data'>): Promise<void>;
+  stageSnapshot?(snapshot: Pick<Snapshot, 'index' | 'data'>, onProgress?: ProgressListener): Promise<void>;
   close(): void | Promise<void>;
 }
 
@@ -65,3 +65,6 @@ export interface Envelope {
   readonly dueUs: number;
   readonly message: LinkMessage;
 }
+
+/** Gets the share of the work that is done, from 0 to 1. */
+export type ProgressListener = (share: number) => void;

@@ -177,8 +177,9 @@ export class RaftCore {
       this.replacedFrom = 0;
     }
     if (this.lastApplied < this.commitIndex) {
-      effects.push({ type: 'apply', entries: log.slice(this.lastApplied + 1, this.commitIndex) });
-      this.lastApplied = this.commitIndex;
+      const until = Math.min(this.commitIndex, this.lastApplied + (this.config.maxAppliedPerTurn ?? Infinity));
+      effects.push({ type: 'apply', entries: log.slice(this.lastApplied + 1, until) });
+      this.lastApplied = until;
     }
     return effects;
   }

@@ -1,4 +1,11 @@
-import { type DiskDamage, type NodeStorage, type Recovered, StorageError, type StorageWrite } from '../host/ports.ts';
+import {
+  type DiskDamage,
+  type NodeStorage,
+  type ProgressListener,
+  type Recovered,
+  StorageError,
+  type StorageWrite,
+} from '../host/ports.ts';
 import type { LogPlace, Snapshot } from '../raft/types.ts';
 import {
   countParts,
@@ -161,7 +168,7 @@ export class LevelStorage implements NodeStorage {
    * Writes the data of a snapshot before the write that refers to it, in pieces, while other writes go on. A snapshot that is not newer
    * than the one on the disk is ignored.
    */
-  async stageSnapshot(snapshot: StagedSnapshot): Promise<void> {
+  async stageSnapshot(snapshot: StagedSnapshot, onProgress?: ProgressListener): Promise<void> {
     const { index, data } = snapshot;
     if (index <= (this.#state?.snapshot?.index ?? 0)) return;
     const parts = countParts(data);
@@ -170,6 +177,7 @@ export class LevelStorage implements NodeStorage {
         putPart(snapshot, from + at),
       );
       await this.#commit(() => piece, UNORDERED);
+      onProgress?.((from + piece.length) / parts);
     }
     this.#staged = snapshot;
     this.#stagedParts.set(index, parts);

@@ -203,6 +203,27 @@ it('a leader is busy while its snapshots are behind its log', () => {
   expect(outcomes).toEqual(['applied', 'busy', 'applied']);
 });
 
+it('a leader accepts writes in step with the part of its snapshot that is on the disk', () => {
+  const staged: TakenSnapshot[] = [];
+  const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 1 });
+  const snapshot = { everyBytes: 1_000_000, keepEntries: 0 };
+  const { driver } = createDriver({ raft, snapshot }, { stageSnapshot: (taken) => staged.push(taken) });
+  elect(driver);
+  driver.takeSnapshot(5);
+  const operation = { type: 'set', key: 'k', value: 'v'.repeat(50_000) } as const;
+  let sequence = 0;
+  const countAccepted = (share: number): number => {
+    for (const taken of staged) driver.recordSnapshotProgress(taken, share);
+    const before = driver.core.lastIndex;
+    for (let attempt = 0; attempt < 20; attempt++) {
+      propose(driver, ++sequence, [operation]);
+      driver.written(5);
+    }
+    return driver.core.lastIndex - before;
+  };
+  expect([0, 0, 0.2, 0.5].map(countAccepted)).toEqual([10, 0, 2, 3]);
+});
+
 it('a follower takes only heartbeats while its snapshots are behind its log', () => {
   const staged: TakenSnapshot[] = [];
   const snapshot = { everyBytes: 1, keepEntries: 0 };

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { type EventLoopOptions, NodeEventLoop } from '../../src/host/node-event-loop.ts';
+import { type EventLoopOptions, MAX_APPLIED_PER_TURN, NodeEventLoop } from '../../src/host/node-event-loop.ts';
 import { MAX_REPORT_KEYS } from '../../src/host/state-report.ts';
 import { SnapshotWriter } from '../../src/kv/store-snapshot.ts';
 import { MAX_SNAPSHOT_BYTES } from '../../src/raft/config.ts';
@@ -64,4 +64,21 @@ it('a real node starts no snapshot while it stages one', () => {
   driver.takeSnapshot(0);
   driver.takeSnapshot(0);
   expect(stageSnapshot).toHaveBeenCalledOnce();
+});
+
+it('a real node applies a long log in several turns, without further input', async () => {
+  const count = 2 * MAX_APPLIED_PER_TURN + 1;
+  const entries = Array.from({ length: count }, (_, at) => ({ type: 'no-op', index: at + 1, term: 1 }) as const);
+  const applied = new Set<number>();
+  const loop: NodeEventLoop = createLoop({
+    recovered: { term: 1, votedFor: undefined, entries, atUs: 0 },
+    onIdle: () => applied.add(loop.driver.store.lastApplied),
+  });
+  const place = { prevLogIndex: count, prevLogTerm: 1 };
+  loop.push({
+    type: 'received',
+    from: 'n2',
+    message: { type: 'append-entries', term: 1, ...place, entries: [], leaderCommit: count },
+  });
+  await expect.poll(() => [...applied]).toEqual([MAX_APPLIED_PER_TURN, 2 * MAX_APPLIED_PER_TURN, count]);
 });

@@ -20,8 +20,11 @@ export interface AdmissionPorts {
   readonly members: readonly NodeId[];
   readonly logger: NodeLogger;
   readonly connectedPeers: () => readonly PeerIdentity[];
-  /** Returns false while nodes beyond `members` may still answer the first attempt to reach them. */
-  readonly hasTriedOthers: () => boolean;
+  /** All other nodes whose addresses are known. */
+  readonly knownPeers: () => readonly NodeId[];
+  /** Resolves when the peer is connected, or when an attempt to reach it has failed. */
+  readonly contact: (peer: NodeId) => Promise<unknown>;
+  readonly isStopped: () => boolean;
   readonly admit: (peer: NodeId, admission: Admission) => void;
   /** The latest configuration in this node's log. */
   readonly configuration: () => Configuration;
@@ -41,6 +44,7 @@ export class ClusterAdmission {
   /** Peers that had no cluster when they connected, and have joined this one since. */
   readonly #joined = new WeakSet<PeerIdentity>();
   #isJoining = false;
+  #hasContactedOtherNodes = false;
   /** The peers whose disks the cluster does not know, each with the reason as a sentence. */
   #strangers: ReadonlyMap<NodeId, string> = new Map();
   #waiting: string | undefined;
@@ -75,6 +79,19 @@ export class ClusterAdmission {
     const { clusterId } = this.identity;
     if (clusterId === undefined) return false;
     return peer.clusterId === undefined ? this.#joined.has(peer) : peer.clusterId === clusterId;
+  }
+
+  /** Before it creates a cluster, a node tries to reach the known nodes that are not among the first members. */
+  async start(): Promise<void> {
+    const { members, knownPeers, contact, isStopped } = this.#ports;
+    const canCreate = this.identity.clusterId === undefined && members.includes(this.#id);
+    const others = canCreate ? knownPeers().filter((id) => !members.includes(id)) : [];
+    if (others.length > 0) {
+      this.review();
+      await Promise.all(others.map(contact));
+    }
+    this.#hasContactedOtherNodes = true;
+    if (!isStopped()) this.review();
   }
 
   /** Call when a peer has connected or disconnected, and when the configuration has changed. */
@@ -130,7 +147,7 @@ export class ClusterAdmission {
       return this.#wait(`${this.#id} waits for ${listed(missing)} before it creates cluster ${name}.`);
     }
     // The cluster may exist already: it can have grown beyond its first members, whose disks were then lost.
-    if (this.#ports.hasTriedOthers()) void this.#join(clusterIdOf(disks), { members, disks });
+    if (this.#hasContactedOtherNodes) void this.#join(clusterIdOf(disks), { members, disks });
   }
 
   #wait(reason: string, isLeftOut = false): void {

@@ -120,9 +120,10 @@ export class ClusterNode {
   readonly #members: readonly NodeId[];
   /** The characters in the requests of local clients since the node was last idle. */
   #requestCharacters = 0;
-  /** When this leader hands over if its snapshot stays behind its log. Infinity while it is not behind. */
+  /** When this leader hands over if its snapshot keeps it from accepting writes. Infinity while it accepts them. */
   #handoverDueMs = Infinity;
-  #hasTriedOthers = false;
+  /** The end of the log at the last check of that. */
+  #checkedIndex = 0;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
 
@@ -167,6 +168,7 @@ export class ClusterNode {
         const { configuration } = this.core;
         return membersOf(configuration).includes(member) && configuration.disks?.[member] === memberDisk;
       },
+      leader: () => this.core.leader,
       onPeersChanged: () => this.#admission.review(),
       onAdmission: (peer, admission) => {
         this.#admission.onAdmission(peer, admission);
@@ -194,7 +196,8 @@ export class ClusterNode {
       recovered: disk.recovered,
       storage: {
         write: (write) => this.#write(write),
-        stageSnapshot: (snapshot) => this.#space.reserveFor(snapshot.data.length, disk.stageSnapshot(snapshot)),
+        stageSnapshot: (snapshot, onProgress) =>
+          this.#space.reserveFor(snapshot.data.length, disk.stageSnapshot(snapshot, onProgress)),
       },
       isDiskFull: () => this.#isDiskFull(),
       diskSpace: () => this.#readDiskSpace(),
@@ -225,17 +228,7 @@ export class ClusterNode {
       this.#logger.error({ term }, `${problem} If no leader is elected, stop all nodes and use whitewater recover.`);
     }
     this.transport.start();
-    void this.#tryOthers();
-    this.#admission.review();
-  }
-
-  /** Before it creates a cluster, a node tries to reach the known nodes that are not among the first members. */
-  async #tryOthers(): Promise<void> {
-    const canCreate = this.#disk.identity.clusterId === undefined && this.#members.includes(this.id);
-    const others = canCreate ? this.transport.status().filter(({ id }) => !this.#members.includes(id)) : [];
-    if (others.length > 0) await Promise.all(others.map(({ id }) => this.transport.contact(id)));
-    this.#hasTriedOthers = true;
-    if (this.#failure === undefined && this.#closing === undefined) this.#admission.review();
+    void this.#admission.start();
   }
 
   #createAdmission(): ClusterAdmission {
@@ -244,7 +237,9 @@ export class ClusterNode {
       members: this.#members,
       logger: this.#logger,
       connectedPeers: () => this.transport.connectedPeers(),
-      hasTriedOthers: () => this.#hasTriedOthers,
+      knownPeers: () => this.transport.status().map(({ id }) => id),
+      contact: (peer) => this.transport.contact(peer),
+      isStopped: () => this.#failure !== undefined || this.#closing !== undefined,
       admit: (peer, admission) => {
         this.transport.admit(peer, admission);
         this.transport.reviewPeers();
@@ -263,7 +258,7 @@ export class ClusterNode {
       folder,
       quotaBytes: this.config.quotaBytes,
       storeBytes: () => this.store.bytes,
-      savedBytes: () => this.#eventLoop.driver.savedBytes,
+      logAndSnapshotBytes: () => this.#eventLoop.driver.logAndSnapshotBytes,
       countLocalNodes: () => {
         const ownHosts = this.#ownAddresses.map(hostOf);
         const members = membersOf(this.core.configuration);
@@ -560,7 +555,10 @@ export class ClusterNode {
 
   #leaveSlowSnapshot(): void {
     const nowMs = performance.now();
-    if (this.core.role !== 'leader' || !this.#eventLoop.driver.isSnapshotBehind) this.#handoverDueMs = Infinity;
+    const { role, lastIndex } = this.core;
+    const isStalled = role === 'leader' && this.#eventLoop.driver.isSnapshotBehind && lastIndex === this.#checkedIndex;
+    this.#checkedIndex = lastIndex;
+    if (!isStalled) this.#handoverDueMs = Infinity;
     else if (this.#handoverDueMs === Infinity) this.#handoverDueMs = nowMs + HUNG_DISK_MS;
     else if (nowMs >= this.#handoverDueMs) {
       this.#handoverDueMs = nowMs + SLOW_SNAPSHOT_RETRY_MS;

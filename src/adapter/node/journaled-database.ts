@@ -42,7 +42,7 @@ const MAX_FILE_SHARE = 1 / 256;
 /** At this size, writes wait until the database has got the earlier ones, so that memory stays bounded. */
 const MAX_PENDING_BYTES = 32 * BATCH_BYTES;
 /** After it has got this many bytes, the database frees the space of deleted records. LevelDB alone keeps up to a gigabyte of them. */
-const COMPACTION_BYTES = 64 * 1_048_576;
+const COMPACT_AFTER_BYTES = 64 * 1_048_576;
 /** A file grows by this much more than it needs, or by this share of its size, so that most syncs write no metadata. */
 const GROWTH_BYTES = 65_536;
 const GROWTH_SHARE = 1 / 32;
@@ -236,7 +236,7 @@ export class JournaledDatabase implements RecordDatabase {
   async #emptyIntoDatabase(file: JournalFile, freesSpace: boolean): Promise<void> {
     await this.#writeToDatabase(file.readBatches(), this.#baseIndex);
     file.clear(this.#fileBytes + MAX_EXCESS_BYTES);
-    if (freesSpace) this.#bytesSinceCompaction = COMPACTION_BYTES;
+    if (freesSpace) this.#bytesSinceCompaction = COMPACT_AFTER_BYTES;
     if (!this.#isCompactionDue) return;
     this.#compaction = this.#compactDeleted().then(() => {
       this.#compaction = undefined;
@@ -244,11 +244,11 @@ export class JournaledDatabase implements RecordDatabase {
   }
 
   get #isCompactionDue(): boolean {
-    return this.#bytesSinceCompaction >= COMPACTION_BYTES && this.#compaction === undefined;
+    return this.#bytesSinceCompaction >= COMPACT_AFTER_BYTES && this.#compaction === undefined;
   }
 
   async #compactDeleted(): Promise<void> {
-    while (this.#bytesSinceCompaction >= COMPACTION_BYTES) {
+    while (this.#bytesSinceCompaction >= COMPACT_AFTER_BYTES) {
       const ranges = [...this.#lastDeleted];
       this.#lastDeleted.clear();
       this.#bytesSinceCompaction = 0;

@@ -1,7 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, link, mkdir, open, readdir, readFile, rename, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type NodeStorage, type Recovered, StorageError, type StorageWrite } from '../../host/ports.ts';
+import {
+  type NodeStorage,
+  type ProgressListener,
+  type Recovered,
+  StorageError,
+  type StorageWrite,
+} from '../../host/ports.ts';
 import type { NodeId, Snapshot } from '../../raft/types.ts';
 import { decodeIdentity, type Identity, IDENTITY_KEY } from '../../storage/codec.ts';
 import { LevelStorage, type WriteOptions } from '../../storage/level-storage.ts';
@@ -144,8 +150,8 @@ export class NodeDisk implements NodeStorage {
     this.#sequence = sequence;
   }
 
-  stageSnapshot(snapshot: Pick<Snapshot, 'index' | 'data'>): Promise<void> {
-    return this.#storage.stageSnapshot(snapshot);
+  stageSnapshot(snapshot: Pick<Snapshot, 'index' | 'data'>, onProgress?: ProgressListener): Promise<void> {
+    return this.#storage.stageSnapshot(snapshot, onProgress);
   }
 
   async close(): Promise<void> {
@@ -416,7 +422,7 @@ const MIN_FREE_SHARE = 0.25;
  */
 const MIN_SHARING_NODES = 3;
 /** While LevelDB compacts, it holds about this much of a node's data twice. */
-const COMPACTION_BYTES = 64 * 1_048_576;
+const COMPACTION_ROOM_BYTES = 64 * 1_048_576;
 /** The share of the minimum of free space that must be left beside those snapshots. */
 const SPARE_SHARE = 0.75;
 /** The share of the quota from which on the node warns. */
@@ -432,7 +438,7 @@ interface SpaceMonitorOptions {
   readonly quotaBytes: number;
   readonly storeBytes: () => number;
   /** The size of the node's log and snapshot. Left out: 0. */
-  readonly savedBytes?: () => number;
+  readonly logAndSnapshotBytes?: () => number;
   /** The number of nodes with the same host as this one, including it. Left out: 1. */
   readonly countLocalNodes?: () => number;
   readonly logger: NodeLogger;
@@ -508,7 +514,8 @@ export class SpaceMonitor {
     if (space !== undefined) {
       const { freeBytes, totalBytes } = space;
       this.#reserveBytes = Math.min(MIN_FREE_BYTES, Math.ceil(totalBytes * MIN_FREE_SHARE));
-      const compactionBytes = this.#sharingNodes * Math.min(COMPACTION_BYTES, this.#options.savedBytes?.() ?? 0);
+      const compactionBytes =
+        this.#sharingNodes * Math.min(COMPACTION_ROOM_BYTES, this.#options.logAndSnapshotBytes?.() ?? 0);
       const neededBytes = this.#reserveBytes + this.#snapshotBytes + compactionBytes;
       const isLow = freeBytes < neededBytes;
       if (isLow && !this.#isDiskLow) {

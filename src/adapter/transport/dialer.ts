@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import type { NodeId } from '../../raft/types.ts';
 import { MAX_FRAME_BYTES } from './frame.ts';
@@ -41,8 +42,8 @@ export interface DialerOptions {
   /** The secret of all peers. Undefined if they have certificates instead. */
   readonly secret: string | undefined;
   readonly tls: PeerTls | undefined;
-  /** `remote`: the IP address of the peer. */
-  readonly onOpen: (socket: WebSocket, peer: PeerIdentity, remote: string | undefined) => void;
+  /** `stream`: the connection below the WebSocket. */
+  readonly onOpen: (socket: WebSocket, peer: PeerIdentity, stream: Socket) => void;
   /** The peer has proved that it is one, and refuses this node because it has an older copy of its disk. */
   readonly onOutdated: () => void;
   /** Not called if the peer refuses because the nodes have another connection. `isForeign`: it belongs to another cluster. */
@@ -135,7 +136,7 @@ export class Dialer {
     this.#socket = socket;
     if (challenge === undefined) this.#dialledMs = performance.now();
     let peer: ReturnType<typeof checkAcceptor> | undefined;
-    let remote: string | undefined;
+    let stream: Socket | undefined;
     const fail = (message: string | undefined, status?: number): void => {
       if (this.#socket !== socket) return;
       this.#socket = undefined;
@@ -145,7 +146,7 @@ export class Dialer {
     };
     socket.on('upgrade', (response) => {
       peer = checkAcceptor(response.headers, self, secret, headers);
-      remote = response.socket.remoteAddress;
+      stream = response.socket;
     });
     socket.on('unexpected-response', (_request, response) => {
       const { [CHALLENGE]: asked } = response.headers;
@@ -173,12 +174,14 @@ export class Dialer {
     socket.on('error', (error) => fail(`${self.id} cannot connect to ${target} at ${address}: ${error.message}.`));
     socket.once('open', () => {
       if (this.#socket !== socket) return socket.terminate();
-      if (peer === undefined) return fail(`${address} accepted the connection without saying which node it is.`);
+      if (peer === undefined || stream === undefined) {
+        return fail(`${address} accepted the connection without saying which node it is.`);
+      }
       if ('status' in peer) return fail(peer.message, peer.status);
       if (peer.id !== target) return fail(`The node at ${address} is ${peer.id}, not ${target}.`);
       this.#socket = undefined;
       socket.removeAllListeners();
-      onOpen(socket, peer, remote);
+      onOpen(socket, peer, stream);
     });
   }
 

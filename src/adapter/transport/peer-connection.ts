@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { RawData, WebSocket } from 'ws';
 import type { NodeId } from '../../raft/types.ts';
 import { countOf } from '../../timeline/words.ts';
@@ -8,7 +9,7 @@ import type { PeerIdentity } from './handshake.ts';
 const DISK_LOW = 'disk-low';
 /** How often a connection is pinged, milliseconds. */
 export const PING_MS = 500;
-/** After this many pings without any reply or message, the connection counts as dead. */
+/** After this many pings without a byte from the peer, the connection counts as dead. */
 export const MAX_SILENT_PINGS = 4;
 
 /** WebSocket close code for a frame that breaks the protocol (RFC 6455, 7.4.1). */
@@ -35,8 +36,8 @@ export interface ConnectionEnds {
   readonly peer: PeerIdentity;
   /** Which of the two nodes dialled. */
   readonly dialer: NodeId;
-  /** The IP address of the peer. */
-  readonly remote: string | undefined;
+  /** The connection below the WebSocket. */
+  readonly stream: Pick<Socket, 'remoteAddress' | 'bytesRead'>;
 }
 
 /** Closes the connection, and ends it if the peer does not answer in time. */
@@ -53,6 +54,7 @@ export class PeerConnection {
   readonly #ports: ConnectionPorts;
   readonly #openedMs = performance.now();
   #silentPings = 0;
+  #bytesAtLastPing = 0;
   #isDiskLow = false;
   #roundTripMs: number | undefined;
   #received: Traffic = { frames: 0, bytes: 0 };
@@ -112,6 +114,10 @@ export class PeerConnection {
    * silent for too long.
    */
   ping(lastWrite: number, isDiskLow: boolean): void {
+    // On a slow link, the replies wait behind a large frame.
+    const { bytesRead } = this.ends.stream;
+    if (bytesRead > this.#bytesAtLastPing) this.#silentPings = 0;
+    this.#bytesAtLastPing = bytesRead;
     // Pings are counted instead of time, because a process that was suspended finds its clock ahead.
     if (this.#silentPings >= MAX_SILENT_PINGS) {
       return this.terminate(`the peer was silent for ${countOf(MAX_SILENT_PINGS * PING_MS)} ms`);
@@ -132,7 +138,6 @@ export class PeerConnection {
 
   readonly #onMessage = (data: RawData, isBinary: boolean): void => {
     if (this.#isRejected) return;
-    this.#silentPings = 0;
     if (!isBinary || !(data instanceof Uint8Array)) return this.#reject('the peer sent a text frame');
     this.#received = { frames: this.#received.frames + 1, bytes: this.#received.bytes + data.length };
     const frame = decodeFrame(data);
@@ -141,7 +146,6 @@ export class PeerConnection {
   };
 
   readonly #onPong = (data: Buffer): void => {
-    this.#silentPings = 0;
     // The peer may send any text, so only a plausible time counts.
     const roundTripMs = performance.now() - Number(data.toString('latin1').split(' ')[0]);
     if (roundTripMs >= 0 && roundTripMs < MAX_SILENT_PINGS * PING_MS * 2) this.#roundTripMs = roundTripMs;

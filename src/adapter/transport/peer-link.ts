@@ -109,7 +109,7 @@ export class PeerLink {
       id: this.id,
       addresses: this.dialer.addresses,
       connected: connection !== undefined,
-      remote: connection?.ends.remote,
+      remote: connection?.ends.stream.remoteAddress,
       roundTripMs: connection?.roundTripMs,
       queued: this.#queue.size,
       sent: { ...this.#sent },

@@ -33,6 +33,9 @@ import { closeSocket, type ConnectionEnds, PeerConnection, PING_MS } from './pee
 import { type LinkStatus, PeerLink } from './peer-link.ts';
 import { RefusalLog } from './refusal-log.ts';
 
+/** Without a leader, a member keeps its connection this long if another machine has its name, milliseconds. */
+const MIN_TURN_MS = 2_000;
+
 export interface TransportOptions {
   readonly id: NodeId;
   /** Returns the identity that the node sends when it connects to a peer. */
@@ -60,6 +63,8 @@ export interface TransportOptions {
   readonly isAdmitted: (peer: PeerIdentity) => boolean;
   /** Whether a node without an address is a member of the cluster. Otherwise its messages are dropped. */
   readonly isMember: (id: NodeId, disk: DiskId | undefined) => boolean;
+  /** The leader that this node knows. */
+  readonly leader: () => NodeId | undefined;
   /** A peer takes this node into its cluster. */
   readonly onAdmission: (peer: PeerIdentity, admission: Admission) => void;
   /** A peer has connected or disconnected. */
@@ -252,7 +257,7 @@ export class Transport {
       return respondAndClose(socket, status, 'text/plain; charset=utf-8', `${message}\n`, headers);
     }
     this.#server.handleUpgrade(request, socket, head, (accepted) =>
-      this.#connect(accepted, { peer, dialer: peer.id, remote: request.socket.remoteAddress }),
+      this.#connect(accepted, { peer, dialer: peer.id, stream: request.socket }),
     );
   }
 
@@ -319,7 +324,7 @@ export class Transport {
       target: id,
       secret,
       tls,
-      onOpen: (socket, peer, remote) => this.#connect(socket, { peer, dialer: own, remote }),
+      onOpen: (socket, peer, stream) => this.#connect(socket, { peer, dialer: own, stream }),
       onOutdated,
       onFailed: (message, address, isForeign) => {
         this.#logDialFailure(id, message, address);
@@ -358,7 +363,7 @@ export class Transport {
       return { status: 401, message };
     }
     if (this.#isReplaced(peer)) {
-      return { status: 409, message: `Another machine is the member ${peer.id}. Stop the one that it has replaced.` };
+      return { status: 409, message: `Two machines run as ${peer.id}. Stop the one that was replaced.` };
     }
     const objection = this.#options.objectTo(peer);
     if (objection !== undefined) {
@@ -378,10 +383,18 @@ export class Transport {
     return peer;
   }
 
-  /** Returns true if the member of that name is connected, and has another disk. The two would push each other out without end. */
+  /**
+   * Returns true if a machine with that name and another disk keeps its connection. The two would push each other out without end.
+   * A node without a leader may have missed the replacement, so it gives the other machine a turn after some time.
+   */
   #isReplaced({ id, disk }: PeerIdentity): boolean {
-    const connected = this.#links.get(id)?.connection?.ends.peer;
-    return connected !== undefined && connected.disk !== disk && this.#options.isMember(id, connected.disk);
+    const connection = this.#links.get(id)?.connection;
+    if (connection === undefined || connection.ends.peer.disk === disk) return false;
+    const leader = this.#options.leader();
+    if (leader === id) return true;
+    return (
+      this.#options.isMember(id, connection.ends.peer.disk) && (leader !== undefined || connection.ageMs < MIN_TURN_MS)
+    );
   }
 
   #connect(socket: WebSocket, ends: ConnectionEnds): void {

@@ -66,12 +66,12 @@ it('a disk without room for snapshots of the store is nearly full', async () => 
 });
 
 it('a disk needs room for a snapshot in progress although the store has shrunk, and for compactions of the log', async () => {
-  let savedBytes = 0;
+  let logAndSnapshotBytes = 0;
   monitor = new SpaceMonitor({
     folder: '/data/n1',
     quotaBytes: Infinity,
     storeBytes: () => 0,
-    savedBytes: () => savedBytes,
+    logAndSnapshotBytes: () => logAndSnapshotBytes,
     logger: silentLogger,
     onChecked: () => undefined,
     readSpace: () => Promise.resolve({ freeBytes: 400_000_000, totalBytes: 100 * GIGABYTE }),
@@ -83,7 +83,7 @@ it('a disk needs room for a snapshot in progress although the store has shrunk, 
   };
   await monitor.reserveFor(50_000_000, Promise.resolve().then(check));
   await check();
-  savedBytes = 50_000_000;
+  logAndSnapshotBytes = 50_000_000;
   await check();
   expect(areLow).toEqual([true, false, true]);
 });

@@ -42,6 +42,7 @@ export async function listen(id: NodeId, options: Partial<TransportOptions> = {}
     onOutdated: () => undefined,
     isAdmitted: () => true,
     isMember: () => true,
+    leader: () => 'n1',
     onAdmission: () => undefined,
     onPeersChanged: () => undefined,
     onLastWrite: () => undefined,

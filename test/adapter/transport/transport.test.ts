@@ -85,9 +85,19 @@ describe('Two nodes', () => {
     const old = await start('n2', { self: () => identityOf('n2', { disk: 'old disk', incarnation: 2 }) });
     dial(old, n1);
     const line = await eventually('the old machine has an answer', () => old.logged[0]);
-    expect(line).toContain('Another machine is the member n2');
+    expect(line).toContain('Two machines run as n2');
     send(n1, createMessage('n1', 'n2', 1));
     expect(await waitForMessages(n2, 1)).toHaveLength(1);
+  });
+
+  it('connect to the new machine if one has missed its replacement, and knows no leader', async () => {
+    const [n1, old] = [await start('n1', { leader: () => undefined }), await start('n2')];
+    dial(old, n1);
+    await waitForConnection(n1, old);
+    const n2 = await start('n2', { self: () => identityOf('n2', { disk: 'new disk', incarnation: 2 }) });
+    dial(n2, n1);
+    await waitForConnection(n1, n2);
+    expect(n1.transport.findNode('n2')).toMatchObject({ diskId: 'new disk' });
   });
 
   it('reconnect after a lost connection and after a restart', async () => {
@@ -234,6 +244,25 @@ describe('A peer that is gone while its connection is open', () => {
     for (const client of silent.clients) client.terminate();
     silent.close();
   });
+});
+
+it('a peer stays connected while its frame arrives slowly', async () => {
+  const { silent, address } = await listenSilently();
+  const arrived = once(silent, 'connection') as Promise<[WebSocket, IncomingMessage]>;
+  const n1 = await start('n1');
+  n1.transport.setAddresses('n2', [address]);
+  const [peer, { socket }] = await arrived;
+  // The header of a binary frame with 100 bytes. Each ping is answered with one of them.
+  socket.write(Uint8Array.of(0x82, 100));
+  let pings = 0;
+  peer.on('ping', () => {
+    pings += 1;
+    socket.write(Uint8Array.of(0));
+  });
+  await eventually('more pings than a silent peer gets', () => pings > MAX_SILENT_PINGS + 1 || undefined);
+  expect(isConnected(n1, 'n2')).toBe(true);
+  peer.terminate();
+  silent.close();
 });
 
 describe('A node that is contacted', () => {
