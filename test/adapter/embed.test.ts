@@ -300,17 +300,12 @@ describe('RaftStore', () => {
   it('says which nodes are missing for a majority', async () => {
     const port = await reservePorts(2);
     const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
-    const options = (id: string): RaftStoreOptions => ({
-      id,
-      nodes,
-      token: 'token-of-both-nodes',
-      folder: join(folder, `majority-${id}`),
-    });
-    const stores = await Promise.all(['n1', 'n2'].map((id) => RaftStore.start(options(id))));
+    const shared = { nodes, folder: join(folder, 'majority') };
+    const stores = await Promise.all(['n1', 'n2'].map((id) => RaftStore.start({ ...shared, id })));
     await Promise.all(stores.map((store) => store.set('x', '1')));
     await Promise.all(stores.map((store) => store.close()));
     const client = { attemptTimeoutMs: 100, deadlineMs: 300, retryDelayMs: 10 };
-    await using store = await RaftStore.start({ ...options('n1'), client });
+    await using store = await RaftStore.start({ ...shared, id: 'n1', client });
     await expect(store.set('x', '2')).rejects.toThrow('n1 reaches no majority, because it has no connection to n2.');
   });
 
