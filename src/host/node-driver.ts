@@ -10,7 +10,7 @@ import type { RunConfig, SnapshotConfig } from '../timeline/run.ts';
 import { returnReply } from './link-message.ts';
 import { HeldMessages, WaitingWrites } from './write-queue.ts';
 import { type Persist, type Recovered, StorageError } from './ports.ts';
-import { type FullOutcome, ProposalTracker, ReadTracker } from './request-tracker.ts';
+import { ForwardingWindow, type FullOutcome, ProposalTracker, ReadTracker } from './request-tracker.ts';
 import type { KvCommand, LogCommand } from '../kv/command.ts';
 import { commandBytes, heapBytes } from '../kv/limits.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
@@ -105,6 +105,8 @@ export class NodeDriver {
 
   readonly #proposals: ProposalTracker;
   readonly #reads: ReadTracker;
+  /** Undefined without `adaptiveWindows`. */
+  readonly #forwarded: ForwardingWindow | undefined;
   #failure: { readonly atUs: number; readonly error: StorageError } | undefined;
   /** How far the clock of this leader is ahead of the time in the log, from the first command of its term on. */
   #clockLead = { term: 0, us: 0 };
@@ -121,6 +123,7 @@ export class NodeDriver {
     this.#storeOptions = options.store;
     this.#machine = new KvStateMachine(this.#storeOptions);
     this.#snapshots = new SnapshotMaker(options.snapshot, ports.stageSnapshot === undefined ? 0 : ENTRY_OBJECT_BYTES);
+    this.#forwarded = raft.adaptiveWindows === true ? new ForwardingWindow(raft.electionTimeoutMinUs) : undefined;
     this.#proposals = new ProposalTracker(options.forwarding, {
       leader: () => this.#core.leader,
       // Leaders write the time into commands, so that sessions end at the same entry on all replicas.
@@ -132,6 +135,8 @@ export class NodeDriver {
         return this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true, ...timed } : timed;
       },
       refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options),
+      reserveForwarding: (atUs, leader, { requestId, command }) =>
+        this.#forwarded?.reserve(atUs, leader, requestId, this.#estimateForwardedBytes(command)) ?? true,
       emit: ports.emit,
       send: ports.send,
     });
@@ -264,9 +269,16 @@ export class NodeDriver {
     }
     if (message.type !== 'client-reply') return { type: 'message', from, disk, message };
     // The reply to a request that this node forwarded for a client.
+    this.#forwarded?.release(nowUs, message);
     const back = returnReply(message, from);
     if (back !== undefined) this.#ports.send(nowUs, back.client, back.reply);
     return undefined;
+  }
+
+  /** The size of a command or of its result, which can have the current value of its key. */
+  #estimateForwardedBytes(command: LogCommand): number {
+    const value = 'operation' in command ? this.#machine.get(command.operation.key) : undefined;
+    return ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), value?.length ?? 0);
   }
 
   /** Continues the time in the log. The clocks of machines may differ by years, which would end all sessions at once. */

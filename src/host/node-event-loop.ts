@@ -116,6 +116,8 @@ export class NodeEventLoop {
           disk,
           commitDelayUs: COMMIT_DELAY_US,
           maxAppliedPerTurn: MAX_APPLIED_PER_TURN,
+          adaptiveWindows: true,
+          catchUpRounds: true,
           // The leader's quota limits the store. A node that refused a snapshot could never compact its log or catch up.
           maxSnapshotBytes: Infinity,
         },

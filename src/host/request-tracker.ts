@@ -1,6 +1,7 @@
 import { TransientMap } from '../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, ReadVia } from '../kv/client-message.ts';
 import type { LogCommand, OperationResult } from '../kv/command.ts';
+import { AdaptiveWindow } from '../raft/adaptive-window.ts';
 import { assertUnreachable, type Entry, type NodeId } from '../raft/types.ts';
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import type { ActorId, HostEvent, LinkMessage } from '../timeline/event.ts';
@@ -18,6 +19,8 @@ export interface ProposalTrackerPorts {
   readonly commandOf: (nowUs: number, request: ClientRequest) => ClientRequest['command'];
   /** Returns the answer to a command for which this leader has no space. Takes it as it goes into the log. */
   readonly refuseWithoutSpace: (command: LogCommand) => FullOutcome | undefined;
+  /** Returns false if the request must wait, because too much was forwarded to that leader. Left out: there is no limit. */
+  readonly reserveForwarding?: (nowUs: number, leader: NodeId, request: ClientRequest) => boolean;
   readonly emit: (nowUs: number, event: HostEvent) => void;
   readonly send: (nowUs: number, to: ActorId, message: LinkMessage) => void;
 }
@@ -82,6 +85,9 @@ export class ProposalTracker {
     const forwarded =
       this.#forwarding && reason === 'not-leader' ? forwardRequest(request, requester.from, leader) : undefined;
     if (leader === undefined || forwarded === undefined) return this.#reply(nowUs, requester, refusalOf(refusal));
+    if (this.#ports.reserveForwarding?.(nowUs, leader, forwarded) === false) {
+      return this.#reply(nowUs, requester, { type: 'busy' });
+    }
     const { requestId } = request;
     this.#ports.emit(nowUs, {
       type: 'request-forwarded',
@@ -203,6 +209,62 @@ export class PendingProposals {
 export function commandKeyOf({ requestId, command }: Pick<ClientRequest, 'requestId' | 'command'>): string {
   if ('type' in command) return `open ${requestId.length} ${requestId} ${command.client}`;
   return `${command.sequence} ${command.session ?? ''} ${command.client}`;
+}
+
+/** A forwarded request counts as lost after this many half-lives of the window. */
+const LOST_AFTER_HALF_LIVES = 8;
+
+/**
+ * Limits the forwarded requests that the leader has not answered. They share a link with the Raft messages of both nodes, which would
+ * otherwise wait behind them, as would their own retries.
+ */
+export class ForwardingWindow {
+  readonly #halfLifeUs: number;
+  readonly #window = new AdaptiveWindow();
+  /** By request id, the oldest first. */
+  readonly #inFlight = new TransientMap<
+    string,
+    { readonly requestId: string; readonly bytes: number; readonly sentUs: number }
+  >();
+  #bytes = 0;
+  #leader: NodeId | undefined;
+
+  constructor(halfLifeUs: number) {
+    this.#halfLifeUs = halfLifeUs;
+  }
+
+  /** Returns true if the request fits. `bytes`: the size of the request or of its reply, whichever is larger. */
+  reserve(nowUs: number, leader: NodeId, requestId: string, bytes: number): boolean {
+    if (leader !== this.#leader) this.#forgetSentBefore(Infinity);
+    this.#leader = leader;
+    this.#remove(requestId);
+    const maxBytes = this.#window.sizeBytes(nowUs, this.#halfLifeUs) - bytes;
+    if (this.#bytes > maxBytes) this.#forgetSentBefore(nowUs - LOST_AFTER_HALF_LIVES * this.#halfLifeUs);
+    if (this.#bytes > maxBytes) return false;
+    this.#inFlight.set(requestId, { requestId, bytes, sentUs: nowUs });
+    this.#bytes += bytes;
+    return true;
+  }
+
+  /** Only applied requests enlarge the window, because refused ones come again. */
+  release(nowUs: number, { requestId, outcome }: ClientReply): void {
+    const bytes = this.#remove(requestId);
+    if (outcome.type === 'applied') this.#window.acknowledge(bytes, nowUs, this.#halfLifeUs);
+  }
+
+  #forgetSentBefore(untilUs: number): void {
+    for (const { requestId, sentUs } of this.#inFlight.values()) {
+      if (sentUs >= untilUs) return;
+      this.#remove(requestId);
+    }
+  }
+
+  #remove(requestId: string): number {
+    const bytes = this.#inFlight.get(requestId)?.bytes ?? 0;
+    this.#inFlight.delete(requestId);
+    this.#bytes -= bytes;
+    return bytes;
+  }
 }
 
 /** The most reads that wait on one node. The next one is answered with `busy`. */

@@ -42,6 +42,16 @@ export interface RaftConfig extends RaftTiming {
   /** Send no more entries to a peer while this many bytes are unacknowledged. Default: no limit. */
   readonly maxInflightBytes?: number;
   /**
+   * For links with a limited bandwidth. The leader fills a peer's window with several appends at once. That window and the uncommitted
+   * bytes follow what was acknowledged recently, within their maximums. Needs `sizeOf`. Default: false.
+   */
+  readonly adaptiveWindows?: boolean;
+  /**
+   * A learner has also caught up if it has all entries that the leader had an election timeout ago (thesis 4.2.1). Otherwise a distant
+   * learner is always behind while clients write. Default: false.
+   */
+  readonly catchUpRounds?: boolean;
+  /**
    * Probe a peer that leaves an append unanswered for the minimum election timeout: send it one append at a time.
    * Default: false, which probes only peers whose whole window is unanswered.
    */

@@ -1,3 +1,4 @@
+import { AdaptiveWindow } from './adaptive-window.ts';
 import { inFlightLimit, type Persisted, type RaftConfig, type RaftTiming } from './config.ts';
 import { Durability } from './durability.ts';
 import type { Effect } from './inputs-and-effects.ts';
@@ -48,6 +49,8 @@ export class RaftCore {
   snapshot: Snapshot | undefined;
   commitIndex: number;
   lastApplied: number;
+  /** With `adaptiveWindows`: follows the bytes that this node commits as a leader. */
+  readonly commitWindow = new AdaptiveWindow();
   private readonly configurations: ConfigurationHistory;
   /** The other members: voters, old voters and learners. */
   peers: readonly Peer[] = [];
@@ -318,6 +321,9 @@ export class RaftCore {
       return;
     }
     this.commitIndex = index;
+    if (this.role === 'leader' && this.config.adaptiveWindows === true) {
+      this.commitWindow.acknowledge(log.bytesBetween(from, index), this.nowUs, this.config.electionTimeoutMinUs);
+    }
     // The entries that a snapshot transfer would replace have arrived one by one.
     if (this.receiving !== undefined && this.receiving.index <= index) this.receiving = undefined;
     if (this.observe) this.emit({ type: 'commit-advanced', commitIndex: index, from, rule });

@@ -67,7 +67,10 @@ function statusOf(core: RaftCore): MembershipStatus {
     commitTerm: log.termAt(commitIndex),
     peer: (id) => {
       const peer = core.findPeer(id);
-      return peer && { matchIndex: peer.matchIndex, silentUs: nowUs - peer.lastContactUs };
+      if (peer === undefined) return undefined;
+      // A peer that lacks only recent entries counts as having all that are committed.
+      const isKeepingUp = nowUs - peer.caughtUpToUs < config.electionTimeoutMaxUs;
+      return { matchIndex: isKeepingUp ? commitIndex : peer.matchIndex, silentUs: nowUs - peer.lastContactUs };
     },
     timeoutUs: config.electionTimeoutMaxUs,
     keepsMajority: config.keepsMajority === true,

@@ -10,7 +10,7 @@ export function handleProposal(core: RaftCore, proposalId: number, command: Comm
     core.addEffect({ type: 'proposal-refused', proposalId, reason, leader });
     return;
   }
-  const limit = findReachedLimit(core);
+  const limit = findReachedLimit(core) ?? findAdaptiveLimit(core, command);
   if (limit !== undefined) {
     core.addEffect({ type: 'proposal-refused', proposalId, reason: 'too-many-pending', leader, limit });
     return;
@@ -30,4 +30,20 @@ function findReachedLimit(core: RaftCore): ProposalLimit | undefined {
   return log.lastIndex > commitIndex && log.bytesBetween(commitIndex, log.lastIndex) >= maxUncommittedBytes
     ? { unit: 'bytes', max: maxUncommittedBytes }
     : undefined;
+}
+
+/** With `adaptiveWindows`, a leader accepts at least this many uncommitted bytes. */
+export const MIN_UNCOMMITTED_BYTES = 524_288;
+
+/**
+ * With `adaptiveWindows`, a leader accepts only what it can commit within a few election timeouts. Further commands would wait beyond the
+ * deadlines of their clients, and delay all later ones. The size of the command counts, so that small ones get in between large ones.
+ */
+function findAdaptiveLimit(core: RaftCore, command: Command): ProposalLimit | undefined {
+  const { config, log, commitIndex, nowUs } = core;
+  if (config.adaptiveWindows !== true) return undefined;
+  const bytes = log.bytesBetween(commitIndex, log.lastIndex);
+  if (bytes < MIN_UNCOMMITTED_BYTES) return undefined;
+  const max = MIN_UNCOMMITTED_BYTES + 2 * core.commitWindow.sizeBytes(nowUs, config.electionTimeoutMinUs);
+  return bytes + (config.sizeOf?.(command) ?? 0) > max ? { unit: 'bytes', max } : undefined;
 }

@@ -69,12 +69,24 @@ export function sendAppends(core: RaftCore): void {
     core.send(peer.id, message);
     sent++;
     onAppendSent(core, peer, message, core.log.bytesBetween(prevLogIndex, end));
+    if (config.adaptiveWindows === true) fillWindow(core, peer);
   }
   // Appends to all peers replace the next heartbeat. With leases they do not, because only a heartbeat renews the lease.
   const isHeartbeat = config.lease === undefined || heartbeatDue;
   if (isHeartbeat && sent === peers.length && sent > 0) core.setDeadline(core.nowUs + config.heartbeatUs);
   if (eagerCommit && !eager && peers.some((peer) => lacksCommit(core, peer))) {
     core.setDeadline(Math.min(core.deadlineUs, core.nowUs + commitDelayUs));
+  }
+}
+
+/** Several small appends keep a slow link as busy as a large one, but the peer hears the leader and answers after each. */
+function fillWindow(core: RaftCore, peer: Peer): void {
+  while (peer.nextIndex <= core.log.lastIndex && !isWindowFull(core, peer)) {
+    const prevLogIndex = peer.nextIndex - 1;
+    const end = endOfAppend(core, prevLogIndex);
+    const message = createAppend(core, prevLogIndex, end);
+    core.send(peer.id, message);
+    onAppendSent(core, peer, message, core.log.bytesBetween(prevLogIndex, end));
   }
 }
 
@@ -105,10 +117,11 @@ function onAppendSent(core: RaftCore, peer: Peer, message: AppendEntries, bytes:
  * Returns true if the peer must answer before it gets more entries. A full window cannot block replication: the next
  * heartbeat goes without entries, and its answer either frees the window or shows that appends were lost.
  */
-function isWindowFull({ maxInflightMessages, maxInflightBytes }: RaftCore, peer: Peer): boolean {
+function isWindowFull({ maxInflightMessages, maxInflightBytes, config, nowUs }: RaftCore, peer: Peer): boolean {
   if (peer.state === 'probe') return peer.probeSent;
   const { messages, bytes } = peer.inFlight;
-  return messages >= maxInflightMessages || bytes >= maxInflightBytes;
+  if (messages >= maxInflightMessages || bytes >= maxInflightBytes) return true;
+  return config.adaptiveWindows === true && bytes >= peer.window.sizeBytes(nowUs, config.electionTimeoutMinUs);
 }
 
 /** Repeats of a larger probe could fill the link. */
@@ -204,11 +217,25 @@ function updateMatchIndex(core: RaftCore, peer: Peer, messageType: string, match
     return;
   }
   peer.matchIndex = matchIndex;
-  peer.inFlight.freeUpTo(matchIndex);
+  recordAcknowledgement(core, peer);
   if (peer.nextIndex <= matchIndex) peer.nextIndex = matchIndex + 1;
   emitProgress(core, peer, 'match-index');
   if (matchIndex > core.commitIndex) advanceCommit(core);
   if (core.transfer?.to === peer.id) completeTransferIfCaughtUp(core);
+}
+
+/** Frees the window up to the peer's new match index, and ends its catch-up round if that is reached. */
+function recordAcknowledgement({ config, log, nowUs }: RaftCore, peer: Peer): void {
+  const { inFlight, matchIndex, catchUpRound } = peer;
+  const { bytes } = inFlight;
+  inFlight.freeUpTo(matchIndex);
+  if (config.adaptiveWindows === true) {
+    peer.window.acknowledge(bytes - inFlight.bytes, nowUs, config.electionTimeoutMinUs);
+  }
+  const isLearner = !peer.isIncoming && !peer.isOutgoing;
+  if (config.catchUpRounds !== true || !isLearner || matchIndex < (catchUpRound?.lastIndex ?? 0)) return;
+  peer.caughtUpToUs = catchUpRound?.startUs ?? -Infinity;
+  peer.catchUpRound = { lastIndex: log.lastIndex, startUs: nowUs };
 }
 
 /**
@@ -304,7 +331,14 @@ function startSnapshotTransfer(core: RaftCore, peer: Peer): SentSnapshot | undef
   if (snapshot === undefined) return undefined;
   peer.probeFrom(snapshot.index + 1);
   peer.state = 'snapshot';
-  peer.sending = { snapshot, heldBytes: 0, inFlight: false, sentUs: 0, chunkBytes: SNAPSHOT_CHUNK_BYTES };
+  peer.sending = {
+    snapshot,
+    heldBytes: 0,
+    inFlight: false,
+    sentUs: 0,
+    fastestUs: Infinity,
+    chunkBytes: SNAPSHOT_CHUNK_BYTES,
+  };
   emitProgress(core, peer, 'snapshot-needed');
   emitSnapshotProgress(core, peer.id, peer.sending);
   return peer.sending;
@@ -339,17 +373,19 @@ export function handleInstallSnapshotReply(core: RaftCore, from: NodeId, message
   }
   sending.inFlight = false;
   if (nextOffset === sending.heldBytes) return;
-  sending.chunkBytes = nextChunkBytes(core, nextOffset - sending.heldBytes, core.nowUs - sending.sentUs);
+  const elapsedUs = core.nowUs - sending.sentUs;
+  sending.fastestUs = Math.min(sending.fastestUs, elapsedUs);
+  sending.chunkBytes = nextChunkBytes(core, nextOffset - sending.heldBytes, elapsedUs - sending.fastestUs);
   sending.heldBytes = nextOffset;
   emitSnapshotProgress(core, from, sending);
 }
 
 /**
  * One chunk travels per round trip, so a long link needs large chunks. But the peer hears and answers nothing while a chunk is on a slow
- * link. So chunks grow only while their answers come within half an election timeout.
+ * link. So chunks grow only while their answers come at most a third of an election timeout later than the fastest one.
  */
-function nextChunkBytes({ config }: RaftCore, answeredBytes: number, elapsedUs: number): number {
-  const factor = Math.min(2, config.electionTimeoutMinUs / 2 / Math.max(1, elapsedUs));
+function nextChunkBytes({ config }: RaftCore, answeredBytes: number, delayUs: number): number {
+  const factor = Math.min(2, config.electionTimeoutMinUs / 3 / Math.max(1, delayUs));
   return Math.max(SNAPSHOT_CHUNK_BYTES, Math.floor(answeredBytes * factor));
 }
 

@@ -1,3 +1,4 @@
+import { AdaptiveWindow } from './adaptive-window.ts';
 import type { DiskId, LogPlace, NodeId, Snapshot } from './types.ts';
 
 /**
@@ -30,6 +31,12 @@ export class Peer implements Progress {
   matchIndex = 0;
   state: ReplicationState = 'replicate';
   readonly inFlight = new InFlight();
+  /** With `adaptiveWindows`: the limit of `inFlight`. */
+  readonly window = new AdaptiveWindow();
+  /** With `catchUpRounds`: the current round ends when the peer has the leader's log as it was at the start of the round. */
+  catchUpRound: { readonly lastIndex: number; readonly startUs: number } | undefined = undefined;
+  /** The peer has all entries that the leader had at this moment. */
+  caughtUpToUs = -Infinity;
   sending: SentSnapshot | undefined = undefined;
   /** In state `probe`: an append is unanswered. The next one waits for the answer or the heartbeat. */
   probeSent = false;
@@ -62,6 +69,8 @@ export class Peer implements Progress {
     this.lastContactUs = nowUs;
     this.commitSent = 0;
     this.round = 0;
+    this.catchUpRound = undefined;
+    this.caughtUpToUs = -Infinity;
   }
 
   /** Continues from `nextIndex` with one append at a time, until the logs match. */
@@ -112,6 +121,8 @@ export interface SentSnapshot {
   inFlight: boolean;
   /** When that chunk was sent first. */
   sentUs: number;
+  /** The shortest time until a chunk was answered. Most of it is the latency of the link. */
+  fastestUs: number;
   /** The size of the next chunk, unless the configuration allows less. */
   chunkBytes: number;
 }

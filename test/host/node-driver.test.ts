@@ -430,3 +430,35 @@ it('a leader refuses only new keys while its store has the most keys', () => {
   const outcomes = sent.flatMap(({ message }) => ('outcome' in message ? [message.outcome.type] : []));
   expect(outcomes).toEqual(['applied', 'full', 'applied', 'applied']);
 });
+
+it('a follower with adaptive windows forwards only as much as the leader answers, and forgets lost requests', () => {
+  const raft = { ...raftConfigOf('n1', { ...defaultRunConfig, nodes: 3 }), adaptiveWindows: true };
+  const { driver, sent } = createDriver({ raft, forwarding: true });
+  const receive = (nowUs: number, from: ActorId, message: LinkMessage): void =>
+    driver.handle(nowUs, [{ type: 'received', from, message }]);
+  const operation = { type: 'set', key: 'x', value: 'v'.repeat(60_000) } as const;
+  /** Returns how many of ten requests are forwarded. The others must be refused. */
+  const countForwarded = (nowUs: number, firstSequence: number): number => {
+    receive(nowUs, 'n2', {
+      type: 'append-entries',
+      term: 1,
+      prevLogIndex: 0,
+      prevLogTerm: 0,
+      entries: [],
+      leaderCommit: 0,
+    });
+    sent.length = 0;
+    for (let sequence = firstSequence; sequence < firstSequence + 10; sequence++) {
+      receive(nowUs, 'c1', { ...write(sequence), command: { client: 'c1', sequence, firstUnanswered: 1, operation } });
+    }
+    const forwarded = sent.filter(({ to }) => to === 'n2').length;
+    expect(sent.slice(forwarded).map(({ message }) => 'outcome' in message && message.outcome.type)).toEqual(
+      Array(10 - forwarded).fill('busy'),
+    );
+    return forwarded;
+  };
+  expect([countForwarded(5, 1), countForwarded(5, 11)]).toEqual([4, 0]);
+  const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
+  receive(5, 'n2', { type: 'client-reply', requestId: 'c1 1', forwardedFor: 'c1', outcome });
+  expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 4]);
+});

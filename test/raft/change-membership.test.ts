@@ -295,3 +295,24 @@ test('thesis 6.2: a leader checks its quorum with the current configuration', ()
   }
   expect(one.nowUs - lastContactUs).toBe(300_000);
 });
+
+test.each([
+  { delayUs: 100_000, voters: 'n1 n2 n3 n4' },
+  { delayUs: 300_000, voters: 'n1 n2 n3' },
+])(
+  'thesis 4.2.1: with a learner that is always $delayUs µs behind, the voters become $voters',
+  ({ delayUs, voters }) => {
+    const one = new OneNode({ config: { catchUpRounds: true } }).lead().flush().receive('n2', success(1, 1));
+    one.change({ type: 'add-voter', node: 'n4' });
+    for (let round = 0; round < 5; round++) {
+      const { lastIndex } = one.node;
+      one.nowUs += delayUs;
+      one
+        .propose(round)
+        .flush()
+        .receive('n2', success(1, lastIndex + 1))
+        .receive('n4', success(1, lastIndex));
+    }
+    expect(members(one)[0]).toBe(voters);
+  },
+);

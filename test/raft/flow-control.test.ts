@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { MIN_WINDOW_BYTES } from '../../src/raft/adaptive-window.ts';
 import { MAX_INFLIGHT_MESSAGES, type RaftConfig } from '../../src/raft/config.ts';
 import type { AppendEntries } from '../../src/raft/message.ts';
 import { appendEntries, entry, logOf, OneNode, refusal, success } from './one-node.ts';
@@ -295,4 +296,32 @@ test('a window counts the same messages and bytes as a full list of the unanswer
     }),
     { numRuns: 200 },
   );
+});
+
+/** Four commands fill the smallest window, and each needs an append of its own. */
+const adaptive: Partial<RaftConfig> = {
+  adaptiveWindows: true,
+  sizeOf: (command) => (command === 'p0' ? 1 : MIN_WINDOW_BYTES / 4),
+  maxBytesPerAppend: 1_000,
+};
+const idsUpTo = (count: number): readonly number[] => Array.from({ length: count }, (_, at) => at + 1);
+const countAppends = (one: OneNode): number => one.all('send').filter(({ to }) => to === 'n2').length;
+
+test('an adaptive window is filled at once, grows with quick answers and shrinks after slow ones', () => {
+  const one = new OneNode({ config: adaptive }).lead().flush().receive('n2', success(1, 1));
+  one.nowUs += 100 * one.config.electionTimeoutMinUs;
+  expect(countAppends(one.propose(...idsUpTo(15)))).toBe(4);
+  expect(countAppends(one.receive('n2', success(1, 5)))).toBe(8);
+  one.nowUs += 100 * one.config.electionTimeoutMinUs;
+  // Seven appends are still in flight, and the window now holds five.
+  expect(countAppends(one.receive('n2', success(1, 6)))).toBe(0);
+});
+
+test('with adaptive windows, a leader accepts more commands the faster it commits, and small ones beside large ones', () => {
+  const one = leader(adaptive).flush();
+  const countAccepted = (...ids: readonly number[]): number => one.propose(...ids).all('proposal-accepted').length;
+  expect(countAccepted(...idsUpTo(100))).toBe(15);
+  expect(countAccepted(0)).toBe(1);
+  one.flush().receive('n2', success(1, one.node.lastIndex));
+  expect(countAccepted(...idsUpTo(100))).toBe(45);
 });

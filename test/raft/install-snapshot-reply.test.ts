@@ -25,6 +25,16 @@ function sendingLeader(config: Partial<RaftConfig> = {}): OneNode {
   return leader(config).receive('n3', refusal(1, 1, 1));
 }
 
+/** A leader that has sent n3 the first chunk of a snapshot of 2 MB. */
+function sendingLargeChunks(): OneNode {
+  const one = new OneNode({ config: { snapshotChunkBytes: 300_000 } }).lead().flush().receive('n2', success(1, 1));
+  one.turn({ type: 'snapshot-taken', index: 1, data: bytes(2_000_000) }).flush();
+  return one
+    .propose(1)
+    .timeOut()
+    .receive('n3', refusal(1, 1, 1));
+}
+
 const chunkTo = (one: OneNode, peer: string): InstallSnapshot => one.sent[peer] as InstallSnapshot;
 
 describe('§7: a leader that has compacted entries which a follower needs', () => {
@@ -57,33 +67,25 @@ describe('§7: a leader that has compacted entries which a follower needs', () =
   });
 
   test('repeats only the first byte of a large chunk', () => {
-    const one = new OneNode({ config: { snapshotChunkBytes: 100_000 } }).lead().flush().receive('n2', success(1, 1));
-    one.turn({ type: 'snapshot-taken', index: 1, data: bytes(300_000) }).flush();
-    one
-      .propose(1)
-      .timeOut()
-      .receive('n3', refusal(1, 1, 1));
+    const one = sendingLargeChunks();
     expect(chunkTo(one.timeOut(), 'n3').data).toHaveLength(1);
     one.receive('n3', installSnapshotReply(1, [1, 1], { nextOffset: 1 }));
     expect([chunkTo(one, 'n3').offset, chunkTo(one, 'n3').data.length]).toEqual([1, 65_536]);
   });
 
-  test('doubles its chunks up to the limit while answers come at once, and shrinks them when an answer is late', () => {
-    const one = new OneNode({ config: { snapshotChunkBytes: 300_000 } }).lead().flush().receive('n2', success(1, 1));
-    one.turn({ type: 'snapshot-taken', index: 1, data: bytes(2_000_000) }).flush();
-    one
-      .propose(1)
-      .timeOut()
-      .receive('n3', refusal(1, 1, 1));
-    const { electionTimeoutMinUs } = coreOf(one.node).config;
-    const lengths = [0, 0, 0, electionTimeoutMinUs, 0].map((delayUs) => {
-      const { offset, data } = chunkTo(one, 'n3');
-      one.nowUs += delayUs;
-      one.receive('n3', installSnapshotReply(1, [1, 1], { offset, nextOffset: offset + data.length }));
-      return data.length;
-    });
-    expect(lengths).toEqual([65_536, 131_072, 262_144, 300_000, 150_000]);
-  });
+  test.each([0, 200_000])(
+    'doubles its chunks up to the limit with a round trip of %i µs, and shrinks them when an answer is late',
+    (roundTripUs) => {
+      const one = sendingLargeChunks();
+      const lengths = [0, 0, 0, (2 / 3) * one.config.electionTimeoutMinUs, 0].map((delayUs) => {
+        const { offset, data } = chunkTo(one, 'n3');
+        one.nowUs += roundTripUs + delayUs;
+        one.receive('n3', installSnapshotReply(1, [1, 1], { offset, nextOffset: offset + data.length }));
+        return data.length;
+      });
+      expect(lengths).toEqual([65_536, 131_072, 262_144, 300_000, 150_000]);
+    },
+  );
 
   test.each([
     { keepBytes: 1_000, base: 4 },

@@ -126,6 +126,7 @@ const smallWindows: fc.Arbitrary<Partial<RaftConfig>> = fc.record(
     maxUncommittedBytes: fc.constantFrom(1, 200),
     probeSilent: fc.boolean(),
     eagerCommit: fc.boolean(),
+    adaptiveWindows: fc.boolean(),
   },
   { requiredKeys: [] },
 );

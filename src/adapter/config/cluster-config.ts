@@ -108,7 +108,7 @@ export const defaultRun: Omit<RunConfig, 'nodes'> = {
   probeSilent: false,
   forwarding: true,
   reads: 'follower',
-  maxBytesPerAppend: 1_048_576,
+  maxBytesPerAppend: 65_536,
   maxInflightMessages: 256,
   maxInflightBytes: 8_388_608,
   maxUncommittedBytes: 67_108_864,

@@ -664,14 +664,14 @@ const APPEND_COPY_BYTES = 2 * MAX_VALUE_BYTES;
 const MAX_PENDING_APPENDS = Math.ceil((2 * DATA_HEAP_BYTES * UNCOMMITTED_SHARE) / APPEND_COPY_BYTES);
 
 /**
- * Adds the limits that a real node always has: 1 MiB per append and snapshot chunk, 8 MiB in flight, 64 MiB uncommitted, and the quota. With a small heap
+ * Adds the limits that a real node always has: 64 KiB per append, 1 MiB per snapshot chunk, 8 MiB in flight, 64 MiB uncommitted, and the quota. With a small heap
  * the node takes snapshots more often and keeps a shorter log.
  */
 export function withMemoryLimits(config: RunConfig, heapBytes: number): RunConfig & { readonly quotaBytes: number } {
   const within = (share: number, limit = Infinity): number => Math.min(limit, Math.floor(heapBytes * share));
   const { snapshot } = config;
   return {
-    maxBytesPerAppend: 1_048_576,
+    maxBytesPerAppend: 65_536,
     ...config,
     maxInflightBytes: within(UNCOMMITTED_SHARE, config.maxInflightBytes ?? 8_388_608),
     maxUncommittedBytes: within(UNCOMMITTED_SHARE, config.maxUncommittedBytes ?? 67_108_864),

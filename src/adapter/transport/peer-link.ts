@@ -5,7 +5,7 @@ import { ENTRY_OVERHEAD_BYTES } from '../../raft/log.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { LinkMessage } from '../../timeline/event.ts';
 import type { Dialer } from './dialer.ts';
-import { encodeFrame, MAX_FRAME_MESSAGES } from './frame.ts';
+import { encodeFrame } from './frame.ts';
 import type { PeerConnection, Traffic } from './peer-connection.ts';
 
 /** At this many bytes in the socket, further messages wait in the bounded queue. */
@@ -127,8 +127,8 @@ function sumOf(one: Traffic, other: Traffic): Traffic {
 /** Limits of the queue for one peer. Beyond them it drops the oldest messages, which Raft tolerates. One message always fits. */
 export const MAX_QUEUED_MESSAGES = 10_000;
 export const MAX_QUEUED_BYTES = 32 * 1_048_576;
-/** The most estimated bytes in one frame. One message always fits. */
-export const MAX_FRAME_WEIGHT = 1_048_576;
+/** The most estimated bytes in one frame. One message always fits. The peer hears nothing until a frame is complete. */
+export const MAX_FRAME_WEIGHT = 65_536;
 
 interface QueuedMessage {
   readonly envelope: NodeEnvelope;
@@ -171,7 +171,7 @@ export class PeerQueue {
     let frameBytes = 0;
     let count = 0;
     for (const { bytes } of lane) {
-      if (count > 0 && (count === MAX_FRAME_MESSAGES || frameBytes + bytes > MAX_FRAME_WEIGHT)) break;
+      if (count > 0 && frameBytes + bytes > MAX_FRAME_WEIGHT) break;
       frameBytes += bytes;
       count += 1;
     }

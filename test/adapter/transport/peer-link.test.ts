@@ -61,7 +61,7 @@ describe('PeerQueue', () => {
     expect(idsOf(queue.takeFrame(true))).toEqual(['n1.1.1']);
     expect(idsOf(queue.takeFrame(true))).toEqual(['n1.1.2']);
     for (let number = 0; number <= MAX_FRAME_MESSAGES; number++) queue.add(createMessage(number));
-    expect(queue.takeFrame(true)).toHaveLength(MAX_FRAME_MESSAGES);
-    expect(queue.takeFrame(true)).toHaveLength(1);
+    // The receiver refuses frames with more messages, and even the smallest ones fill a frame before that.
+    expect(queue.takeFrame(true).length).toSatisfy((count: number) => count > 1 && count < MAX_FRAME_MESSAGES);
   });
 });
