@@ -169,9 +169,9 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   maxEntriesPerAppend: 'Entries in one append.',
   maxBytesPerAppend: 'Bytes in one append, at most 4 MiB. One entry always fits.',
   maxInflightMessages: 'Appends in flight to one follower.',
-  maxInflightBytes: 'Bytes in flight to one follower.',
+  maxInflightBytes: 'Bytes in flight to one follower. On a slow link there are fewer.',
   maxUncommittedEntries: 'Uncommitted entries. Beyond that the leader refuses writes.',
-  maxUncommittedBytes: 'Bytes of uncommitted entries. Beyond that the leader refuses writes.',
+  maxUncommittedBytes: 'Bytes of uncommitted entries. Beyond that the leader refuses writes, and earlier if it commits slowly.',
   quotaBytes:
     'Bytes in the store. Beyond that the leader refuses writes; reads and deletes still work. Default and maximum: about a third of the heap of the leader.',
   snapshot: 'When a node takes a snapshot, and how many entries it keeps before it.',
