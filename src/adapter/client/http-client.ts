@@ -11,6 +11,11 @@ export interface HttpClientOptions {
   readonly tls?: Partial<TlsCredentials> | undefined;
   /** Time limit for a response, milliseconds. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * With several URLs, each request goes to a node that answers `/ready`. It also goes on to another such node if it was not executed, or
+   * if it is a read without a response. Default: false.
+   */
+  readonly prefersReadyNode?: boolean | undefined;
   /** Default: true. */
   readonly keepAlive?: boolean | undefined;
   /** Default: 1 GiB. */
@@ -21,9 +26,12 @@ export interface HttpClientOptions {
 
 /** The type of the problem of a node that is no member of the cluster. */
 const NO_MEMBER = problemUri('no-member');
+const NOT_EXECUTED = problemUri('not-executed');
 
-/** Time limit for a connection, milliseconds. After that the next URL is tried. */
+/** Time limit for a connection and for `/ready`, milliseconds. After that the next URL is tried. */
 const CONNECT_TIMEOUT_MS = 2_000;
+/** If a node has not answered `/ready` after this time, the next one is asked too. */
+const NEXT_PROBE_MS = 250;
 const MAX_RESPONSE_BYTES = 2 ** 30;
 
 export interface HttpRequest {
@@ -52,7 +60,7 @@ export class NoResponseError extends Error {
   }
 }
 
-/** A client of the HTTP API. It tries the next URL only if a node has not received the request, or is no member of the cluster. */
+/** A client of the HTTP API. By default it tries the next URL only if a node has not received the request, or is no member of the cluster. */
 export class HttpClient {
   readonly #options: HttpClientOptions;
   readonly #agents: { readonly http: HttpAgent; readonly https: HttpsAgent };
@@ -77,24 +85,79 @@ export class HttpClient {
 
   /** Returns the response of the first reachable node, whatever its status. Rejects with a {@link NoResponseError}. */
   async send(request: HttpRequest): Promise<HttpResponse> {
-    const { urls } = this.#options;
+    const { urls, prefersReadyNode = false } = this.#options;
+    let untried = urls.map((_url, tried) => (this.#current + tried) % urls.length);
     let lastError = new NoResponseError('No node address is given.', true);
     let refusal: HttpResponse | undefined;
-    const first = this.#current;
-    for (let tried = 0; tried < urls.length; tried++) {
-      const at = (first + tried) % urls.length;
+    // Without a leader, each further node would let the request wait until its deadline again.
+    let needsReadyNode = false;
+    while (untried.length > 0) {
+      const found = prefersReadyNode && urls.length > 1 ? await this.#findNode(untried) : undefined;
+      if (needsReadyNode && found?.isReady !== true) break;
+      const at = found?.at ?? untried[0] ?? 0;
+      untried = untried.filter((other) => other !== at);
       try {
         const response = await this.#sendTo(urls[at] ?? '', request);
         this.#current = at;
-        if (response.status !== 503 || !response.body.includes(NO_MEMBER)) return response;
+        if (prefersReadyNode && isRefusal(response, NOT_EXECUTED)) needsReadyNode = true;
+        else if (!isRefusal(response, NO_MEMBER)) return response;
         refusal = response;
       } catch (error) {
-        if (!(error instanceof NoResponseError) || !error.wasNeverSent) throw error;
+        if (!(error instanceof NoResponseError)) throw error;
+        // `onBody` may have taken a part of the body already.
+        const canRepeat = prefersReadyNode && request.method === 'GET' && request.onBody === undefined;
+        if (!error.wasNeverSent && !canRepeat) throw error;
+        needsReadyNode ||= !error.wasNeverSent;
         lastError = error;
       }
     }
     if (refusal !== undefined) return refusal;
     throw lastError;
+  }
+
+  /**
+   * Asks the URLs with these indexes for `/ready`, in order, without waiting long for any of them. Returns the first node that knows a
+   * leader, or else the first that responds.
+   */
+  async #findNode(indexes: readonly number[]): Promise<{ readonly at: number; readonly isReady: boolean } | undefined> {
+    const probes: Promise<void>[] = [];
+    const responding = new Set<number>();
+    let readyAt: number | undefined;
+    let onReady = (): void => undefined;
+    const ready = new Promise<void>((resolve) => (onReady = resolve));
+    const ask = async (at: number): Promise<void> => {
+      const status = await this.#probe(this.#options.urls[at] ?? '');
+      if (status !== undefined) responding.add(at);
+      if (status !== 200) return;
+      readyAt ??= at;
+      onReady();
+    };
+    for (const at of indexes) {
+      if (readyAt !== undefined) break;
+      const probe = ask(at);
+      probes.push(probe);
+      // The probe keeps the process alive meanwhile.
+      await Promise.race([ready, probe, new Promise((resolve) => setTimeout(resolve, NEXT_PROBE_MS).unref())]);
+    }
+    await Promise.race([ready, Promise.all(probes)]);
+    const at = readyAt ?? indexes.find((one) => responding.has(one));
+    return at === undefined ? undefined : { at, isReady: readyAt !== undefined };
+  }
+
+  /** Returns the status of `/ready`, or undefined without a response. It sends no token, because the route needs none. */
+  #probe(url: string): Promise<number | undefined> {
+    return new Promise((resolve) => {
+      const sent = this.#open(url, '/ready', { headers: {} });
+      const timer = setTimeout(() => sent.destroy(), CONNECT_TIMEOUT_MS);
+      let status: number | undefined;
+      sent.on('response', (response) => (status = response.resume().statusCode));
+      sent.on('error', () => (status = undefined));
+      sent.on('close', () => {
+        clearTimeout(timer);
+        resolve(status);
+      });
+      sent.end();
+    });
   }
 
   /**
@@ -215,6 +278,10 @@ export class HttpClient {
       sent.end(body);
     });
   }
+}
+
+function isRefusal({ status, body }: HttpResponse, type: string): boolean {
+  return status === 503 && body.includes(`"type":"${type}"`);
 }
 
 function describeFailure(url: string, error: Error & { readonly code?: string }): string {

@@ -25,7 +25,7 @@ const DEFAULT_URL = `http://127.0.0.1:${DEFAULT_PORT}`;
 
 /** Help on the connection and the exit codes, the same for all client commands. */
 export const connectionHelp = `
-Any node accepts any request. If a node is unreachable, the next address is tried.
+Any node accepts any request. With several addresses, the command prefers a node that responds and knows a leader. It never repeats a write that may have been executed.
 
 Exit codes:
   0  done
@@ -95,7 +95,7 @@ export interface Access {
 
 /** Throws a CommandError if a URL or a credential is invalid. */
 export async function connect(flags: ConnectionFlags, urls = parseUrls(flags)): Promise<HttpClient> {
-  return new HttpClient(await readAccess(flags, urls));
+  return new HttpClient({ ...(await readAccess(flags, urls)), prefersReadyNode: true });
 }
 
 /** Throws a CommandError if a URL or a credential is invalid. */

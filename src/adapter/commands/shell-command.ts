@@ -83,9 +83,11 @@ async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Te
   const seen = { index: 0 };
   const connectToAll = async (): Promise<RemoteClusterClient> => {
     // Loaded on first use, because few commands need it.
-    remote ??= import('./remote-cluster-client.ts').then(async (module) =>
-      module.RemoteClusterClient.reach(await readAccess(flags)),
-    );
+    remote ??= import('./remote-cluster-client.ts').then(async (module) => {
+      const access = await readAccess(flags);
+      // The node that answered last comes first, because another one may be frozen.
+      return module.RemoteClusterClient.reach({ ...access, urls: [...new Set([client.url, ...access.urls])] });
+    });
     try {
       return await remote;
     } catch (error) {

@@ -4,7 +4,8 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
-import { problemUri } from '../../../src/adapter/http/problem.ts';
+import { Problem, problemUri } from '../../../src/adapter/http/problem.ts';
+import { runInProcess } from '../commands/run-in-process.ts';
 
 const servers: Server[] = [];
 const cleanups: (() => void)[] = [];
@@ -113,4 +114,73 @@ describe('HttpClient', () => {
       client.close();
     },
   );
+});
+
+describe('The command line with several addresses', () => {
+  const refuse: RequestListener = (_request, response) => {
+    response.writeHead(503).end(new Problem('not-executed', 'There is no leader.').body);
+  };
+  const accept: RequestListener = (_request, response) => response.writeHead(200, { 'whitewater-index': 7 }).end('v');
+  const disconnect: RequestListener = (request) => request.socket.destroy();
+
+  /** Starts a server for each listener. `/ready` has the given status, or no answer. `asked` lists the servers of other requests. */
+  async function run(
+    args: readonly string[],
+    ...nodes: readonly (readonly [readyStatus: number | undefined, listener: RequestListener])[]
+  ): Promise<{ readonly code: number | null; readonly asked: readonly number[] }> {
+    const asked: number[] = [];
+    const urls = await Promise.all(
+      nodes.map(([readyStatus, listener], at) =>
+        startServer((request, response) => {
+          if (request.url !== '/ready') {
+            asked.push(at);
+            listener(request, response);
+          } else if (readyStatus !== undefined) response.writeHead(readyStatus).end();
+        }),
+      ),
+    );
+    // The next node is then probed only after an answer, however busy the machine is.
+    if (nodes.every(([readyStatus]) => readyStatus !== undefined)) {
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+      cleanups.push(() => vi.useRealTimers());
+    }
+    const { code } = await runInProcess([...args, '--url', urls.join()]);
+    return { code, asked };
+  }
+  const put = ['put', 'x', '1'];
+
+  it('sends no write to a node that is frozen or knows no leader', async () => {
+    expect(await run(put, [undefined, disconnect], [503, refuse], [200, accept])).toEqual({ code: 0, asked: [2] });
+  });
+
+  it('sends a write to the next node if one has not executed it', async () => {
+    expect(await run(put, [200, refuse], [200, accept])).toEqual({ code: 0, asked: [0, 1] });
+  });
+
+  it('waits for only one node if none knows a leader', async () => {
+    expect(await run(put, [503, refuse], [503, refuse])).toEqual({ code: 5, asked: [0] });
+  });
+
+  it('does not repeat a write whose response is lost', async () => {
+    expect(await run(put, [200, disconnect], [200, accept])).toEqual({ code: 3, asked: [0] });
+  });
+
+  it('does not repeat a write whose outcome is unknown', async () => {
+    const timeOut: RequestListener = (_request, response) => {
+      response.writeHead(504).end(new Problem('outcome-unknown', 'There was no answer.').body);
+    };
+    expect(await run(put, [200, timeOut], [200, accept])).toEqual({ code: 3, asked: [0] });
+  });
+
+  it('repeats a read whose response is lost', async () => {
+    expect(await run(['get', 'x'], [200, disconnect], [200, accept])).toEqual({ code: 0, asked: [0, 1] });
+  });
+
+  it('does not continue a broken download with the data of another node', async () => {
+    const breakOff: RequestListener = (request, response) => {
+      response.writeHead(200).flushHeaders();
+      request.socket.end();
+    };
+    expect(await run(['export-keys'], [200, breakOff], [200, accept])).toEqual({ code: 5, asked: [0] });
+  });
 });
