@@ -11,6 +11,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../src/adapter/embed/raft-store.ts';
+import { NodeDisk } from '../../src/adapter/node/node-disk.ts';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
 
@@ -286,6 +287,12 @@ describe('RaftStore', () => {
     await expect(store.keys({ limit: 0 })).rejects.toThrow('The limit must be a number from 1, but is 0.');
   });
 
+  it.each([null, 'a', 5, ['a']])('rejects %j as a range of keys', async (range) => {
+    await using store = (await startAlone('range')).store;
+    const untyped: { keys(range: unknown): Promise<unknown> } = store;
+    await expect(untyped.keys(range)).rejects.toMatchObject({ code: 'WHITEWATER_INVALID_ARGUMENT' });
+  });
+
   it('says which nodes a new cluster waits for', async () => {
     const port = await reservePorts(2);
     const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
@@ -307,6 +314,34 @@ describe('RaftStore', () => {
     const client = { attemptTimeoutMs: 100, deadlineMs: 300, retryDelayMs: 10 };
     await using store = await RaftStore.start({ ...shared, id: 'n1', client });
     await expect(store.set('x', '2')).rejects.toThrow('n1 reaches no majority, because it has no connection to n2.');
+  });
+
+  it('has no leader after it is closed', async () => {
+    const { store } = await startAlone('closed-leader');
+    await store.set('x', '1');
+    const leaders: (string | undefined)[] = [];
+    store.on('leader', (leader) => leaders.push(leader));
+    await store.close();
+    expect({ leader: store.leader, leaders }).toEqual({ leader: undefined, leaders: [undefined] });
+  });
+
+  it('has no leader after it has stopped itself, and says so over HTTP', async () => {
+    const started = await startAlone('failed');
+    await using store = started.store;
+    const url = `http://${String(started.options.nodes['n1'])}`;
+    await store.set('x', '1');
+    const leaders: (string | undefined)[] = [];
+    store.on('leader', (leader) => leaders.push(leader));
+    const write = vi.spyOn(NodeDisk.prototype, 'write').mockRejectedValue(new Error('The disk is broken.'));
+    const inFlight = await fetch(`${url}/kv/x`, { method: 'PUT', body: '2' }).finally(() => write.mockRestore());
+    expect({ leader: store.leader, leaders }).toEqual({ leader: undefined, leaders: [undefined] });
+    expect(await inFlight.json()).toMatchObject({ status: 504, detail: expect.stringContaining('closed') as string });
+    expect(await (await fetch(`${url}/status`)).json()).toMatchObject({ role: 'follower' });
+    for (const route of ['GET /health', 'GET /ready', 'GET /kv/x', 'PUT /kv/x', 'GET /members', 'POST /snapshot']) {
+      const [method = '', path = ''] = route.split(' ');
+      const response = await fetch(url + path, { method });
+      expect(await response.json(), route).toMatchObject({ status: 503, detail: 'n1 has stopped.' });
+    }
   });
 
   it('rejects operations after it is closed', async () => {

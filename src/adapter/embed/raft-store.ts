@@ -159,14 +159,12 @@ export class RaftStore {
         const { key, value } = event.change;
         this.#emit('change', (listener) => listener(key, value, event.entry.index));
       }
-      const { leader, term } = server.node.core;
-      if (leader === this.#leader) return;
-      this.#leader = leader;
-      this.#emit('leader', (listener) => listener(leader, term));
+      this.#reportLeader();
     });
     server.node.onFailure(({ message }) => {
       this.#end = new RaftStoreError('WHITEWATER_STOPPED', message);
       this.#client.close();
+      this.#reportLeader();
       this.#emit('failure', (listener) => listener(message));
     });
   }
@@ -203,9 +201,9 @@ export class RaftStore {
     return this.#server.node.id;
   }
 
-  /** The leader that this node knows. */
+  /** The leader that this node knows. Undefined once the store is closed or has stopped itself. */
   get leader(): string | undefined {
-    return this.#server.node.status().leader;
+    return this.#end === undefined ? this.#server.node.core.leader : undefined;
   }
 
   /** Resolves to undefined if the key is absent. `mode` is the consistency of this read. Default: `follower`. */
@@ -231,6 +229,11 @@ export class RaftStore {
   async keys(
     range: { readonly prefix?: string; readonly after?: string; readonly limit?: number } = {},
   ): Promise<readonly string[]> {
+    const given: unknown = range;
+    if (typeof given !== 'object' || given === null || Array.isArray(given)) {
+      const found = Array.isArray(given) ? 'a list' : describeValue(given);
+      throw invalidArgument(`The range must be an object such as { prefix: 'a' }, but is ${found}.`);
+    }
     const { prefix = '', after = '', limit = Infinity } = range;
     const invalid = [prefix, after].find((text: unknown) => typeof text !== 'string');
     if (invalid !== undefined) throw invalidArgument(`A prefix must be a string, but is ${describeValue(invalid)}.`);
@@ -304,6 +307,7 @@ export class RaftStore {
     this.#end ??= new RaftStoreError('WHITEWATER_CLOSED', `${this.id} is closed.`);
     await this.#client.waitForIdle();
     this.#unsubscribe();
+    this.#reportLeader();
     this.#client.close();
     await this.#server.close();
   }
@@ -325,6 +329,14 @@ export class RaftStore {
     const { result } = outcome;
     if (result.type !== 'refused' && result.type !== 'expired') return outcome;
     throw new RaftStoreError('WHITEWATER_REFUSED', result.message);
+  }
+
+  #reportLeader(): void {
+    const { leader } = this;
+    if (leader === this.#leader) return;
+    this.#leader = leader;
+    const { term } = this.#server.node.core;
+    this.#emit('leader', (listener) => listener(leader, term));
   }
 
   #requireOpen(): void {

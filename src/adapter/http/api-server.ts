@@ -96,6 +96,8 @@ export class ApiServer {
     const addresses = config.nodes.get(node.id)?.listenAddresses;
     if (addresses === undefined) throw new RangeError(`The configuration has no address for ${node.id}.`);
     const client = localClient(node, config);
+    // Requests in progress would wait until their deadline.
+    node.onFailure(() => client.close());
     const limiter = new ConnectionLimiter(config.limits.connections);
     let handlePut: DirectHandler = () => false;
     const app = createApp(options, limiter, (request, response) => handlePut(request, response));

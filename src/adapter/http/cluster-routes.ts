@@ -18,7 +18,7 @@ import { type Supervision, supervisionVerbs } from '../supervisor/supervised-pro
 import { findRemoteLeader, forwardToLeader, parseJsonBody, readRequestOptions, redirectToLeader } from './kv-routes.ts';
 import { TurnQueue } from './throttle.ts';
 import { Problem } from './problem.ts';
-import { requireMember, type ServedNode } from './served-node.ts';
+import { requireMember, requireRunning, type ServedNode } from './served-node.ts';
 import { once } from 'node:events';
 import { PassThrough, type Writable } from 'node:stream';
 import { getHeapStatistics } from 'node:v8';
@@ -56,8 +56,12 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
     requireMember(node);
     return describeMembers(node);
   });
-  app.get('/health', () => ({ status: 'alive', node: node.id }));
+  app.get('/health', () => {
+    requireRunning(node, 'not-ready');
+    return { status: 'alive', node: node.id };
+  });
   app.get('/ready', () => {
+    requireRunning(node, 'not-ready');
     const { leader, role: ownRole } = node.status();
     if (leader === undefined) throw new Problem('not-ready', `${node.id} knows no leader.`);
     return { status: 'ready', node: node.id, role: ownRole, leader };
@@ -139,6 +143,7 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
     }),
   );
   app.post('/snapshot', async () => {
+    requireRunning(node);
     const result = await node.takeSnapshot();
     if (result.type === 'taken') return { node: node.id, index: result.index };
     const { reason } = result;

@@ -184,7 +184,8 @@ export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
     const { method, url = '', headers } = request;
     const key = method === 'PUT' ? PLAIN_PATH.exec(url)?.[1] : undefined;
     const isShort = Number(headers['content-length']) <= maxBytes;
-    if (key === undefined || !isShort || hasOptions(headers) || node.exclusion !== undefined) return undefined;
+    if (key === undefined || !isShort || hasOptions(headers)) return undefined;
+    if (node.isStopped || node.exclusion !== undefined) return undefined;
     return admit(request) ? key : undefined;
   };
   return {

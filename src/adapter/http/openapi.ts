@@ -169,7 +169,11 @@ const paths: Readonly<Record<string, Readonly<Record<string, Json>>>> = {
   },
   '/transfer': { post: change('Transfer leadership', body({ to: node }, 'to'), ['transfer-refused']) },
   '/snapshot': {
-    post: query('Take a snapshot of this node and compact its log', json(object), [...general, 'snapshot-refused']),
+    post: query('Take a snapshot of this node and compact its log', json(object), [
+      ...general,
+      'snapshot-refused',
+      'not-executed',
+    ]),
   },
   '/backup': {
     get: query(
@@ -208,7 +212,7 @@ const paths: Readonly<Record<string, Readonly<Record<string, Json>>>> = {
       inPath('verb', { enum: supervisionVerbs }),
     ),
   },
-  '/health': { get: query('Succeeds if the process runs', json(object), []) },
+  '/health': { get: query('Succeeds unless the node has stopped', json(object), ['not-ready']) },
   '/ready': { get: query('Succeeds if the node knows a leader', json(object), ['not-ready']) },
   '/metrics': { get: query('Metrics for Prometheus', { 'text/plain': { schema: text } }, general) },
   '/openapi.json': { get: query('This description', json(object), []) },

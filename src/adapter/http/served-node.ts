@@ -7,10 +7,17 @@ import type { RaftNode } from '../../raft/raft-node.ts';
 import type { TimelineEvent } from '../../timeline/event.ts';
 import type { CommandResult, SnapshotResult } from '../node/pending-requests.ts';
 import type { NodeStatus } from '../node/node-status.ts';
-import { Problem } from './problem.ts';
+import { Problem, type ProblemType } from './problem.ts';
 
-/** Throws a Problem if the cluster has to take the node in first. */
-export function requireMember({ exclusion }: Pick<ServedNode, 'exclusion'>): void {
+/** Throws a Problem of that type if the node has stopped. */
+export function requireRunning({ id, isStopped }: ServedNode, type: ProblemType = 'not-executed'): void {
+  if (isStopped) throw new Problem(type, `${id} has stopped.`);
+}
+
+/** Throws a Problem if the node has stopped, or if the cluster has to take it in first. */
+export function requireMember(node: ServedNode): void {
+  requireRunning(node);
+  const { exclusion } = node;
   if (exclusion !== undefined) throw new Problem('no-member', exclusion);
 }
 
@@ -21,7 +28,11 @@ export interface ServedNode {
   readonly store: Pick<KvStateMachine, 'freeze' | 'keys'>;
   /** Why the cluster has to take this node in before it can answer clients, as a sentence. */
   readonly exclusion: string | undefined;
+  /** Whether the node has failed or is closed. */
+  readonly isStopped: boolean;
   status(): NodeStatus;
+  /** Calls the listener once if the node fails. */
+  onFailure(listener: () => void): void;
   /** All known nodes, including this one. `addresses` are `host:port`, and empty if unknown. */
   peers(): readonly { readonly id: NodeId; readonly addresses: readonly string[] }[];
   /**

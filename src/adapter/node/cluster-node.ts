@@ -126,6 +126,7 @@ export class ClusterNode {
   #checkedIndex = 0;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
+  #isClosed = false;
 
   private constructor(options: ClusterNodeOptions, disk: NodeDisk, peerDisks: PeerDisks) {
     const { id, cluster, members, addresses, peerSecret, tls } = options;
@@ -346,6 +347,11 @@ export class ClusterNode {
     return this.#removal ?? this.#admission.exclusion;
   }
 
+  /** Whether the node has failed or is closed. Its core then keeps its last role and leader. */
+  get isStopped(): boolean {
+    return this.#failure !== undefined || this.#isClosed;
+  }
+
   status(): NodeStatus {
     const { id, cluster, startedMs } = this;
     const { clusterId, disk } = this.#disk.identity;
@@ -362,6 +368,7 @@ export class ClusterNode {
       removed: this.#removal,
       startedMs,
       ...statusOf(this.#eventLoop.driver, links),
+      ...(this.isStopped && { role: 'follower', leader: undefined }),
       quotaBytes: this.config.quotaBytes,
       freeDiskBytes: this.#space.freeBytes,
       pendingRequests: this.#clientRequests.size,
@@ -446,6 +453,7 @@ export class ClusterNode {
   async #close(): Promise<void> {
     // The transfer rejects if the node fails meanwhile. It has nothing left to transfer then.
     if (this.#failure === undefined) await this.#transferToBestVoter().catch(() => undefined);
+    this.#isClosed = true;
     this.#eventLoop.stop();
     this.#space.close();
     this.#snapshotWaiters.abandon(new Error(`${this.id} has stopped.`));
