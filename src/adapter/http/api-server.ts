@@ -71,6 +71,7 @@ interface ApiServerParts {
   readonly client: AsyncClient;
   readonly routes: readonly string[];
   readonly listeners: Listeners;
+  readonly limiter: ConnectionLimiter;
 }
 
 /** The server of a node: the HTTP API, the files of the playground, and the WebSockets of peers, clients and playgrounds. */
@@ -79,15 +80,17 @@ export class ApiServer {
   readonly #direct: DirectConnections | undefined;
   readonly #client: AsyncClient;
   readonly #listeners: Listeners;
+  readonly #limiter: ConnectionLimiter;
   /** Such as `GET /kv/:key`. */
   readonly routes: readonly string[];
 
-  private constructor({ app, direct, client, routes, listeners }: ApiServerParts) {
+  private constructor({ app, direct, client, routes, listeners, limiter }: ApiServerParts) {
     this.#app = app;
     this.#direct = direct;
     this.#client = client;
     this.routes = routes;
     this.#listeners = listeners;
+    this.#limiter = limiter;
   }
 
   /** Listens at all addresses of the node. Rejects if one of them is not available. */
@@ -134,7 +137,7 @@ export class ApiServer {
       await app.close();
       throw error;
     });
-    return new ApiServer({ app, direct, client, routes, listeners });
+    return new ApiServer({ app, direct, client, routes, listeners, limiter });
   }
 
   /** The first address at which it listens. */
@@ -155,6 +158,7 @@ export class ApiServer {
     this.#client.close();
     this.#direct?.close();
     this.#listeners.close();
+    this.#limiter.close();
     await this.#app.close();
   }
 }

@@ -68,6 +68,7 @@ export class ConnectionLimiter {
   /** Requests in progress on each connection with a place. A WebSocket is a request without an end. */
   readonly #busy = new TransientMap<Socket, number>();
   readonly #throttle = new ConnectionThrottle();
+  #isClosed = false;
 
   constructor(limit: number) {
     this.#limit = limit;
@@ -117,6 +118,12 @@ export class ConnectionLimiter {
     this.#forget(socket);
   }
 
+  /** Ends idle and new connections. The HTTP server does not know those in a TLS handshake, and would wait for their timeout. */
+  close(): void {
+    this.#isClosed = true;
+    this.#closeIdle();
+  }
+
   #forget(socket: Socket): void {
     this.#idle.delete(socket);
     this.#busy.delete(socket);
@@ -134,7 +141,8 @@ export class ConnectionLimiter {
   }
 
   #closeIdle(): void {
-    const maxIdle = Math.max(this.#limit - this.#busy.size, Math.min(MAX_IDLE_CONNECTIONS, this.#limit));
+    const room = Math.max(this.#limit - this.#busy.size, Math.min(MAX_IDLE_CONNECTIONS, this.#limit));
+    const maxIdle = this.#isClosed ? 0 : room;
     if (this.#idle.size <= maxIdle) return;
     for (const [socket] of this.#idle) {
       if (this.#idle.size <= maxIdle) return;

@@ -111,6 +111,17 @@ describe('A node with TLS and no token', () => {
     await expect(requestStatus({ ca: foreign.cert })).rejects.toThrow(/self-signed|certificate/);
   });
 
+  it('closes without waiting for a connection that starts no handshake', async () => {
+    const settings = 'tls: { cert: own.pem, key: own.pem, ca: own.pem }\nlimits: { requestMs: 600000 }\n';
+    const closing = await startServer(settings, { ...own, ca: own.cert });
+    const silent = connectTcp(closing.port, '127.0.0.1');
+    await once(silent, 'connect');
+    // The node accepts connections in order.
+    await requestStatus({ ca: own.cert }, closing.url);
+    await Promise.all([closing.close(), once(silent, 'close')]);
+    expect(silent.destroyed).toBe(true);
+  });
+
   it('ends a handshake that exceeds its limit, and accepts a long body right after a short one', async () => {
     const chainOf = (bytes: number): string => `${own.cert}\n`.repeat(bytes / new X509Certificate(own.cert).raw.length);
     const client = { key: own.key, ca: own.cert, agent: false } as const;
