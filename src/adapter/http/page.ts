@@ -1,11 +1,11 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { extname } from 'node:path';
-import { Readable } from 'node:stream';
 import { ATTACH_PATH } from '../../cluster/remote/attach-protocol.ts';
 import type { AttachableNode } from '../attach/attachable-cluster-node.ts';
 import { type AttachOptions, AttachServer, markServedPage } from '../attach/attached-page.ts';
 import { builtPageFolder } from '../files.ts';
+import { TurnQueue } from './throttle.ts';
 
 const headers: Readonly<Record<string, string>> = {
   'referrer-policy': 'no-referrer',
@@ -46,16 +46,29 @@ export function createPageHandler(folder: string, transform: (html: string) => s
       'cache-control': path.startsWith('/assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
     });
     if (request.method === 'HEAD') response.end();
-    else Readable.from(splitIntoPieces(body)).pipe(response);
+    else sendInPieces(body, response, request.socket.remoteAddress);
     return true;
   };
 }
 
 /** TLS keeps a copy of all that is written, until the client has read it. */
 const PIECE_BYTES = 32_768;
+/** For all responses together, because a burst of downloads would otherwise delay heartbeats. */
+export const PIECES_PER_TURN = 8;
+const pieces = new TurnQueue();
 
-function* splitIntoPieces(body: Buffer): Generator<Buffer> {
-  for (let at = 0; at < body.length; at += PIECE_BYTES) yield body.subarray(at, at + PIECE_BYTES);
+function sendInPieces(body: Buffer, response: ServerResponse, address: string | undefined): void {
+  let rest = body;
+  const writePiece = (): number => {
+    if (response.destroyed) return 0;
+    const hasRoom = response.write(rest.subarray(0, PIECE_BYTES));
+    rest = rest.subarray(PIECE_BYTES);
+    if (rest.length === 0) response.end();
+    else if (hasRoom) pieces.defer(writePiece, address);
+    else response.once('drain', () => pieces.run(writePiece, address));
+    return 1 / PIECES_PER_TURN;
+  };
+  pieces.run(writePiece, address);
 }
 
 /** By inode and time of change, because a build may replace the files while the node runs. */

@@ -1,12 +1,13 @@
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer, get, type IncomingMessage, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer, get, IncomingMessage, ServerResponse } from 'node:http';
+import { type AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterAll, expect, it, vi } from 'vitest';
-import { createPageHandler } from '../../../src/adapter/http/page.ts';
+import { createPageHandler, PIECES_PER_TURN } from '../../../src/adapter/http/page.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'whitewater-page-'));
 const site = join(folder, 'site');
@@ -44,6 +45,24 @@ it('a large file is written in pieces', async () => {
   expect(await text(await request('/assets/pieces.js'))).toHaveLength(100_000);
   expect(write).toHaveBeenCalledTimes(4);
   write.mockRestore();
+});
+
+it('a turn of the event loop writes only a part of a large file', async () => {
+  await writeFile(join(site, 'assets/turns.js'), 'a'.repeat(2_000_000));
+  // Like a connection with very large buffers.
+  const write = vi.spyOn(ServerResponse.prototype, 'write').mockReturnValue(true);
+  const asked = Object.assign(new IncomingMessage(new Socket()), { method: 'GET', url: '/assets/turns.js' });
+  const response = new ServerResponse(asked);
+  handlePage?.(asked, response);
+  let mostPieces = 0;
+  while (!response.writableEnded) {
+    await nextTurn();
+    mostPieces = Math.max(mostPieces, write.mock.calls.length);
+    write.mockClear();
+  }
+  write.mockRestore();
+  // The first count can include two turns.
+  expect(mostPieces).toBeLessThanOrEqual(2 * PIECES_PER_TURN);
 });
 
 it.each(['/../outside.txt', '/assets', '/index.html/more', '/absent.js'])('%s is not found', async (path) => {
