@@ -179,7 +179,9 @@ async function fitConnections(config: ClusterConfig, logger: FastifyBaseLogger):
 function findCertificateProblem(tls: TlsCredentials): string | undefined {
   try {
     createSecureContext(tls);
-    const endMs = Date.parse(new X509Certificate(tls.cert).validTo);
+    const { validFrom, validTo } = new X509Certificate(tls.cert);
+    const [startMs, endMs] = [Date.parse(validFrom), Date.parse(validTo)];
+    if (startMs > Date.now()) return `its certificate is not valid before ${new Date(startMs).toISOString()}.`;
     return endMs < Date.now() ? `its certificate expired on ${new Date(endMs).toISOString()}.` : undefined;
   } catch (error) {
     return `${errorMessage(error)}.`;

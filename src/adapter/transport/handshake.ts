@@ -291,6 +291,9 @@ const verifiedSockets = new WeakSet<Duplex>();
 /** Returns true if the other end has presented a certificate, and the cluster's CA has signed it. `authorized` alone does not prove both. */
 export function hasVerifiedCertificate(socket: Duplex): boolean {
   if (!(socket instanceof TLSSocket && socket.authorized) || socket.destroyed) return false;
-  if (!verifiedSockets.has(socket) && 'raw' in socket.getPeerCertificate()) verifiedSockets.add(socket);
+  if (verifiedSockets.has(socket)) return true;
+  const certificate = socket.getPeerCertificate();
+  // A resumed session keeps the result of its first handshake, also after the certificate has expired.
+  if ('raw' in certificate && Date.parse(certificate.valid_to) >= Date.now()) verifiedSockets.add(socket);
   return verifiedSockets.has(socket);
 }

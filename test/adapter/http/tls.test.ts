@@ -1,14 +1,14 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { request } from 'node:https';
+import { Agent, request } from 'node:https';
 import { type AddressInfo, connect as connectTcp, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect, createServer } from 'node:tls';
 import { generate, type SelfsignedOptions } from 'selfsigned';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
 import { RaftStore } from '../../../src/adapter/embed/raft-store.ts';
@@ -50,7 +50,7 @@ beforeAll(async () => {
 afterAll(() => node.close());
 
 function requestStatus(
-  client: { readonly cert?: string; readonly key?: string; readonly ca?: string; readonly agent?: false },
+  client: { readonly cert?: string; readonly key?: string; readonly ca?: string; readonly agent?: Agent | false },
   url = node.url,
 ): Promise<number> {
   return new Promise((resolve, reject) => {
@@ -63,7 +63,7 @@ function requestStatus(
 }
 
 describe('A node whose certificate is renewed', () => {
-  it('presents the new one as soon as its files match, without a restart, unless it has expired or the authority is missing', async () => {
+  it('presents the new one as soon as its files match, without a restart, unless it is not valid now or the authority is missing', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'whitewater-tls-'));
     const write = async (name: string, pem: string): Promise<void> => writeFile(join(folder, name), pem);
     const ca = `${own.cert}\n${foreign.cert}`;
@@ -90,6 +90,14 @@ describe('A node whose certificate is renewed', () => {
     await renewed.server.reloadCertificates();
     expect(await presented()).toBe(new X509Certificate(foreign.cert).toString());
     expect(renewed.logged()).toContain('its certificate expired on 1970-01-02');
+    const early = await createSelfSigned({
+      notBeforeDate: new Date('2048-01-01'),
+      notAfterDate: new Date('2049-01-01'),
+    });
+    await Promise.all([write('cert', early.cert), write('key', early.key)]);
+    await renewed.server.reloadCertificates();
+    expect(await presented()).toBe(new X509Certificate(foreign.cert).toString());
+    expect(renewed.logged()).toContain('its certificate is not valid before 2048-01-01');
     await Promise.all([write('cert', own.cert), write('key', own.key), write('ca', '')]);
     await renewed.server.reloadCertificates();
     expect(await presented()).toBe(new X509Certificate(foreign.cert).toString());
@@ -109,6 +117,15 @@ describe('A node with TLS and no token', () => {
     expect(await requestStatus({ ca: own.cert })).toBe(401);
     expect(await requestStatus({ ...foreign, ca: own.cert })).toBe(401);
     await expect(requestStatus({ ca: foreign.cert })).rejects.toThrow(/self-signed|certificate/);
+  });
+
+  it('refuses a resumed session whose certificate has expired', async () => {
+    // The agent resumes its session on each new connection.
+    const client = { ...own, ca: own.cert, agent: new Agent() };
+    expect(await requestStatus(client)).toBe(200);
+    expect(await requestStatus(client)).toBe(200);
+    const now = vi.spyOn(Date, 'now').mockReturnValue(Date.parse(new X509Certificate(own.cert).validTo) + 1_000);
+    expect(await requestStatus(client).finally(() => now.mockRestore())).toBe(401);
   });
 
   it('closes without waiting for a connection that starts no handshake', async () => {
