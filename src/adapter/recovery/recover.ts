@@ -1,4 +1,5 @@
-import { mkdtemp, readdir, rename, rm, rmdir } from 'node:fs/promises';
+import { readdirSync, renameSync, rmdirSync } from 'node:fs';
+import { mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { configurationOf, type NodeId } from '../../raft/types.ts';
@@ -11,6 +12,7 @@ import {
   describeLockHolder,
   findLockHolder,
   isMissingFile,
+  isPresent,
   isSystemError,
   makeFolder,
   syncFile,
@@ -111,9 +113,9 @@ async function create(folder: string, created: NewCluster, terminal: Terminal): 
   terminal.progress(`Writing ${folder} …`);
   try {
     const path = resolve(folder);
-    await withDraft(terminal, draftOf(path), 'Interrupted. No cluster was created.', () =>
-      createCluster(path, created),
-    );
+    // An existing folder cannot be replaced if it is a mount point or a symbolic link.
+    const draft = (await isPresent(path)) ? join(path, INNER_DRAFT) : `${path}.incomplete`;
+    await withDraft(terminal, draft, 'Interrupted. No cluster was created.', () => createCluster(path, draft, created));
   } catch (error) {
     const problem = isSystemError(error) ? describeFolderError(folder, error) : errorMessage(error);
     const reason = isOutOfSpace(error) ? `The disk of the folder ${folder} is full.` : problem;
@@ -226,28 +228,25 @@ function newCluster(cluster: string, node: NodeId, store: StoreState): NewCluste
 /** The term of the snapshot. The first leader has the next one. */
 const FIRST_TERM = 1;
 
-/** Returns true if the folder does not exist or is empty. */
+/** The name of the draft in a folder that exists already. */
+const INNER_DRAFT = 'whitewater.incomplete';
+
+/** Returns true if the folder does not exist or is empty. A new file system has `lost+found`. */
 async function isNewFolder(folder: string): Promise<boolean> {
   const names = await readdir(folder).catch((error: unknown) => {
     if (isMissingFile(error)) return [];
     throw error;
   });
-  return names.length === 0;
-}
-
-/** Where the new folder is written. */
-function draftOf(folder: string): string {
-  return `${folder}.incomplete`;
+  return names.every((name) => name === INNER_DRAFT || name === 'lost+found');
 }
 
 /**
  * Creates the data folder of a new cluster. Its only node has the whole store in a snapshot, so that other nodes can join with empty
- * disks. The folder gets its name when everything in it is durable, so an interruption leaves no folder with that name. Rejects with an
+ * disks. The files leave `draft` when all of them are durable, so an interruption leaves no incomplete disk in the folder. Rejects with an
  * error whose message says what to do.
  */
-async function createCluster(folder: string, created: NewCluster): Promise<void> {
+async function createCluster(folder: string, draft: string, created: NewCluster): Promise<void> {
   const { cluster, node } = created.identity;
-  const draft = draftOf(folder);
   const holder = await findLockHolder(join(draft, node, DATABASE, 'LOCK'));
   if (holder !== undefined) throw new Error(describeLockHolder(draft, holder));
   // The leftovers of an interrupted command.
@@ -257,15 +256,20 @@ async function createCluster(folder: string, created: NewCluster): Promise<void>
     await writeDisk(join(draft, node), created);
     if (cluster === LOCAL_CLUSTER) await ClusterFolder.write(draft, node);
     await syncTree(draft);
-    await rmdir(folder).catch((error: unknown) => {
-      if (!isMissingFile(error)) throw error;
-    });
-    await rename(draft, folder);
-    await syncFolder(dirname(folder));
+    if (dirname(draft) === folder) moveIntoParent(draft, node);
+    else await rename(draft, folder);
+    await syncFolder(dirname(draft));
   } catch (error) {
     await rm(draft, { recursive: true, force: true });
     throw error;
   }
+}
+
+/** Synchronous, so that no signal handler runs in between. The disk moves first, because cluster.yml alone would start an empty cluster. */
+function moveIntoParent(draft: string, node: NodeId): void {
+  const others = readdirSync(draft).filter((name) => name !== node);
+  for (const name of [node, ...others]) renameSync(join(draft, name), join(dirname(draft), name));
+  rmdirSync(draft);
 }
 
 async function writeDisk(folder: string, { identity, store }: NewCluster): Promise<void> {

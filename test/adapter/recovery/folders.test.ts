@@ -1,4 +1,4 @@
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -127,6 +127,29 @@ describe('whitewater recover', () => {
     const repaired = await NodeDisk.open(join(into, 'n1'), { cluster: 'shop', node: 'n1' });
     expect(repaired.recovered).toMatchObject({ term: 1, snapshot: { index: 3, term: 1 } });
     await repaired.close();
+  });
+
+  it('fills an empty folder behind a symbolic link, without replacing the folder', async () => {
+    const folder = await writeDisk('n1', 3);
+    const [volume, into] = [join(root, 'volume'), join(root, 'link')];
+    await mkdir(volume);
+    await symlink(volume, into);
+    const { ino } = await stat(volume);
+    expect(await runInProcess(['recover', folder, '--into', into])).toMatchObject({ code: 0, note: '' });
+    expect(await readdir(volume)).toEqual(['n1']);
+    expect(await stat(volume)).toMatchObject({ ino });
+    const disk = await NodeDisk.open(join(into, 'n1'), { cluster: 'shop', node: 'n1' });
+    expect(disk.recovered).toMatchObject({ snapshot: { index: 3 } });
+    await disk.close();
+  });
+
+  it('accepts a new file system with the leftovers of an interrupted attempt', async () => {
+    const folder = await writeDisk('n1', 3);
+    const into = join(root, 'volume');
+    await mkdir(join(into, 'lost+found'), { recursive: true });
+    await mkdir(join(into, 'whitewater.incomplete', 'n2'), { recursive: true });
+    expect(await runInProcess(['recover', folder, '--into', into])).toMatchObject({ code: 0, note: '' });
+    expect((await readdir(into)).sort()).toEqual(['lost+found', 'n1']);
   });
 
   it('begins again after an interrupted attempt', async () => {
