@@ -114,5 +114,5 @@ export function injectedWriteError(node: NodeId, writes: DiskWrites): StorageErr
 }
 
 export function fullMessage(node: NodeId): string {
-  return `${node}'s disk is full: nothing of the last write was kept. Make room and revive ${node}.`;
+  return `${node}'s disk is full: nothing of the last write was kept. Make room and start ${node} again.`;
 }

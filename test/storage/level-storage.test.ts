@@ -35,7 +35,7 @@ describe('LevelStorage after a failed write', () => {
     state.failure = new DOMException('Quota exceeded.', 'QuotaExceededError');
     await expect(storage.write(write(2))).rejects.toMatchObject({
       reason: 'full',
-      message: "n3's disk is full: nothing of the last write was kept. Make room and revive n3.",
+      message: "n3's disk is full: nothing of the last write was kept. Make room and start n3 again.",
     });
     const { batches } = state;
     await expect(storage.write(write(2))).rejects.toMatchObject({

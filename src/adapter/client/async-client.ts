@@ -135,11 +135,18 @@ export class AsyncClient {
   }
 }
 
-/** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. */
+/** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. `schedule` can delay that. */
 export function localClient(
   node: Pick<ServedNode, 'id' | 'request' | 'core' | 'subscribe'>,
   { run, limits }: ClusterConfig,
+  schedule = (send: () => void): void => send(),
 ): AsyncClient {
+  // The listener stays if the reply is lost, so it must not share a closure with the message and its value.
+  const createReplyListener =
+    (to: NodeId, requestId: string): Parameters<ServedNode['request']>[1] =>
+    (outcome, answeredBy) => {
+      client.handleReply(to, { type: 'client-reply', requestId, outcome, ...(answeredBy && { answeredBy }) });
+    };
   const client = new AsyncClient({
     // Unique, because a restarted process must not reuse sequence numbers.
     client: `${OWN_CLIENT_PREFIX}${node.id}-${crypto.randomUUID().slice(0, 13)}`,
@@ -152,11 +159,8 @@ export function localClient(
     maxInFlight: limits.waiting,
     maxQueued: limits.waiting,
     send: (to, message) => {
-      // The listener stays if the reply is lost, so it must not refer to the message and its value.
-      const { requestId } = message;
-      node.request(asAnswerableBy(message, node.core.leader === node.id), (outcome, answeredBy) => {
-        client.handleReply(to, { type: 'client-reply', requestId, outcome, ...(answeredBy && { answeredBy }) });
-      });
+      const onReply = createReplyListener(to, message.requestId);
+      schedule(() => node.request(asAnswerableBy(message, node.core.leader === node.id), onReply));
     },
   });
   let knownLeader = node.core.leader;

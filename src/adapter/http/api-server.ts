@@ -18,6 +18,7 @@ import {
   ConnectionLimiter,
   DirectConnections,
   KEEP_ALIVE_MS,
+  LISTEN_BACKLOG,
   type Listeners,
   MIN_COUNTED_BYTES,
   openListeners,
@@ -37,6 +38,7 @@ import {
   tooManyConnections,
 } from './problem.ts';
 import type { ServedNode } from './served-node.ts';
+import { AcceptPriority } from './throttle.ts';
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 
 /**
@@ -98,12 +100,14 @@ export class ApiServer {
     const { node, config } = options;
     const addresses = config.nodes.get(node.id)?.listenAddresses;
     if (addresses === undefined) throw new RangeError(`The configuration has no address for ${node.id}.`);
-    const client = localClient(node, config);
+    const priority = new AcceptPriority();
+    const client = localClient(node, config, (send) => priority.run(send));
     // Requests in progress would wait until their deadline.
     node.onFailure(() => client.close());
     const limiter = new ConnectionLimiter(config.limits.connections);
     let handlePut: DirectHandler = () => false;
     const app = createApp(options, limiter, (request, response) => handlePut(request, response));
+    app.server.on('connection', () => priority.countConnection());
     const routes: string[] = [];
     app.addHook('onRoute', ({ method, url }) => {
       routes.push(...[method].flat().map((one) => `${one} ${url}`));
@@ -132,7 +136,7 @@ export class ApiServer {
     const openApi = JSON.stringify(buildOpenApi(options.version));
     app.get('/openapi.json', (_request, reply) => reply.type('application/json').send(openApi));
     const [first, ...others] = addresses;
-    await app.listen(first);
+    await app.listen({ ...first, backlog: LISTEN_BACKLOG });
     const listeners = await openListeners(app.server, others).catch(async (error: unknown) => {
       await app.close();
       throw error;

@@ -23,6 +23,9 @@ export const socketSettings = { noDelay: true, keepAlive: true, keepAliveInitial
  */
 export const KEEP_ALIVE_MS = 120_000;
 
+/** Connections that wait to be accepted. Beyond the 511 of Node.js, a client would try again only after seconds. */
+export const LISTEN_BACKLOG = 2_048;
+
 export interface Listeners {
   /** Stops listening. Open connections belong to the server and stay open. */
   close(): void;
@@ -43,7 +46,7 @@ export async function openListeners(server: Server, addresses: readonly HostPort
       const listener = createServer({ ...socketSettings, allowHalfOpen: !(server instanceof SecureServer) });
       listener.on('connection', (socket) => server.emit('connection', socket));
       listeners.push(listener);
-      listener.listen(port, host);
+      listener.listen(port, host, LISTEN_BACKLOG);
       await once(listener, 'listening');
     }
   } catch (error) {

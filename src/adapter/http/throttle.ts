@@ -171,6 +171,63 @@ export class ConnectionThrottle {
   }
 }
 
+/** Requests are held after new connections have waited this long, milliseconds. */
+const BACKLOG_MS = 100;
+/** They are held for at most this time and this many connections, so that a flood of connections cannot stop them. */
+const MAX_HOLD_MS = 300;
+export const MAX_HOLD_CONNECTIONS = 256;
+/** Shorter turns accept connections fast enough, milliseconds. */
+const SLOW_TURN_MS = 2;
+
+/**
+ * Node.js accepts only one connection per turn of its event loop (findings/node-accepts-one-connection-per-turn.sh). With many busy
+ * clients, new ones and `/health` would wait for seconds. So while each turn accepts a connection, requests are held now and then.
+ * That makes the turns short.
+ */
+export class AcceptPriority {
+  #isWatching = false;
+  #hasAccepted = false;
+  #held: (() => void)[] | undefined;
+  /** When the backlog began, or when requests were last held or released. */
+  #sinceMs = 0;
+  #connectionsSince = 0;
+
+  /** Call it for each new connection. */
+  countConnection(): void {
+    this.#hasAccepted = true;
+    this.#connectionsSince += 1;
+    if (this.#isWatching) return;
+    this.#isWatching = true;
+    this.#sinceMs = performance.now();
+    setImmediate(() => this.#endTurn(this.#sinceMs));
+  }
+
+  /** Starts a request now, or when the waiting connections are accepted. */
+  run(start: () => void): void {
+    if (this.#held === undefined) start();
+    else this.#held.push(start);
+  }
+
+  #endTurn(startedMs: number): void {
+    const nowMs = performance.now();
+    this.#isWatching = this.#hasAccepted;
+    this.#hasAccepted = false;
+    if (this.#isWatching) setImmediate(() => this.#endTurn(nowMs));
+    const held = this.#held;
+    const elapsedMs = nowMs - this.#sinceMs;
+    const isDue =
+      held === undefined
+        ? elapsedMs >= BACKLOG_MS
+        : elapsedMs >= MAX_HOLD_MS || this.#connectionsSince >= MAX_HOLD_CONNECTIONS;
+    if (this.#isWatching && !isDue) return;
+    const shouldHold = this.#isWatching && held === undefined && nowMs - startedMs >= SLOW_TURN_MS;
+    this.#held = shouldHold ? [] : undefined;
+    this.#sinceMs = nowMs;
+    this.#connectionsSince = 0;
+    for (const start of held ?? []) start();
+  }
+}
+
 /** The HTTP parser of Node.js reads past the stream of its socket, until that gets a `data` listener. */
 export function parseThroughStream(socket: Socket): void {
   const listener = (): void => undefined;

@@ -1,0 +1,36 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { AcceptPriority, MAX_HOLD_CONNECTIONS } from '../../../src/adapter/http/throttle.ts';
+
+let nowMs = 0;
+beforeEach(() => void vi.spyOn(performance, 'now').mockImplementation(() => nowMs));
+afterEach(() => void vi.restoreAllMocks());
+
+/** Lets each turn accept a connection and start a request. Returns how many requests are held after each turn, and after one without a connection. */
+async function countHeld(turnsMs: readonly number[]): Promise<readonly number[]> {
+  const priority = new AcceptPriority();
+  let held = 0;
+  const counts: number[] = [];
+  for (const turnMs of turnsMs) {
+    priority.countConnection();
+    held += 1;
+    priority.run(() => (held -= 1));
+    nowMs += turnMs;
+    await new Promise(setImmediate);
+    counts.push(held);
+  }
+  await new Promise(setImmediate);
+  return [...counts, held];
+}
+
+it('requests wait while connections pile up behind slow turns, and start when all are accepted', async () => {
+  expect(await countHeld([50, 50, 1, 1])).toEqual([0, 0, 1, 2, 0]);
+});
+
+it('requests do not wait while turns are short', async () => {
+  expect(Math.max(...(await countHeld(Array<number>(300).fill(1))))).toBe(0);
+});
+
+it('a flood of connections holds requests only for a limited time and number of connections', async () => {
+  expect(await countHeld([100, 100, 100, 100, 1])).toEqual([0, 1, 2, 0, 0, 0]);
+  expect(Math.max(...(await countHeld([100, ...Array<number>(600).fill(0)])))).toBe(MAX_HOLD_CONNECTIONS - 1);
+});
