@@ -46,6 +46,8 @@ describe('The peer handshake', () => {
     [426, { 'whitewater-protocol': undefined }, 'version'],
     [403, { 'whitewater-cluster': 'theirs' }, 'belongs to cluster'],
     [403, { 'whitewater-cluster-id': 'deadbeef' }, 'different clusters'],
+    [400, { 'whitewater-write-gaps': '1:2,3' }, 'who it is'],
+    [400, { 'whitewater-write-gaps': '1:x' }, 'who it is'],
     [400, { 'whitewater-node': 'c1' }, 'who it is'],
     [400, { 'whitewater-node': '__proto__' }, 'who it is'],
     [400, { 'whitewater-disk': '' }, 'who it is'],
