@@ -38,8 +38,8 @@ export function fromJsonMessage(value: unknown): LinkMessage | undefined {
 
 /**
  * The request that a follower forwards to the leader (thesis 6.2). Undefined if it must refuse: it knows no leader, or the
- * request was already forwarded. So requests never travel in a circle. The follower stores nothing, because the reply names
- * the client.
+ * request was already forwarded. So requests never travel in a circle. The reply names the client, so the follower
+ * need not remember it.
  */
 export function forwardRequest(
   request: ClientRequest,

@@ -135,8 +135,8 @@ export class NodeDriver {
         return this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true, ...timed } : timed;
       },
       refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options),
-      reserveForwarding: (atUs, leader, { requestId, command }) =>
-        this.#forwarded?.reserve(atUs, leader, requestId, this.#estimateForwardedBytes(command)) ?? true,
+      reserveForwarding: (atUs, { requestId, command }) =>
+        this.#forwarded?.reserve(atUs, this.#core.term, requestId, this.#estimateForwardedBytes(command)) ?? 'forward',
       emit: ports.emit,
       send: ports.send,
     });
@@ -191,7 +191,7 @@ export class NodeDriver {
     return this.#proposals.size;
   }
 
-  /** Handles all inputs in one turn, which sends each peer at most one append and makes one disk write. */
+  /** Handles all inputs in one turn, which joins their entries into few appends and one disk write. */
   handle(nowUs: number, inputs: readonly DriverInput[]): void {
     const forCore: Input[] = [];
     for (const input of inputs) {

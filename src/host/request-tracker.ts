@@ -19,8 +19,8 @@ export interface ProposalTrackerPorts {
   readonly commandOf: (nowUs: number, request: ClientRequest) => ClientRequest['command'];
   /** Returns the answer to a command for which this leader has no space. Takes it as it goes into the log. */
   readonly refuseWithoutSpace: (command: LogCommand) => FullOutcome | undefined;
-  /** Returns false if the request must wait, because too much was forwarded to that leader. Left out: there is no limit. */
-  readonly reserveForwarding?: (nowUs: number, leader: NodeId, request: ClientRequest) => boolean;
+  /** Decides whether a request is forwarded now. Left out: always. */
+  readonly reserveForwarding?: (nowUs: number, request: ClientRequest) => ForwardingDecision;
   readonly emit: (nowUs: number, event: HostEvent) => void;
   readonly send: (nowUs: number, to: ActorId, message: LinkMessage) => void;
 }
@@ -85,9 +85,9 @@ export class ProposalTracker {
     const forwarded =
       this.#forwarding && reason === 'not-leader' ? forwardRequest(request, requester.from, leader) : undefined;
     if (leader === undefined || forwarded === undefined) return this.#reply(nowUs, requester, refusalOf(refusal));
-    if (this.#ports.reserveForwarding?.(nowUs, leader, forwarded) === false) {
-      return this.#reply(nowUs, requester, { type: 'busy' });
-    }
+    const decision = this.#ports.reserveForwarding?.(nowUs, forwarded) ?? 'forward';
+    if (decision === 'busy') this.#reply(nowUs, requester, { type: 'busy' });
+    if (decision !== 'forward') return;
     const { requestId } = request;
     this.#ports.emit(nowUs, {
       type: 'request-forwarded',
@@ -154,7 +154,7 @@ export interface PendingProposal extends Requester {
   readonly term: number;
 }
 
-/** The proposals that wait to be applied. Each has an uncommitted entry, so `maxUncommittedEntries` bounds them. */
+/** The proposals that wait to be applied. `maxUncommittedEntries` bounds how many of them are accepted before a commit. */
 export class PendingProposals {
   readonly #byIndex = new TransientMap<number, PendingProposal>();
   /** Indexes by the key of the command: two clients may use the same request id. */
@@ -213,6 +213,11 @@ export function commandKeyOf({ requestId, command }: Pick<ClientRequest, 'reques
 
 /** A forwarded request counts as lost after this many half-lives of the window. */
 const LOST_AFTER_HALF_LIVES = 8;
+/** Smaller requests are forwarded again with each retry, because that costs less than waiting if they were lost. */
+const MAX_REPEATED_BYTES = 4_096;
+
+/** `in-flight`: the answer to an earlier attempt will serve this one. */
+type ForwardingDecision = 'forward' | 'in-flight' | 'busy';
 
 /**
  * Limits the forwarded requests that the leader has not answered. They share a link with the Raft messages of both nodes, which would
@@ -227,23 +232,25 @@ export class ForwardingWindow {
     { readonly requestId: string; readonly bytes: number; readonly sentUs: number }
   >();
   #bytes = 0;
-  #leader: NodeId | undefined;
+  #term = 0;
 
   constructor(halfLifeUs: number) {
     this.#halfLifeUs = halfLifeUs;
   }
 
-  /** Returns true if the request fits. `bytes`: the size of the request or of its reply, whichever is larger. */
-  reserve(nowUs: number, leader: NodeId, requestId: string, bytes: number): boolean {
-    if (leader !== this.#leader) this.#forgetSentBefore(Infinity);
-    this.#leader = leader;
-    this.#remove(requestId);
-    const maxBytes = this.#window.sizeBytes(nowUs, this.#halfLifeUs) - bytes;
-    if (this.#bytes > maxBytes) this.#forgetSentBefore(nowUs - LOST_AFTER_HALF_LIVES * this.#halfLifeUs);
-    if (this.#bytes > maxBytes) return false;
+  /** `bytes`: the size of the request or of its reply, whichever is larger. It need not fit, so that small requests cannot starve large ones. */
+  reserve(nowUs: number, term: number, requestId: string, bytes: number): ForwardingDecision {
+    if (term !== this.#term) this.#forgetSentBefore(Infinity);
+    this.#term = term;
+    const maxBytes = this.#window.sizeBytes(nowUs, this.#halfLifeUs);
+    if (this.#bytes >= maxBytes || this.#inFlight.has(requestId)) {
+      this.#forgetSentBefore(nowUs - LOST_AFTER_HALF_LIVES * this.#halfLifeUs);
+    }
+    if (this.#inFlight.has(requestId)) return bytes > MAX_REPEATED_BYTES ? 'in-flight' : 'forward';
+    if (this.#bytes >= maxBytes) return 'busy';
     this.#inFlight.set(requestId, { requestId, bytes, sentUs: nowUs });
     this.#bytes += bytes;
-    return true;
+    return 'forward';
   }
 
   /** Only applied requests enlarge the window, because refused ones come again. */

@@ -95,8 +95,10 @@ export interface MembershipStatus {
   readonly commitIndex: number;
   /** The term of the entry at `commitIndex`, undefined if unknown. */
   readonly commitTerm: number | undefined;
-  /** How far a peer's log matches, and how long ago it answered. Undefined for a node that is not a peer. */
-  readonly peer: (id: NodeId) => { readonly matchIndex: number; readonly silentUs: number } | undefined;
+  /** How far a peer's log matches, how long ago it answered, and whether it lacks only recent entries. Undefined for a node that is not a peer. */
+  readonly peer: (
+    id: NodeId,
+  ) => { readonly matchIndex: number; readonly silentUs: number; readonly isKeepingUp?: boolean } | undefined;
   readonly timeoutUs: number;
   /** Whether the node refuses changes after which the voters that answer would not be a majority. */
   readonly keepsMajority: boolean;
@@ -119,7 +121,11 @@ export function planMembershipChange(
   if (!rules.hasCommittedInTerm(commitTerm, term)) return 'nothing-committed';
   const isReady = next.voters.every((id) => {
     const learner = configuration.learners.includes(id) ? peer(id) : undefined;
-    return learner === undefined || rules.isCaughtUp(learner.matchIndex, commitIndex, learner.silentUs, timeoutUs);
+    return (
+      learner === undefined ||
+      learner.isKeepingUp ||
+      rules.isCaughtUp(learner.matchIndex, commitIndex, learner.silentUs, timeoutUs)
+    );
   });
   if (!isReady) return 'learner-behind';
   return change.force === true ||

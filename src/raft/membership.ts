@@ -68,9 +68,8 @@ function statusOf(core: RaftCore): MembershipStatus {
     peer: (id) => {
       const peer = core.findPeer(id);
       if (peer === undefined) return undefined;
-      // A peer that lacks only recent entries counts as having all that are committed.
       const isKeepingUp = nowUs - peer.caughtUpToUs < config.electionTimeoutMaxUs;
-      return { matchIndex: isKeepingUp ? commitIndex : peer.matchIndex, silentUs: nowUs - peer.lastContactUs };
+      return { matchIndex: peer.matchIndex, silentUs: nowUs - peer.lastContactUs, isKeepingUp };
     },
     timeoutUs: config.electionTimeoutMaxUs,
     keepsMajority: config.keepsMajority === true,

@@ -10,7 +10,7 @@ export function handleProposal(core: RaftCore, proposalId: number, command: Comm
     core.addEffect({ type: 'proposal-refused', proposalId, reason, leader });
     return;
   }
-  const limit = findReachedLimit(core) ?? findAdaptiveLimit(core, command);
+  const limit = findReachedLimit(core) ?? findAdaptiveLimit(core);
   if (limit !== undefined) {
     core.addEffect({ type: 'proposal-refused', proposalId, reason: 'too-many-pending', leader, limit });
     return;
@@ -37,13 +37,13 @@ export const MIN_UNCOMMITTED_BYTES = 524_288;
 
 /**
  * With `adaptiveWindows`, a leader accepts only what it can commit within a few election timeouts. Further commands would wait beyond the
- * deadlines of their clients, and delay all later ones. The size of the command counts, so that small ones get in between large ones.
+ * deadlines of their clients, and delay all later ones. The size of the command does not count, so that small ones cannot starve large ones.
  */
-function findAdaptiveLimit(core: RaftCore, command: Command): ProposalLimit | undefined {
+function findAdaptiveLimit(core: RaftCore): ProposalLimit | undefined {
   const { config, log, commitIndex, nowUs } = core;
   if (config.adaptiveWindows !== true) return undefined;
   const bytes = log.bytesBetween(commitIndex, log.lastIndex);
   if (bytes < MIN_UNCOMMITTED_BYTES) return undefined;
   const max = MIN_UNCOMMITTED_BYTES + 2 * core.commitWindow.sizeBytes(nowUs, config.electionTimeoutMinUs);
-  return bytes + (config.sizeOf?.(command) ?? 0) > max ? { unit: 'bytes', max } : undefined;
+  return bytes >= max ? { unit: 'bytes', max } : undefined;
 }

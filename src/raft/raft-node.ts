@@ -114,6 +114,11 @@ export class RaftNode {
     return this.core.leader;
   }
 
+  /** When this node last heard from its leader. */
+  get leaderContactUs(): number | undefined {
+    return this.core.leaderContactUs;
+  }
+
   get commitIndex(): number {
     return this.core.commitIndex;
   }

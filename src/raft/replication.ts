@@ -40,7 +40,7 @@ export function requestHeartbeat(core: RaftCore): void {
 }
 
 /**
- * At the end of a leader's turn: sends one append to every peer that lacks entries. The leader waits neither for its own
+ * At the end of a leader's turn: sends an append to every peer that lacks entries, or several with `adaptiveWindows`. The leader waits neither for its own
  * disk nor for earlier answers (thesis 10.2.1), as long as the peer's window has room.
  */
 export function sendAppends(core: RaftCore): void {
@@ -331,13 +331,15 @@ function startSnapshotTransfer(core: RaftCore, peer: Peer): SentSnapshot | undef
   if (snapshot === undefined) return undefined;
   peer.probeFrom(snapshot.index + 1);
   peer.state = 'snapshot';
+  // Before chunks can grow, a single byte measures the latency.
+  const canGrow = Math.min(core.config.snapshotChunkBytes ?? 0, snapshot.data.length) > SNAPSHOT_CHUNK_BYTES;
   peer.sending = {
     snapshot,
     heldBytes: 0,
     inFlight: false,
     sentUs: 0,
     fastestUs: Infinity,
-    chunkBytes: SNAPSHOT_CHUNK_BYTES,
+    chunkBytes: canGrow ? 1 : SNAPSHOT_CHUNK_BYTES,
   };
   emitProgress(core, peer, 'snapshot-needed');
   emitSnapshotProgress(core, peer.id, peer.sending);

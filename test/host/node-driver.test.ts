@@ -457,8 +457,12 @@ it('a follower with adaptive windows forwards only as much as the leader answers
     );
     return forwarded;
   };
-  expect([countForwarded(5, 1), countForwarded(5, 11)]).toEqual([4, 0]);
+  expect([countForwarded(5, 1), countForwarded(5, 11)]).toEqual([5, 0]);
+  sent.length = 0;
+  // A retry waits for the answer to the first attempt.
+  receive(5, 'c1', { ...write(1), command: { client: 'c1', sequence: 1, firstUnanswered: 1, operation } });
+  expect(sent).toEqual([]);
   const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
   receive(5, 'n2', { type: 'client-reply', requestId: 'c1 1', forwardedFor: 'c1', outcome });
-  expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 4]);
+  expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 5]);
 });

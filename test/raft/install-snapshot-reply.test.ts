@@ -67,23 +67,33 @@ describe('§7: a leader that has compacted entries which a follower needs', () =
   });
 
   test('repeats only the first byte of a large chunk', () => {
-    const one = sendingLargeChunks();
-    expect(chunkTo(one.timeOut(), 'n3').data).toHaveLength(1);
-    one.receive('n3', installSnapshotReply(1, [1, 1], { nextOffset: 1 }));
+    const one = sendingLargeChunks().receive('n3', installSnapshotReply(1, [1, 1], { nextOffset: 1 }));
     expect([chunkTo(one, 'n3').offset, chunkTo(one, 'n3').data.length]).toEqual([1, 65_536]);
+    expect([chunkTo(one.timeOut(), 'n3').offset, chunkTo(one, 'n3').data.length]).toEqual([1, 1]);
+  });
+
+  test('keeps its chunks small on a slow link', () => {
+    const one = sendingLargeChunks();
+    for (let count = 0; count < 8; count++) {
+      const { offset, data } = chunkTo(one, 'n3');
+      expect(data.length).toBeLessThanOrEqual(65_536);
+      // 20 ms of latency, and 8 Mbit/s.
+      one.nowUs += 20_000 + data.length;
+      one.receive('n3', installSnapshotReply(1, [1, 1], { offset, nextOffset: offset + data.length }));
+    }
   });
 
   test.each([0, 200_000])(
     'doubles its chunks up to the limit with a round trip of %i µs, and shrinks them when an answer is late',
     (roundTripUs) => {
       const one = sendingLargeChunks();
-      const lengths = [0, 0, 0, (2 / 3) * one.config.electionTimeoutMinUs, 0].map((delayUs) => {
+      const lengths = [0, 0, 0, 0, (2 / 3) * one.config.electionTimeoutMinUs, 0].map((delayUs) => {
         const { offset, data } = chunkTo(one, 'n3');
         one.nowUs += roundTripUs + delayUs;
         one.receive('n3', installSnapshotReply(1, [1, 1], { offset, nextOffset: offset + data.length }));
         return data.length;
       });
-      expect(lengths).toEqual([65_536, 131_072, 262_144, 300_000, 150_000]);
+      expect(lengths).toEqual([1, 65_536, 131_072, 262_144, 300_000, 150_000]);
     },
   );
 

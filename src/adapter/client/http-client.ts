@@ -49,6 +49,12 @@ export interface HttpResponse {
   readonly body: string;
 }
 
+/** `at` is the index of its URL. */
+interface FoundNode {
+  readonly at: number;
+  readonly isReady: boolean;
+}
+
 /** No usable response came. `wasNeverSent`: no node received the request, so it was not executed. */
 export class NoResponseError extends Error {
   override readonly name = 'NoResponseError';
@@ -91,8 +97,10 @@ export class HttpClient {
     let refusal: HttpResponse | undefined;
     // Without a leader, each further node would let the request wait until its deadline again.
     let needsReadyNode = false;
+    let shouldProbe = prefersReadyNode && urls.length > 1;
     while (untried.length > 0) {
-      const found = prefersReadyNode && urls.length > 1 ? await this.#findNode(untried) : undefined;
+      const found: FoundNode | undefined = shouldProbe ? await this.#findNode(untried) : undefined;
+      shouldProbe = found !== undefined;
       if (needsReadyNode && found?.isReady !== true) break;
       const at = found?.at ?? untried[0] ?? 0;
       untried = untried.filter((other) => other !== at);
@@ -119,7 +127,7 @@ export class HttpClient {
    * Asks the URLs with these indexes for `/ready`, in order, without waiting long for any of them. Returns the first node that knows a
    * leader, or else the first that responds.
    */
-  async #findNode(indexes: readonly number[]): Promise<{ readonly at: number; readonly isReady: boolean } | undefined> {
+  async #findNode(indexes: readonly number[]): Promise<FoundNode | undefined> {
     const probes: Promise<void>[] = [];
     const responding = new Set<number>();
     let readyAt: number | undefined;

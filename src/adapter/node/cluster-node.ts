@@ -169,7 +169,7 @@ export class ClusterNode {
         const { configuration } = this.core;
         return membersOf(configuration).includes(member) && configuration.disks?.[member] === memberDisk;
       },
-      leader: () => this.core.leader,
+      leader: () => this.#leader,
       onPeersChanged: () => this.#admission.review(),
       onAdmission: (peer, admission) => {
         this.#admission.onAdmission(peer, admission);
@@ -331,6 +331,13 @@ export class ClusterNode {
     return cancel;
   }
 
+  /** The core of a learner keeps a silent leader, because it starts no election. */
+  get #leader(): NodeId | undefined {
+    const { leader, role, configuration, leaderContactUs = 0 } = this.core;
+    const isSilent = this.nowUs() - leaderContactUs > this.config.electionTimeoutMs.max * 1_000;
+    return role === 'follower' && isSilent && !configuration.voters.includes(this.id) ? undefined : leader;
+  }
+
   get #removal(): string | undefined {
     const { id } = this;
     const { removedAt, leader, configuration, configurationIndex, commitIndex } = this.core;
@@ -368,6 +375,7 @@ export class ClusterNode {
       removed: this.#removal,
       startedMs,
       ...statusOf(this.#eventLoop.driver, links),
+      leader: this.#leader,
       ...(this.isStopped && { role: 'follower', leader: undefined }),
       quotaBytes: this.config.quotaBytes,
       freeDiskBytes: this.#space.freeBytes,

@@ -63,6 +63,7 @@ export interface NodeStatus {
 /** Adds to the reason why a request has failed what the node knows about the cause. */
 export function explainFailure({ id, configuration, peers, waiting }: NodeStatus, reason: string): string {
   // Before the cluster exists, the node knows better what is missing.
+  // It has accepted no request then, so none has an unknown outcome.
   if (waiting !== undefined) return waiting;
   const isConnected = (node: NodeId): boolean => peers.some((peer) => peer.id === node && peer.connected);
   const absent = membersOf(configuration).filter((node) => node !== id && !isConnected(node));

@@ -256,6 +256,7 @@ async function createCluster(folder: string, draft: string, created: NewCluster)
     await writeDisk(join(draft, node), created);
     if (cluster === LOCAL_CLUSTER) await ClusterFolder.write(draft, node);
     await syncTree(draft);
+    if (!(await isNewFolder(folder))) throw new Error(`The folder ${folder} is no longer empty.`);
     if (dirname(draft) === folder) moveIntoParent(draft, node);
     else await rename(draft, folder);
     await syncFolder(dirname(draft));

@@ -33,8 +33,8 @@ import { closeSocket, type ConnectionEnds, PeerConnection, PING_MS } from './pee
 import { type LinkStatus, PeerLink } from './peer-link.ts';
 import { RefusalLog } from './refusal-log.ts';
 
-/** Without a leader, a member keeps its connection this long if another machine has its name, milliseconds. */
-const MIN_TURN_MS = 2_000;
+/** After this time without a leader, two machines with one name get the connection alternately, each for as long, milliseconds. */
+const ALTERNATION_MS = 2_000;
 
 export interface TransportOptions {
   readonly id: NodeId;
@@ -115,6 +115,8 @@ export class Transport {
   readonly #loggedFailures = new Map<NodeId, Map<string, string>>();
   readonly #loggedObjections = new Map<NodeId, string>();
   #isClosed = false;
+  /** When this node last knew a leader, or started. */
+  #leaderKnownMs = performance.now();
 
   constructor(options: TransportOptions) {
     this.#options = options;
@@ -129,6 +131,7 @@ export class Transport {
   /** Starts to dial peers and to ping connections. */
   start(): void {
     this.#pingTimer = setInterval(() => {
+      if (this.#options.leader() !== undefined) this.#leaderKnownMs = performance.now();
       this.#pingPeers();
       this.#dialPeers();
     }, PING_MS);
@@ -385,16 +388,16 @@ export class Transport {
 
   /**
    * Returns true if a machine with that name and another disk keeps its connection. The two would push each other out without end.
-   * A node without a leader may have missed the replacement, so it gives the other machine a turn after some time.
+   * A node without a leader may have missed the replacement, so it tries both machines.
    */
   #isReplaced({ id, disk }: PeerIdentity): boolean {
     const connection = this.#links.get(id)?.connection;
     if (connection === undefined || connection.ends.peer.disk === disk) return false;
     const leader = this.#options.leader();
-    if (leader === id) return true;
-    return (
-      this.#options.isMember(id, connection.ends.peer.disk) && (leader !== undefined || connection.ageMs < MIN_TURN_MS)
-    );
+    if (leader === undefined && performance.now() - this.#leaderKnownMs > ALTERNATION_MS) {
+      return connection.ageMs < ALTERNATION_MS;
+    }
+    return leader === id || this.#options.isMember(id, connection.ends.peer.disk);
   }
 
   #connect(socket: WebSocket, ends: ConnectionEnds): void {

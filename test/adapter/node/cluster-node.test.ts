@@ -201,6 +201,11 @@ describe('Three nodes', () => {
     });
     expect(await leader.changeMembership(change)).toEqual({ type: 'accepted' });
     await eventually('it holds what the others hold', () => (fourth.store.get('x') === 'y' ? true : undefined));
+    expect(fourth.status().leader).toBe(leader.id);
+    // A learner starts no election, but reports no leader if it hears none.
+    const clock = vi.spyOn(fourth, 'nowUs').mockReturnValue(fourth.nowUs() + 2_000 * patient.electionTimeoutMs.max);
+    expect(fourth.status().leader).toBeUndefined();
+    clock.mockRestore();
     await eventually('it is promoted', async () => {
       const result = await leader.changeMembership({ type: 'promote', node: 'n4' });
       return result.type === 'accepted' ? true : undefined;

@@ -78,17 +78,23 @@ describe('Two nodes', () => {
     expect(n1.transport.status()).toMatchObject([{ id: 'n2', addresses: [n2.address] }]);
   });
 
-  it('stay connected if the machine that one of them has replaced runs again', async () => {
-    const [n1, n2] = [await start('n1'), await start('n2')];
-    dial(n2, n1);
-    await waitForConnection(n1, n2);
-    const old = await start('n2', { self: () => identityOf('n2', { disk: 'old disk', incarnation: 2 }) });
-    dial(old, n1);
-    const line = await eventually('the old machine has an answer', () => old.logged[0]);
-    expect(line).toContain('Two machines run as n2');
-    send(n1, createMessage('n1', 'n2', 1));
-    expect(await waitForMessages(n2, 1)).toHaveLength(1);
-  });
+  it.each<[string, Partial<TransportOptions>]>([
+    ['the member', {}],
+    ['the leader', { isMember: () => false, leader: () => 'n2' }],
+  ])(
+    'stay connected if one knows the other as %s, and the machine that it has replaced runs again',
+    async (_role, options) => {
+      const [n1, n2] = [await start('n1', options), await start('n2')];
+      dial(n2, n1);
+      await waitForConnection(n1, n2);
+      const old = await start('n2', { self: () => identityOf('n2', { disk: 'old disk', incarnation: 2 }) });
+      dial(old, n1);
+      const line = await eventually('the old machine has an answer', () => old.logged[0]);
+      expect(line).toContain('Two machines run as n2');
+      send(n1, createMessage('n1', 'n2', 1));
+      expect(await waitForMessages(n2, 1)).toHaveLength(1);
+    },
+  );
 
   it('connect to the new machine if one has missed its replacement, and knows no leader', async () => {
     const [n1, old] = [await start('n1', { leader: () => undefined }), await start('n2')];
