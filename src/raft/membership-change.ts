@@ -123,7 +123,7 @@ export function planMembershipChange(
     const learner = configuration.learners.includes(id) ? peer(id) : undefined;
     return (
       learner === undefined ||
-      learner.isKeepingUp ||
+      learner.isKeepingUp === true ||
       rules.isCaughtUp(learner.matchIndex, commitIndex, learner.silentUs, timeoutUs)
     );
   });

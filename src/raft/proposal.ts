@@ -33,7 +33,7 @@ function findReachedLimit(core: RaftCore): ProposalLimit | undefined {
 }
 
 /** With `adaptiveWindows`, a leader accepts at least this many uncommitted bytes. */
-export const MIN_UNCOMMITTED_BYTES = 524_288;
+const MIN_UNCOMMITTED_BYTES = 524_288;
 
 /**
  * With `adaptiveWindows`, a leader accepts only what it can commit within a few election timeouts. Further commands would wait beyond the

@@ -171,7 +171,8 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   maxInflightMessages: 'Appends in flight to one follower.',
   maxInflightBytes: 'Bytes in flight to one follower. On a slow link there are fewer.',
   maxUncommittedEntries: 'Uncommitted entries. Beyond that the leader refuses writes.',
-  maxUncommittedBytes: 'Bytes of uncommitted entries. Beyond that the leader refuses writes, and earlier if it commits slowly.',
+  maxUncommittedBytes:
+    'Bytes of uncommitted entries. Beyond that the leader refuses writes, and earlier if it commits slowly.',
   quotaBytes:
     'Bytes in the store. Beyond that the leader refuses writes; reads and deletes still work. Default and maximum: about a third of the heap of the leader.',
   snapshot: 'When a node takes a snapshot, and how many entries it keeps before it.',

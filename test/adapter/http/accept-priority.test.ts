@@ -9,11 +9,12 @@ afterEach(() => void vi.restoreAllMocks());
 async function countHeld(turnsMs: readonly number[]): Promise<readonly number[]> {
   const priority = new AcceptPriority();
   let held = 0;
+  const start = (): void => void (held -= 1);
   const counts: number[] = [];
   for (const turnMs of turnsMs) {
     priority.countConnection();
     held += 1;
-    priority.run(() => (held -= 1));
+    priority.run(start);
     nowMs += turnMs;
     await new Promise(setImmediate);
     counts.push(held);
