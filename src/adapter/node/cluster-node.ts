@@ -57,6 +57,9 @@ const HUNG_DISK_MS = 3_000;
 /** After a slow snapshot it tries that again only after this time, because the other disks may be just as slow. */
 const SLOW_SNAPSHOT_RETRY_MS = 60_000;
 
+/** A node warns after this many slow writes in succession. */
+const MAX_SLOW_WRITES = 5;
+
 /** The name of this node's own clients in its events. */
 const LOCAL_CLIENT: ActorId = 'c1';
 
@@ -124,6 +127,7 @@ export class ClusterNode {
   #handoverDueMs = Infinity;
   /** The end of the log at the last check of that. */
   #checkedIndex = 0;
+  #slowWrites = 0;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
   #isClosed = false;
@@ -510,7 +514,18 @@ export class ClusterNode {
     this.#space.countWrite(countEntryCharacters(write.entries));
     const missingMs = startedMs + (this.faults?.drawWriteMs() ?? 0) - performance.now();
     if (missingMs > 0) await delay(missingMs);
-    this.#counter.countWrite(write.entries.length, performance.now() - startedMs);
+    const durationMs = performance.now() - startedMs;
+    this.#counter.countWrite(write.entries.length, durationMs);
+    this.#warnOfSlowWrites(durationMs);
+  }
+
+  /** A leader works with a slow disk, but an election needs two writes in succession within one election timeout. */
+  #warnOfSlowWrites(durationMs: number): void {
+    const limitMs = this.config.electionTimeoutMs.min / 2;
+    this.#slowWrites = durationMs > limitMs ? this.#slowWrites + 1 : 0;
+    if (this.#slowWrites !== MAX_SLOW_WRITES) return;
+    const problem = `The last ${MAX_SLOW_WRITES} writes to the disk of ${this.id} each took more than ${limitMs} ms`;
+    this.#logger.warn({}, `${problem}, so elections can fail. Use a faster disk, or raise electionTimeoutMs.`);
   }
 
   #emit(atUs: number, event: EventBody): void {

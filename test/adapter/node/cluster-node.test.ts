@@ -10,6 +10,7 @@ import { StorageError } from '../../../src/host/ports.ts';
 import type { ClientReply, ClientRequest } from '../../../src/kv/client-message.ts';
 import type { TimelineEvent } from '../../../src/timeline/event.ts';
 import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { type NodeLogger, silentLogger } from '../../../src/adapter/node/node-status.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ListeningNodes } from './listening-nodes.ts';
 
@@ -215,6 +216,23 @@ describe('Three nodes', () => {
 });
 
 describe('A single node', () => {
+  it('warns if its disk is too slow for its election timeout', async () => {
+    const warn = vi.fn<NodeLogger['warn']>();
+    const timing = { electionTimeoutMs: { min: 20, max: 40 }, heartbeatMs: 5, disk: { meanMs: 15, spreadMs: 0 } };
+    cluster = new ListeningNodes(['n1'], {
+      config: { ...patient, ...timing },
+      faults: true,
+      logger: { ...silentLogger, warn },
+    });
+    await cluster.startAll();
+    const leader = await eventually('it leads', () => cluster.findLeader());
+    for (const key of 'abcde') await request(leader, write(key, 'v'));
+    expect(warn).toHaveBeenCalledWith(
+      {},
+      expect.stringContaining('writes to the disk of n1 each took more than 10 ms'),
+    );
+  });
+
   it('dials a known node before it creates its cluster, and then only when that is a member', async () => {
     const server = createServer((_request, response) => response.writeHead(404).end());
     let dialled = 0;
