@@ -213,6 +213,11 @@ export class NodeDriver {
     for (const { to, message } of this.#held.takeUpTo(write.sequence)) this.#ports.send(nowUs, to, message);
   }
 
+  /** The connection to the peer has ended or was replaced, so messages on it may be lost. */
+  handleLostConnection(peer: NodeId): void {
+    if (peer === this.#core.leader) this.#forwarded?.clear();
+  }
+
   /** Stops the node after a disk error. Nothing is retried or repaired (fail-stop). */
   fail(nowUs: number, error: unknown): void {
     this.#writing = undefined;

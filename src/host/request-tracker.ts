@@ -211,8 +211,8 @@ export function commandKeyOf({ requestId, command }: Pick<ClientRequest, 'reques
   return `${command.sequence} ${command.session ?? ''} ${command.client}`;
 }
 
-/** A forwarded request counts as lost after this many half-lives of the window. */
-const LOST_AFTER_HALF_LIVES = 8;
+/** A forwarded request counts as lost after this time, which leaves its client time for a retry. */
+const LOST_AFTER_US = 2_500_000;
 /** Smaller requests are forwarded again with each retry, because that costs less than waiting if they were lost. */
 const MAX_REPEATED_BYTES = 4_096;
 
@@ -240,11 +240,11 @@ export class ForwardingWindow {
 
   /** `bytes`: the size of the request or of its reply, whichever is larger. It need not fit, so that small requests cannot starve large ones. */
   reserve(nowUs: number, term: number, requestId: string, bytes: number): ForwardingDecision {
-    if (term !== this.#term) this.#forgetSentBefore(Infinity);
+    if (term !== this.#term) this.clear();
     this.#term = term;
     const maxBytes = this.#window.sizeBytes(nowUs, this.#halfLifeUs);
     if (this.#bytes >= maxBytes || this.#inFlight.has(requestId)) {
-      this.#forgetSentBefore(nowUs - LOST_AFTER_HALF_LIVES * this.#halfLifeUs);
+      this.#forgetSentBefore(nowUs - LOST_AFTER_US);
     }
     if (this.#inFlight.has(requestId)) return bytes > MAX_REPEATED_BYTES ? 'in-flight' : 'forward';
     if (this.#bytes >= maxBytes) return 'busy';
@@ -257,6 +257,10 @@ export class ForwardingWindow {
   release(nowUs: number, { requestId, outcome }: ClientReply): void {
     const bytes = this.#remove(requestId);
     if (outcome.type === 'applied') this.#window.acknowledge(bytes, nowUs, this.#halfLifeUs);
+  }
+
+  clear(): void {
+    this.#forgetSentBefore(Infinity);
   }
 
   #forgetSentBefore(untilUs: number): void {

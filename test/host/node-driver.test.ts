@@ -465,4 +465,8 @@ it('a follower with adaptive windows forwards only as much as the leader answers
   const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
   receive(5, 'n2', { type: 'client-reply', requestId: 'c1 1', forwardedFor: 'c1', outcome });
   expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 5]);
+  driver.handleLostConnection('n3');
+  expect(countForwarded(60_000_000, 41)).toBe(0);
+  driver.handleLostConnection('n2');
+  expect(countForwarded(60_000_000, 31)).toBe(5);
 });

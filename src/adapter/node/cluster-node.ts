@@ -174,7 +174,10 @@ export class ClusterNode {
         return membersOf(configuration).includes(member) && configuration.disks?.[member] === memberDisk;
       },
       leader: () => this.#leader,
-      onPeersChanged: () => this.#admission.review(),
+      onConnectionChanged: (peer) => {
+        this.#eventLoop.driver.handleLostConnection(peer);
+        this.#admission.review();
+      },
       onAdmission: (peer, admission) => {
         this.#admission.onAdmission(peer, admission);
         this.transport.reviewPeers();

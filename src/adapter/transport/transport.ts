@@ -68,7 +68,7 @@ export interface TransportOptions {
   /** A peer takes this node into its cluster. */
   readonly onAdmission: (peer: PeerIdentity, admission: Admission) => void;
   /** A peer has connected or disconnected. */
-  readonly onPeersChanged: () => void;
+  readonly onConnectionChanged: (peer: NodeId) => void;
   readonly onLastWrite: (peer: PeerIdentity, lastWrite: number) => void;
   /** Receives the messages for this node, with the disk of the sender. */
   readonly onMessage: (envelope: NodeEnvelope, disk: DiskId | undefined) => void;
@@ -432,7 +432,7 @@ export class Transport {
     link.sendFrame(encodeFrame(this.#addressBook()));
     if (peer.addresses !== undefined) this.setAddresses(peer.id, peer.addresses);
     link.flush();
-    this.#options.onPeersChanged();
+    this.#options.onConnectionChanged(peer.id);
   }
 
   #disconnect(link: PeerLink, connection: PeerConnection, problem: string | undefined): void {
@@ -444,7 +444,7 @@ export class Transport {
     logger.info({ peer: link.id }, `${id} lost its connection to ${link.id}${reason}.`);
     link.dialer.resume(connection.ageMs);
     this.#dialPeers();
-    this.#options.onPeersChanged();
+    this.#options.onConnectionChanged(link.id);
   }
 
   #handleFrame(peer: NodeId, frame: Frame): void {

@@ -44,7 +44,7 @@ export async function listen(id: NodeId, options: Partial<TransportOptions> = {}
     isMember: () => true,
     leader: () => 'n1',
     onAdmission: () => undefined,
-    onPeersChanged: () => undefined,
+    onConnectionChanged: () => undefined,
     onLastWrite: () => undefined,
     onMessage: (envelope) => received.push(envelope),
     ...options,
