@@ -19,6 +19,8 @@ export interface ProposalTrackerPorts {
   readonly commandOf: (nowUs: number, request: ClientRequest) => ClientRequest['command'];
   /** Returns the answer to a command for which this leader has no space. Takes it as it goes into the log. */
   readonly refuseWithoutSpace: (command: LogCommand) => FullOutcome | undefined;
+  /** Returns false if a request of the leader's own clients has to wait. Left out: none has to. */
+  readonly reserveLocally?: (nowUs: number, request: ClientRequest) => boolean;
   /** Decides whether a request is forwarded now. Left out: always. */
   readonly reserveForwarding?: (nowUs: number, request: ClientRequest) => ForwardingDecision;
   readonly emit: (nowUs: number, event: HostEvent) => void;
@@ -64,6 +66,10 @@ export class ProposalTracker {
     const full = this.#ports.refuseWithoutSpace(proposed);
     if (full !== undefined) {
       this.#reply(nowUs, requester, full);
+      return undefined;
+    }
+    if (forwardedFor === undefined && this.#ports.reserveLocally?.(nowUs, request) === false) {
+      this.#reply(nowUs, requester, { type: 'busy' });
       return undefined;
     }
     this.#count += 1;
@@ -213,17 +219,20 @@ export function commandKeyOf({ requestId, command }: Pick<ClientRequest, 'reques
 
 /** A forwarded request counts as lost after this time, which leaves its client time for a retry. */
 const LOST_AFTER_US = 2_500_000;
-/** Smaller requests are forwarded again with each retry, because that costs less than waiting if they were lost. */
-const MAX_REPEATED_BYTES = 4_096;
+/**
+ * Requests up to this size have their own window, so that neither kind starves the other. They are forwarded again with each retry,
+ * because that costs less than waiting if they were lost.
+ */
+export const MAX_SMALL_REQUEST_BYTES = 4_096;
 
 /** `in-flight`: the answer to an earlier attempt will serve this one. */
 type ForwardingDecision = 'forward' | 'in-flight' | 'busy';
 
 /**
- * Limits the forwarded requests that the leader has not answered. They share a link with the Raft messages of both nodes, which would
- * otherwise wait behind them, as would their own retries.
+ * Limits the requests of a node's clients that the leader has not answered. Forwarded ones share a link with the Raft messages of both
+ * nodes, which would otherwise wait behind them, as would their own retries.
  */
-export class ForwardingWindow {
+export class RequestWindow {
   readonly #halfLifeUs: number;
   readonly #window = new AdaptiveWindow();
   /** By request id, the oldest first. */
@@ -246,7 +255,7 @@ export class ForwardingWindow {
     if (this.#bytes >= maxBytes || this.#inFlight.has(requestId)) {
       this.#forgetSentBefore(nowUs - LOST_AFTER_US);
     }
-    if (this.#inFlight.has(requestId)) return bytes > MAX_REPEATED_BYTES ? 'in-flight' : 'forward';
+    if (this.#inFlight.has(requestId)) return bytes > MAX_SMALL_REQUEST_BYTES ? 'in-flight' : 'forward';
     if (this.#bytes >= maxBytes) return 'busy';
     this.#inFlight.set(requestId, { requestId, bytes, sentUs: nowUs });
     this.#bytes += bytes;
@@ -255,6 +264,7 @@ export class ForwardingWindow {
 
   /** Only applied requests enlarge the window, because refused ones come again. */
   release(nowUs: number, { requestId, outcome }: ClientReply): void {
+    if (this.#bytes === 0) return;
     const bytes = this.#remove(requestId);
     if (outcome.type === 'applied') this.#window.acknowledge(bytes, nowUs, this.#halfLifeUs);
   }

@@ -462,6 +462,9 @@ it('a follower with adaptive windows forwards only as much as the leader answers
   // A retry waits for the answer to the first attempt.
   receive(5, 'c1', { ...write(1), command: { client: 'c1', sequence: 1, firstUnanswered: 1, operation } });
   expect(sent).toEqual([]);
+  // Small requests have their own window.
+  receive(5, 'c1', write(99));
+  expect(sent).toMatchObject([{ to: 'n2' }]);
   const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
   receive(5, 'n2', { type: 'client-reply', requestId: 'c1 1', forwardedFor: 'c1', outcome });
   expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 5]);
@@ -469,4 +472,35 @@ it('a follower with adaptive windows forwards only as much as the leader answers
   expect(countForwarded(60_000_000, 41)).toBe(0);
   driver.handleLostConnection('n2');
   expect(countForwarded(60_000_000, 31)).toBe(5);
+});
+
+it('a leader with adaptive windows leaves room for forwarded and small requests while its own clients write large values', () => {
+  const raft = {
+    ...raftConfigOf('n1', { ...defaultRunConfig, nodes: 3, maxUncommittedBytes: 9_000_000 }),
+    adaptiveWindows: true,
+  };
+  const { driver } = createDriver({ raft, forwarding: true });
+  elect(driver);
+  const operation = { type: 'set', key: 'x', value: 'v'.repeat(60_000) } as const;
+  const large = (sequence: number): ClientRequest => ({
+    ...write(sequence),
+    command: { client: 'c1', sequence, firstUnanswered: 1, operation },
+  });
+  const countAccepted = (from: ActorId, messages: readonly ClientRequest[]): number => {
+    const before = driver.core.lastIndex;
+    for (const message of messages) driver.handle(5, [{ type: 'received', from, message }]);
+    driver.written(5);
+    driver.written(5);
+    return driver.core.lastIndex - before;
+  };
+  const manyFrom = (first: number): readonly ClientRequest[] =>
+    Array.from({ length: 30 }, (_, at) => large(first + at));
+  expect(countAccepted('c1', manyFrom(1))).toBe(5);
+  expect(countAccepted('c1', [write(31)])).toBe(1);
+  expect(countAccepted('n2', [{ ...large(32), forwardedFor: 'c1' }])).toBe(1);
+  const place = { matchIndex: driver.core.lastIndex, prevLogIndex: 0, conflictIndex: 0, conflictTerm: undefined };
+  driver.handle(5, [
+    { type: 'received', from: 'n2', message: { type: 'append-entries-reply', term: 1, success: true, ...place } },
+  ]);
+  expect(countAccepted('c1', manyFrom(33))).toBe(10);
 });

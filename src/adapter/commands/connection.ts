@@ -94,8 +94,12 @@ export interface Access {
 }
 
 /** Throws a CommandError if a URL or a credential is invalid. */
-export async function connect(flags: ConnectionFlags, urls = parseUrls(flags)): Promise<HttpClient> {
-  return new HttpClient({ ...(await readAccess(flags, urls)), prefersReadyNode: true });
+export async function connect(
+  flags: ConnectionFlags,
+  urls = parseUrls(flags),
+  timeoutMs?: number,
+): Promise<HttpClient> {
+  return new HttpClient({ ...(await readAccess(flags, urls)), prefersReadyNode: true, timeoutMs });
 }
 
 /** Throws a CommandError if a URL or a credential is invalid. */
@@ -140,8 +144,9 @@ export async function withMember<Result>(
   flags: ConnectionFlags,
   member: Pick<Member, 'addresses'>,
   run: (client: HttpClient) => Promise<Result>,
+  timeoutMs?: number,
 ): Promise<Result> {
-  const client = await connect(flags, memberUrls(flags, member));
+  const client = await connect(flags, memberUrls(flags, member), timeoutMs);
   return run(client).finally(() => client.close());
 }
 

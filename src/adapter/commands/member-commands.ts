@@ -235,9 +235,12 @@ function findProblems(states: readonly (NodeState | undefined)[]): ReadonlyMap<N
   return problems;
 }
 
+/** A frozen member must not delay the status of the others for long. */
+const STATUS_TIMEOUT_MS = 3_000;
+
 /** Returns undefined if the member is unreachable. */
 async function fetchMemberStatus(flags: ConnectionFlags, member: Member): Promise<NodeState | undefined> {
-  return undefinedIfFailed(withMember(flags, member, fetchStatus));
+  return undefinedIfFailed(withMember(flags, member, fetchStatus, STATUS_TIMEOUT_MS));
 }
 
 /** A node to add to the cluster. */

@@ -203,7 +203,7 @@ export class RaftStore {
 
   /** The leader that this node knows. Undefined once the store is closed or has stopped itself. */
   get leader(): string | undefined {
-    return this.#end === undefined ? this.#server.node.core.leader : undefined;
+    return this.#end === undefined ? this.#server.node.leader : undefined;
   }
 
   /** Resolves to undefined if the key is absent. `mode` is the consistency of this read. Default: `follower`. */

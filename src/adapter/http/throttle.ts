@@ -178,6 +178,8 @@ const MAX_HOLD_MS = 300;
 export const MAX_HOLD_CONNECTIONS = 256;
 /** Shorter turns accept connections fast enough, milliseconds. */
 const SLOW_TURN_MS = 2;
+/** If fewer requests started per turn, something else makes the turns slow, such as the TLS handshakes of strangers. */
+export const MIN_TURN_REQUESTS = 16;
 
 /**
  * Node.js accepts only one connection per turn of its event loop (findings/node-accepts-one-connection-per-turn.sh). With many busy
@@ -191,12 +193,14 @@ export class AcceptPriority {
   /** When the backlog began, or when requests were last held or released. */
   #sinceMs = 0;
   #connectionsSince = 0;
+  #requestsSince = 0;
 
   /** Call it for each new connection. */
   countConnection(): void {
     this.#hasAccepted = true;
     this.#connectionsSince += 1;
     if (this.#isWatching) return;
+    this.#requestsSince = 0;
     this.#isWatching = true;
     this.#sinceMs = performance.now();
     setImmediate(() => this.#endTurn(this.#sinceMs));
@@ -204,6 +208,7 @@ export class AcceptPriority {
 
   /** Starts a request now, or when the waiting connections are accepted. */
   run(start: () => void): void {
+    this.#requestsSince += 1;
     if (this.#held === undefined) start();
     else this.#held.push(start);
   }
@@ -220,10 +225,13 @@ export class AcceptPriority {
         ? elapsedMs >= BACKLOG_MS
         : elapsedMs >= MAX_HOLD_MS || this.#connectionsSince >= MAX_HOLD_CONNECTIONS;
     if (this.#isWatching && !isDue) return;
-    const shouldHold = this.#isWatching && held === undefined && nowMs - startedMs >= SLOW_TURN_MS;
+    const isBusy =
+      nowMs - startedMs >= SLOW_TURN_MS && this.#requestsSince >= MIN_TURN_REQUESTS * this.#connectionsSince;
+    const shouldHold = this.#isWatching && held === undefined && isBusy;
     this.#held = shouldHold ? [] : undefined;
     this.#sinceMs = nowMs;
     this.#connectionsSince = 0;
+    this.#requestsSince = 0;
     for (const start of held ?? []) start();
   }
 }

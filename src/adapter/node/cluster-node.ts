@@ -173,7 +173,7 @@ export class ClusterNode {
         const { configuration } = this.core;
         return membersOf(configuration).includes(member) && configuration.disks?.[member] === memberDisk;
       },
-      leader: () => this.#leader,
+      leader: () => this.leader,
       onConnectionChanged: (peer) => {
         this.#eventLoop.driver.handleLostConnection(peer);
         this.#admission.review();
@@ -338,8 +338,8 @@ export class ClusterNode {
     return cancel;
   }
 
-  /** The core of a learner keeps a silent leader, because it starts no election. */
-  get #leader(): NodeId | undefined {
+  /** The leader that this node hears. The core of a learner keeps a silent leader, because it starts no election. */
+  get leader(): NodeId | undefined {
     const { leader, role, configuration, leaderContactUs = 0 } = this.core;
     const isSilent = this.nowUs() - leaderContactUs > this.config.electionTimeoutMs.max * 1_000;
     return role === 'follower' && isSilent && !configuration.voters.includes(this.id) ? undefined : leader;
@@ -382,7 +382,7 @@ export class ClusterNode {
       removed: this.#removal,
       startedMs,
       ...statusOf(this.#eventLoop.driver, links),
-      leader: this.#leader,
+      leader: this.leader,
       ...(this.isStopped && { role: 'follower', leader: undefined }),
       quotaBytes: this.config.quotaBytes,
       freeDiskBytes: this.#space.freeBytes,

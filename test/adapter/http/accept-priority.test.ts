@@ -1,23 +1,23 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { AcceptPriority, MAX_HOLD_CONNECTIONS } from '../../../src/adapter/http/throttle.ts';
+import { AcceptPriority, MAX_HOLD_CONNECTIONS, MIN_TURN_REQUESTS } from '../../../src/adapter/http/throttle.ts';
 
 let nowMs = 0;
 beforeEach(() => void vi.spyOn(performance, 'now').mockImplementation(() => nowMs));
 afterEach(() => void vi.restoreAllMocks());
 
-/** Lets each turn accept a connection and start a request. Returns how many requests are held after each turn, and after one without a connection. */
-async function countHeld(turnsMs: readonly number[]): Promise<readonly number[]> {
+/** Lets each turn accept a connection and start requests. Returns the number of turns whose requests are held, after each turn and after one without a connection. */
+async function countHeld(turnsMs: readonly number[], requests = MIN_TURN_REQUESTS): Promise<readonly number[]> {
   const priority = new AcceptPriority();
   let held = 0;
   const start = (): void => void (held -= 1);
   const counts: number[] = [];
   for (const turnMs of turnsMs) {
     priority.countConnection();
-    held += 1;
-    priority.run(start);
+    held += requests;
+    for (let count = 0; count < requests; count++) priority.run(start);
     nowMs += turnMs;
     await new Promise(setImmediate);
-    counts.push(held);
+    counts.push(held / requests);
   }
   await new Promise(setImmediate);
   return [...counts, held];
@@ -29,6 +29,10 @@ it('requests wait while connections pile up behind slow turns, and start when al
 
 it('requests do not wait while turns are short', async () => {
   expect(Math.max(...(await countHeld(Array<number>(300).fill(1))))).toBe(0);
+});
+
+it('requests do not wait if they are too few to make the turns slow', async () => {
+  expect(await countHeld([50, 50, 1, 1], 2)).toEqual([0, 0, 0, 0, 0]);
 });
 
 it('a flood of connections holds requests only for a limited time and number of connections', async () => {
