@@ -14,6 +14,7 @@ import {
   isMissingFile,
   isPresent,
   isSystemError,
+  lockFolder,
   makeFolder,
   syncFile,
   syncFolder,
@@ -249,10 +250,12 @@ async function createCluster(folder: string, draft: string, created: NewCluster)
   const { cluster, node } = created.identity;
   const holder = await findLockHolder(join(draft, node, DATABASE, 'LOCK'));
   if (holder !== undefined) throw new Error(describeLockHolder(draft, holder));
-  // The leftovers of an interrupted command.
-  await rm(draft, { recursive: true, force: true });
   await makeFolder(draft);
+  const unlock = await lockFolder(draft);
+  if (unlock === undefined) throw new Error(`Another command is writing to ${folder}.`);
   try {
+    // The leftovers of an interrupted command.
+    for (const name of await readdir(draft)) await rm(join(draft, name), { recursive: true, force: true });
     await writeDisk(join(draft, node), created);
     if (cluster === LOCAL_CLUSTER) await ClusterFolder.write(draft, node);
     await syncTree(draft);
@@ -263,6 +266,8 @@ async function createCluster(folder: string, draft: string, created: NewCluster)
   } catch (error) {
     await rm(draft, { recursive: true, force: true });
     throw error;
+  } finally {
+    unlock();
   }
 }
 

@@ -72,6 +72,8 @@ export class SupervisedProcess implements Supervision {
   private constructor(onStop: () => void) {
     process.on('message', (value) => this.#receive(value, onStop));
     process.on('disconnect', onStop);
+    // The supervisor can end while this program is still loading.
+    if (!process.connected) onStop();
   }
 
   /** Returns undefined if this process has no supervisor. An IPC channel alone does not prove one, so the caller must know. */

@@ -4,7 +4,7 @@ import { Agent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { NodeDisk } from '../../../src/adapter/node/node-disk.ts';
 import { listen } from '../../../src/adapter/supervisor/supervisor.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -29,6 +29,15 @@ describe('whitewater serve', () => {
     const { code, out, note } = await runWhitewater(['serve', '--config', path, '--id', 'n1']);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(note).toContain('n1 would listen at 0.0.0.0:4101, where other machines can reach it. Set token');
+  });
+
+  it('ends if its supervisor has gone before it starts', async () => {
+    const path = await writeConfig(`nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }\n`);
+    const args = [program, 'serve', '--config', path, '--id', 'n1', '--supervised'];
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'ignore', 'ipc'] });
+    onTestFinished(() => void child.kill('SIGKILL'));
+    child.disconnect();
+    expect(await eventually('the node has ended', () => child.exitCode ?? undefined)).toBe(0);
   });
 
   it('listens at all addresses of the node, and commands list them', async () => {

@@ -2,6 +2,7 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, truncate, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { lockFolder } from '../../../src/adapter/files.ts';
 import { encodeBackupStart } from '../../../src/adapter/backup/backup-file.ts';
 import { NodeDisk, openDirectoryStorage } from '../../../src/adapter/node/node-disk.ts';
 import { KvStateMachine } from '../../../src/kv/state-machine.ts';
@@ -150,6 +151,17 @@ describe('whitewater recover', () => {
     await mkdir(join(into, 'whitewater.incomplete', 'n2'), { recursive: true });
     expect(await runInProcess(['recover', folder, '--into', into])).toMatchObject({ code: 0, note: '' });
     expect((await readdir(into)).sort()).toEqual(['lost+found', 'n1']);
+  });
+
+  it('leaves the draft of another command alone', async () => {
+    const folder = await writeDisk('n1', 3);
+    const draft = join(root, 'new.incomplete');
+    await mkdir(join(draft, 'n2'), { recursive: true });
+    const unlock = await lockFolder(draft);
+    const { code, note } = await runInProcess(['recover', folder, '--into', join(root, 'new')]);
+    unlock?.();
+    expect([code, note]).toEqual([2, expect.stringContaining('Another command is writing to')]);
+    expect(await readdir(draft)).toEqual(['n2']);
   });
 
   it('begins again after an interrupted attempt', async () => {
