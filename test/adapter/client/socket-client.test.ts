@@ -52,10 +52,11 @@ describe('SocketClient', () => {
     // Each character has three bytes, so the value is just below the limit.
     const large = (at: number): string => `${at}`.padEnd(21_800, '鯨');
     const all = Array.from({ length: 200 }, (_, at) => at);
-    const writes = all.map((at) => client.submit({ type: 'set', key: `large-${at % 50}`, value: large(at) }));
+    // Each write has its own key, because concurrent writes can be applied in any order.
+    const writes = all.map((at) => client.submit({ type: 'set', key: `large-${at}`, value: large(at) }));
     expect((await Promise.all(writes)).map(valueOf)).toEqual(all.map(large));
-    const reads = all.map((at) => client.submit({ type: 'get', key: `large-${at % 50}` }));
-    expect((await Promise.all(reads)).map(valueOf)).toEqual(all.map((at) => large(150 + (at % 50))));
+    const reads = all.map((at) => client.submit({ type: 'get', key: `large-${at}` }));
+    expect((await Promise.all(reads)).map(valueOf)).toEqual(all.map(large));
     client.close();
   });
 
