@@ -1,5 +1,5 @@
 import { readdirSync, renameSync, rmdirSync } from 'node:fs';
-import { mkdtemp, readdir, rename, rm } from 'node:fs/promises';
+import { lstat, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { configurationOf, type NodeId } from '../../raft/types.ts';
@@ -250,6 +250,9 @@ async function createCluster(folder: string, draft: string, created: NewCluster)
   const { cluster, node } = created.identity;
   const holder = await findLockHolder(join(draft, node, DATABASE, 'LOCK'));
   if (holder !== undefined) throw new Error(describeLockHolder(draft, holder));
+  // A symbolic link with this name must not be followed, because the draft is emptied.
+  const found = await lstat(draft).catch(() => undefined);
+  if (found?.isDirectory() === false) await rm(draft);
   await makeFolder(draft);
   const unlock = await lockFolder(draft);
   if (unlock === undefined) throw new Error(`Another command is writing to ${folder}.`);

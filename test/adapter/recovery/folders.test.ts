@@ -164,6 +164,14 @@ describe('whitewater recover', () => {
     expect(await readdir(draft)).toEqual(['n2']);
   });
 
+  it('deletes nothing behind a symbolic link that has the name of its draft', async () => {
+    const folder = await writeDisk('n1', 3);
+    await mkdir(join(root, 'other', 'kept'), { recursive: true });
+    await symlink(join(root, 'other'), join(root, 'new.incomplete'));
+    expect(await runInProcess(['recover', folder, '--into', join(root, 'new')])).toMatchObject({ code: 0 });
+    expect(await readdir(join(root, 'other'))).toEqual(['kept']);
+  });
+
   it('begins again after an interrupted attempt', async () => {
     const folder = await writeDisk('n1', 3);
     const into = join(root, 'new');
