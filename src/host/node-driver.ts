@@ -1,4 +1,3 @@
-import type { ClientRequest } from '../kv/client-message.ts';
 import { type Change, KvStateMachine, type StoreOptions } from '../kv/state-machine.ts';
 import { readSnapshot, SnapshotWriter } from '../kv/store-snapshot.ts';
 import { assertUnreachable, type DiskId, type Entry, type NodeId, type Snapshot } from '../raft/types.ts';
@@ -11,13 +10,8 @@ import type { RunConfig, SnapshotConfig } from '../timeline/run.ts';
 import { returnReply } from './link-message.ts';
 import { HeldMessages, WaitingWrites } from './write-queue.ts';
 import { type Persist, type Recovered, StorageError } from './ports.ts';
-import {
-  type FullOutcome,
-  MAX_SMALL_REQUEST_BYTES,
-  ProposalTracker,
-  ReadTracker,
-  RequestWindow,
-} from './request-tracker.ts';
+import { type FullOutcome, ProposalTracker, ReadTracker } from './request-tracker.ts';
+import { RequestWindows } from './request-windows.ts';
 import type { KvCommand, LogCommand } from '../kv/command.ts';
 import { commandBytes, heapBytes } from '../kv/limits.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
@@ -113,7 +107,7 @@ export class NodeDriver {
   readonly #proposals: ProposalTracker;
   readonly #reads: ReadTracker;
   /** Undefined without `adaptiveWindows`. */
-  readonly #windows: { readonly small: RequestWindow; readonly large: RequestWindow } | undefined;
+  readonly #windows: RequestWindows | undefined;
   #failure: { readonly atUs: number; readonly error: StorageError } | undefined;
   /** How far the clock of this leader is ahead of the time in the log, from the first command of its term on. */
   #clockLead = { term: 0, us: 0 };
@@ -130,8 +124,7 @@ export class NodeDriver {
     this.#storeOptions = options.store;
     this.#machine = new KvStateMachine(this.#storeOptions);
     this.#snapshots = new SnapshotMaker(options.snapshot, ports.stageSnapshot === undefined ? 0 : ENTRY_OBJECT_BYTES);
-    const createWindow = (): RequestWindow => new RequestWindow(raft.electionTimeoutMinUs);
-    this.#windows = raft.adaptiveWindows === true ? { small: createWindow(), large: createWindow() } : undefined;
+    this.#windows = raft.adaptiveWindows === true ? new RequestWindows(this, raft.electionTimeoutMinUs) : undefined;
     this.#proposals = new ProposalTracker(options.forwarding, {
       leader: () => this.#core.leader,
       // Leaders write the time into commands, so that sessions end at the same entry on all replicas.
@@ -143,19 +136,9 @@ export class NodeDriver {
         return this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true, ...timed } : timed;
       },
       refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options),
-      reserveLocally: (atUs, request) => this.#reserveLocally(atUs, request),
-      reserveForwarding: (atUs, { requestId, command }) => {
-        if (this.#windows === undefined) return 'forward';
-        const bytes = this.#estimateForwardedBytes(command);
-        const window = bytes > MAX_SMALL_REQUEST_BYTES ? this.#windows.large : this.#windows.small;
-        return window.reserve(atUs, this.#core.term, requestId, bytes);
-      },
+      windows: this.#windows,
       emit: ports.emit,
-      send: (atUs, to, message) => {
-        const isLocalReply = message.type === 'client-reply' && message.forwardedFor === undefined;
-        if (isLocalReply) this.#windows?.large.release(atUs, message);
-        ports.send(atUs, to, message);
-      },
+      send: ports.send,
     });
     this.#reads = new ReadTracker({
       store: () => this.#machine,
@@ -232,9 +215,7 @@ export class NodeDriver {
 
   /** The connection to the peer has ended or was replaced, so messages on it may be lost. */
   handleLostConnection(peer: NodeId): void {
-    if (peer !== this.#core.leader) return;
-    this.#windows?.small.clear();
-    this.#windows?.large.clear();
+    if (peer === this.#core.leader) this.#windows?.clear();
   }
 
   /** Stops the node after a disk error. Nothing is retried or repaired (fail-stop). */
@@ -293,25 +274,10 @@ export class NodeDriver {
     }
     if (message.type !== 'client-reply') return { type: 'message', from, disk, message };
     // The reply to a request that this node forwarded for a client.
-    this.#windows?.small.release(nowUs, message);
-    this.#windows?.large.release(nowUs, message);
+    this.#windows?.releaseForwarded(nowUs, message);
     const back = returnReply(message, from);
     if (back !== undefined) this.#ports.send(nowUs, back.client, back.reply);
     return undefined;
-  }
-
-  /** The leader's own clients get the same window for large values as those of a follower. Otherwise they would take all of its room. */
-  #reserveLocally(nowUs: number, { requestId, command }: ClientRequest): boolean {
-    const { role, term } = this.#core;
-    const length = 'operation' in command && 'value' in command.operation ? command.operation.value.length : 0;
-    if (role !== 'leader' || length <= MAX_SMALL_REQUEST_BYTES) return true;
-    return this.#windows?.large.reserve(nowUs, term, requestId, commandBytes(command)) !== 'busy';
-  }
-
-  /** The size of a command or of its result, which can have the current value of its key. */
-  #estimateForwardedBytes(command: LogCommand): number {
-    const value = 'operation' in command ? this.#machine.get(command.operation.key) : undefined;
-    return ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), value?.length ?? 0);
   }
 
   /** Continues the time in the log. The clocks of machines may differ by years, which would end all sessions at once. */

@@ -1,11 +1,11 @@
 import { TransientMap } from '../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, ReadVia } from '../kv/client-message.ts';
 import type { LogCommand, OperationResult } from '../kv/command.ts';
-import { AdaptiveWindow } from '../raft/adaptive-window.ts';
 import { assertUnreachable, type Entry, type NodeId } from '../raft/types.ts';
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import type { ActorId, HostEvent, LinkMessage } from '../timeline/event.ts';
 import { forwardRequest } from './link-message.ts';
+import type { RequestWindows } from './request-windows.ts';
 import type { KvStateMachine } from '../kv/state-machine.ts';
 
 type Accepted = Extract<Effect, { readonly type: 'proposal-accepted' }>;
@@ -19,10 +19,8 @@ export interface ProposalTrackerPorts {
   readonly commandOf: (nowUs: number, request: ClientRequest) => ClientRequest['command'];
   /** Returns the answer to a command for which this leader has no space. Takes it as it goes into the log. */
   readonly refuseWithoutSpace: (command: LogCommand) => FullOutcome | undefined;
-  /** Returns false if a request of the leader's own clients has to wait. Left out: none has to. */
-  readonly reserveLocally?: (nowUs: number, request: ClientRequest) => boolean;
-  /** Decides whether a request is forwarded now. Left out: always. */
-  readonly reserveForwarding?: (nowUs: number, request: ClientRequest) => ForwardingDecision;
+  /** Limits the unanswered requests of this node's clients. Left out: there is no limit. */
+  readonly windows?: RequestWindows | undefined;
   readonly emit: (nowUs: number, event: HostEvent) => void;
   readonly send: (nowUs: number, to: ActorId, message: LinkMessage) => void;
 }
@@ -68,7 +66,7 @@ export class ProposalTracker {
       this.#reply(nowUs, requester, full);
       return undefined;
     }
-    if (forwardedFor === undefined && this.#ports.reserveLocally?.(nowUs, request) === false) {
+    if (forwardedFor === undefined && this.#ports.windows?.reserveOnLeader(nowUs, request) === false) {
       this.#reply(nowUs, requester, { type: 'busy' });
       return undefined;
     }
@@ -91,7 +89,7 @@ export class ProposalTracker {
     const forwarded =
       this.#forwarding && reason === 'not-leader' ? forwardRequest(request, requester.from, leader) : undefined;
     if (leader === undefined || forwarded === undefined) return this.#reply(nowUs, requester, refusalOf(refusal));
-    const decision = this.#ports.reserveForwarding?.(nowUs, forwarded) ?? 'forward';
+    const decision = this.#ports.windows?.reserveForwarding(nowUs, forwarded) ?? 'forward';
     if (decision === 'busy') this.#reply(nowUs, requester, { type: 'busy' });
     if (decision !== 'forward') return;
     const { requestId } = request;
@@ -128,6 +126,7 @@ export class ProposalTracker {
 
   #reply(nowUs: number, { requestId, from, forwardedFor }: Requester, outcome: ClientReply['outcome']): void {
     const reply: ClientReply = { type: 'client-reply', requestId, outcome, ...(forwardedFor && { forwardedFor }) };
+    if (forwardedFor === undefined) this.#ports.windows?.releaseOnLeader(nowUs, reply);
     this.#ports.send(nowUs, from, reply);
   }
 }
@@ -215,77 +214,6 @@ export class PendingProposals {
 export function commandKeyOf({ requestId, command }: Pick<ClientRequest, 'requestId' | 'command'>): string {
   if ('type' in command) return `open ${requestId.length} ${requestId} ${command.client}`;
   return `${command.sequence} ${command.session ?? ''} ${command.client}`;
-}
-
-/** A forwarded request counts as lost after this time, which leaves its client time for a retry. */
-const LOST_AFTER_US = 2_500_000;
-/**
- * Requests up to this size have their own window, so that neither kind starves the other. They are forwarded again with each retry,
- * because that costs less than waiting if they were lost.
- */
-export const MAX_SMALL_REQUEST_BYTES = 4_096;
-
-/** `in-flight`: the answer to an earlier attempt will serve this one. */
-type ForwardingDecision = 'forward' | 'in-flight' | 'busy';
-
-/**
- * Limits the requests of a node's clients that the leader has not answered. Forwarded ones share a link with the Raft messages of both
- * nodes, which would otherwise wait behind them, as would their own retries.
- */
-export class RequestWindow {
-  readonly #halfLifeUs: number;
-  readonly #window = new AdaptiveWindow();
-  /** By request id, the oldest first. */
-  readonly #inFlight = new TransientMap<
-    string,
-    { readonly requestId: string; readonly bytes: number; readonly sentUs: number }
-  >();
-  #bytes = 0;
-  #term = 0;
-
-  constructor(halfLifeUs: number) {
-    this.#halfLifeUs = halfLifeUs;
-  }
-
-  /** `bytes`: the size of the request or of its reply, whichever is larger. It need not fit, so that small requests cannot starve large ones. */
-  reserve(nowUs: number, term: number, requestId: string, bytes: number): ForwardingDecision {
-    if (term !== this.#term) this.clear();
-    this.#term = term;
-    const maxBytes = this.#window.sizeBytes(nowUs, this.#halfLifeUs);
-    if (this.#bytes >= maxBytes || this.#inFlight.has(requestId)) {
-      this.#forgetSentBefore(nowUs - LOST_AFTER_US);
-    }
-    if (this.#inFlight.has(requestId)) return bytes > MAX_SMALL_REQUEST_BYTES ? 'in-flight' : 'forward';
-    if (this.#bytes >= maxBytes) return 'busy';
-    this.#inFlight.set(requestId, { requestId, bytes, sentUs: nowUs });
-    this.#bytes += bytes;
-    return 'forward';
-  }
-
-  /** Only applied requests enlarge the window, because refused ones come again. */
-  release(nowUs: number, { requestId, outcome }: ClientReply): void {
-    if (this.#bytes === 0) return;
-    const bytes = this.#remove(requestId);
-    if (outcome.type === 'applied') this.#window.acknowledge(bytes, nowUs, this.#halfLifeUs);
-  }
-
-  clear(): void {
-    this.#forgetSentBefore(Infinity);
-  }
-
-  #forgetSentBefore(untilUs: number): void {
-    for (const { requestId, sentUs } of this.#inFlight.values()) {
-      if (sentUs >= untilUs) return;
-      this.#remove(requestId);
-    }
-  }
-
-  #remove(requestId: string): number {
-    const bytes = this.#inFlight.get(requestId)?.bytes ?? 0;
-    this.#inFlight.delete(requestId);
-    this.#bytes -= bytes;
-    return bytes;
-  }
 }
 
 /** The most reads that wait on one node. The next one is answered with `busy`. */

@@ -1,0 +1,128 @@
+import { TransientMap } from '../kv/clerk-request.ts';
+import type { ClientReply, ClientRequest } from '../kv/client-message.ts';
+import { commandBytes } from '../kv/limits.ts';
+import type { KvStateMachine } from '../kv/state-machine.ts';
+import { AdaptiveWindow } from '../raft/adaptive-window.ts';
+import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
+import type { RaftNode } from '../raft/raft-node.ts';
+
+/** A forwarded request counts as lost after this time, which leaves its client time for a retry. */
+const LOST_AFTER_US = 2_500_000;
+/**
+ * Requests up to this size have their own window, so that neither kind starves the other. They are forwarded again with each retry,
+ * because that costs less than waiting if they were lost.
+ */
+const MAX_SMALL_REQUEST_BYTES = 4_096;
+
+/** `in-flight`: the answer to an earlier attempt will serve this one. */
+type ForwardingDecision = 'forward' | 'in-flight' | 'busy';
+
+interface WindowOwner {
+  readonly core: Pick<RaftNode, 'role' | 'term'>;
+  readonly store: Pick<KvStateMachine, 'get'>;
+}
+
+/**
+ * Limits the requests of a node's clients that the leader has not answered. Forwarded ones share a link with the Raft messages of both
+ * nodes, which would otherwise wait behind them, as would their own retries.
+ */
+export class RequestWindows {
+  readonly #node: WindowOwner;
+  readonly #small: RequestWindow;
+  readonly #large: RequestWindow;
+
+  constructor(node: WindowOwner, halfLifeUs: number) {
+    this.#node = node;
+    this.#small = new RequestWindow(halfLifeUs);
+    this.#large = new RequestWindow(halfLifeUs);
+  }
+
+  reserveForwarding(nowUs: number, { requestId, command }: ClientRequest): ForwardingDecision {
+    const { core, store } = this.#node;
+    // The result can have the current value of the key.
+    const value = 'operation' in command ? store.get(command.operation.key) : undefined;
+    const bytes = ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), value?.length ?? 0);
+    return (bytes > MAX_SMALL_REQUEST_BYTES ? this.#large : this.#small).reserve(nowUs, core.term, requestId, bytes);
+  }
+
+  releaseForwarded(nowUs: number, reply: ClientReply): void {
+    this.#small.release(nowUs, reply);
+    this.#large.release(nowUs, reply);
+  }
+
+  /**
+   * Returns false if the request has to wait. The leader's own clients get the same window for large values as those of a follower, because
+   * they would otherwise take all of its room.
+   */
+  reserveOnLeader(nowUs: number, { requestId, command }: ClientRequest): boolean {
+    const { role, term } = this.#node.core;
+    const length = 'operation' in command && 'value' in command.operation ? command.operation.value.length : 0;
+    if (role !== 'leader' || length <= MAX_SMALL_REQUEST_BYTES) return true;
+    return this.#large.reserve(nowUs, term, requestId, commandBytes(command)) !== 'busy';
+  }
+
+  releaseOnLeader(nowUs: number, reply: ClientReply): void {
+    this.#large.release(nowUs, reply);
+  }
+
+  clear(): void {
+    this.#small.clear();
+    this.#large.clear();
+  }
+}
+
+class RequestWindow {
+  readonly #halfLifeUs: number;
+  readonly #window = new AdaptiveWindow();
+  /** By request id, the oldest first. */
+  readonly #inFlight = new TransientMap<
+    string,
+    { readonly requestId: string; readonly bytes: number; readonly sentUs: number }
+  >();
+  #bytes = 0;
+  #term = 0;
+
+  constructor(halfLifeUs: number) {
+    this.#halfLifeUs = halfLifeUs;
+  }
+
+  /** `bytes`: the size of the request or of its reply, whichever is larger. It need not fit, so that small requests cannot starve large ones. */
+  reserve(nowUs: number, term: number, requestId: string, bytes: number): ForwardingDecision {
+    if (term !== this.#term) this.clear();
+    this.#term = term;
+    const maxBytes = this.#window.sizeBytes(nowUs, this.#halfLifeUs);
+    if (this.#bytes >= maxBytes || this.#inFlight.has(requestId)) {
+      this.#forgetSentBefore(nowUs - LOST_AFTER_US);
+    }
+    if (this.#inFlight.has(requestId)) return bytes > MAX_SMALL_REQUEST_BYTES ? 'in-flight' : 'forward';
+    if (this.#bytes >= maxBytes) return 'busy';
+    this.#inFlight.set(requestId, { requestId, bytes, sentUs: nowUs });
+    this.#bytes += bytes;
+    return 'forward';
+  }
+
+  /** Only applied requests enlarge the window, because refused ones come again. */
+  release(nowUs: number, { requestId, outcome }: ClientReply): void {
+    if (this.#bytes === 0) return;
+    const bytes = this.#remove(requestId);
+    if (outcome.type === 'applied') this.#window.acknowledge(bytes, nowUs, this.#halfLifeUs);
+  }
+
+  clear(): void {
+    this.#forgetSentBefore(Infinity);
+  }
+
+  #forgetSentBefore(untilUs: number): void {
+    for (const { requestId, sentUs } of this.#inFlight.values()) {
+      if (sentUs >= untilUs) return;
+      this.#remove(requestId);
+    }
+  }
+
+  #remove(requestId: string): number {
+    const bytes = this.#inFlight.get(requestId)?.bytes ?? 0;
+    this.#inFlight.delete(requestId);
+    this.#bytes -= bytes;
+    return bytes;
+  }
+}
