@@ -39,7 +39,7 @@ With --engine etcd, the nodes are real etcd processes on the same page. Links ca
 reach each other through proxies. So they use no TLS.
 
 Output with --json, one line per event:
-  {"type":"listening","node":"n1","url":"…","page":"…","pid":123}    page: the address with the token
+  {"type":"listening","node":"n1","url":"…","page":"…","pid":123}    page: the address with the token; pid: not for etcd
   {"type":"data","folder":"…","config":"…"}
   {"type":"ready","leader":"n1"}
   {"type":"ended","node":"n1","how":"SIGKILL"}    a node ended unexpectedly

@@ -58,7 +58,7 @@ const HUNG_DISK_MS = 3_000;
 const SLOW_SNAPSHOT_RETRY_MS = 60_000;
 
 /** A node warns after this many slow writes in succession. */
-const MAX_SLOW_WRITES = 5;
+const SLOW_WRITES_BEFORE_WARNING = 5;
 
 /** The name of this node's own clients in its events. */
 const LOCAL_CLIENT: ActorId = 'c1';
@@ -125,7 +125,7 @@ export class ClusterNode {
   #requestCharacters = 0;
   /** When this leader hands over if its snapshot keeps it from accepting writes. Infinity while it accepts them. */
   #handoverDueMs = Infinity;
-  /** The end of the log at the last check of that. */
+  /** The last index of the log when the snapshot was last checked. It changes while the leader accepts writes. */
   #checkedIndex = 0;
   #slowWrites = 0;
   #failure: NodeFailure | undefined;
@@ -526,8 +526,8 @@ export class ClusterNode {
   #warnOfSlowWrites(durationMs: number): void {
     const limitMs = this.config.electionTimeoutMs.min / 2;
     this.#slowWrites = durationMs > limitMs ? this.#slowWrites + 1 : 0;
-    if (this.#slowWrites !== MAX_SLOW_WRITES) return;
-    const problem = `The last ${MAX_SLOW_WRITES} writes to the disk of ${this.id} each took more than ${limitMs} ms`;
+    if (this.#slowWrites !== SLOW_WRITES_BEFORE_WARNING) return;
+    const problem = `The last ${SLOW_WRITES_BEFORE_WARNING} writes to the disk of ${this.id} each took more than ${limitMs} ms`;
     this.#logger.warn({}, `${problem}, so elections can fail. Use a faster disk, or raise electionTimeoutMs.`);
   }
 
