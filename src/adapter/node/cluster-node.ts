@@ -22,6 +22,7 @@ import { FaultLayer } from '../transport/fault-layer.ts';
 import { isLoopback, isNodeName, parseHostPort } from '../config/cluster-config.ts';
 import { Transport } from '../transport/transport.ts';
 import { ClusterAdmission, legacyClusterId } from './cluster-admission.ts';
+import { LeadershipHandover } from './leadership-handover.ts';
 import { NodeDisk, SpaceMonitor } from './node-disk.ts';
 import { PEER_DISKS, PeerDisks } from './peer-disks.ts';
 import {
@@ -45,17 +46,9 @@ import {
 import { countEntryCharacters, countMessageCharacters, DATA_HEAP_BYTES, MAX_WAITING_CHARACTERS } from './text-size.ts';
 import { monotonicNowUs, processTimers } from './thread-timers.ts';
 
-/** How long a leader that closes waits for another leader, and how often it checks, milliseconds. */
-const MAX_HANDOVER_MS = 1_000;
-const HANDOVER_POLL_MS = 2;
 /** How long a membership change waits until its new nodes are connected, and how often it checks, milliseconds. */
 const MAX_CONNECT_MS = 1_000;
 const CONNECT_POLL_MS = 5;
-
-/** A leader hands over its leadership if a disk write takes this long, or if its snapshot makes it refuse writes for this long. */
-const HUNG_DISK_MS = 3_000;
-/** After a slow snapshot it tries that again only after this time, because the other disks may be just as slow. */
-const SLOW_SNAPSHOT_RETRY_MS = 60_000;
 
 /** A node warns after this many slow writes in succession. */
 const SLOW_WRITES_BEFORE_WARNING = 5;
@@ -110,6 +103,7 @@ export class ClusterNode {
   readonly #peerDisks: PeerDisks;
   readonly #space: SpaceMonitor;
   readonly #admission: ClusterAdmission;
+  readonly #handover: LeadershipHandover;
   readonly #eventLoop: NodeEventLoop;
   readonly #events = new EventRing();
   readonly #counter = new NodeCounter();
@@ -123,10 +117,6 @@ export class ClusterNode {
   readonly #members: readonly NodeId[];
   /** The characters in the requests of local clients since the node was last idle. */
   #requestCharacters = 0;
-  /** When this leader hands over if its snapshot keeps it from accepting writes. Infinity while it accepts them. */
-  #handoverDueMs = Infinity;
-  /** The last index of the log when the snapshot was last checked. It changes while the leader accepts writes. */
-  #checkedIndex = 0;
   #slowWrites = 0;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
@@ -192,6 +182,7 @@ export class ClusterNode {
         this.#eventLoop.push({ type: 'received', from, disk: sender, message }, messageId),
     });
     this.#admission = this.#createAdmission();
+    this.#handover = this.#createHandover();
     this.#space = this.#watchSpace(options.folder);
     const { created } = disk.identity;
     this.#eventLoop = new NodeEventLoop({
@@ -261,6 +252,16 @@ export class ClusterNode {
     });
   }
 
+  #createHandover(): LeadershipHandover {
+    return new LeadershipHandover({
+      driver: () => this.#eventLoop.driver,
+      transport: this.transport,
+      logger: this.#logger,
+      transfer: (to) => this.transfer(to),
+      hasFailed: () => this.#failure !== undefined,
+    });
+  }
+
   #watchSpace(folder: string): SpaceMonitor {
     return new SpaceMonitor({
       folder,
@@ -275,8 +276,9 @@ export class ClusterNode {
       },
       logger: this.#logger,
       onChecked: () => {
-        this.#leaveLowDisk();
-        this.#leaveSlowSnapshot();
+        // The disk of a leader must not decide how long the others accept writes.
+        if (this.#space.isDiskLow && !this.#isDiskFull()) void this.#handover.handOver();
+        this.#handover.checkSnapshot();
       },
     });
   }
@@ -466,8 +468,7 @@ export class ClusterNode {
   }
 
   async #close(): Promise<void> {
-    // The transfer rejects if the node fails meanwhile. It has nothing left to transfer then.
-    if (this.#failure === undefined) await this.#transferToBestVoter().catch(() => undefined);
+    await this.#handover.handOver();
     this.#isClosed = true;
     this.#eventLoop.stop();
     this.#space.close();
@@ -511,7 +512,7 @@ export class ClusterNode {
     const freesSpace = write.snapshot !== undefined && this.#space.isDiskLow;
     const disk = this.#disk;
     const before = disk.lastWrite;
-    await this.#watchWrite(disk.write(write, { syncsInBackground, freesSpace }));
+    await this.#handover.watchWrite(disk.write(write, { syncsInBackground, freesSpace }));
     const isFirstWrite = before === disk.recovered.atUs;
     if (isFirstWrite) this.#peerDisks.addWriteGap(this.id, disk.identity.disk, [before, disk.lastWrite]);
     this.#space.countWrite(countEntryCharacters(write.entries));
@@ -572,59 +573,6 @@ export class ClusterNode {
     if (this.#space.hasRoomForSnapshot) return 'low';
     // While the others accept writes, a log without snapshots would fill the memory.
     return this.#isDiskFull() ? 'full' : 'enough';
-  }
-
-  /** The disk of a leader must not decide how long the others accept writes. */
-  #leaveLowDisk(): void {
-    if (!this.#space.isDiskLow || this.core.role !== 'leader' || this.#isDiskFull()) return;
-    // It rejects if the node stops first.
-    void this.#transferToBestVoter().catch(() => undefined);
-  }
-
-  /** A write that blocks the thread is not noticed here. It stops the heartbeats, so the others elect a leader. */
-  #watchWrite(write: Promise<void>): Promise<void> {
-    const watchdog = setInterval(() => this.#leaveSlowDisk('a write to its disk'), HUNG_DISK_MS).unref();
-    return write.finally(() => clearInterval(watchdog));
-  }
-
-  #leaveSlowSnapshot(): void {
-    const nowMs = performance.now();
-    const { role, lastIndex } = this.core;
-    const isStalled = role === 'leader' && this.#eventLoop.driver.isSnapshotBehind && lastIndex === this.#checkedIndex;
-    this.#checkedIndex = lastIndex;
-    if (!isStalled) this.#handoverDueMs = Infinity;
-    else if (this.#handoverDueMs === Infinity) this.#handoverDueMs = nowMs + HUNG_DISK_MS;
-    else if (nowMs >= this.#handoverDueMs) {
-      this.#handoverDueMs = nowMs + SLOW_SNAPSHOT_RETRY_MS;
-      this.#leaveSlowDisk('its snapshot, and refuses writes meanwhile');
-    }
-  }
-
-  #leaveSlowDisk(awaited: string): void {
-    this.#logger.warn({}, `${this.id} has waited more than ${HUNG_DISK_MS / 1_000} s for ${awaited}.`);
-    // With two voters, the other one would need a vote from this disk. The transfer rejects if the node stops first.
-    if (this.core.configuration.voters.length > 2) void this.#transferToBestVoter().catch(() => undefined);
-  }
-
-  /** Prefers connected voters with space on their disk, then the one with the highest match index. */
-  async #transferToBestVoter(): Promise<void> {
-    const { role, configuration } = this.core;
-    if (role !== 'leader') return;
-    const connectedPeers = (): readonly NodeId[] =>
-      this.transport.status().flatMap(({ id, connected }) => (connected ? [id] : []));
-    const [target] = connectedPeers()
-      .filter((id) => configuration.voters.includes(id))
-      .map((id) => ({ id, isLow: this.transport.hasLowDisk(id), matchIndex: this.core.progress(id)?.matchIndex ?? 0 }))
-      .sort((one, other) => Number(one.isLow) - Number(other.isLow) || other.matchIndex - one.matchIndex);
-    if (target === undefined) return;
-    await this.transfer(target.id);
-    // Stays until it has seen the new term, so that clients of this node learn of the new leader. If the whole cluster is
-    // stopped, the other node is soon gone.
-    const untilMs = performance.now() + MAX_HANDOVER_MS;
-    while (this.core.role === 'leader' && this.#failure === undefined && performance.now() < untilMs) {
-      if (!connectedPeers().includes(target.id)) return;
-      await delay(HANDOVER_POLL_MS);
-    }
   }
 
   /** With an older copy of its disk it could help to elect a leader that lacks acknowledged writes. */

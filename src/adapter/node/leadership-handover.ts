@@ -1,0 +1,98 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { NodeDriver } from '../../host/node-driver.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { Transport } from '../transport/transport.ts';
+import type { NodeLogger } from './node-status.ts';
+
+/** How long a leader waits for another leader, and how often it checks, milliseconds. */
+const MAX_HANDOVER_MS = 1_000;
+const HANDOVER_POLL_MS = 2;
+
+/** A leader hands over its leadership if a disk write takes this long, or if its snapshot makes it refuse writes for this long. */
+const HUNG_DISK_MS = 3_000;
+/** After a slow snapshot it tries that again only after this time, because the other disks may be just as slow. */
+const SLOW_SNAPSHOT_RETRY_MS = 60_000;
+
+interface HandoverOptions {
+  readonly driver: () => Pick<NodeDriver, 'id' | 'core' | 'isSnapshotBehind'>;
+  readonly transport: Pick<Transport, 'status' | 'hasLowDisk'>;
+  readonly logger: NodeLogger;
+  /** Starts a leadership transfer. Rejects if the node stops first. */
+  readonly transfer: (to: NodeId) => Promise<unknown>;
+  readonly hasFailed: () => boolean;
+}
+
+/** Transfers the leadership of a node that closes, or whose disk delays the cluster. */
+export class LeadershipHandover {
+  readonly #options: HandoverOptions;
+  /** When this leader hands over if its snapshot keeps it from accepting writes. Infinity while it accepts them. */
+  #dueMs = Infinity;
+  /** The last index of the log when the snapshot was last checked. It changes while the leader accepts writes. */
+  #checkedIndex = 0;
+
+  constructor(options: HandoverOptions) {
+    this.#options = options;
+  }
+
+  /** Does nothing unless the node leads. Never rejects. */
+  async handOver(): Promise<void> {
+    const { driver, transfer, hasFailed } = this.#options;
+    const isLeading = (): boolean => driver().core.role === 'leader' && !hasFailed();
+    const target = isLeading() ? this.#chooseVoter() : undefined;
+    if (target === undefined) return;
+    try {
+      await transfer(target);
+    } catch {
+      // The node has stopped, so it has nothing left to transfer.
+      return;
+    }
+    // Stays until it has seen the new term, so that clients of this node learn of the new leader. If the whole cluster is
+    // stopped, the other node is soon gone.
+    const untilMs = performance.now() + MAX_HANDOVER_MS;
+    while (isLeading() && performance.now() < untilMs && this.#connectedPeers().includes(target)) {
+      await delay(HANDOVER_POLL_MS);
+    }
+  }
+
+  /** A write that blocks the thread is not noticed here. It stops the heartbeats, so the others elect a leader. */
+  watchWrite(write: Promise<void>): Promise<void> {
+    const watchdog = setInterval(() => this.#leaveSlowDisk('a write to its disk'), HUNG_DISK_MS).unref();
+    return write.finally(() => clearInterval(watchdog));
+  }
+
+  /** Call it regularly. */
+  checkSnapshot(): void {
+    const nowMs = performance.now();
+    const { core, isSnapshotBehind } = this.#options.driver();
+    const isStalled = core.role === 'leader' && isSnapshotBehind && core.lastIndex === this.#checkedIndex;
+    this.#checkedIndex = core.lastIndex;
+    if (!isStalled) this.#dueMs = Infinity;
+    else if (this.#dueMs === Infinity) this.#dueMs = nowMs + HUNG_DISK_MS;
+    else if (nowMs >= this.#dueMs) {
+      this.#dueMs = nowMs + SLOW_SNAPSHOT_RETRY_MS;
+      this.#leaveSlowDisk('its snapshot, and refuses writes meanwhile');
+    }
+  }
+
+  #leaveSlowDisk(awaited: string): void {
+    const { id, core } = this.#options.driver();
+    this.#options.logger.warn({}, `${id} has waited more than ${HUNG_DISK_MS / 1_000} s for ${awaited}.`);
+    // With two voters, the other one would need a vote from this disk.
+    if (core.configuration.voters.length > 2) void this.handOver();
+  }
+
+  /** Prefers connected voters with space on their disk, then the one with the highest match index. */
+  #chooseVoter(): NodeId | undefined {
+    const { driver, transport } = this.#options;
+    const { core } = driver();
+    const [best] = this.#connectedPeers()
+      .filter((id) => core.configuration.voters.includes(id))
+      .map((id) => ({ id, isLow: transport.hasLowDisk(id), matchIndex: core.progress(id)?.matchIndex ?? 0 }))
+      .sort((one, other) => Number(one.isLow) - Number(other.isLow) || other.matchIndex - one.matchIndex);
+    return best?.id;
+  }
+
+  #connectedPeers(): readonly NodeId[] {
+    return this.#options.transport.status().flatMap(({ id, connected }) => (connected ? [id] : []));
+  }
+}
