@@ -1,5 +1,6 @@
 import { TransientMap } from '../kv/clerk-request.ts';
 import type { ClientReply, ClientRequest } from '../kv/client-message.ts';
+import type { LogCommand } from '../kv/command.ts';
 import { commandBytes } from '../kv/limits.ts';
 import type { KvStateMachine } from '../kv/state-machine.ts';
 import { AdaptiveWindow } from '../raft/adaptive-window.ts';
@@ -9,10 +10,10 @@ import type { RaftNode } from '../raft/raft-node.ts';
 /** A forwarded request counts as lost after this time, which leaves its client time for a retry. */
 const LOST_AFTER_US = 2_500_000;
 /**
- * Requests up to this size have their own window, so that neither kind starves the other. They are forwarded again with each retry,
+ * Requests up to this many characters have their own window, so that neither kind starves the other. They are forwarded again with each retry,
  * because that costs less than waiting if they were lost.
  */
-const MAX_SMALL_REQUEST_BYTES = 4_096;
+const MAX_SMALL_LENGTH = 4_096;
 
 /** `in-flight`: the answer to an earlier attempt will serve this one. */
 type ForwardingDecision = 'forward' | 'in-flight' | 'busy';
@@ -41,8 +42,13 @@ export class RequestWindows {
     const { core, store } = this.#node;
     // The result can have the current value of the key.
     const value = 'operation' in command ? store.get(command.operation.key) : undefined;
-    const bytes = ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), value?.length ?? 0);
-    return (bytes > MAX_SMALL_REQUEST_BYTES ? this.#large : this.#small).reserve(nowUs, core.term, requestId, bytes);
+    const resultLength = value?.length ?? 0;
+    const measure = (): number => ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), resultLength);
+    if (resultLength > MAX_SMALL_LENGTH || isLarge(command)) {
+      return this.#large.reserve(nowUs, core.term, requestId, measure);
+    }
+    const decision = this.#small.reserve(nowUs, core.term, requestId, measure);
+    return decision === 'in-flight' ? 'forward' : decision;
   }
 
   releaseForwarded(nowUs: number, reply: ClientReply): void {
@@ -56,9 +62,8 @@ export class RequestWindows {
    */
   reserveOnLeader(nowUs: number, { requestId, command }: ClientRequest): boolean {
     const { role, term } = this.#node.core;
-    const length = 'operation' in command && 'value' in command.operation ? command.operation.value.length : 0;
-    if (role !== 'leader' || length <= MAX_SMALL_REQUEST_BYTES) return true;
-    return this.#large.reserve(nowUs, term, requestId, commandBytes(command)) !== 'busy';
+    if (role !== 'leader' || !isLarge(command)) return true;
+    return this.#large.reserve(nowUs, term, requestId, () => commandBytes(command)) !== 'busy';
   }
 
   releaseOnLeader(nowUs: number, reply: ClientReply): void {
@@ -69,6 +74,10 @@ export class RequestWindows {
     this.#small.clear();
     this.#large.clear();
   }
+}
+
+function isLarge(command: LogCommand): boolean {
+  return commandBytes(command, (text) => text.length) > MAX_SMALL_LENGTH;
 }
 
 class RequestWindow {
@@ -86,16 +95,20 @@ class RequestWindow {
     this.#halfLifeUs = halfLifeUs;
   }
 
-  /** `bytes`: the size of the request or of its reply, whichever is larger. It need not fit, so that small requests cannot starve large ones. */
-  reserve(nowUs: number, term: number, requestId: string, bytes: number): ForwardingDecision {
+  /**
+   * `measure` returns the bytes of the request or of its reply, whichever are more. It reads whole values, which takes too long for the
+   * many retries that are refused. The request need not fit, so that small requests cannot starve large ones.
+   */
+  reserve(nowUs: number, term: number, requestId: string, measure: () => number): ForwardingDecision {
     if (term !== this.#term) this.clear();
     this.#term = term;
     const maxBytes = this.#window.sizeBytes(nowUs, this.#halfLifeUs);
     if (this.#bytes >= maxBytes || this.#inFlight.has(requestId)) {
       this.#forgetSentBefore(nowUs - LOST_AFTER_US);
     }
-    if (this.#inFlight.has(requestId)) return bytes > MAX_SMALL_REQUEST_BYTES ? 'in-flight' : 'forward';
+    if (this.#inFlight.has(requestId)) return 'in-flight';
     if (this.#bytes >= maxBytes) return 'busy';
+    const bytes = measure();
     this.#inFlight.set(requestId, { requestId, bytes, sentUs: nowUs });
     this.#bytes += bytes;
     return 'forward';
