@@ -129,6 +129,8 @@ const PEER_POLL_MS = 20;
 /**
  * A node of a replicated key-value store in this process. It also serves the HTTP API at its addresses. Keys have 1 to 256 bytes,
  * values up to 65,536. Operations that run at the same time can be applied in any order, so await a write before the next one to the same key.
+ *
+ * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  */
 export class RaftStore {
   readonly #server: NodeServer;

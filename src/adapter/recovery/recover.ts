@@ -1,7 +1,7 @@
 import { readdirSync, renameSync, rmdirSync } from 'node:fs';
-import { lstat, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
+import { lstat, mkdtemp, readdir, realpath, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { configurationOf, type NodeId } from '../../raft/types.ts';
 import { errorMessage, listed, pluralize } from '../../timeline/words.ts';
 import { readBackup } from '../backup/backup-file.ts';
@@ -70,7 +70,7 @@ export function recover(paths: readonly string[], flags: RecoverFlags, terminal:
     const { compared, store } = chooseDisk(survey, from);
     const { cluster } = survey.identity;
     const created = newCluster(cluster, flags.node ?? compared.disk.node, store.save());
-    await create(into, created, terminal);
+    await create(into, created, paths, terminal);
     const message = `\n${describeCreated(into, created)}\n${compared.disk.folder} was not changed.\n`;
     printResult(terminal, flags, { ...reportOf(survey), created: reportCreated(into, created) }, message);
   });
@@ -84,7 +84,7 @@ export function restore(path: string, flags: RestoreFlags, terminal: Terminal): 
     const backup = await readBackup(path, (keys) => terminal.progress(`Reading ${path}: ${pluralize(keys, 'key')} …`));
     if ('error' in backup) throw new CommandError(backup.error, backup.isMissing ? EXIT.invalid : EXIT.no);
     const created = newCluster(flags.cluster ?? backup.header.cluster, node, backup.store);
-    await create(into, created, terminal);
+    await create(into, created, [path], terminal);
     printResult(terminal, flags, reportCreated(into, created), `${describeCreated(into, created)}\n`);
   });
 }
@@ -110,17 +110,33 @@ async function requireNewFolder(folder: string): Promise<void> {
   if (!isNew) throw new CommandError(`${folder} is not empty. Choose a new folder.`, EXIT.invalid);
 }
 
-async function create(folder: string, created: NewCluster, terminal: Terminal): Promise<void> {
+/** `sources` are the files and folders that the store was read from. */
+async function create(
+  folder: string,
+  created: NewCluster,
+  sources: readonly string[],
+  terminal: Terminal,
+): Promise<void> {
   terminal.progress(`Writing ${folder} …`);
   try {
     const path = resolve(folder);
     // An existing folder cannot be replaced if it is a mount point or a symbolic link.
     const draft = (await isPresent(path)) ? join(path, INNER_DRAFT) : `${path}.incomplete`;
+    await requireOutside(draft, sources);
     await withDraft(terminal, draft, 'Interrupted. No cluster was created.', () => createCluster(path, draft, created));
   } catch (error) {
     const problem = isSystemError(error) ? describeFolderError(folder, error) : errorMessage(error);
     const reason = isOutOfSpace(error) ? `The disk of the folder ${folder} is full.` : problem;
     throw new CommandError(`No cluster was created. ${reason}`, EXIT.invalid);
+  }
+}
+
+async function requireOutside(draft: string, sources: readonly string[]): Promise<void> {
+  if (!(await isPresent(draft))) return;
+  const inside = join(await realpath(draft), sep);
+  for (const source of sources) {
+    if (!join(await realpath(source), sep).startsWith(inside)) continue;
+    throw new Error(`This command empties ${draft}, so move ${source} out of it first.`);
   }
 }
 

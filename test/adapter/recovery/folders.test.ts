@@ -172,6 +172,15 @@ describe('whitewater recover', () => {
     expect(await readdir(join(root, 'other'))).toEqual(['kept']);
   });
 
+  it('refuses a source in its own draft, which it would delete', async () => {
+    const into = join(root, 'new');
+    const source = join(into, 'whitewater.incomplete', 'n1');
+    await cp(await writeDisk('n1', 3), source, { recursive: true });
+    const { code, note } = await runInProcess(['recover', source, '--into', into]);
+    expect([code, note]).toEqual([2, expect.stringContaining(`move ${source} out of it first.`)]);
+    expect(await readdir(source)).toContain('disk');
+  });
+
   it('begins again after an interrupted attempt', async () => {
     const folder = await writeDisk('n1', 3);
     const into = join(root, 'new');
