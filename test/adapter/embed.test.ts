@@ -287,6 +287,20 @@ describe('RaftStore', () => {
     await expect(store.keys({ limit: 0 })).rejects.toThrow('The limit must be a number from 1, but is 0.');
   });
 
+  it('gives the node a turn between lists of keys that were requested at once', async () => {
+    await using store = (await startAlone('turns')).store;
+    await store.set('a', 'v');
+    let hasTurnEnded = true;
+    const list = async (): Promise<boolean> => {
+      await store.keys();
+      const isFirstOfTurn = hasTurnEnded;
+      hasTurnEnded = false;
+      process.nextTick(() => (hasTurnEnded = true));
+      return isFirstOfTurn;
+    };
+    expect(await Promise.all(Array.from({ length: 5 }, list))).toEqual(Array(5).fill(true));
+  });
+
   it.each([null, 'a', 5, ['a']])('rejects %j as a range of keys', async (range) => {
     await using store = (await startAlone('range')).store;
     const untyped: { keys(range: unknown): Promise<unknown> } = store;

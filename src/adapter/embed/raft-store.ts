@@ -8,6 +8,7 @@ import { type AsyncClient, localClient } from '../client/async-client.ts';
 import { HttpClient, type HttpRequest, NoResponseError } from '../client/http-client.ts';
 import { type ClusterConfig, formatHostPort } from '../config/cluster-config.ts';
 import { buildConfig, checkExposure, readTlsFiles, type TlsCredentials } from '../config/read-config.ts';
+import { TurnQueue } from '../http/throttle.ts';
 import { explainFailure } from '../node/node-status.ts';
 import { copyText } from '../node/text-size.ts';
 import { NodeServer } from '../serve/node-server.ts';
@@ -130,6 +131,7 @@ const PEER_POLL_MS = 20;
  * A node of a replicated key-value store in this process. It also serves the HTTP API at its addresses. Keys have 1 to 256 bytes,
  * values up to 65,536. Operations that run at the same time can be applied in any order, so await a write before the next one to the same key.
  *
+ * Up to 1,024 operations run at once, and 10,000 more can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  */
 export class RaftStore {
@@ -143,6 +145,7 @@ export class RaftStore {
     restore: new Set(),
     failure: new Set(),
   };
+  readonly #listings = new TurnQueue();
   readonly #unsubscribe: () => void;
   #leader: string | undefined;
   /** Why the store accepts no more operations. */
@@ -226,7 +229,8 @@ export class RaftStore {
 
   /**
    * Lists keys in the order of their UTF-16 code units: those that start with `prefix` and come after `after`, at most `limit`. Default:
-   * all keys. The list is linearizable. A limit keeps the list from blocking the node if there are very many keys.
+   * all keys. The list is linearizable. Each call visits all keys, so calls take turns with the node. Set a limit if there are very many
+   * keys, because sorting them blocks the node.
    */
   async keys(
     range: { readonly prefix?: string; readonly after?: string; readonly limit?: number } = {},
@@ -242,6 +246,7 @@ export class RaftStore {
     if (!(limit >= 1)) throw invalidArgument(`The limit must be a number from 1, but is ${describeValue(limit)}.`);
     // This node answers the read when its own store is recent enough, so the list is too.
     await this.#submit({ type: 'get', key: '-', mode: 'follower' });
+    await this.#listings.takeTurn();
     return this.#server.node.store.keys({ prefix, after, limit: Math.floor(limit) });
   }
 
