@@ -1,4 +1,4 @@
-import { hash, timingSafeEqual, X509Certificate } from 'node:crypto';
+import { createPrivateKey, hash, timingSafeEqual, X509Certificate } from 'node:crypto';
 import { open, readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import * as v from 'valibot';
@@ -261,23 +261,31 @@ export interface TlsCredentials {
   readonly ca: string;
 }
 
-/** Reads the PEM files of a node. */
+/** Reads the PEM files of a node, and checks that they are whole and belong together. They may be in the middle of a renewal. */
 export async function readTlsFiles(
   files: TlsFiles,
   id: NodeId,
 ): Promise<{ readonly tls: TlsCredentials } | { readonly error: string }> {
   const tls = { cert: '', key: '', ca: '' };
-  for (const name of ['cert', 'key', 'ca'] as const) {
-    const path = files[name].replaceAll('{id}', id);
+  const pathOf = (name: keyof TlsFiles): string => files[name].replaceAll('{id}', id);
+  for (const name of ['cert', 'ca', 'key'] as const) {
     try {
-      tls[name] = await readFile(path, 'utf8');
+      tls[name] = await readFile(pathOf(name), 'utf8');
     } catch (error) {
-      return { error: `Invalid tls.${name}: ${describeReadError(path, error)}` };
+      return { error: `Invalid tls.${name}: ${describeReadError(pathOf(name), error)}` };
     }
+    const problem = name === 'key' ? checkKey(tls, pathOf('cert')) : checkCertificates(tls[name]);
+    if (problem !== undefined) return { error: `Invalid tls.${name}: ${pathOf(name)} ${problem}.` };
   }
-  if (isCertificate(tls.ca)) return { tls };
-  // With an empty file, Node.js would trust all public authorities.
-  return { error: `Invalid tls.ca: ${files.ca.replaceAll('{id}', id)} contains no certificate in PEM format.` };
+  return { tls };
+}
+
+/** With an empty `ca`, Node.js would trust all public authorities. It also ignores a damaged certificate in it, and all later ones. */
+function checkCertificates(pem: string): string | undefined {
+  const blocks = pem.split(/^(?=-----BEGIN )/m).filter((block) => /-----BEGIN [A-Z\d ]*CERTIFICATE/.test(block));
+  if (blocks.length === 0) return 'contains no certificate in PEM format';
+  const damagedAt = blocks.findIndex((block) => !isCertificate(block));
+  return damagedAt < 0 ? undefined : `is damaged in certificate ${damagedAt + 1}`;
 }
 
 function isCertificate(pem: string): boolean {
@@ -285,6 +293,16 @@ function isCertificate(pem: string): boolean {
     return new X509Certificate(pem).raw.length > 0;
   } catch {
     return false;
+  }
+}
+
+/** `createSecureContext` accepts a key of another type than that of the certificate, and every handshake then fails (Node.js 20.20). */
+function checkKey({ cert, key }: TlsCredentials, certPath: string): string | undefined {
+  try {
+    const isMatch = new X509Certificate(cert).checkPrivateKey(createPrivateKey({ key, passphrase: '' }));
+    return isMatch ? undefined : `is not the key of ${certPath}`;
+  } catch {
+    return 'contains no unencrypted private key in PEM format';
   }
 }
 

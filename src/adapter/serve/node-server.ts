@@ -175,7 +175,7 @@ async function fitConnections(config: ClusterConfig, logger: FastifyBaseLogger):
   return { ...config, limits: { ...config.limits, connections } };
 }
 
-/** While the files are being replaced, the certificate and the key may not match. */
+/** OpenSSL refuses some valid files, such as those of a short key. */
 function findCertificateProblem(tls: TlsCredentials): string | undefined {
   try {
     createSecureContext(tls);

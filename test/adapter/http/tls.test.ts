@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:https';
@@ -82,7 +82,15 @@ describe('A node whose certificate is renewed', () => {
     await renewed.server.reloadCertificates();
     expect(await presented()).toBe(new X509Certificate(own.cert).toString());
     expect(renewed.logged()).toContain('n1 keeps its old certificates: ');
-    await write('key', foreign.key);
+    expect(renewed.logged()).toContain(`${folder}/key is not the key of ${folder}/cert.`);
+    const otherType = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
+    await write('key', otherType.toString());
+    await renewed.server.reloadCertificates();
+    expect(await presented()).toBe(new X509Certificate(own.cert).toString());
+    await Promise.all([write('key', foreign.key), write('ca', ca.slice(0, -100))]);
+    await renewed.server.reloadCertificates();
+    expect(renewed.logged()).toContain(`${folder}/ca is damaged in certificate 2.`);
+    await write('ca', ca);
     await renewed.server.reloadCertificates();
     expect(await presented()).toBe(new X509Certificate(foreign.cert).toString());
     const expired = await createSelfSigned({ notBeforeDate: new Date(0), notAfterDate: new Date(86_400_000) });
