@@ -274,7 +274,7 @@ export class NodeDriver {
     }
     if (message.type !== 'client-reply') return { type: 'message', from, disk, message };
     // The reply to a request that this node forwarded for a client.
-    this.#windows?.releaseForwarded(nowUs, message);
+    this.#windows?.release(nowUs, message);
     const back = returnReply(message, from);
     if (back !== undefined) this.#ports.send(nowUs, back.client, back.reply);
     return undefined;

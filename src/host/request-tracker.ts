@@ -126,7 +126,7 @@ export class ProposalTracker {
 
   #reply(nowUs: number, { requestId, from, forwardedFor }: Requester, outcome: ClientReply['outcome']): void {
     const reply: ClientReply = { type: 'client-reply', requestId, outcome, ...(forwardedFor && { forwardedFor }) };
-    if (forwardedFor === undefined) this.#ports.windows?.releaseOnLeader(nowUs, reply);
+    if (forwardedFor === undefined) this.#ports.windows?.release(nowUs, reply);
     this.#ports.send(nowUs, from, reply);
   }
 }

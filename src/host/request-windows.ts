@@ -9,11 +9,13 @@ import type { RaftNode } from '../raft/raft-node.ts';
 
 /** A forwarded request counts as lost after this time, which leaves its client time for a retry. */
 const LOST_AFTER_US = 2_500_000;
-/**
- * Requests up to this many characters have their own window, so that neither kind starves the other. They are forwarded again with each retry,
- * because that costs less than waiting if they were lost.
- */
+/** Requests up to this many characters have their own window, so that neither kind starves the other. */
 const MAX_SMALL_LENGTH = 4_096;
+/**
+ * While no more bytes are unanswered, a retry is forwarded again, because the first attempt may be lost. With more, the answer is probably
+ * just late, and copies would keep the link full.
+ */
+const MAX_REPEATED_BYTES = 16_384;
 
 /** `in-flight`: the answer to an earlier attempt will serve this one. */
 type ForwardingDecision = 'forward' | 'in-flight' | 'busy';
@@ -44,14 +46,11 @@ export class RequestWindows {
     const value = 'operation' in command ? store.get(command.operation.key) : undefined;
     const resultLength = value?.length ?? 0;
     const measure = (): number => ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), resultLength);
-    if (resultLength > MAX_SMALL_LENGTH || isLarge(command)) {
-      return this.#large.reserve(nowUs, core.term, requestId, measure);
-    }
-    const decision = this.#small.reserve(nowUs, core.term, requestId, measure);
-    return decision === 'in-flight' ? 'forward' : decision;
+    const isLarge = Math.max(lengthOf(command), resultLength) > MAX_SMALL_LENGTH;
+    return (isLarge ? this.#large : this.#small).reserve(nowUs, core.term, requestId, measure);
   }
 
-  releaseForwarded(nowUs: number, reply: ClientReply): void {
+  release(nowUs: number, reply: ClientReply): void {
     this.#small.release(nowUs, reply);
     this.#large.release(nowUs, reply);
   }
@@ -62,12 +61,8 @@ export class RequestWindows {
    */
   reserveOnLeader(nowUs: number, { requestId, command }: ClientRequest): boolean {
     const { role, term } = this.#node.core;
-    if (role !== 'leader' || !isLarge(command)) return true;
+    if (role !== 'leader' || lengthOf(command) <= MAX_SMALL_LENGTH) return true;
     return this.#large.reserve(nowUs, term, requestId, () => commandBytes(command)) !== 'busy';
-  }
-
-  releaseOnLeader(nowUs: number, reply: ClientReply): void {
-    this.#large.release(nowUs, reply);
   }
 
   clear(): void {
@@ -76,8 +71,11 @@ export class RequestWindows {
   }
 }
 
-function isLarge(command: LogCommand): boolean {
-  return commandBytes(command, (text) => text.length) > MAX_SMALL_LENGTH;
+/** The characters of the command's values. */
+function lengthOf(command: LogCommand): number {
+  if (!('operation' in command && 'value' in command.operation)) return 0;
+  const { operation } = command;
+  return operation.value.length + (operation.type === 'compare-and-set' ? (operation.expected?.length ?? 0) : 0);
 }
 
 class RequestWindow {
@@ -106,7 +104,7 @@ class RequestWindow {
     if (this.#bytes >= maxBytes || this.#inFlight.has(requestId)) {
       this.#forgetSentBefore(nowUs - LOST_AFTER_US);
     }
-    if (this.#inFlight.has(requestId)) return 'in-flight';
+    if (this.#inFlight.has(requestId)) return this.#bytes > MAX_REPEATED_BYTES ? 'in-flight' : 'forward';
     if (this.#bytes >= maxBytes) return 'busy';
     const bytes = measure();
     this.#inFlight.set(requestId, { requestId, bytes, sentUs: nowUs });

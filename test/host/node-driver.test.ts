@@ -465,6 +465,13 @@ it('a follower with adaptive windows forwards only as much as the leader answers
   // Small requests have their own window.
   receive(5, 'c1', write(99));
   expect(sent).toMatchObject([{ to: 'n2' }]);
+  // Their retries are forwarded too, but only while few bytes are unanswered.
+  receive(5, 'c1', write(99));
+  expect(sent).toHaveLength(2);
+  for (let sequence = 100; sequence < 700; sequence++) receive(5, 'c1', write(sequence));
+  sent.length = 0;
+  receive(5, 'c1', write(99));
+  expect(sent).toEqual([]);
   const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
   receive(5, 'n2', { type: 'client-reply', requestId: 'c1 1', forwardedFor: 'c1', outcome });
   expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 5]);
@@ -503,4 +510,7 @@ it('a leader with adaptive windows leaves room for forwarded and small requests 
     { type: 'received', from: 'n2', message: { type: 'append-entries-reply', term: 1, success: true, ...place } },
   ]);
   expect(countAccepted('c1', manyFrom(33))).toBe(10);
+  const swap = { type: 'compare-and-set', key: 'x', expected: operation.value, value: '' } as const;
+  const command = { client: 'c1', sequence: 70, firstUnanswered: 1, operation: swap };
+  expect(countAccepted('c1', [{ ...write(70), command }])).toBe(0);
 });
