@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { type DestinationStream, type Logger, pino } from 'pino';
 import { StorageError } from '../../host/ports.ts';
@@ -40,6 +41,10 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   try {
     server = await NodeServer.open(prepared);
   } catch (error) {
+    if (error instanceof StorageError && error.reason === 'corrupt') {
+      const steps = `move ${join(config.dataFolder, id)} away, start ${id} again, and run whitewater member replace ${id}`;
+      return failToStart(`${error.message} If a majority of the disks is intact, ${steps}.`);
+    }
     const isExplained = error instanceof StorageError || error instanceof ListenError;
     return failToStart(isExplained ? error.message : `${id} could not be started: ${errorMessage(error)}`);
   }

@@ -31,6 +31,16 @@ describe('whitewater serve', () => {
     expect(note).toContain('n1 would listen at 0.0.0.0:4101, where other machines can reach it. Set token');
   });
 
+  it('says how to replace a node whose disk is corrupt', async () => {
+    const path = await writeConfig(`nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }\n`);
+    const nodeFolder = join(folder, 'data', 'n1');
+    await (await NodeDisk.open(nodeFolder, { cluster: 'whitewater', node: 'n1' })).close();
+    await writeFile(join(nodeFolder, 'disk', 'CURRENT'), 'half');
+    const { code, note } = await runWhitewater(['serve', '--config', path, '--id', 'n1']);
+    expect(code).toBe(2);
+    expect(note).toContain(`move ${nodeFolder} away, start n1 again, and run whitewater member replace n1.`);
+  });
+
   it('ends if its supervisor has gone before it starts', async () => {
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }\n`);
     const args = [program, 'serve', '--config', path, '--id', 'n1', '--supervised'];
