@@ -102,10 +102,12 @@ async function runCluster(flags: ClusterFlags, terminal: Terminal): Promise<numb
     if ('error' in opened) return reportError(terminal, flags, opened.error, EXIT.invalid);
     const cluster = new LocalCluster(opened.folder, flags, terminal);
     try {
-      await cluster.start();
-      cluster.printAddresses(isTemporary);
-      await Promise.race([stopped, cluster.reportLeader(signal)]);
-      await stopped;
+      await Promise.race([stopped, cluster.start()]);
+      if (!signal.aborted) {
+        cluster.printAddresses(isTemporary);
+        await Promise.race([stopped, cluster.reportLeader(signal)]);
+        await stopped;
+      }
       if (flags.json !== true) terminal.note('Stopping the cluster.\n');
       return EXIT.ok;
     } catch (error) {

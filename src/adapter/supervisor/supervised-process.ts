@@ -127,7 +127,7 @@ export class SupervisedProcess implements Supervision {
       if (!process.connected) return reject(new Error('The supervisor of this process has gone.'));
       const timer = setTimeout(() => {
         this.#pending.delete(id);
-        reject(new Error(`The supervisor did not reply within ${REPLY_TIMEOUT_MS} ms.`));
+        reject(new Error(`The supervisor did not reply within ${REPLY_TIMEOUT_MS} ms. ${node} may still be starting.`));
       }, REPLY_TIMEOUT_MS);
       this.#pending.set(id, { resolve, reject, timer });
       send({ type: 'command', id, verb, node });

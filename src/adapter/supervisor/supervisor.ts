@@ -16,8 +16,9 @@ import { createServer, type Server } from 'node:net';
 /** Otherwise glibc keeps freed memory for each thread of a node, and keeps the large buffers of earlier snapshots. */
 const MALLOC_SETTINGS = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };
 
-/** How long a process may take to listen, and to stop, milliseconds. */
+/** How long a foreign program may take to listen, milliseconds. Our own nodes have no limit, because they load their whole store first. */
 const START_TIMEOUT_MS = 30_000;
+/** How long a process may take to stop, milliseconds. */
 const STOP_TIMEOUT_MS = 8_000;
 /** The last characters of a process's output that are kept until it listens. */
 const MAX_EARLY_OUTPUT = 10_000;
@@ -186,10 +187,11 @@ export class Supervisor implements Supervision {
       });
     });
     const listening = new Promise<string>((resolve, reject) => {
-      const timer = setTimeout(() => {
+      const giveUp = (): void => {
         reject(new Error(`${node} did not listen within ${START_TIMEOUT_MS} ms.`));
         child.kill('SIGKILL');
-      }, START_TIMEOUT_MS);
+      };
+      const timer = program && setTimeout(giveUp, START_TIMEOUT_MS);
       onUrl = (url) => {
         clearTimeout(timer);
         isListening = true;

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { Supervisor, type SupervisorOptions } from '../../../src/adapter/supervisor/supervisor.ts';
 
@@ -64,6 +64,15 @@ describe('A supervisor', () => {
     const refused = (id: number): string => JSON.stringify({ type: 'refused', id, message: why });
     expect(answers.sort()).toEqual([JSON.stringify({ type: 'done', id: 1 }), refused(2), refused(3)]);
     expect(states()).toEqual(['n2 down', 'n1 up']);
+  });
+
+  it('waits for a node however long it loads its store', async () => {
+    createSupervisor();
+    vi.useFakeTimers({ toFake: ['setTimeout'] });
+    const launched = supervisor.launch('n1');
+    vi.advanceTimersByTime(3_600_000);
+    vi.useRealTimers();
+    expect(await launched).toBe('http://127.0.0.1:1');
   });
 
   it("rejects a failed start with the last line of the process's output", async () => {
