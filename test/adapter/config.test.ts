@@ -42,6 +42,15 @@ describe('cluster.yml', () => {
     expect(run).toMatchObject({ electionTimeoutMs: { min: 12, max: 25 }, heartbeatMs: 4, preVote: false });
   });
 
+  it('keeps the defaults of the snapshot fields that it does not set', () => {
+    expect(parseValid(`${nodes}snapshot: { everyEntries: 50, keepEntries: 9 }\n`).run.snapshot).toEqual({
+      everyEntries: 50,
+      keepEntries: 9,
+      minShare: 0.5,
+      everyBytes: 134_217_728,
+    });
+  });
+
   it('can give a node a separate listen address, also with IPv6', () => {
     const read = parseValid('nodes:\n  n1: { address: "node.example:4101", listen: "[::]:4101" }\n');
     expect(read.nodes.get('n1')).toEqual({
@@ -106,6 +115,7 @@ describe('cluster.yml', () => {
     expect(parseInvalid(`${nodes}members: [n1, n7]\n`)).toBe(
       'cluster.yml:4:15: members names n7, which is not among the nodes.',
     );
+    expect(parseInvalid(`${nodes}members: [n1, n1]\n`)).toBe('cluster.yml:4:15: members names n1 twice.');
     expect(parseInvalid('')).toBe('cluster.yml:1:1: nodes is missing.');
     expect(parseInvalid('- 1\n')).toContain('cluster.yml:1:1: The configuration must be an object');
     expect(parseInvalid('nodes: {}\n')).toBe('cluster.yml:1:8: nodes must have at least one node.');
@@ -178,6 +188,11 @@ describe('An environment variable', () => {
       origins: ['https://a.example', 'https://b.example'],
     });
   });
+
+  it.each(['ETCD_PASSWORD', 'SERVICE_HOST', 'PORT', 'PORT_4101_TCP_ADDR', 'N1_SERVICE_PORT_HTTP'])(
+    'is ignored if it is WHITEWATER_%s, which is for another program',
+    (name) => expect(parseValid(nodes, { [`WHITEWATER_${name}`]: 'x' })).toEqual(parseValid(nodes)),
+  );
 
   it('is validated like a field of the file, and errors contain no secret', () => {
     expect(parseInvalid(nodes, { WHITEWATER_TOKEN: 'secret' })).toBe(

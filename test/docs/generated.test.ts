@@ -175,7 +175,8 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
     'Bytes of uncommitted entries. Beyond that the leader refuses writes, and earlier if it commits slowly.',
   quotaBytes:
     'Bytes in the store. Beyond that the leader refuses writes; reads and deletes still work. Default and maximum: about a third of the heap of the leader.',
-  snapshot: 'When a node takes a snapshot, and how many entries it keeps before it.',
+  snapshot:
+    'When a node takes a snapshot, and how many entries it keeps before it. Missing fields keep their defaults.',
   reads: 'The consistency of reads that do not specify one.',
   leases: 'Leases `{ durationMs, driftPpm }`. A leader with a lease answers reads without asking the others.',
   client: 'How long a node tries to execute a request before it reports the outcome.',

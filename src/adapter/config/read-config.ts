@@ -122,6 +122,11 @@ export function buildConfig(
     const position = describePosition(['members', unknownMember], false);
     return { error: `${position}members names ${members[unknownMember]}, which is not among the nodes.` };
   }
+  const repeatedMember = members.findIndex((id, at) => members.indexOf(id) < at);
+  if (repeatedMember >= 0) {
+    const position = describePosition(['members', repeatedMember], false);
+    return { error: `${position}members names ${members[repeatedMember]} twice.` };
+  }
   if (config.peerSecret !== undefined && config.peerSecret === config.token) {
     const position = describePosition(['peerSecret'], false);
     return { error: `${position}peerSecret must differ from token, because clients know the token.` };
@@ -146,7 +151,12 @@ function addDefaults(file: ClusterFile, folder: string): ClusterConfig {
     origins: file.origins ?? [],
     limits: { ...defaultLimits, ...file.limits },
     faults: file.faults ?? false,
-    run: { ...defaultRun, ...raftFields, nodes: nodes.size },
+    run: {
+      ...defaultRun,
+      ...raftFields,
+      ...(file.snapshot && { snapshot: { ...defaultRun.snapshot, ...file.snapshot } }),
+      nodes: nodes.size,
+    },
   };
 }
 
@@ -208,13 +218,18 @@ export const environmentVariables = {
 
 const overridesSchema = v.pick(clusterSchema, ['cluster', 'data', 'token', 'peerSecret', 'tls', 'origins']);
 
+/** The variables of other commands, and those that Kubernetes sets for a service whose name starts with whitewater. */
+const OTHER_VARIABLES = /^WHITEWATER_(?:URL$|ETCD_PASSWORD$|(?:\w+_)?(?:SERVICE_HOST|SERVICE_PORT|PORT)(?:_|$))/;
+
 /** Rejects unknown variables that start with WHITEWATER_, as cluster.yml rejects unknown fields. */
 function applyEnvironment(
   file: ClusterFile,
   environment: Environment,
 ): { readonly file: ClusterFile } | { readonly error: string } {
-  const names = [...Object.keys(environmentVariables), 'WHITEWATER_URL'];
-  const unknown = Object.keys(environment).find((name) => name.startsWith('WHITEWATER_') && !names.includes(name));
+  const names = Object.keys(environmentVariables);
+  const unknown = Object.keys(environment).find(
+    (name) => name.startsWith('WHITEWATER_') && !names.includes(name) && !OTHER_VARIABLES.test(name),
+  );
   if (unknown !== undefined) {
     return { error: `Unknown environment variable ${unknown}.${didYouMean(unknown, names)}` };
   }
@@ -285,7 +300,7 @@ function checkCertificates(pem: string): string | undefined {
   const blocks = pem.split(/^(?=-----BEGIN )/m).filter((block) => /-----BEGIN [A-Z\d ]*CERTIFICATE/.test(block));
   if (blocks.length === 0) return 'contains no certificate in PEM format';
   const damagedAt = blocks.findIndex((block) => !isCertificate(block));
-  return damagedAt < 0 ? undefined : `is damaged in certificate ${damagedAt + 1}`;
+  return damagedAt < 0 ? undefined : `has a damaged certificate (number ${damagedAt + 1})`;
 }
 
 function isCertificate(pem: string): boolean {

@@ -89,7 +89,7 @@ describe('A node whose certificate is renewed', () => {
     expect(await presented()).toBe(new X509Certificate(own.cert).toString());
     await Promise.all([write('key', foreign.key), write('ca', ca.slice(0, -100))]);
     await renewed.server.reloadCertificates();
-    expect(renewed.logged()).toContain(`${folder}/ca is damaged in certificate 2.`);
+    expect(renewed.logged()).toContain(`${folder}/ca has a damaged certificate (number 2).`);
     await write('ca', ca);
     await renewed.server.reloadCertificates();
     expect(await presented()).toBe(new X509Certificate(foreign.cert).toString());
