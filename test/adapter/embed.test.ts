@@ -256,7 +256,7 @@ describe('RaftStore', () => {
     }
     const on: (...given: unknown[]) => unknown = store.on.bind(store) as (...given: unknown[]) => unknown;
     expect(() => on('lead', () => undefined)).toThrow(
-      'Unknown event "lead". The events are leader, change, restore and failure.',
+      'Unknown event "lead". The events are leader, change, restore, warning and failure.',
     );
     expect(() => on('change')).toThrow('The listener for change must be a function.');
     const start: (...given: unknown[]) => Promise<unknown> = RaftStore.start.bind(RaftStore) as (
@@ -316,6 +316,30 @@ describe('RaftStore', () => {
       code: 'WHITEWATER_UNAVAILABLE',
       message: 'n1 waits for n2 before it creates cluster "whitewater".',
     });
+  });
+
+  it('warns of a peer with another secret', async () => {
+    const port = await reservePorts(2);
+    const options = {
+      nodes: { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` },
+      folder: join(folder, 'secrets'),
+    };
+    await using store = await RaftStore.start({ ...options, id: 'n1', peerSecret: 'one-secret-of-the-peers' });
+    const warnings: string[] = [];
+    store.on('warning', (message) => warnings.push(message));
+    await using _other = await RaftStore.start({ ...options, id: 'n2', peerSecret: 'another-secret-of-the-peers' });
+    await eventually('a warning names the secret', () => warnings.find((message) => message.includes('secret')));
+  });
+
+  it('refuses stale reads until it is a member', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const options = { nodes, members: ['n1'], folder: join(folder, 'outside') };
+    await using member = await RaftStore.start({ ...options, id: 'n1' });
+    await member.set('x', '1');
+    await using store = await RaftStore.start({ ...options, id: 'n2' });
+    const read = (): Promise<unknown> => store.get('x', 'stale').catch((error: unknown) => error);
+    expect(await eventually('it refuses the read', read)).toMatchObject({ code: 'WHITEWATER_UNAVAILABLE' });
   });
 
   it('says which nodes are missing for a majority', async () => {

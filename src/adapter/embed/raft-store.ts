@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { pino } from 'pino';
+import * as v from 'valibot';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
 import { checkOperation } from '../../kv/limits.ts';
@@ -41,9 +42,9 @@ export interface RaftStoreOptions {
   readonly quotaBytes?: number;
   /** When the log is replaced with a snapshot. */
   readonly snapshot?: {
-    /** The number of entries since the last snapshot. Default: 10,000. Without it, a given `snapshot` has no such limit. */
+    /** The number of entries since the last snapshot. Default: 10,000. The entries must also have half the size of that snapshot. */
     readonly everyEntries?: number;
-    /** The same in bytes of commands. Default: 134,217,728 (128 MiB). */
+    /** The same in bytes of commands. Default: 134,217,728 (128 MiB). At most a twentieth of the heap. */
     readonly everyBytes?: number;
     /** The entries that stay in the log, for followers that are a little behind. Default: 5,000. */
     readonly keepEntries: number;
@@ -70,6 +71,8 @@ export interface RaftStoreEvents {
   readonly change: (key: string, value: string | undefined, index: number) => void;
   /** A snapshot of the leader replaced this node's store, because the node was far behind. Any key may have changed without a `change`. */
   readonly restore: (index: number) => void;
+  /** Something needs attention, such as a nearly full store, or a peer with another secret. `whitewater serve` logs the same messages. */
+  readonly warning: (message: string) => void;
   /** The node stopped itself and cannot continue. */
   readonly failure: (message: string) => void;
 }
@@ -124,6 +127,8 @@ const outcomes: { readonly [Code in RaftStoreErrorCode]?: RaftStoreOutcome } = {
   WHITEWATER_TIMEOUT: 'unknown',
 };
 
+const logLineSchema = v.object({ msg: v.fallback(v.string(), 'The node logged an error without a message.') });
+
 /** How often a node that joins checks for a connection, milliseconds. */
 const PEER_POLL_MS = 20;
 
@@ -143,6 +148,7 @@ export class RaftStore {
     leader: new Set(),
     change: new Set(),
     restore: new Set(),
+    warning: new Set(),
     failure: new Set(),
   };
   readonly #listings = new TurnQueue();
@@ -186,7 +192,9 @@ export class RaftStore {
     const credentials = config.tls === undefined ? { tls: undefined } : await readTlsFiles(config.tls, id);
     if ('error' in credentials) throw invalidOption(credentials.error);
     const { tls } = credentials;
-    const logger = pino({ level: 'silent' });
+    const earlyWarnings: string[] = [];
+    let warn = (message: string): void => void earlyWarnings.push(message);
+    const logger = pino({ level: 'warn' }, { write: (line) => warn(v.parse(logLineSchema, JSON.parse(line)).msg) });
     const joins = !config.members.includes(id);
     const server = await NodeServer.open({
       config,
@@ -199,7 +207,11 @@ export class RaftStore {
     }).catch((cause: unknown) => {
       throw new RaftStoreError('WHITEWATER_START_FAILED', errorMessage(cause), { cause });
     });
-    return new RaftStore(server, config, tls);
+    const store = new RaftStore(server, config, tls);
+    // Deferred, so that the caller can add its listeners first, and no listener runs during a turn of the node.
+    warn = (message) => void setImmediate(() => store.#emit('warning', (listener) => listener(message)));
+    for (const message of earlyWarnings) warn(message);
+    return store;
   }
 
   get id(): string {
@@ -214,6 +226,9 @@ export class RaftStore {
   /** Resolves to undefined if the key is absent. `mode` is the consistency of this read. Default: `follower`. */
   async get(key: string, mode?: ReadMode): Promise<string | undefined> {
     const { result } = await this.#submit({ type: 'get', key, ...(mode && { mode }) });
+    // Other reads need a leader, so only a stale one gets an answer from a node outside the cluster.
+    const exclusion = mode === 'stale' ? this.#server.node.exclusion : undefined;
+    if (exclusion !== undefined) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', exclusion);
     return result.type === 'ok' ? result.value : undefined;
   }
 
@@ -229,7 +244,7 @@ export class RaftStore {
 
   /**
    * Lists keys in the order of their UTF-16 code units: those that start with `prefix` and come after `after`, at most `limit`. Default:
-   * all keys. The list is linearizable. Each call visits all keys, so calls take turns with the node. Set a limit if there are very many
+   * all keys. The list is linearizable. Each call visits all keys. The node runs between two calls. Set a limit if there are very many
    * keys, because sorting them blocks the node.
    */
   async keys(
@@ -285,7 +300,7 @@ export class RaftStore {
   on<Name extends keyof RaftStoreEvents>(name: Name, listener: RaftStoreEvents[Name]): () => void {
     if (!Object.hasOwn(this.#listeners, name)) {
       throw new RangeError(
-        `Unknown event ${JSON.stringify(name)}. The events are leader, change, restore and failure.`,
+        `Unknown event ${JSON.stringify(name)}. The events are leader, change, restore, warning and failure.`,
       );
     }
     const given: unknown = listener;
