@@ -30,9 +30,9 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   setFlagsFromString('--heap-growing-percent=100');
   const { stopped, stop } = onStopSignal();
   const supervisor = SupervisedProcess.create(flags.supervised === true, stop);
-  const failToStart = (message: string): number => {
+  const failToStart = (message: string, code: number = EXIT.invalid): number => {
     supervisor?.disconnect();
-    return reportError(terminal, flags, message, EXIT.invalid);
+    return reportError(terminal, flags, message, code);
   };
   const prepared = await prepare(flags, version, supervisor);
   if ('error' in prepared) return failToStart(prepared.error);
@@ -42,8 +42,9 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
     server = await NodeServer.open(prepared);
   } catch (error) {
     if (error instanceof StorageError && error.reason === 'corrupt') {
-      const steps = `move ${join(config.dataFolder, id)} away, start ${id} again, and run whitewater member replace ${id}`;
-      return failToStart(`${error.message} If a majority of the disks is intact, ${steps}.`);
+      const replace = `To replace it, move ${join(config.dataFolder, id)} away, start ${id} again, and run whitewater member replace ${id}.`;
+      const recover = 'Without a majority of intact disks, use whitewater recover.';
+      return failToStart(`${error.message} ${replace} ${recover}`, EXIT.stopped);
     }
     const isExplained = error instanceof StorageError || error instanceof ListenError;
     return failToStart(isExplained ? error.message : `${id} could not be started: ${errorMessage(error)}`);

@@ -37,7 +37,7 @@ describe('whitewater serve', () => {
     await (await NodeDisk.open(nodeFolder, { cluster: 'whitewater', node: 'n1' })).close();
     await writeFile(join(nodeFolder, 'disk', 'CURRENT'), 'half');
     const { code, note } = await runWhitewater(['serve', '--config', path, '--id', 'n1']);
-    expect(code).toBe(2);
+    expect(code).toBe(4);
     expect(note).toContain(`move ${nodeFolder} away, start n1 again, and run whitewater member replace n1.`);
   });
 
