@@ -10,9 +10,9 @@ import type { RaftNode } from '../raft/raft-node.ts';
 /** A forwarded request counts as lost after this time, which leaves its client time for a retry. */
 const LOST_AFTER_US = 2_500_000;
 /** Requests up to this many characters have their own window, so that neither kind starves the other. */
-const MAX_SMALL_LENGTH = 4_096;
+const MAX_SMALL_CHARACTERS = 4_096;
 /**
- * While no more bytes are unanswered, a retry is forwarded again, because the first attempt may be lost. With more, the answer is probably
+ * While at most this many bytes are unanswered, a retry is forwarded again, because the first attempt may be lost. With more, the answer is probably
  * just late, and copies would keep the link full.
  */
 const MAX_REPEATED_BYTES = 16_384;
@@ -46,7 +46,7 @@ export class RequestWindows {
     const value = 'operation' in command ? store.get(command.operation.key) : undefined;
     const resultLength = value?.length ?? 0;
     const measure = (): number => ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), resultLength);
-    const isLarge = Math.max(lengthOf(command), resultLength) > MAX_SMALL_LENGTH;
+    const isLarge = Math.max(countValueCharacters(command), resultLength) > MAX_SMALL_CHARACTERS;
     return (isLarge ? this.#large : this.#small).reserve(nowUs, core.term, requestId, measure);
   }
 
@@ -61,7 +61,7 @@ export class RequestWindows {
    */
   reserveOnLeader(nowUs: number, { requestId, command }: ClientRequest): boolean {
     const { role, term } = this.#node.core;
-    if (role !== 'leader' || lengthOf(command) <= MAX_SMALL_LENGTH) return true;
+    if (role !== 'leader' || countValueCharacters(command) <= MAX_SMALL_CHARACTERS) return true;
     return this.#large.reserve(nowUs, term, requestId, () => commandBytes(command)) !== 'busy';
   }
 
@@ -71,8 +71,7 @@ export class RequestWindows {
   }
 }
 
-/** The characters of the command's values. */
-function lengthOf(command: LogCommand): number {
+function countValueCharacters(command: LogCommand): number {
   if (!('operation' in command && 'value' in command.operation)) return 0;
   const { operation } = command;
   return operation.value.length + (operation.type === 'compare-and-set' ? (operation.expected?.length ?? 0) : 0);

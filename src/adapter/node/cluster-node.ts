@@ -118,6 +118,8 @@ export class ClusterNode {
   /** The characters in the requests of local clients since the node was last idle. */
   #requestCharacters = 0;
   #slowWrites = 0;
+  /** The snapshots that the node has installed since it last appended entries. */
+  #installedSnapshots = 0;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
   #isClosed = false;
@@ -532,10 +534,19 @@ export class ClusterNode {
     this.#logger.warn({}, `${problem}, so elections can fail. Use a faster disk, or raise electionTimeoutMs.`);
   }
 
+  #warnOfRepeatedSnapshots(): void {
+    this.#installedSnapshots += 1;
+    if (this.#installedSnapshots < 2) return;
+    const problem = `${this.id} has needed ${this.#installedSnapshots} snapshots in succession, because the leader compacts its log during each transfer.`;
+    this.#logger.warn({}, `${problem} Write less until it has caught up.`);
+  }
+
   #emit(atUs: number, event: EventBody): void {
     this.#counter.countEvent(event);
     this.#events.add({ atUs, actor: this.id, event });
     this.#snapshotWaiters.handleEvent(event);
+    if (event.type === 'entries-appended') this.#installedSnapshots = 0;
+    if (event.type === 'snapshot-installed') this.#warnOfRepeatedSnapshots();
     if (event.type === 'configuration-changed') this.#admission.review();
     if (event.type === 'removed' || (event.type === 'became-follower' && event.rule === 'removed-leader')) {
       this.#logger.warn({}, this.#removal ?? '');

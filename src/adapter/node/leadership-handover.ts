@@ -60,7 +60,7 @@ export class LeadershipHandover {
     return write.finally(() => clearInterval(watchdog));
   }
 
-  /** Call it regularly. */
+  /** Hands over if the snapshot has kept the leader from accepting writes for too long. Call it regularly. */
   checkSnapshot(): void {
     const nowMs = performance.now();
     const { core, isSnapshotBehind } = this.#options.driver();
@@ -70,7 +70,7 @@ export class LeadershipHandover {
     else if (this.#dueMs === Infinity) this.#dueMs = nowMs + HUNG_DISK_MS;
     else if (nowMs >= this.#dueMs) {
       this.#dueMs = nowMs + SLOW_SNAPSHOT_RETRY_MS;
-      this.#leaveSlowDisk('its snapshot, and refuses writes meanwhile');
+      this.#leaveSlowDisk('its snapshot');
     }
   }
 

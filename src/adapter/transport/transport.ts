@@ -362,8 +362,9 @@ export class Transport {
     if ('status' in peer) return peer;
     const hosts = this.#links.get(peer.id)?.dialer.addresses ?? [];
     if (tls !== undefined && secret === undefined && !namesHost(socket, hosts.length > 0 ? hosts : peer.addresses)) {
-      const message = `The certificate of ${peer.id} does not name its host as a subjectAltName, or is only for clients. Use another one, or set peerSecret.`;
-      return { status: 401, message };
+      const problem = `The certificate of ${peer.id} does not name its host as a subjectAltName, or is only for clients.`;
+      const advice = `Use another one, or set peerSecret. If ${peer.id} has moved, restart ${id} with the new address.`;
+      return { status: 401, message: `${problem} ${advice}` };
     }
     if (this.#isReplaced(peer)) {
       return { status: 409, message: `Two machines run as ${peer.id}. Stop the one that was replaced.` };

@@ -233,6 +233,30 @@ describe('A single node', () => {
     );
   });
 
+  it('warns if it needs snapshot after snapshot', async () => {
+    const warn = vi.fn<NodeLogger['warn']>();
+    const config = { ...patient, snapshot: { keepEntries: 0, keepBytes: 1 } };
+    cluster = new ListeningNodes(three, { config, faults: true, logger: { ...silentLogger, warn } });
+    await cluster.startAll();
+    cluster.nodes.get('n1')?.timeOutNow();
+    const leader = await eventually('a node leads', () => cluster.findLeader());
+    const id = leader.id === 'n1' ? 'n2' : 'n1';
+    await cluster.stop(id);
+    const compact = async (key: string): Promise<void> => {
+      await request(leader, write(key, 'v'));
+      await leader.takeSnapshot();
+    };
+    await compact('a');
+    const follower = await cluster.start(id);
+    await eventually('it has the first snapshot', () => follower.store.get('a'));
+    leader.faults?.cut(id);
+    await compact('b');
+    expect(warn).not.toHaveBeenCalledWith({}, expect.stringContaining('snapshots in succession'));
+    leader.faults?.heal();
+    await eventually('it has the second snapshot', () => follower.store.get('b'));
+    expect(warn).toHaveBeenCalledWith({}, expect.stringContaining(`${id} has needed 2 snapshots in succession`));
+  });
+
   it('dials a known node before it creates its cluster, and then only when that is a member', async () => {
     const server = createServer((_request, response) => response.writeHead(404).end());
     let dialled = 0;
