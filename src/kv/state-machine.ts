@@ -45,16 +45,6 @@ export interface FrozenState extends Omit<StoreState, 'sessions'> {
   readonly sessions: { readonly length: number; slice(from: number, to: number): readonly SavedSession[] };
 }
 
-/** Selects keys, in the order of their UTF-16 code units. */
-export interface KeyRange {
-  /** Default: all keys. */
-  readonly prefix?: string | undefined;
-  /** Only keys that come after this one. */
-  readonly after?: string | undefined;
-  /** The most keys. Default: no limit. */
-  readonly limit?: number | undefined;
-}
-
 /** Must be the same on every replica. */
 export interface StoreOptions {
   /** How long a client session may be unused, microseconds (thesis 6.3). Default: sessions open by themselves. */
@@ -148,19 +138,9 @@ export class KvStateMachine {
     return this.#map.entries();
   }
 
-  /** The first keys of a range, sorted. With a limit, it is fast for any number of keys. */
-  keys({ prefix = '', after = '', limit = Infinity }: KeyRange = {}): readonly string[] {
-    const found: string[] = [];
-    /** The last key that can still be among the first ones. */
-    let last: string | undefined;
-    for (const key of this.#map.keys()) {
-      if (key <= after || !key.startsWith(prefix) || (last !== undefined && key > last)) continue;
-      found.push(key);
-      if (found.length < 2 * limit) continue;
-      found.sort().length = limit;
-      last = found.at(-1);
-    }
-    return found.sort().slice(0, limit);
+  /** A copy of all keys, in the order in which they were created. */
+  keys(): readonly string[] {
+    return [...this.#map.keys()];
   }
 
   /** Applies a committed entry. The caller passes every entry once, in the order of the log. */
@@ -228,7 +208,7 @@ export class KvStateMachine {
     return {
       lastApplied: this.#lastApplied,
       ...(clockUs > 0 && { clockUs }),
-      keys: [...this.#map.keys()],
+      keys: this.keys(),
       values: [...this.#map.values()],
       sessions: { length: sessions.length, slice: (from, to) => sessions.slice(from, to).map((one) => one.save()) },
       ...(forgotten.size > 0 && { forgotten: [...forgotten] }),

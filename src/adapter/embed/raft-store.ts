@@ -9,7 +9,7 @@ import { type AsyncClient, localClient } from '../client/async-client.ts';
 import { HttpClient, type HttpRequest, NoResponseError } from '../client/http-client.ts';
 import { type ClusterConfig, formatHostPort } from '../config/cluster-config.ts';
 import { buildConfig, checkExposure, readTlsFiles, type TlsCredentials } from '../config/read-config.ts';
-import { TurnQueue } from '../http/throttle.ts';
+import { KeyLister } from '../node/key-lister.ts';
 import { explainFailure } from '../node/node-status.ts';
 import { copyText } from '../node/text-size.ts';
 import { NodeServer } from '../serve/node-server.ts';
@@ -151,7 +151,7 @@ export class RaftStore {
     warning: new Set(),
     failure: new Set(),
   };
-  readonly #listings = new TurnQueue();
+  readonly #lister: KeyLister;
   readonly #unsubscribe: () => void;
   #leader: string | undefined;
   /** Why the store accepts no more operations. */
@@ -163,6 +163,7 @@ export class RaftStore {
     this.#config = config;
     this.#tls = tls;
     this.#client = localClient(server.node, config);
+    this.#lister = new KeyLister(server.node);
     this.#unsubscribe = server.node.subscribe((events) => {
       for (const { event } of events) {
         if (event.type === 'store-restored') this.#emit('restore', (listener) => listener(event.index));
@@ -244,7 +245,7 @@ export class RaftStore {
 
   /**
    * Lists keys in the order of their UTF-16 code units: those that start with `prefix` and come after `after`, at most `limit`. Default:
-   * all keys. The list is linearizable. Each call visits all keys. The node runs between two calls. Set a limit if there are very many
+   * all keys. The list is linearizable. Each call visits all keys, over several turns of the event loop. Set a limit if there are very many
    * keys, because sorting them blocks the node.
    */
   async keys(
@@ -261,8 +262,7 @@ export class RaftStore {
     if (!(limit >= 1)) throw invalidArgument(`The limit must be a number from 1, but is ${describeValue(limit)}.`);
     // This node answers the read when its own store is recent enough, so the list is too.
     await this.#submit({ type: 'get', key: '-', mode: 'follower' });
-    await this.#listings.takeTurn();
-    return this.#server.node.store.keys({ prefix, after, limit: Math.floor(limit) });
+    return this.#lister.list({ prefix, after, limit: Math.floor(limit) });
   }
 
   /** Appends to the value of the key. Returns the new value. */

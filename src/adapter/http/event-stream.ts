@@ -6,6 +6,7 @@ import { isNoise } from '../../timeline/step.ts';
 import { eventText } from '../../cluster/remote/event-feed.ts';
 import { Problem } from './problem.ts';
 import type { ServedNode } from './served-node.ts';
+import { TurnQueue } from './throttle.ts';
 
 const MAX_STREAMS = 32;
 
@@ -34,8 +35,10 @@ interface Query {
  */
 export function addEventStream(app: FastifyInstance, node: ServedNode): void {
   const streams = new Set<EventStream>();
+  const replays = new TurnQueue();
   // Without a HEAD route, because a HEAD request would stay open and never receive anything.
-  app.get<{ Querystring: Query }>('/events', { exposeHeadRoute: false }, ({ query, headers }, reply) => {
+  app.get<{ Querystring: Query }>('/events', { exposeHeadRoute: false }, async ({ query, headers }, reply) => {
+    if (query.recent !== undefined) await replays.wait(reply.raw);
     if (streams.size >= MAX_STREAMS) {
       throw new Problem('too-many-listeners', `${MAX_STREAMS} clients already read the event stream.`);
     }

@@ -13,9 +13,9 @@ import { type Caller, toProblem } from './guards.ts';
 import { formatResponse, readBody, type WholeRequestHandler } from './listeners.ts';
 import { defaultHeaders, Problem, PROBLEM_TYPE, respondWithProblem } from './problem.ts';
 import { requireMember, type ServedNode } from './served-node.ts';
-import { TurnQueue } from './throttle.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { HttpClient, NoResponseError } from '../client/http-client.ts';
+import { KeyLister } from '../node/key-lister.ts';
 import { explainFailure } from '../node/node-status.ts';
 import { copyText } from '../node/text-size.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
@@ -85,7 +85,7 @@ export function addKvRoutes(app: FastifyInstance, node: ServedNode, client: Asyn
     return result === undefined ? reply : reply.code(204).send();
   };
 
-  const listings = new TurnQueue();
+  const lister = new KeyLister(node);
   app.get('/kv', async (request, reply) => {
     const query = v.safeParse(rangeSchema, request.query);
     if (!query.success) throw new Problem('bad-request', faultOf(query.issues, 'The query'));
@@ -98,8 +98,7 @@ export function addKvRoutes(app: FastifyInstance, node: ServedNode, client: Asyn
       mode: mode === 'stale' ? mode : 'follower',
     }));
     if (result === undefined) return reply;
-    await listings.wait(reply.raw);
-    const keys = node.store.keys({ prefix, after, limit: limit + 1 });
+    const keys = await lister.list({ prefix, after, limit: limit + 1 }, () => reply.raw.destroyed);
     return { keys: keys.slice(0, limit), more: keys.length > limit };
   });
   app.get<KeyRoute>(KEY_ROUTE, async (request, reply) => {

@@ -39,19 +39,14 @@ export class TurnQueue {
     if (this.#waiting.get(group)?.push(work) === undefined) this.#waiting.set(group, [work]);
   }
 
-  /** Gives the caller a turn of its own. */
-  takeTurn(): Promise<void> {
-    return new Promise((resolve) =>
+  /** Gives a request a turn of its own. Rejects with a Problem if the client has gone by then. */
+  async wait(response: ServerResponse): Promise<void> {
+    await new Promise<void>((resolve) =>
       this.run(() => {
         resolve();
         return 1;
       }),
     );
-  }
-
-  /** Gives a request a turn of its own. Rejects with a Problem if the client has gone by then. */
-  async wait(response: ServerResponse): Promise<void> {
-    await this.takeTurn();
     if (response.destroyed) throw new Problem('not-executed', 'The connection was closed.');
   }
 

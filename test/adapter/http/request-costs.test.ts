@@ -114,7 +114,7 @@ describe('A node', () => {
     vi.spyOn(node.server.node.store, 'keys').mockImplementation(() => {
       steps.push('list');
       setImmediate(() => steps.push('turn'));
-      return [];
+      return ['a'];
     });
     const sockets = Array.from({ length: 4 }, () => connect(node.port, '127.0.0.1'));
     // The first round opens the connections, so that the listings arrive together.

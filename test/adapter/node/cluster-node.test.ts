@@ -241,19 +241,17 @@ describe('A single node', () => {
     cluster.nodes.get('n1')?.timeOutNow();
     const leader = await eventually('a node leads', () => cluster.findLeader());
     const id = leader.id === 'n1' ? 'n2' : 'n1';
-    await cluster.stop(id);
-    const compact = async (key: string): Promise<void> => {
+    const read = (key: string): string | undefined => cluster.nodes.get(id)?.store.get(key);
+    await request(leader, write('first', 'v'));
+    await eventually('the follower has the log', () => read('first'));
+    for (const key of 'ab') {
+      expect(warn).not.toHaveBeenCalledWith({}, expect.stringContaining('snapshots in succession'));
+      leader.faults?.cut(id);
       await request(leader, write(key, 'v'));
       await leader.takeSnapshot();
-    };
-    await compact('a');
-    const follower = await cluster.start(id);
-    await eventually('it has the first snapshot', () => follower.store.get('a'));
-    leader.faults?.cut(id);
-    await compact('b');
-    expect(warn).not.toHaveBeenCalledWith({}, expect.stringContaining('snapshots in succession'));
-    leader.faults?.heal();
-    await eventually('it has the second snapshot', () => follower.store.get('b'));
+      leader.faults?.heal();
+      await eventually('the follower has the snapshot', () => read(key));
+    }
     expect(warn).toHaveBeenCalledWith({}, expect.stringContaining(`${id} has needed 2 snapshots in succession`));
   });
 
