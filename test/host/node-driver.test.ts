@@ -298,7 +298,7 @@ it('a few unused clients with long results do not fill the quota for good, also 
   for (let count = 0; count < 100; count += 1) commit(`client${count}`, 10, append);
   commit('early', SESSION_RETENTION_US - 1, { type: 'set', key: 'early', value: '' });
   for (const key of ['busy', 'late']) commit('late', SESSION_RETENTION_US + 10, { type: 'set', key, value: '' });
-  expect(driver.store.keys().toSorted()).toEqual(['late', 'x']);
+  expect([...driver.store.keys()].sort()).toEqual(['late', 'x']);
   const replica = new KvStateMachine();
   for (const entry of driver.core.log.slice(1, driver.core.lastIndex)) {
     const decoded = decodeEntry(encodeEntry(entry));

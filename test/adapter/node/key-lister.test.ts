@@ -5,7 +5,7 @@ const count = 3 * SLICE_KEYS;
 const ascending = Array.from({ length: count }, (_, at) => `k${String(at).padStart(6, '0')}`);
 const orders = {
   ascending,
-  descending: ascending.toReversed(),
+  descending: [...ascending].reverse(),
   mixed: ascending.map((_, at) => ascending[(at * 7_919) % count] ?? ''),
 };
 
