@@ -175,38 +175,36 @@ export function readSnapshot(data: Uint8Array): { readonly state: StoreState } |
 
 /** Decodes a snapshot slice by slice. Errors are clauses that say what is wrong with it. */
 export class SnapshotReader {
-  #header: v.InferOutput<typeof headerSchema> | undefined;
+  header: v.InferOutput<typeof headerSchema> | undefined;
+  /** The number of keys so far. */
+  keyCount = 0;
   readonly #keys: string[] = [];
   readonly #values: string[] = [];
   readonly #sessions: SavedSession[] = [];
   readonly #forgotten: string[] = [];
   #slices = 0;
 
-  /** The number of keys so far. */
-  get keyCount(): number {
-    return this.#keys.length;
-  }
-
-  /** The number of keys of the whole store, 0 before its header is read. */
-  get keyTotal(): number {
-    return this.#header?.keys ?? 0;
-  }
-
-  /** Returns an error if the slice is damaged. */
-  add(slice: Uint8Array): string | undefined {
-    if (this.#header === undefined) return this.#addHeader(slice);
+  /** Returns an error if the slice is damaged. With `onPair`, the keys and values go there, and the final state lacks them. */
+  add(slice: Uint8Array, onPair?: (key: string, value: string) => void): string | undefined {
+    if (!this.header) return this.#addHeader(slice);
     this.#slices += 1;
-    const { keys, sessions: sessionCount } = this.#header;
+    const { keys, sessions: sessionCount } = this.header;
     const afterKeys = this.#sessions.length < sessionCount ? sessionsSchema : forgottenSchema;
-    const schema: v.GenericSchema<unknown, Slice> = this.#keys.length < keys ? pairsSchema : afterKeys;
+    const schema: v.GenericSchema<unknown, Slice> = this.keyCount < keys ? pairsSchema : afterKeys;
     const decoded = decodeRecord(slice, schema, [VERSION]);
     if (decoded.type !== 'ok') {
       return `its slice ${this.#slices} ${decoded.type === 'damaged' ? decoded.problem : 'has another format'}`;
     }
     const { pairs = [], sessions = [], forgotten = [] } = decoded.value;
     for (let at = 0; at < pairs.length; at += 2) {
-      this.#keys.push(pairs[at] ?? '');
-      this.#values.push(pairs[at + 1] ?? '');
+      const key = pairs[at] ?? '';
+      const value = pairs[at + 1] ?? '';
+      this.keyCount += 1;
+      if (onPair) onPair(key, value);
+      else {
+        this.#keys.push(key);
+        this.#values.push(value);
+      }
     }
     this.#sessions.push(...sessions);
     this.#forgotten.push(...forgotten);
@@ -219,19 +217,19 @@ export class SnapshotReader {
       return `it has format ${header.version}, and this version of the program reads only format ${VERSION}`;
     }
     if (header.type === 'damaged') return `its header ${header.problem}`;
-    this.#header = header.value;
+    this.header = header.value;
     return undefined;
   }
 
   finish(): { readonly state: StoreState } | { readonly error: string } {
-    if (this.#header === undefined) return { error: 'it is cut off' };
-    const { keys: keyCount, sessions: sessionCount, forgotten: forgottenCount = 0, ...place } = this.#header;
+    if (!this.header) return { error: 'it is cut off' };
+    const { keys: keyCount, sessions: sessionCount, forgotten: forgottenCount = 0, ...place } = this.header;
     const [keys, values, sessions, forgotten] = [this.#keys, this.#values, this.#sessions, this.#forgotten];
-    if (keys.length === keyCount && sessions.length === sessionCount && forgotten.length === forgottenCount) {
+    if (this.keyCount === keyCount && sessions.length === sessionCount && forgotten.length === forgottenCount) {
       return { state: { ...place, keys, values, sessions, ...(forgottenCount > 0 && { forgotten }) } };
     }
     return {
-      error: `it has ${keys.length} keys and ${sessions.length} sessions instead of ${keyCount} and ${sessionCount}`,
+      error: `it has ${this.keyCount} keys and ${sessions.length} sessions instead of ${keyCount} and ${sessionCount}`,
     };
   }
 }

@@ -38,6 +38,7 @@ export function encodeBackupStart(header: BackupHeader): Uint8Array {
 export class BackupReader {
   header: BackupHeader | undefined;
   readonly #snapshot = new SnapshotReader();
+  readonly #onPair: (() => void) | undefined;
   #chunks: Uint8Array[] = [];
   /** The bytes in `#chunks`, and all bytes before them. */
   #waiting = 0;
@@ -46,12 +47,17 @@ export class BackupReader {
   #next: 'first-line' | 'length' | 'slice' = 'first-line';
   #needed = FIRST_LINE.length;
 
+  /** Without `shouldKeepKeys` it only checks the backup, and the store of {@link finish} has no keys. */
+  constructor({ shouldKeepKeys = true } = {}) {
+    this.#onPair = shouldKeepKeys ? undefined : () => undefined;
+  }
+
   get keyCount(): number {
     return this.#snapshot.keyCount;
   }
 
   get keyTotal(): number {
-    return this.#snapshot.keyTotal;
+    return this.#snapshot.header?.keys ?? 0;
   }
 
   /** Returns an error if the bytes are damaged. */
@@ -95,7 +101,7 @@ export class BackupReader {
   }
 
   #addSlice(slice: Uint8Array): string | undefined {
-    const error = this.header === undefined ? this.#addHeader(slice) : this.#snapshot.add(slice);
+    const error = this.header === undefined ? this.#addHeader(slice) : this.#snapshot.add(slice, this.#onPair);
     return error && `${error}, from byte ${countOf(this.#offset - slice.length + 1)} on`;
   }
 

@@ -67,7 +67,7 @@ interface Download {
 
 /** Writes a backup to a file that only its owner can read, and checks it. */
 async function download(client: HttpClient, path: string, terminal: Terminal): Promise<Download> {
-  const reader = new BackupReader();
+  const reader = new BackupReader({ shouldKeepKeys: false });
   let bytes = 0;
   await rm(path, { force: true });
   const file = await open(path, 'wx', PRIVATE_FILE);
