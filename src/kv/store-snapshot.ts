@@ -163,11 +163,14 @@ export class SnapshotWriter {
   }
 }
 
-/** Decodes a snapshot. `error` is a clause that says what is wrong with it. It never throws. */
-export function readSnapshot(data: Uint8Array): { readonly state: StoreState } | { readonly error: string } {
+/** Decodes a snapshot. `error` is a clause that says what is wrong with it. It never throws. For `onPair` see {@link SnapshotReader.add}. */
+export function readSnapshot(
+  data: Uint8Array,
+  onPair?: (key: string, value: string) => void,
+): { readonly state: StoreState } | { readonly error: string } {
   const reader = new SnapshotReader();
   for (const slice of splitSlices(data) ?? []) {
-    const error = reader.add(slice);
+    const error = reader.add(slice, onPair);
     if (error !== undefined) return { error };
   }
   return reader.finish();

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Recovered } from '../../host/ports.ts';
-import { KvStateMachine, type StoreState } from '../../kv/state-machine.ts';
+import { KvStateMachine } from '../../kv/state-machine.ts';
+import { readSnapshot } from '../../kv/store-snapshot.ts';
 import { emptyLogPlace, Log } from '../../raft/log.ts';
 import { type Configuration, type DiskId, isVoter, membersOf, type NodeId } from '../../raft/types.ts';
+import { copyText } from '../node/text-size.ts';
 
 /** The content of a node's disk. */
 export interface SurvivingDisk {
@@ -12,9 +14,8 @@ export interface SurvivingDisk {
   readonly disk: DiskId | undefined;
   /** The members with which the cluster was created. Undefined if the disk does not name them. */
   readonly firstMembers: Configuration | undefined;
+  /** Its snapshot is checked. It stays encoded and so outside the heap, which may have room for only one store. */
   readonly state: Recovered;
-  /** The store in its snapshot. Undefined if it has none. */
-  readonly store: StoreState | undefined;
   /** Why the disk may lack entries that the node had acknowledged. Undefined for an intact disk. */
   readonly damage: string | undefined;
 }
@@ -267,17 +268,22 @@ function quorumValue({ voters, outgoing }: Configuration, valueOf: (node: NodeId
   return outgoing.length === 0 ? incoming : Math.min(incoming, majorityValue(outgoing));
 }
 
+/** The most keys that a loss names. */
+const MAX_NAMED_KEYS = 1_000;
+
 /** Writes that a disk lacks, and the keys that they changed. */
 export interface Loss {
   readonly entries: number;
+  readonly keyCount: number;
+  /** The first of these keys. */
   readonly keys: readonly string[];
 }
 
 /** A new cluster that continues the log of this disk. */
 export interface Choice {
   readonly compared: ComparedDisk;
-  /** The store after all entries that can have been committed. */
-  readonly store: KvStateMachine;
+  /** The number of keys after all entries that can have been committed. */
+  readonly keyCount: number;
   /** Committed entries that only other disks hold. Clients have an answer to them, or would have got one. */
   readonly losesCommitted: Loss;
   /** Entries that only other disks hold and that may have been committed. */
@@ -289,7 +295,7 @@ export function estimateLosses(disks: readonly ComparedDisk[]): readonly Choice[
   const replays = disks.map(replay);
   return replays.map((chosen) => ({
     compared: chosen.compared,
-    store: chosen.store,
+    keyCount: chosen.keyCount,
     ...lossesOf(
       chosen,
       replays.filter((other) => other !== chosen),
@@ -299,21 +305,32 @@ export function estimateLosses(disks: readonly ComparedDisk[]): readonly Choice[
 
 interface Replay {
   readonly compared: ComparedDisk;
-  readonly store: KvStateMachine;
+  readonly keyCount: number;
   /** The key that the entry at an index changed. */
   readonly changedKeys: ReadonlyMap<number, string>;
 }
 
 function replay(compared: ComparedDisk): Replay {
-  const { disk, usableIndex } = compared;
-  const store = disk.store === undefined ? new KvStateMachine() : KvStateMachine.restore(disk.store);
   const changedKeys = new Map<number, string>();
+  const { size } = buildStore(compared, (index, key) => changedKeys.set(index, key));
+  return { compared, keyCount: size, changedKeys };
+}
+
+/** The store after all entries that can have been committed. */
+export function buildStore(
+  { disk, usableIndex }: ComparedDisk,
+  onChange?: (index: number, key: string) => void,
+): KvStateMachine {
+  const read = disk.state.snapshot && readSnapshot(disk.state.snapshot.data);
+  if (read !== undefined && 'error' in read)
+    throw new Error(`The snapshot of ${disk.folder} is damaged: ${read.error}.`);
+  const store = read === undefined ? new KvStateMachine() : KvStateMachine.restore(read.state);
   for (const entry of disk.state.entries) {
     if (entry.index <= store.lastApplied || entry.index > usableIndex) continue;
     const { change } = store.apply(entry);
-    if (change !== undefined) changedKeys.set(entry.index, change.key);
+    if (change !== undefined) onChange?.(entry.index, change.key);
   }
-  return { compared, store, changedKeys };
+  return store;
 }
 
 function lossesOf(chosen: Replay, others: readonly Replay[]): Pick<Choice, 'losesCommitted' | 'losesUncertain'> {
@@ -322,32 +339,43 @@ function lossesOf(chosen: Replay, others: readonly Replay[]): Pick<Choice, 'lose
   /** By index and term, because several disks can hold the same entry. */
   const uncertainEntries = new Set<string>();
   let committedEntries = 0;
+  let store: KvStateMachine | undefined;
   for (const { compared, changedKeys } of others) {
     const { disk, log, committedIndex, usableIndex } = compared;
     const match = matchIndex(chosen.compared.log, log);
     committedEntries = Math.max(committedEntries, committedIndex - match);
-    const snapshotIndex = disk.state.snapshot?.index ?? 0;
+    const { snapshot } = disk.state;
+    const snapshotIndex = snapshot?.index ?? 0;
     // The entries themselves are gone, but the values tell.
-    if (match < snapshotIndex) for (const key of differentKeys(disk.store, chosen.store)) committedKeys.add(key);
+    if (snapshot !== undefined && match < snapshotIndex) {
+      store ??= buildStore(chosen.compared);
+      addDifferentKeys(committedKeys, snapshot.data, store);
+    }
     for (let index = Math.max(match, snapshotIndex) + 1; index <= usableIndex; index++) {
       const key = changedKeys.get(index);
       if (index > committedIndex) uncertainEntries.add(`${index} ${log.termAt(index) ?? 0}`);
       if (key !== undefined) (index > committedIndex ? uncertainKeys : committedKeys).add(key);
     }
   }
+  const onlyUncertain = [...uncertainKeys].filter((key) => !committedKeys.has(key));
   return {
-    losesCommitted: { entries: committedEntries, keys: [...committedKeys] },
-    losesUncertain: {
-      entries: uncertainEntries.size,
-      keys: [...uncertainKeys].filter((key) => !committedKeys.has(key)),
-    },
+    losesCommitted: lossOf(committedEntries, [...committedKeys]),
+    losesUncertain: lossOf(uncertainEntries.size, onlyUncertain),
   };
 }
 
-/** The keys whose values differ between a saved store and another one. */
-function differentKeys(saved: ComparedDisk['disk']['store'], store: KvStateMachine): readonly string[] {
-  if (saved === undefined) return [];
-  const known = new Set(saved.keys);
-  const changed = saved.keys.filter((key, at) => store.get(key) !== saved.values[at]);
-  return [...changed, ...Array.from(store.entries(), ([key]) => key).filter((key) => !known.has(key))];
+function lossOf(entries: number, keys: readonly string[]): Loss {
+  return { entries, keyCount: keys.length, keys: keys.slice(0, MAX_NAMED_KEYS).map(copyText) };
+}
+
+/** Adds the keys whose values differ between a snapshot and a store. */
+function addDifferentKeys(keys: Set<string>, snapshot: Uint8Array, store: KvStateMachine): void {
+  const onlyInStore = new Set<string>();
+  for (const [key] of store.entries()) onlyInStore.add(key);
+  readSnapshot(snapshot, (key, value) => {
+    onlyInStore.delete(key);
+    // Without the copy, a decoded key can keep the values around it in memory.
+    if (store.get(key) !== value) keys.add(copyText(key));
+  });
+  for (const key of onlyInStore) keys.add(key);
 }

@@ -1,7 +1,6 @@
 import { constants, copyFile, mkdir, readdir, realpath, rm, stat, symlink } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import type { Recovered } from '../../host/ports.ts';
-import type { StoreState } from '../../kv/state-machine.ts';
 import { readSnapshot } from '../../kv/store-snapshot.ts';
 import { configurationOf, type Snapshot } from '../../raft/types.ts';
 import type { Identity } from '../../storage/codec.ts';
@@ -102,8 +101,8 @@ async function readCopy(folder: string, copy: string): Promise<FoundDisk | LeftO
     const isUnused = disk !== undefined && clusterId === undefined;
     return { folder, reason: isUnused ? 'It belongs to no cluster yet.' : 'Its log is empty.' };
   }
-  const store = snapshot && readStore(snapshot);
-  if (typeof store === 'string') return { folder, reason: store };
+  const problem = snapshot && checkSnapshot(snapshot);
+  if (problem !== undefined) return { folder, reason: problem };
   return {
     folder,
     identity: owner,
@@ -111,21 +110,19 @@ async function readCopy(folder: string, copy: string): Promise<FoundDisk | LeftO
     node,
     disk,
     firstMembers: undefined,
-    // The decoded store replaces the bytes of the snapshot.
-    state: snapshot === undefined ? recovered : { ...recovered, snapshot: { ...snapshot, data: new Uint8Array() } },
-    store,
+    state: recovered,
     damage,
   };
 }
 
 /** Returns what is wrong with the snapshot if it cannot be used. */
-function readStore({ index, data }: Snapshot): StoreState | string {
-  const read = readSnapshot(data);
+function checkSnapshot({ index, data }: Snapshot): string | undefined {
+  const read = readSnapshot(data, () => undefined);
   const range = `Its snapshot up to entry ${index}`;
   if ('error' in read) return `${range} is damaged: ${read.error}.`;
   const { lastApplied } = read.state;
   // A message that was not from a member can have an index that no cluster reaches.
-  return lastApplied === index ? read.state : `${range} ends at entry ${lastApplied}.`;
+  return lastApplied === index ? undefined : `${range} ends at entry ${lastApplied}.`;
 }
 
 type LoadedDisk =

@@ -20,7 +20,7 @@ import {
   syncFolder,
 } from '../files.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal, withDraft } from '../terminal.ts';
-import { type Choice, compareLogs, estimateLosses } from './compare-logs.ts';
+import { buildStore, type Choice, compareLogs, estimateLosses } from './compare-logs.ts';
 import {
   findNodeFolders,
   type FoundDisk,
@@ -67,9 +67,9 @@ export function recover(paths: readonly string[], flags: RecoverFlags, terminal:
       printResult(terminal, flags, reportOf(survey), `Nothing was changed. ${advice}\n`);
       return;
     }
-    const { compared, store } = chooseDisk(survey, from);
+    const { compared } = chooseDisk(survey, from);
     const { cluster } = survey.identity;
-    const created = newCluster(cluster, flags.node ?? compared.disk.node, store.save());
+    const created = newCluster(cluster, flags.node ?? compared.disk.node, buildStore(compared).save());
     await create(into, created, paths, terminal);
     const message = `\n${describeCreated(into, created)}\n${compared.disk.folder} was not changed.\n`;
     printResult(terminal, flags, { ...reportOf(survey), created: reportCreated(into, created) }, message);

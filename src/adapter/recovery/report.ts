@@ -5,9 +5,8 @@ import { formatTable } from '../terminal.ts';
 import { type Choice, type ComparedDisk, type Comparison, type Loss, matchIndex } from './compare-logs.ts';
 import { type LeftOut, nameOf } from './read-disks.ts';
 
-/** The most keys that a sentence and a JSON report name. */
+/** The most keys that a sentence names. */
 const MAX_SHOWN_KEYS = 5;
-const MAX_REPORTED_KEYS = 1_000;
 
 /** The content of a cluster's surviving data folders. */
 export interface Survey {
@@ -30,31 +29,27 @@ export function reportOf({ identity, comparison, choices, leftOut }: Survey): Re
     complete: isComplete,
     missingVoters: missingVoters ?? null,
     ...(conflict && { conflict: conflict.map(({ folder }) => folder) }),
-    disks: choices.map(({ compared: { disk, log, committedIndex, usableIndex, isReplaced }, store, ...losses }) => ({
+    disks: choices.map(({ compared: { disk, log, committedIndex, usableIndex, isReplaced }, keyCount, ...losses }) => ({
       folder: disk.folder,
       node: disk.node,
       lastTerm: log.lastTerm,
       lastIndex: log.lastIndex,
       committedIndex,
       usableIndex,
-      keys: store.size,
+      keys: keyCount,
       ...(disk.damage !== undefined && { damage: disk.damage }),
       ...(isReplaced && { replaced: true }),
-      loses: { acknowledged: reportLoss(losses.losesCommitted), perhaps: reportLoss(losses.losesUncertain) },
+      loses: { acknowledged: losses.losesCommitted, perhaps: losses.losesUncertain },
     })),
     leftOut,
   };
 }
 
-function reportLoss({ entries, keys }: Loss): Readonly<Record<string, unknown>> {
-  return { entries, keyCount: keys.length, keys: keys.slice(0, MAX_REPORTED_KEYS) };
-}
-
 /** The survey as text. */
 export function describeSurvey({ identity, comparison, choices, leftOut }: Survey): string {
   const { best } = comparison;
-  const rows = choices.map(({ compared: { disk, log, committedIndex }, store }) =>
-    [disk.folder, disk.node, log.lastTerm, log.lastIndex, committedIndex, store.size].map(String),
+  const rows = choices.map(({ compared: { disk, log, committedIndex }, keyCount }) =>
+    [disk.folder, disk.node, log.lastTerm, log.lastIndex, committedIndex, keyCount].map(String),
   );
   const lines = [
     ...leftOut.map(({ folder, reason }) => `${folder} is left out. ${reason}`),
@@ -117,8 +112,8 @@ function describeLosses({ compared, losesCommitted, losesUncertain }: Choice, co
 }
 
 /** `12 acknowledged entries (3 keys: a, b, c)`. */
-function describeLoss({ entries, keys }: Loss, kind: string): string {
+function describeLoss({ entries, keyCount, keys }: Loss, kind: string): string {
   const names = keys.slice(0, MAX_SHOWN_KEYS).map(shown);
-  const list = names.length === 0 ? '' : `: ${names.join(', ')}${keys.length > names.length ? ', …' : ''}`;
-  return `${pluralize(entries, `${kind} entry`, `${kind} entries`)} (${pluralize(keys.length, 'key')}${list})`;
+  const list = names.length === 0 ? '' : `: ${names.join(', ')}${keyCount > names.length ? ', …' : ''}`;
+  return `${pluralize(entries, `${kind} entry`, `${kind} entries`)} (${pluralize(keyCount, 'key')}${list})`;
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { compareLogs, estimateLosses, type SurvivingDisk } from '../../../src/adapter/recovery/compare-logs.ts';
 import { KvStateMachine } from '../../../src/kv/state-machine.ts';
+import { SnapshotWriter } from '../../../src/kv/store-snapshot.ts';
 import { type Configuration, configurationOf, type Entry, type NodeId } from '../../../src/raft/types.ts';
 
 const three = configurationOf(['n1', 'n2', 'n3']);
@@ -32,6 +33,7 @@ function diskOf(node: NodeId, log: readonly Written[], options: Options = {}): S
   const last = entries[compacted - 1];
   const store = new KvStateMachine();
   for (const entry of entries.slice(0, compacted)) store.apply(entry);
+  const data = new SnapshotWriter(store.save()).step() ?? new Uint8Array();
   const place = last && { index: last.index, term: last.term };
   return {
     folder: `data/${node}`,
@@ -43,9 +45,8 @@ function diskOf(node: NodeId, log: readonly Written[], options: Options = {}): S
       votedFor: undefined,
       atUs: 1,
       entries: entries.slice(compacted),
-      ...(place && { base: place, snapshot: { ...place, configuration: members, data: new Uint8Array() } }),
+      ...(place && { base: place, snapshot: { ...place, configuration: members, data } }),
     },
-    store: place && store.save(),
     damage,
   };
 }

@@ -50,7 +50,7 @@ function play({ seed, config, actions, untilUs }: Run): {
     const state = storage.load(node);
     if (state.entries.length === 0 && state.snapshot === undefined) return [];
     const disk = simulator.world.machines[node]?.diskId;
-    return [{ folder: node, node, disk, firstMembers, state, store: undefined, damage: undefined }];
+    return [{ folder: node, node, disk, firstMembers, state, damage: undefined }];
   });
   const before = new Map(committed);
   for (const node of simulator.world.nodes) {

@@ -5,7 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { encodeBackupStart } from '../../../src/adapter/backup/backup-file.ts';
+import { NodeDisk } from '../../../src/adapter/node/node-disk.ts';
 import { SnapshotWriter } from '../../../src/kv/store-snapshot.ts';
+import { configurationOf } from '../../../src/raft/types.ts';
 import { runWhitewater } from '../commands/run-whitewater.ts';
 
 const SMALL_HEAP = { NODE_OPTIONS: '--max-old-space-size=64' };
@@ -38,5 +40,21 @@ describe('A command with a heap of 64 MiB', { timeout: TIMEOUT_MS }, () => {
     const url = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     const ended = await runWhitewater(['backup', join(root, 'backup'), '--url', url], SMALL_HEAP);
     expect(ended).toMatchObject({ code: 0, out: expect.stringContaining('Saved 100,000 keys') as string });
+  });
+
+  it('recovers from five folders with different stores of 25 MB', async () => {
+    const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
+    for (const [at, node] of nodes.entries()) {
+      const place = { index: at + 1, term: 1 };
+      const snapshot = { ...place, configuration: configurationOf(nodes), data: snapshotOf(25_000 + at, place.index) };
+      const disk = await NodeDisk.open(join(root, 'data', node), { cluster: 'shop', node, clusterId: 'a' });
+      const write = { term: 1, votedFor: undefined, truncateFrom: undefined, atUs: 1, entries: [] };
+      await disk.write({ ...write, snapshot, compactTo: place });
+      await disk.close();
+    }
+    const { code, out } = await runWhitewater(['recover', join(root, 'data'), '--into', join(root, 'new')], SMALL_HEAP);
+    expect(code).toBe(0);
+    expect(out).toContain('n1 lacks 4 acknowledged entries (25,004 keys: k0, k1, k2, k3, k4, …).');
+    expect(out).toContain('n5 with 25,004 keys.');
   });
 });
