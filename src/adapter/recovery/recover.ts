@@ -57,7 +57,10 @@ export function recover(paths: readonly string[], flags: RecoverFlags, terminal:
   return withReports(terminal, flags, async () => {
     const { into, from, json } = flags;
     if (into !== undefined) await requireNewFolder(into);
-    const survey = await surveyFolders(paths, from, terminal);
+    const folders = await findNodeFolders(paths).catch((error: unknown) => {
+      throw new CommandError(errorMessage(error), EXIT.invalid);
+    });
+    const survey = await surveyFolders(folders, from, terminal);
     if (json !== true) terminal.out(describeSurvey(survey));
     if (into === undefined) {
       const isRunning = survey.leftOut.some(({ isInUse }) => isInUse);
@@ -70,7 +73,9 @@ export function recover(paths: readonly string[], flags: RecoverFlags, terminal:
     const { compared } = chooseDisk(survey, from);
     const { cluster } = survey.identity;
     const created = newCluster(cluster, flags.node ?? compared.disk.node, buildStore(compared).save());
-    await create(into, created, paths, terminal);
+    // Each of them can be a symbolic link to another place.
+    const sources = [...paths, ...folders, ...folders.map((folder) => join(folder, DATABASE))];
+    await create(into, created, sources, terminal);
     const message = `\n${describeCreated(into, created)}\n${compared.disk.folder} was not changed.\n`;
     printResult(terminal, flags, { ...reportOf(survey), created: reportCreated(into, created) }, message);
   });
@@ -135,16 +140,19 @@ async function requireOutside(draft: string, sources: readonly string[]): Promis
   if (!(await isPresent(draft))) return;
   const inside = join(await realpath(draft), sep);
   for (const source of sources) {
-    if (!join(await realpath(source), sep).startsWith(inside)) continue;
+    // A folder that was left out may have no database.
+    const target = await realpath(source).catch(() => undefined);
+    if (target === undefined || !join(target, sep).startsWith(inside)) continue;
     throw new Error(`This command empties ${draft}, so move ${source} out of it first.`);
   }
 }
 
 /** Reads all folders, and compares those that can be used. */
-async function surveyFolders(paths: readonly string[], from: string | undefined, terminal: Terminal): Promise<Survey> {
-  const folders = await findNodeFolders(paths).catch((error: unknown) => {
-    throw new CommandError(errorMessage(error), EXIT.invalid);
-  });
+async function surveyFolders(
+  folders: readonly string[],
+  from: string | undefined,
+  terminal: Terminal,
+): Promise<Survey> {
   const { found, leftOut } = await readDisks(folders, terminal);
   if (found.length === 0) {
     const reasons = leftOut.map(({ folder, reason }) => `${folder}: ${reason}`);

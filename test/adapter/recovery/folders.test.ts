@@ -181,6 +181,17 @@ describe('whitewater recover', () => {
     expect(await readdir(source)).toContain('disk');
   });
 
+  it.each(['n1', 'n1/disk'])('refuses a source whose folder %s is a link into its own draft', async (name) => {
+    await writeDisk('n1', 3);
+    const [link, target] = [join(root, 'data', name), join(root, 'new.incomplete', 'moved')];
+    await cp(link, target, { recursive: true });
+    await rm(link, { recursive: true });
+    await symlink(target, link);
+    const { code, note } = await runInProcess(['recover', join(root, 'data'), '--into', join(root, 'new')]);
+    expect([code, note]).toEqual([2, expect.stringContaining(`move ${link} out of it first.`)]);
+    expect(await readdir(target)).not.toEqual([]);
+  });
+
   it('begins again after an interrupted attempt', async () => {
     const folder = await writeDisk('n1', 3);
     const into = join(root, 'new');
