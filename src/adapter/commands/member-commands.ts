@@ -148,8 +148,8 @@ function memberPath(node: string, { force }: ChangeFlags, action = ''): string {
   return `/members/${encodeURIComponent(node)}${action}${force === true ? '?force=true' : ''}`;
 }
 
-/** How long a new member may take to connect before the command ends without it, in milliseconds. */
-const MAX_CONNECT_MS = 10_000;
+/** How long a new member may be without a connection before the command ends without it, in milliseconds. */
+const MAX_DISCONNECTED_MS = 10_000;
 const POLL_MS = 100;
 
 /** Waits until a new member has caught up, shows its progress, and prints the result. */
@@ -159,7 +159,7 @@ async function printJoined(
   terminal: Terminal,
   node: string,
 ): Promise<void> {
-  const startedMs = performance.now();
+  let lastConnectedMs = performance.now();
   for (;;) {
     const members = await fetchMembers(client);
     const member = members.members.find((one) => one.node === node);
@@ -167,11 +167,12 @@ async function printJoined(
     const leader = members.members.find((one) => one.node === members.leader);
     const state = leader && (await fetchMemberStatus(flags, leader));
     const peer = state?.peers.find(({ id }) => id === node);
-    const isAbsent = peer?.connected !== true && performance.now() > startedMs + MAX_CONNECT_MS;
-    if (member.role !== 'joining' || isAbsent) {
+    if (peer?.connected === true) lastConnectedMs = performance.now();
+    const isJoining = member.role === 'joining';
+    if (!isJoining || performance.now() > lastConnectedMs + MAX_DISCONNECTED_MS) {
       terminal.progress('');
       const later = `${node} does not answer. It becomes a voter once it runs and has caught up.`;
-      printResult(terminal, flags, members, `${isAbsent ? later : `${node} is a ${member.role} now.`}\n`);
+      printResult(terminal, flags, members, `${isJoining ? later : `${node} is a ${member.role} now.`}\n`);
       return;
     }
     terminal.progress(`${node} has ${countOf(peer?.matchIndex ?? 0)} of ${countOf(state?.lastIndex ?? 0)} entries …`);

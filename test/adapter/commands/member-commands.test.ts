@@ -1,0 +1,52 @@
+import { createServer, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { runInProcess } from './run-in-process.ts';
+
+afterEach(() => vi.useRealTimers());
+
+async function startServer(listener: RequestListener): Promise<string> {
+  const server = createServer(listener);
+  onTestFinished(() => void server.close());
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** What the leader reports about n2 in one poll. */
+type Poll = readonly [role: string, isConnected: boolean];
+
+/** Runs `member replace n2` against a leader whose polls take 6 s each. Returns the output. */
+async function replaceMember(...polls: readonly Poll[]): Promise<string> {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  let at = 0;
+  const address = await startServer(({ url }, response) => {
+    const [role, connected] = polls[at] ?? [];
+    const members = [
+      { node: 'n1', role: 'voter', address },
+      { node: 'n2', role, address: '' },
+    ];
+    if (url !== '/status') return void response.end(JSON.stringify({ term: 1, leader: 'n1', members }));
+    at += 1;
+    vi.advanceTimersByTime(6_000);
+    const log = { commitIndex: 1, lastApplied: 1, firstIndex: 1, lastIndex: 1, keys: 0 };
+    response.end(JSON.stringify({ id: 'n1', role: 'leader', term: 1, ...log, peers: [{ id: 'n2', connected }] }));
+  });
+  return (await runInProcess(['member', 'replace', 'n2', '--url', address])).out;
+}
+
+describe('whitewater member replace', () => {
+  const connected: Poll = ['joining', true];
+  const disconnected: Poll = ['joining', false];
+
+  it('keeps waiting for a node that loses its connection for a moment', async () => {
+    expect(await replaceMember(connected, connected, disconnected, ['voter', true])).toBe('n2 is a voter now.\n');
+  });
+
+  it('reports the role of a node that has caught up, also without a connection', async () => {
+    expect(await replaceMember(disconnected, ['voter', false])).toBe('n2 is a voter now.\n');
+  });
+
+  it('stops waiting 10 s after the node was last connected', async () => {
+    expect(await replaceMember(connected, disconnected, disconnected)).toMatch(/^n2 does not answer\./);
+  });
+});
