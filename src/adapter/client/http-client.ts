@@ -9,7 +9,7 @@ export interface HttpClientOptions {
   readonly urls: readonly string[];
   readonly token?: TokenSource;
   readonly tls?: Partial<TlsCredentials> | undefined;
-  /** Time limit for a response, milliseconds. Default: 10,000. */
+  /** Time limit for the start of a response, and then for each further part, milliseconds. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
   /**
    * With several URLs, each request goes to a node that answers `/ready`. It also goes on to another such node if it was not executed, or
@@ -39,6 +39,8 @@ export interface HttpRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Buffer;
+  /** Replaces the time limit of the client. */
+  readonly timeoutMs?: number;
   /** Takes the body of a successful response as it arrives. The response then has an empty body. */
   readonly onBody?: (body: AsyncIterable<Buffer>) => Promise<void>;
 }
@@ -236,8 +238,9 @@ export class HttpClient {
       : httpRequest(url, { ...settings, agent: this.#agents.http });
   }
 
-  #sendTo(url: string, { method, path, headers, body, onBody }: HttpRequest): Promise<HttpResponse> {
-    const { timeoutMs = 10_000, maxResponseBytes = MAX_RESPONSE_BYTES, onDisconnected } = this.#options;
+  #sendTo(url: string, request: HttpRequest): Promise<HttpResponse> {
+    const { method, path, headers, body, onBody, timeoutMs = this.#options.timeoutMs ?? 10_000 } = request;
+    const { maxResponseBytes = MAX_RESPONSE_BYTES, onDisconnected } = this.#options;
     const length = body === undefined ? {} : { 'content-length': Buffer.byteLength(body) };
     return new Promise((resolve, reject) => {
       const sent = this.#open(url, path, {
@@ -269,9 +272,11 @@ export class HttpClient {
           );
           return;
         }
+        timer.refresh();
         const chunks: Buffer[] = [];
         let bytes = 0;
         response.on('data', (chunk: Buffer) => {
+          timer.refresh();
           bytes += chunk.length;
           if (bytes > maxResponseBytes) response.destroy(new Error('the response is too long'));
           else chunks.push(chunk);

@@ -171,6 +171,9 @@ export async function withClient(
   }
 }
 
+/** The node sends nothing until the snapshot is on its disk, which can take minutes for a large store. */
+export const snapshotRequest: HttpRequest = { method: 'POST', path: '/snapshot', timeoutMs: 3_600_000 };
+
 /** Sends a request. Throws a CommandError unless the status is below 300. */
 export async function requireSuccess(client: HttpClient, request: HttpRequest): Promise<HttpResponse> {
   const response = await sendRequest(client, request);

@@ -27,6 +27,7 @@ import {
   parseBody,
   readAccess,
   requireSuccess,
+  snapshotRequest,
   undefinedIfFailed,
   withClient,
   withMember,
@@ -287,7 +288,7 @@ async function runAction(action: Action, context: ShellContext): Promise<number>
   switch (action.type) {
     case 'snapshot':
       return withNode(action.node, context, (client) =>
-        runRequest({ ...context, client }, { method: 'POST', path: '/snapshot' }, `${action.node} took a snapshot.`),
+        runRequest({ ...context, client }, snapshotRequest, `${action.node} took a snapshot.`),
       );
     case 'request':
       throw new CommandError(playgroundOnly, EXIT.invalid);

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import { createServer, type RequestListener, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
@@ -114,6 +115,44 @@ describe('HttpClient', () => {
       client.close();
     },
   );
+
+  it('waits for a slow response as long as data arrives', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    cleanups.push(() => vi.useRealTimers());
+    let sendPart = (): void => undefined;
+    const url = await startServer((_request, response) => {
+      let parts = 0;
+      sendPart = () => {
+        vi.advanceTimersByTime(60);
+        if (++parts < 5) response.write('x');
+        else response.end();
+      };
+      sendPart();
+    });
+    // The server continues only after the client has received the previous part.
+    const onResponse = (message: unknown): void => {
+      const { response } = message as { readonly response: IncomingMessage };
+      response.on('data', () => setImmediate(sendPart));
+    };
+    subscribe('http.client.response.finish', onResponse);
+    cleanups.push(() => unsubscribe('http.client.response.finish', onResponse));
+    const client = new HttpClient({ urls: [url], timeoutMs: 100 });
+    expect((await client.send({ method: 'GET', path: '/log' })).body).toBe('xxxx');
+    client.close();
+  });
+});
+
+describe('whitewater snapshot', () => {
+  it('waits for a snapshot that takes ten minutes', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    cleanups.push(() => vi.useRealTimers());
+    const url = await startServer((_request, response) => {
+      vi.advanceTimersByTime(600_000);
+      response.end('{"node":"n1","index":7}');
+    });
+    const ended = await runInProcess(['snapshot', '--url', url]);
+    expect(ended).toMatchObject({ code: 0, out: 'n1 took a snapshot up to index 7.\n' });
+  });
 });
 
 describe('The command line with several addresses', () => {
