@@ -86,6 +86,13 @@ export class CommandError extends Error {
   }
 }
 
+/** A node has answered, but has refused the credentials. */
+export class UnauthorizedError extends CommandError {
+  constructor(message: string) {
+    super(message, EXIT.invalid);
+  }
+}
+
 /** The addresses of a cluster and the credentials for it. */
 export interface Access {
   readonly urls: readonly string[];
@@ -200,12 +207,14 @@ export function responseError(client: HttpClient, response: HttpResponse, { meth
   const { status } = response;
   const detail = client.fieldOf(response, 'detail');
   if (status === 401) {
+    const isFromLeader = client.fieldOf(response, 'leader') !== undefined;
+    if (isFromLeader && typeof detail === 'string') return new UnauthorizedError(detail);
     const problem = client.hasToken ? 'The token is wrong. The right one' : 'The cluster requires a token. It';
     const certificate = client.url.startsWith('https:')
       ? '. Unless the cluster has both token and peerSecret, --cert and --key work too'
       : '';
     const message = `${problem} is in cluster.yml. Set WHITEWATER_TOKEN or use --token-file${certificate}.`;
-    return new CommandError(message, EXIT.invalid);
+    return new UnauthorizedError(message);
   }
   if (typeof detail === 'string') return new CommandError(detail, exitCodeOf(status));
   const message = `The server that answered with status ${status} is not a Whitewater node of this version.`;

@@ -18,7 +18,7 @@ import {
   requireSuccess,
   sendRequest,
   snapshotRequest,
-  undefinedIfFailed,
+  UnauthorizedError,
   withClient,
   withMember,
 } from './connection.ts';
@@ -33,7 +33,7 @@ interface AddFlags extends ChangeFlags {
 }
 
 const statusJson =
-  '{"term":3,"leader":"n1","nodes":[…]}, with leader null if there is none. Each node has "node" and "address", and either the fields of GET /status or "role":"unreachable".';
+  '{"term":3,"leader":"n1","nodes":[…]}, with leader null if there is none. Each node has "node" and "address", and either the fields of GET /status or a "role" of "unreachable" or "unauthorized".';
 const membersJson =
   '{"term":3,"leader":"n1","members":[{"node":"n1","role":"voter","address":"…"}],…}. Roles are voter, learner, joining and leaving.';
 const addHelp = `
@@ -166,7 +166,7 @@ async function printJoined(
     const member = members.members.find((one) => one.node === node);
     if (member === undefined) throw new CommandError(`${node} was removed meanwhile.`, EXIT.no);
     const leader = members.members.find((one) => one.node === members.leader);
-    const state = leader && (await fetchMemberStatus(flags, leader));
+    const state = leader && stateOf(await fetchMemberStatus(flags, leader));
     const peer = state?.peers.find(({ id }) => id === node);
     if (peer?.connected === true) lastConnectedMs = performance.now();
     const isJoining = member.role === 'joining';
@@ -192,17 +192,17 @@ export async function printStatus(client: HttpClient, flags: ConnectionFlags, te
     printResult(terminal, flags, { term, leader, nodes }, `${state.waiting ?? `${state.id} has no cluster yet.`}\n`);
     return;
   }
-  const states = await Promise.all(members.map((member) => fetchMemberStatus(flags, member)));
+  const answers = await Promise.all(members.map((member) => fetchMemberStatus(flags, member)));
   const nodes = members.map(({ node, address, addresses }, at) => ({
     node,
     address,
     addresses,
-    ...(states[at] ?? { role: 'unreachable' }),
+    ...answers[at],
   }));
-  const problems = findProblems(states);
+  const problems = findProblems(answers.map(stateOf));
   const rows = members.map(({ node, role: membership, addresses }, at) => {
-    const state = states[at];
-    if (state === undefined) return [node, 'unreachable', '', '', '', '', '', '', addresses.join(' ')];
+    const state = stateOf(answers[at]);
+    if (state === undefined) return [node, answers[at]?.role ?? '', '', '', '', '', '', '', addresses.join(' ')];
     const { firstIndex, lastIndex, commitIndex, lastApplied, keys } = state;
     const log = `${firstIndex}..${lastIndex}`;
     const role =
@@ -213,7 +213,11 @@ export async function printStatus(client: HttpClient, flags: ConnectionFlags, te
   const header = ['node', 'role', 'term', 'leader', 'log', 'committed', 'applied', 'keys', 'address'];
   const voters = members.filter(({ role }) => role === 'voter');
   const isMajorityLost = leader === null && 2 * voters.filter(({ node }) => problems.has(node)).length >= voters.length;
-  const sentences = [...problems.values(), ...(isMajorityLost ? [MAJORITY_LOST] : [])];
+  const refusal = client.hasToken ? 'refuses the token. Check the token in its cluster.yml' : 'requires a token';
+  const refusals = members
+    .filter((_member, at) => answers[at]?.role === 'unauthorized')
+    .map(({ node }) => `${node} answers, but ${refusal}.`);
+  const sentences = [...refusals, ...problems.values(), ...(isMajorityLost ? [MAJORITY_LOST] : [])];
   const text = [formatTable([header, ...rows]), ...sentences.map((sentence) => `${sentence}\n`)].join('');
   printResult(terminal, flags, { term, leader, nodes }, text);
 }
@@ -240,9 +244,20 @@ function findProblems(states: readonly (NodeState | undefined)[]): ReadonlyMap<N
 /** A frozen member must not delay the status of the others for long. */
 const STATUS_TIMEOUT_MS = 3_000;
 
-/** Returns undefined if the member is unreachable. */
-async function fetchMemberStatus(flags: ConnectionFlags, member: Member): Promise<NodeState | undefined> {
-  return undefinedIfFailed(withMember(flags, member, fetchStatus, STATUS_TIMEOUT_MS));
+/** The state of a member, or why it is unknown. */
+type MemberStatus = NodeState | { readonly role: 'unreachable' | 'unauthorized' };
+
+async function fetchMemberStatus(flags: ConnectionFlags, member: Member): Promise<MemberStatus> {
+  try {
+    return await withMember(flags, member, fetchStatus, STATUS_TIMEOUT_MS);
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    return { role: error instanceof UnauthorizedError ? 'unauthorized' : 'unreachable' };
+  }
+}
+
+function stateOf(status: MemberStatus | undefined): NodeState | undefined {
+  return status !== undefined && 'id' in status ? status : undefined;
 }
 
 /** A node to add to the cluster. */

@@ -361,7 +361,7 @@ export function findRemoteLeader(node: ServedNode): RemoteLeader | undefined {
 export async function forwardToLeader(
   { method, url, headers, body }: FastifyRequest,
   reply: FastifyReply,
-  { addresses }: RemoteLeader,
+  { id, addresses }: RemoteLeader,
   tls: TlsCredentials | undefined,
 ): Promise<FastifyReply> {
   if (headers[FORWARDED_HEADER] !== undefined) {
@@ -386,6 +386,14 @@ export async function forwardToLeader(
       },
       ...(Buffer.isBuffer(body) && { body }),
     });
+    // This node has accepted the client, so the nodes have different tokens.
+    if (response.status === 401) {
+      const problem = authorization === undefined ? 'requires a token' : 'refuses the token';
+      const advice = `Send the request to ${client.url} with the token of ${id}.`;
+      throw new Problem('unauthorized', `The leader ${id} ${problem}, so nothing was changed. ${advice}`, {
+        leader: id,
+      });
+    }
     const type = response.headers['content-type'] ?? 'application/json';
     return await reply.code(response.status).type(type).send(response.body);
   } catch (error) {

@@ -42,7 +42,7 @@ export const patient: Timing = { min: 20_000, max: 30_000, heartbeat: 80 };
 /** Starts a cluster of `count` nodes: n1, n2 and so on. The caller closes each of them. */
 export async function startServers(
   count: number,
-  more = '',
+  more: string | ((node: string) => string) = '',
   tls?: TlsCredentials,
   { min, max, heartbeat }: Timing = count === 1 ? quick : normal,
 ): Promise<readonly RunningServer[]> {
@@ -51,13 +51,13 @@ export async function startServers(
   const nodes = Array.from({ length: count }, (_, at) => ({ id: `n${at + 1}`, port: first + at }));
   const addresses = nodes.map(({ id, port }) => `${id}: "127.0.0.1:${port}"`).join(', ');
   const timeouts = `electionTimeoutMs: { min: ${min}, max: ${max} }\nheartbeatMs: ${heartbeat}`;
-  const text = `nodes: { ${addresses} }\n${timeouts}\ndata: data\n${more}`;
-  const read = parseConfig(text, join(folder, 'cluster.yml'), {});
-  if ('error' in read) throw new Error(read.error);
-  const { config } = read;
   let running = count;
   return Promise.all(
     nodes.map(async ({ id, port }) => {
+      const text = `nodes: { ${addresses} }\n${timeouts}\ndata: data\n${typeof more === 'string' ? more : more(id)}`;
+      const read = parseConfig(text, join(folder, 'cluster.yml'), {});
+      if ('error' in read) throw new Error(read.error);
+      const { config } = read;
       let log = '';
       const logger = pino({ level: 'trace' }, { write: (line: string) => void (log += line) });
       const server = await NodeServer.open({
