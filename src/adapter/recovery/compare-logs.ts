@@ -322,8 +322,9 @@ export function buildStore(
   onChange?: (index: number, key: string) => void,
 ): KvStateMachine {
   const read = disk.state.snapshot && readSnapshot(disk.state.snapshot.data);
-  if (read !== undefined && 'error' in read)
+  if (read !== undefined && 'error' in read) {
     throw new Error(`The snapshot of ${disk.folder} is damaged: ${read.error}.`);
+  }
   const store = read === undefined ? new KvStateMachine() : KvStateMachine.restore(read.state);
   for (const entry of disk.state.entries) {
     if (entry.index <= store.lastApplied || entry.index > usableIndex) continue;
@@ -370,12 +371,13 @@ function lossOf(entries: number, keys: readonly string[]): Loss {
 
 /** Adds the keys whose values differ between a snapshot and a store. */
 function addDifferentKeys(keys: Set<string>, snapshot: Uint8Array, store: KvStateMachine): void {
-  const onlyInStore = new Set<string>();
-  for (const [key] of store.entries()) onlyInStore.add(key);
   readSnapshot(snapshot, (key, value) => {
-    onlyInStore.delete(key);
     // Without the copy, a decoded key can keep the values around it in memory.
     if (store.get(key) !== value) keys.add(copyText(key));
   });
+  // A second pass, so that the two sets never both hold all keys.
+  const onlyInStore = new Set<string>();
+  for (const [key] of store.entries()) if (!keys.has(key)) onlyInStore.add(key);
+  readSnapshot(snapshot, (key) => onlyInStore.delete(key));
   for (const key of onlyInStore) keys.add(key);
 }
