@@ -29,10 +29,11 @@ export function promiseLeaseAfterRestart(core: RaftCore): void {
   }
 }
 
-/** How long an earlier leader may still hold a lease, as far as this node knows. Undefined without leases. */
+/** How long an earlier leader may still hold a lease, as far as this node knows. Undefined if it neither uses nor has promised leases. */
 export function remainingLeaseUs(core: RaftCore, isTransfer: boolean): number | undefined {
   const { config, rules, lease, nowUs } = core;
-  if (config.lease === undefined) return undefined;
+  // During a change of the settings, only some nodes use leases.
+  if (config.lease === undefined && lease.promisedUntilUs <= nowUs) return undefined;
   return rules.leaseToWaitOut(Math.max(0, lease.promisedUntilUs - nowUs), isTransfer);
 }
 

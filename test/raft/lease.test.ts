@@ -269,3 +269,18 @@ describe('thesis 3.10, 6.4.1: a leader that transfers its leadership', () => {
     expect(voter.receive('n3', request).sent['n3']).toMatchObject({ granted: true, leaseRemainingUs: 0 });
   });
 });
+
+describe('thesis 6.4.1: a follower without leases, whose leader has them', () => {
+  test('reports the lease with its vote', () => {
+    const one = new OneNode().receive('n2', heartbeat()).flush();
+    one.receive('n3', requestVote(2, 0, 0)).flush();
+    expect(one.sent['n3']).toMatchObject({ granted: true, leaseRemainingUs: lease.durationUs });
+  });
+
+  test('waits for the end of the lease as the next leader', () => {
+    const one = new OneNode().receive('n2', heartbeat()).flush();
+    const endUs = one.nowUs + lease.durationUs;
+    one.timeOut().flush().receive('n3', vote(0, 2));
+    expect(one.event('lease-wait-started').untilUs).toBe(endUs);
+  });
+});
