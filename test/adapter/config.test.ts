@@ -42,13 +42,10 @@ describe('cluster.yml', () => {
     expect(run).toMatchObject({ electionTimeoutMs: { min: 12, max: 25 }, heartbeatMs: 4, preVote: false });
   });
 
-  it('keeps the defaults of the snapshot fields that it does not set', () => {
-    expect(parseValid(`${nodes}snapshot: { everyEntries: 50, keepEntries: 9 }\n`).run.snapshot).toEqual({
-      everyEntries: 50,
-      keepEntries: 9,
-      minShare: 0.5,
-      everyBytes: 134_217_728,
-    });
+  it('keeps the defaults of the snapshot and client fields that it does not set', () => {
+    const { run } = parseValid(`${nodes}snapshot: { everyEntries: 50 }\nclient: { deadlineMs: 9000 }\n`);
+    expect(run.snapshot).toEqual({ everyEntries: 50, keepEntries: 5_000, minShare: 0.5, everyBytes: 134_217_728 });
+    expect(run.client).toEqual({ attemptTimeoutMs: 1_000, deadlineMs: 9_000, retryDelayMs: 20 });
   });
 
   it('can give a node a separate listen address, also with IPv6', () => {
@@ -116,6 +113,7 @@ describe('cluster.yml', () => {
       'cluster.yml:4:15: members names n7, which is not among the nodes.',
     );
     expect(parseInvalid(`${nodes}members: [n1, n1]\n`)).toBe('cluster.yml:4:15: members names n1 twice.');
+    expect(parseInvalid(`${nodes}members: []\n`)).toContain('members must have at least one node');
     expect(parseInvalid('')).toBe('cluster.yml:1:1: nodes is missing.');
     expect(parseInvalid('- 1\n')).toContain('cluster.yml:1:1: The configuration must be an object');
     expect(parseInvalid('nodes: {}\n')).toBe('cluster.yml:1:8: nodes must have at least one node.');

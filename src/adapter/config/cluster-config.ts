@@ -92,7 +92,7 @@ export const defaultLimits: ServerLimits = {
   waiting: 10_000,
 };
 
-export const defaultRun: Omit<RunConfig, 'nodes'> = {
+export const defaultRun: Omit<RunConfig, 'nodes'> & Required<Pick<RunConfig, 'snapshot'>> = {
   // Real networks and disks have their own latency.
   network: { latency: { meanMs: 0, spreadMs: 0 }, loss: 0, duplication: 0 },
   disk: { meanMs: 0, spreadMs: 0 },
@@ -212,10 +212,10 @@ const raftFields = {
   maxUncommittedEntries: v.exactOptional(configFields.maxUncommittedEntries),
   maxUncommittedBytes: configFields.maxUncommittedBytes,
   quotaBytes: configFields.quotaBytes,
-  snapshot: configFields.snapshot,
+  snapshot: v.exactOptional(v.partial(configFields.snapshot.wrapped)),
   reads: configFields.reads,
   leases: configFields.leases,
-  client: v.exactOptional(configFields.client),
+  client: v.exactOptional(v.partial(configFields.client)),
   network: v.exactOptional(configFields.network),
   disk: v.exactOptional(configFields.disk),
 };
@@ -241,7 +241,9 @@ export const clusterSchema = v.strictObject(
       v.record(nodeIdSchema, nodeAddresses, object),
       v.check((nodes) => Object.keys(nodes).length > 0, 'must have at least one node'),
     ),
-    members: v.exactOptional(v.array(nodeIdSchema, 'must be a list')),
+    members: v.exactOptional(
+      v.pipe(v.array(nodeIdSchema, 'must be a list'), v.nonEmpty('must have at least one node')),
+    ),
     data: v.exactOptional(text),
     token: v.exactOptional(token),
     peerSecret: v.exactOptional(token),

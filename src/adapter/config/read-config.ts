@@ -154,7 +154,8 @@ function addDefaults(file: ClusterFile, folder: string): ClusterConfig {
     run: {
       ...defaultRun,
       ...raftFields,
-      ...(file.snapshot && { snapshot: { ...defaultRun.snapshot, ...file.snapshot } }),
+      snapshot: { ...defaultRun.snapshot, ...withoutUndefined(file.snapshot ?? {}) },
+      client: { ...defaultRun.client, ...withoutUndefined(file.client ?? {}) },
       nodes: nodes.size,
     },
   };

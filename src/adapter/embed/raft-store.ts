@@ -47,16 +47,16 @@ export interface RaftStoreOptions {
     /** The same in bytes of commands. Default: 134,217,728 (128 MiB). At most a twentieth of the heap. */
     readonly everyBytes?: number;
     /** The entries that stay in the log, for followers that are a little behind. Default: 5,000. */
-    readonly keepEntries: number;
+    readonly keepEntries?: number;
   };
   /** How operations are retried. */
   readonly client?: {
     /** How long an operation waits for a node before it is sent again. Default: 1,000 ms. */
-    readonly attemptTimeoutMs: number;
+    readonly attemptTimeoutMs?: number;
     /** How long an operation is tried in all. {@link RaftStore.close} waits for it, too. Default: 5,000 ms. */
-    readonly deadlineMs: number;
+    readonly deadlineMs?: number;
     /** The pause after a refusal. Default: 20 ms. */
-    readonly retryDelayMs: number;
+    readonly retryDelayMs?: number;
   };
 }
 
