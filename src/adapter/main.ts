@@ -54,10 +54,8 @@ function onOutputError(error: NodeJS.ErrnoException): void {
   if (!process.emit('SIGTERM', 'SIGTERM')) process.exit(0);
 }
 process.stdout.on('error', onOutputError);
-process.stderr.on('error', (error: NodeJS.ErrnoException) => {
-  // A node must not stop because the reader of its log has.
-  if (error.code !== 'EPIPE') throw error;
-});
+// A node must not stop because the reader of its log has gone, or the disk of its log is full. The error cannot be reported anywhere.
+process.stderr.on('error', () => undefined);
 
 export async function main(version: string): Promise<void> {
   // All files that the commands write can hold keys, values or secrets. LevelDB takes no mode for its files.

@@ -23,7 +23,7 @@ A node that other machines can reach needs the secrets token and peerSecret, or 
 Output with --json: {"type":"listening","node":"n1","url":"…","urls":[…]}. On failure: {"error":"…"}.
 
 Exit codes:
-  0  stopped by Ctrl-C
+  0  stopped by Ctrl-C, SIGTERM or SIGHUP
   2  invalid configuration, folder or port
   4  the disk failed or the state is corrupt; the last line of the log says what to do`;
 

@@ -24,7 +24,7 @@ import { Transport } from '../transport/transport.ts';
 import { ClusterAdmission, legacyClusterId } from './cluster-admission.ts';
 import { LeadershipHandover } from './leadership-handover.ts';
 import { NodeDisk, SpaceMonitor } from './node-disk.ts';
-import { PEER_DISKS, PeerDisks } from './peer-disks.ts';
+import { describeReplacement, PEER_DISKS, PeerDisks } from './peer-disks.ts';
 import {
   type EventListener,
   EventRing,
@@ -277,6 +277,10 @@ export class ClusterNode {
         return this.peers().filter(({ id, addresses }) => members.includes(id) && addresses.some(isLocal)).length;
       },
       logger: this.#logger,
+      onFolderMissing: () => {
+        const message = `${this.id} stopped, because its folder ${folder} was deleted or moved.`;
+        this.#stop({ reason: 'failed', message });
+      },
       onChecked: () => {
         // The disk of a leader must not decide how long the others accept writes.
         if (this.#space.isDiskLow && !this.#isDiskFull()) void this.#handover.handOver();
@@ -588,12 +592,16 @@ export class ClusterNode {
 
   /** With an older copy of its disk it could help to elect a leader that lacks acknowledged writes. */
   #stopOutdated(): void {
-    if (this.#failure !== undefined || this.#closing !== undefined) return;
     const { id } = this;
-    this.#eventLoop.stop();
-    const advice = `If a majority has lost its disks, or a peer reports that the replicas may differ, use whitewater recover. Otherwise move its data folder away, start it again, and run whitewater member replace ${id}.`;
+    const advice = `If a majority has lost its disks, or a peer reports that the replicas may differ, use whitewater recover. Otherwise replace it. ${describeReplacement(id)}`;
     const message = `${id} stopped, because its disk is an older copy and has forgotten what ${id} promised since. ${advice}`;
-    this.#fail({ reason: 'corrupt', message });
+    this.#stop({ reason: 'corrupt', message });
+  }
+
+  #stop(failure: NodeFailure): void {
+    if (this.#failure !== undefined || this.#closing !== undefined) return;
+    this.#eventLoop.stop();
+    this.#fail(failure);
   }
 
   #fail(failure: NodeFailure): void {
@@ -629,6 +637,9 @@ function settingsWarnings(config: RunConfig, quotaBytes: number): readonly strin
     warnings.push(
       `The heap limits the quota to ${byteCount(quotaBytes)}. Start Node.js with a larger --max-old-space-size.`,
     );
+  }
+  if ((config.leases?.durationMs ?? 0) >= config.client.deadlineMs) {
+    warnings.push('Writes fail after each failover, because leases.durationMs is not below client.deadlineMs.');
   }
   return warnings.filter((warning) => warning !== undefined);
 }

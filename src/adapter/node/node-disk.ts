@@ -12,7 +12,15 @@ import type { NodeId, Snapshot } from '../../raft/types.ts';
 import { decodeIdentity, type Identity, IDENTITY_KEY } from '../../storage/codec.ts';
 import { LevelStorage, type WriteOptions } from '../../storage/level-storage.ts';
 import { corruptMessage, toStorageError } from '../../storage/storage-failure.ts';
-import { describeLockHolder, findLockHolder, lockFolder, makeFolder, restrictToUser, syncFolder } from '../files.ts';
+import {
+  isMissingFile,
+  describeLockHolder,
+  findLockHolder,
+  lockFolder,
+  makeFolder,
+  restrictToUser,
+  syncFolder,
+} from '../files.ts';
 import { ClassicLevel } from 'classic-level';
 import { crc32, type Decoded } from '../../kv/record.ts';
 import { JournaledDatabase } from './journaled-database.ts';
@@ -191,7 +199,8 @@ async function checkFolder(folder: string, node: NodeId): Promise<void> {
   }
   const hasMarker = entries.some(isMarker);
   const hasDatabase = entries.some(({ name }) => name === DATABASE);
-  if (entries.length > 0 && !hasDatabase && !hasMarker) {
+  // A new file system has `lost+found`.
+  if (entries.some(({ name }) => name !== 'lost+found') && !hasDatabase && !hasMarker) {
     const description = `${node}'s folder contains files of another program. Choose an empty or a new folder.`;
     throw new StorageError('foreign', description);
   }
@@ -444,6 +453,8 @@ interface SpaceMonitorOptions {
   readonly logger: NodeLogger;
   /** Called after each check. */
   readonly onChecked: () => void;
+  /** Called if the folder was deleted or moved. */
+  readonly onFolderMissing?: () => void;
   /** Left out: asks the operating system. */
   readonly readSpace?: (folder: string) => Promise<DiskSize>;
 }
@@ -510,7 +521,10 @@ export class SpaceMonitor {
       logger.warn({}, `${used}. Beyond it the leader refuses writes. Delete keys, or raise quotaBytes and the heap.`);
     }
     this.#isStoreLarge = isLarge;
-    const space = await readSpace(folder).catch(() => undefined);
+    const space = await readSpace(folder).catch((error: unknown) => {
+      // Other errors mean that the file system does not tell.
+      if (isMissingFile(error)) this.#options.onFolderMissing?.();
+    });
     if (space !== undefined) {
       const { freeBytes, totalBytes } = space;
       this.#reserveBytes = Math.min(MIN_FREE_BYTES, Math.ceil(totalBytes * MIN_FREE_SHARE));

@@ -92,7 +92,7 @@ export class PeerDisks {
     if (lastWrite >= known.lastWrite && !hasWrittenSince) return undefined;
     const advice = hasWrittenSince
       ? 'It has run with that copy, so the replicas may differ. Stop all nodes, and compare their disks with whitewater recover.'
-      : `Move its data folder away, start it again, and run whitewater member replace ${id}.`;
+      : describeReplacement(id);
     const problem = `${id} came back with an older copy of its disk and has forgotten what it promised since, so it neither votes nor counts. ${advice}`;
     this.#outdated.set(id, problem);
     return problem;
@@ -120,4 +120,9 @@ export class PeerDisks {
 
 export function isInGap(write: number, gaps: readonly WriteGap[]): boolean {
   return gaps.some(([before, after]) => before < write && write < after);
+}
+
+/** The steps that give a member a new disk. Without `--join`, the only first member of a cluster could create a second one. */
+export function describeReplacement(id: NodeId): string {
+  return `Move its data folder away, start it again (whitewater serve needs --join), and run whitewater member replace ${id}.`;
 }

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { type DestinationStream, type Logger, pino } from 'pino';
 import { StorageError } from '../../host/ports.ts';
@@ -6,6 +5,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { errorMessage } from '../../timeline/words.ts';
 import { formatHostPort } from '../config/cluster-config.ts';
 import { checkExposure, readConfigFile, readTlsFiles } from '../config/read-config.ts';
+import { describeReplacement } from '../node/peer-disks.ts';
 import { SupervisedProcess } from '../supervisor/supervised-process.ts';
 import { EXIT, onStopSignal, reportError, type Terminal } from '../terminal.ts';
 import { ListenError, NodeServer, type NodeServerOptions } from './node-server.ts';
@@ -42,9 +42,8 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
     server = await NodeServer.open(prepared);
   } catch (error) {
     if (error instanceof StorageError && error.reason === 'corrupt') {
-      const replace = `To replace it, move ${join(config.dataFolder, id)} away, start ${id} again, and run whitewater member replace ${id}.`;
       const recover = 'Without a majority of intact disks, use whitewater recover.';
-      return failToStart(`${error.message} ${replace} ${recover}`, EXIT.stopped);
+      return failToStart(`${error.message} ${describeReplacement(id)} ${recover}`, EXIT.stopped);
     }
     const isExplained = error instanceof StorageError || error instanceof ListenError;
     return failToStart(isExplained ? error.message : `${id} could not be started: ${errorMessage(error)}`);

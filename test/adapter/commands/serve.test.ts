@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, open, rename, rm, writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,7 +38,7 @@ describe('whitewater serve', () => {
     await writeFile(join(nodeFolder, 'disk', 'CURRENT'), 'half');
     const { code, note } = await runWhitewater(['serve', '--config', path, '--id', 'n1']);
     expect(code).toBe(4);
-    expect(note).toContain(`move ${nodeFolder} away, start n1 again, and run whitewater member replace n1.`);
+    expect(note).toContain('(whitewater serve needs --join), and run whitewater member replace n1.');
   });
 
   it('ends if its supervisor has gone before it starts', async () => {
@@ -87,6 +87,28 @@ describe('whitewater serve', () => {
       (await status()).includes('Run whitewater recover instead.') ? true : undefined,
     );
     await Promise.all(restarted.map((command) => command.end()));
+  });
+
+  it.skipIf(process.platform !== 'linux')('serves if the disk of its log is full', async () => {
+    const port = await reservePorts(1);
+    const path = await writeConfig(`nodes: { n1: "127.0.0.1:${port}" }\n`);
+    const full = await open('/dev/full', 'w');
+    const args = [program, 'serve', '--config', path, '--id', 'n1'];
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', full.fd] });
+    onTestFinished(() => void child.kill('SIGKILL'));
+    await full.close();
+    const put = async (): Promise<number | undefined> =>
+      (await fetch(`http://127.0.0.1:${port}/kv/x`, { method: 'PUT', body: '1' }).catch(() => undefined))?.status;
+    expect(await eventually('the node answers or ends', async () => child.exitCode ?? (await put()))).toBe(204);
+  });
+
+  it('starts in the folder of a new file system, and exits with 4 when that is moved', async () => {
+    const path = await writeConfig(`nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }\n`);
+    await mkdir(join(folder, 'data', 'n1', 'lost+found'), { recursive: true });
+    const command = new RunningCommand(['serve', '--config', path, '--id', 'n1', '--json']);
+    await eventually('it leads', () => command.note.includes('became leader') || undefined);
+    await rename(join(folder, 'data', 'n1'), join(folder, 'moved'));
+    expect((await command.ended).code).toBe(4);
   });
 
   it('serves and stops if its log is not read', async () => {
