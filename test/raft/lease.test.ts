@@ -273,7 +273,7 @@ describe('thesis 3.10, 6.4.1: a leader that transfers its leadership', () => {
 describe('thesis 6.4.1: a follower without leases, whose leader has them', () => {
   test('reports the lease with its vote', () => {
     const one = new OneNode().receive('n2', heartbeat()).flush();
-    one.receive('n3', requestVote(2, 0, 0)).flush();
+    one.receive('n3', requestVote(2, 0, 0));
     expect(one.sent['n3']).toMatchObject({ granted: true, leaseRemainingUs: lease.durationUs });
   });
 
