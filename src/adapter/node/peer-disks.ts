@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
+import { crc32 } from '../../kv/record.ts';
 import type { DiskId, NodeId } from '../../raft/types.ts';
 import { replaceFile } from '../files.ts';
 import { MAX_WRITE_GAPS, type PeerIdentity, type WriteGap } from '../transport/handshake.ts';
@@ -13,11 +14,20 @@ const SAVE_INTERVAL_MS = 10_000;
 const writeNumber = v.pipe(v.number(), v.safeInteger(), v.minValue(-1));
 const gapsSchema = v.pipe(v.array(v.pipe(v.tuple([writeNumber, writeNumber]), v.readonly())), v.readonly());
 /** Only the record of the node's own disk has `writeGaps`. */
-const fileSchema = v.record(
+const disksSchema = v.record(
   v.string(),
   v.object({ disk: v.string(), lastWrite: v.number(), writeGaps: v.exactOptional(gapsSchema) }),
 );
-type KnownDisks = v.InferOutput<typeof fileSchema>;
+type KnownDisks = v.InferOutput<typeof disksSchema>;
+/** A flipped bit in a write number would stop a healthy peer. `checksum` is the CRC-32 of `disks` as JSON. */
+const checkedSchema = v.pipe(
+  v.object({ checksum: v.number(), disks: v.unknown() }),
+  v.check(({ checksum, disks }) => checksum === checksumOf(disks)),
+  v.transform(({ disks }) => disks),
+  disksSchema,
+);
+/** Earlier builds wrote only the disks. */
+const fileSchema = v.union([checkedSchema, disksSchema]);
 
 /** `incarnation` is undefined for the disk of a node that does not run. */
 export type DiskState = Pick<PeerIdentity, 'id' | 'disk' | 'lastWrite' | 'writeGaps'> &
@@ -112,10 +122,15 @@ export class PeerDisks {
   #save(): void {
     clearTimeout(this.#saveTimer);
     this.#saveTimer = undefined;
-    const text = `${JSON.stringify(Object.fromEntries(this.#known))}\n`;
+    const disks = Object.fromEntries(this.#known);
+    const text = `${JSON.stringify({ checksum: checksumOf(disks), disks })}\n`;
     // Without the file the node works, but older copies of disks can pass unnoticed.
     this.#lastSave = this.#lastSave.then(() => replaceFile(this.#path, text)).catch(() => undefined);
   }
+}
+
+function checksumOf(disks: unknown): number {
+  return crc32(Buffer.from(JSON.stringify(disks)));
 }
 
 export function isInGap(write: number, gaps: readonly WriteGap[]): boolean {

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -49,4 +49,21 @@ it('remembers the latest gaps of its own disk across restarts, and none of anoth
   reopened.addWriteGap('n1', 'a disk', [22, 900]);
   expect(reopened.writeGapsOf(own)).toEqual([gaps[1], [22, 900]]);
   await reopened.close();
+});
+
+it('objects to no peer after a digit in its file has changed, and still reads a file without a checksum', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'whitewater-test-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'peer-disks.json');
+  const disks = await PeerDisks.open(path);
+  disks.record(identityOf('n2', { disk: 'a disk' }), 10);
+  await disks.close();
+  const saved = await readFile(path, 'utf8');
+  const isRefusedWith = async (text: string): Promise<boolean> => {
+    await writeFile(path, text);
+    return (await PeerDisks.open(path)).objectTo({ id: 'n2', disk: 'a disk', lastWrite: 5 }) !== undefined;
+  };
+  expect(await isRefusedWith(saved)).toBe(true);
+  expect(await isRefusedWith(saved.replace('"lastWrite":10', '"lastWrite":30'))).toBe(false);
+  expect(await isRefusedWith('{"n2":{"disk":"a disk","lastWrite":10}}')).toBe(true);
 });
