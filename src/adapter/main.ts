@@ -53,9 +53,10 @@ function onOutputError(error: NodeJS.ErrnoException): void {
   isPipeOpen = false;
   if (!process.emit('SIGTERM', 'SIGTERM')) process.exit(0);
 }
-process.stdout.on('error', onOutputError);
 // A node must not stop because the reader of its log has gone, or the disk of its log is full. The error cannot be reported anywhere.
-process.stderr.on('error', () => undefined);
+const ignoreError = (): void => undefined;
+process.stdout.on('error', process.argv[2] === 'serve' ? ignoreError : onOutputError);
+process.stderr.on('error', ignoreError);
 
 export async function main(version: string): Promise<void> {
   // All files that the commands write can hold keys, values or secrets. LevelDB takes no mode for its files.

@@ -94,7 +94,7 @@ describe('whitewater serve', () => {
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${port}" }\n`);
     const full = await open('/dev/full', 'w');
     const args = [program, 'serve', '--config', path, '--id', 'n1'];
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', full.fd] });
+    const child = spawn(process.execPath, args, { stdio: ['ignore', full.fd, full.fd] });
     onTestFinished(() => void child.kill('SIGKILL'));
     await full.close();
     const put = async (): Promise<number | undefined> =>
