@@ -382,6 +382,16 @@ describe('RaftStore', () => {
     }
   });
 
+  it('frees its port if its disk fails while it closes', async () => {
+    const { store, options } = await startAlone('failing');
+    const close = vi.spyOn(NodeDisk.prototype, 'close').mockRejectedValueOnce(new Error('The disk is gone.'));
+    await expect(store.close()).rejects.toMatchObject({ code: 'WHITEWATER_STOPPED', message: 'The disk is gone.' });
+    const [disk] = close.mock.contexts;
+    close.mockRestore();
+    await (disk as NodeDisk).close();
+    await (await RaftStore.start(options)).close();
+  });
+
   it('rejects operations after it is closed', async () => {
     const { store, options } = await startAlone('closed');
     await expect(RaftStore.start({ ...options, folder: join(folder, 'elsewhere') })).rejects.toThrow(

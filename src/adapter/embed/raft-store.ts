@@ -331,7 +331,9 @@ export class RaftStore {
     this.#unsubscribe();
     this.#reportLeader();
     this.#client.close();
-    await this.#server.close();
+    await this.#server.close().catch((cause: unknown) => {
+      throw new RaftStoreError('WHITEWATER_STOPPED', errorMessage(cause), { cause });
+    });
   }
 
   async #submit(operation: Operation): Promise<Extract<RequestOutcome, { readonly type: 'committed' }>> {

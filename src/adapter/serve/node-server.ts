@@ -150,13 +150,16 @@ export class NodeServer {
     this.#certificateProblem = problem;
   }
 
-  /** Transfers leadership if the node has it, then stops. */
+  /** Transfers leadership if the node has it, then stops. Rejects if the last write fails, but still frees the port. */
   async close(): Promise<void> {
     clearInterval(this.#certificateTimer);
-    await this.node.close();
-    this.#clientSockets.close();
-    this.#attachServer.close();
-    await this.api.close();
+    try {
+      await this.node.close();
+    } finally {
+      this.#clientSockets.close();
+      this.#attachServer.close();
+      await this.api.close();
+    }
   }
 }
 
