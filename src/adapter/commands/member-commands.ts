@@ -138,7 +138,8 @@ export const addMemberCommands: AddCommand = (program, terminal, exit) => {
   addConnectionOptions(snapshot, '{"node":"n1","index":7}, with the last log index in the snapshot.').action(
     (flags: ConnectionFlags) =>
       run(flags, async (client) => {
-        const response = await requireSuccess(client, snapshotRequest);
+        terminal.progress('Waiting for the snapshot …');
+        const response = await requireSuccess(client, snapshotRequest).finally(() => terminal.progress(''));
         const taken = parseBody(v.object({ node: v.string(), index: v.number() }), response.body);
         printResult(terminal, flags, taken, `${taken.node} took a snapshot up to index ${taken.index}.\n`);
       }),

@@ -278,7 +278,7 @@ export class ClusterNode {
       },
       logger: this.#logger,
       onFolderMissing: () => {
-        const message = `${this.id} stopped, because its folder ${folder} was deleted or moved.`;
+        const message = `${this.id} stopped, because its data in ${folder} was deleted or moved.`;
         this.#stop({ reason: 'failed', message });
       },
       onChecked: () => {

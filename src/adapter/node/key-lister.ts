@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { KvStateMachine } from '../../kv/state-machine.ts';
 
 /** The keys that one turn of the event loop visits. */
-export const SLICE_KEYS = 50_000;
+export const SLICE_KEYS = 10_000;
 
 /** Selects keys, in the order of their UTF-16 code units. */
 export interface KeyRange {

@@ -453,7 +453,7 @@ interface SpaceMonitorOptions {
   readonly logger: NodeLogger;
   /** Called after each check. */
   readonly onChecked: () => void;
-  /** Called if the folder was deleted or moved. */
+  /** Called if the folder or its database was deleted or moved. */
   readonly onFolderMissing?: () => void;
   /** Left out: asks the operating system. */
   readonly readSpace?: (folder: string) => Promise<DiskSize>;
@@ -548,6 +548,6 @@ export class SpaceMonitor {
 }
 
 async function readDiskSpace(folder: string): Promise<DiskSize> {
-  const { bavail, blocks, bsize } = await statfs(folder);
+  const { bavail, blocks, bsize } = await statfs(join(folder, DATABASE));
   return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
 }

@@ -102,12 +102,12 @@ describe('whitewater serve', () => {
     expect(await eventually('the node answers or ends', async () => child.exitCode ?? (await put()))).toBe(204);
   });
 
-  it('starts in the folder of a new file system, and exits with 4 when that is moved', async () => {
+  it('starts in the folder of a new file system, and exits with 4 when its database is moved', async () => {
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }\n`);
     await mkdir(join(folder, 'data', 'n1', 'lost+found'), { recursive: true });
     const command = new RunningCommand(['serve', '--config', path, '--id', 'n1', '--json']);
     await eventually('it leads', () => command.note.includes('became leader') || undefined);
-    await rename(join(folder, 'data', 'n1'), join(folder, 'moved'));
+    await rename(join(folder, 'data', 'n1', 'disk'), join(folder, 'moved'));
     expect((await command.ended).code).toBe(4);
   });
 
