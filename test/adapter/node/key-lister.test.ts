@@ -16,7 +16,7 @@ describe('A key lister', () => {
       const lister = new KeyLister({ store: { keys: () => keys } });
       expect(await lister.list({})).toEqual(ascending);
       expect(await lister.list({ limit: 3 })).toEqual(ascending.slice(0, 3));
-      expect(await lister.list({ prefix: 'k03', after: 'k039997', limit: 3 })).toEqual(['k039998', 'k039999']);
+      expect(await lister.list({ prefix: 'k01', after: 'k019997', limit: 3 })).toEqual(['k019998', 'k019999']);
     },
   );
 
