@@ -1,8 +1,10 @@
 import { Agent as HttpAgent, type ClientRequest, type IncomingHttpHeaders, request as httpRequest } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { isIP } from 'node:net';
 import { tokenFor, type TokenSource } from '../../cluster/remote/token-source.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
 import { problemUri } from '../http/problem.ts';
+import { lookupHost } from '../transport/host-resolver.ts';
 
 export interface HttpClientOptions {
   /** Node URLs such as http://127.0.0.1:4101, at least one. They are tried in turn. */
@@ -78,7 +80,8 @@ export class HttpClient {
   constructor(options: HttpClientOptions) {
     this.#options = options;
     const { keepAlive = true } = options;
-    this.#agents = { http: new HttpAgent({ keepAlive }), https: new HttpsAgent({ keepAlive, ...options.tls }) };
+    const settings = { keepAlive, lookup: lookupHost };
+    this.#agents = { http: new HttpAgent(settings), https: new HttpsAgent({ ...settings, ...options.tls }) };
   }
 
   /** The URL that answered last, or the first one. */
@@ -308,18 +311,25 @@ function describeFailure(url: string, error: Error & { readonly code?: string })
   return `${url} does not respond (${code}).`;
 }
 
-/** Destroys a request that does not connect in time. Returns a function that tells whether it has connected. */
+/**
+ * Destroys a request that does not connect in time. The lookup of a name does not count, because it takes 5 s if the first name server is
+ * down. Returns a function that tells whether it has connected.
+ */
 function watchConnecting(sent: ClientRequest, timeoutMs: number): () => boolean {
   let hasConnected = false;
-  const timer = setTimeout(() => sent.destroy(new Error(`timeout after ${timeoutMs} ms`)), timeoutMs);
+  let timer: NodeJS.Timeout | undefined;
+  const startTimer = (): void => {
+    timer = setTimeout(() => sent.destroy(new Error(`timeout after ${timeoutMs} ms`)), timeoutMs);
+  };
+  if (isIP(sent.host) !== 0) startTimer();
   const onConnect = (): void => {
     hasConnected = true;
     clearTimeout(timer);
   };
   sent.on('socket', (socket) => {
     // A kept socket is connected already.
-    if (socket.connecting) socket.once(sent.protocol === 'https:' ? 'secureConnect' : 'connect', onConnect);
-    else onConnect();
+    if (!socket.connecting) return onConnect();
+    socket.once('lookup', startTimer).once(sent.protocol === 'https:' ? 'secureConnect' : 'connect', onConnect);
   });
   sent.on('close', () => clearTimeout(timer));
   return () => hasConnected;

@@ -14,6 +14,7 @@ import {
   PEER_PATH,
   type PeerIdentity,
 } from './handshake.ts';
+import { lookupHost } from './host-resolver.ts';
 
 /** The backoff before a new round of attempts doubles from the first to the second, milliseconds. */
 const MIN_BACKOFF_MS = 100;
@@ -131,6 +132,7 @@ export class Dialer {
       perMessageDeflate: false,
       // Masks protect old proxies from scripts in browsers (RFC 6455, 10.3). With zeros, no byte has to be masked.
       generateMask: (mask) => mask.fill(0),
+      lookup: lookupHost,
       ...tls,
     });
     this.#socket = socket;
