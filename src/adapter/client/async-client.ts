@@ -1,7 +1,7 @@
 import { RealTimeClerk, type RealTimeClerkOptions } from '../../cluster/remote/real-time-clerk.ts';
 import { type OwnNumber, TransientMap } from '../../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../kv/client-message.ts';
-import type { Operation } from '../../kv/command.ts';
+import type { ClientReadMode, Operation } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { ServedNode } from '../http/served-node.ts';
@@ -10,6 +10,7 @@ import { countOperationCharacters, MAX_WAITING_CHARACTERS } from '../node/text-s
 
 interface PendingRequest {
   readonly isRead: boolean;
+  readonly clerk: RealTimeClerk;
   /** The node that got the request last. */
   sentTo: NodeId | undefined;
   /** The characters of its keys and values, once for each caller that waits. */
@@ -37,6 +38,9 @@ interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEve
 export class AsyncClient {
   readonly #name: string;
   readonly #clerk: RealTimeClerk;
+  /** Reads outside the log have a clerk of their own, because the session window of one slow write would hold them back. */
+  readonly #readClerk: RealTimeClerk;
+  readonly #readMode: ClientReadMode;
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
   #pendingCharacters = 0;
@@ -45,7 +49,8 @@ export class AsyncClient {
 
   constructor(options: AsyncClientOptions) {
     this.#name = options.client;
-    this.#clerk = new RealTimeClerk({
+    this.#readMode = options.readMode ?? 'log';
+    const clerkOptions: RealTimeClerkOptions = {
       ...options,
       nowUs: () => performance.now() * 1_000,
       send: (to, message) => {
@@ -62,7 +67,9 @@ export class AsyncClient {
         for (const resolve of request?.resolvers ?? []) resolve(event.outcome);
         if (this.#pending.size === 0) this.#endIdleWait();
       },
-    });
+    };
+    this.#clerk = new RealTimeClerk(clerkOptions);
+    this.#readClerk = new RealTimeClerk(clerkOptions);
   }
 
   get pendingCount(): number {
@@ -90,18 +97,20 @@ export class AsyncClient {
         pending.resolvers.push(resolve);
         return;
       }
+      const clerk = this.#clerkFor(operation);
       this.#pending.set(requestId, {
         isRead: operation.type === 'get',
+        clerk,
         sentTo: undefined,
         characters,
         resolvers: [resolve],
       });
-      this.#clerk.submit(requestId, operation, ownNumber);
+      clerk.submit(requestId, operation, ownNumber);
     });
   }
 
   handleReply(from: NodeId, reply: ClientReply): void {
-    this.#clerk.handleReply(from, reply);
+    (this.#pending.get(reply.requestId)?.clerk ?? this.#clerk).handleReply(from, reply);
   }
 
   /**
@@ -127,11 +136,18 @@ export class AsyncClient {
     this.#isClosed = true;
     this.#endIdleWait();
     this.#clerk.close();
+    this.#readClerk.close();
     for (const { isRead, sentTo, resolvers } of this.#pending.values()) {
       const outcome = isRead || sentTo === undefined ? closedUnchanged : closedUnknown;
       for (const resolve of resolvers) resolve(outcome);
     }
     this.#pending.clear();
+  }
+
+  /** A read of what this client has seen needs the clerk that saw its writes. */
+  #clerkFor(operation: Operation): RealTimeClerk {
+    const isOutsideLog = operation.type === 'get' && (operation.mode ?? this.#readMode) !== 'log';
+    return isOutsideLog && operation.notBefore !== 'seen' ? this.#readClerk : this.#clerk;
   }
 }
 

@@ -35,6 +35,30 @@ describe('AsyncClient.retry()', () => {
   });
 });
 
+it('A client sends reads outside the log at once, however many follow a write without an answer', async () => {
+  const outcome = { type: 'read', index: 1, result: { type: 'ok', value: 'v' }, via: 'stale' } as const;
+  let reads = 0;
+  const client: AsyncClient = new AsyncClient({
+    client: 'c',
+    nodes: ['n1'],
+    attemptTimeoutUs: 60_000_000,
+    deadlineUs: 120_000_000,
+    retryDelayUs: 1_000,
+    send: (to, { type, requestId }) => {
+      if (type !== 'client-read') return;
+      reads += 1;
+      queueMicrotask(() => client.handleReply(to, { type: 'client-reply', requestId, outcome }));
+    },
+  });
+  onTestFinished(() => client.close());
+  void client.submit({ type: 'set', key: 'k', value: 'v' });
+  for (let count = 1; count <= SESSION_WINDOW + 1; count++) {
+    const read = client.submit({ type: 'get', key: 'k', mode: 'stale' });
+    expect(reads).toBe(count);
+    await read;
+  }
+});
+
 describe('A request that the client has sent more than once', () => {
   it('ends as unknown if it is a write and as failed if it is a read, although nodes refuse it', async () => {
     vi.useFakeTimers();
@@ -100,7 +124,7 @@ describe('A closed AsyncClient', () => {
       attemptTimeoutUs: 60_000_000,
       deadlineUs: 120_000_000,
       retryDelayUs: 1_000,
-      maxInFlight: 2,
+      maxInFlight: 1,
       send: (_to, { requestId }) => void sent.push(requestId),
     });
     const write = client.submit({ type: 'set', key: 'k', value: 'v' });
