@@ -64,6 +64,7 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
     requireRunning(node, 'not-ready');
     const { leader, role: ownRole } = node.status();
     if (leader === undefined) throw new Problem('not-ready', `${node.id} knows no leader.`);
+    if (node.isCatchingUp) throw new Problem('not-ready', `${node.id} is catching up with ${leader}.`);
     return { status: 'ready', node: node.id, role: ownRole, leader };
   });
   const logReads = new TurnQueue();

@@ -30,6 +30,8 @@ export interface ServedNode {
   readonly exclusion: string | undefined;
   /** Whether the node has failed or is closed. */
   readonly isStopped: boolean;
+  /** Whether the node still has to apply entries that its leader committed a while ago. */
+  readonly isCatchingUp: boolean;
   status(): NodeStatus;
   /** Calls the listener once if the node fails. */
   onFailure(listener: () => void): void;

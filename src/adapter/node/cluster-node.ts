@@ -28,6 +28,7 @@ import { describeReplacement, PEER_DISKS, PeerDisks } from './peer-disks.ts';
 import {
   type EventListener,
   EventRing,
+  LagMonitor,
   NodeCounter,
   type NodeLogger,
   type NodeStatus,
@@ -106,6 +107,7 @@ export class ClusterNode {
   readonly #handover: LeadershipHandover;
   readonly #eventLoop: NodeEventLoop;
   readonly #events = new EventRing();
+  readonly #lag = new LagMonitor();
   readonly #counter = new NodeCounter();
   readonly #clientRequests = new PendingClientRequests();
   readonly #snapshotWaiters = new SnapshotWaiters();
@@ -180,8 +182,10 @@ export class ClusterNode {
         // The leader may have refused to take in the peer because another change was in progress.
         if (!this.#admission.isAdmitted(peer)) this.#admission.review();
       },
-      onMessage: ({ messageId, from, message }, sender) =>
-        this.#eventLoop.push({ type: 'received', from, disk: sender, message }, messageId),
+      onMessage: ({ messageId, from, message }, sender) => {
+        this.#lag.recordMessage(message, this.core.lastApplied, performance.now());
+        this.#eventLoop.push({ type: 'received', from, disk: sender, message }, messageId);
+      },
     });
     this.#admission = this.#createAdmission();
     this.#handover = this.#createHandover();
@@ -351,6 +355,11 @@ export class ClusterNode {
     const { leader, role, configuration, leaderContactUs = 0 } = this.core;
     const isSilent = this.nowUs() - leaderContactUs > this.config.electionTimeoutMs.max * 1_000;
     return role === 'follower' && isSilent && !configuration.voters.includes(this.id) ? undefined : leader;
+  }
+
+  /** Whether the node still has to apply entries that its leader committed a while ago. */
+  get isCatchingUp(): boolean {
+    return this.core.role !== 'leader' && this.#lag.isBehind(this.core.lastApplied, performance.now());
   }
 
   get #removal(): string | undefined {

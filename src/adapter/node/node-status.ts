@@ -2,7 +2,7 @@ import type { NodeDriver } from '../../host/node-driver.ts';
 import type { NodeEventLoop, NodeFailure } from '../../host/node-event-loop.ts';
 import { defaultRules } from '../../raft/rules.ts';
 import { type Configuration, type DiskId, membersOf, type NodeId, type Role } from '../../raft/types.ts';
-import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
+import type { EventBody, LinkMessage, TimelineEvent } from '../../timeline/event.ts';
 import { listed } from '../../timeline/words.ts';
 import type { LinkStatus } from '../transport/peer-link.ts';
 import { countEventCharacters, MAX_WAITING_CHARACTERS } from './text-size.ts';
@@ -208,5 +208,30 @@ export class EventRing {
     this.#unpublished = [];
     this.#unpublishedCharacters = 0;
     for (const listener of this.#listeners) listener(events);
+  }
+}
+
+/** A follower is behind if it lacks entries that its leader had committed this long ago, milliseconds. */
+export const MAX_LAG_MS = 2_000;
+
+/** Compares the applied entries of a follower with the commit indexes that its leader sends. */
+export class LagMonitor {
+  #leaderCommit = 0;
+  /** A commit index that the node has to reach next, and when the leader sent it. */
+  #target = { index: 0, sentMs: -Infinity };
+  /** When the leader sent the last target that the node has reached. */
+  #currentAsOfMs = -Infinity;
+
+  recordMessage(message: LinkMessage, lastApplied: number, nowMs: number): void {
+    if (message.type === 'append-entries') this.#leaderCommit = message.leaderCommit;
+    else if (message.type === 'install-snapshot') this.#leaderCommit = message.lastIndex;
+    else return;
+    if (lastApplied < Math.min(this.#target.index, this.#leaderCommit)) return;
+    this.#currentAsOfMs = this.#target.sentMs;
+    this.#target = { index: this.#leaderCommit, sentMs: nowMs };
+  }
+
+  isBehind(lastApplied: number, nowMs: number): boolean {
+    return lastApplied < this.#leaderCommit && nowMs - this.#currentAsOfMs > MAX_LAG_MS;
   }
 }

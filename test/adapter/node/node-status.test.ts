@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EventRing, MAX_RECENT_EVENTS } from '../../../src/adapter/node/node-status.ts';
+import { EventRing, MAX_RECENT_EVENTS, LagMonitor, MAX_LAG_MS } from '../../../src/adapter/node/node-status.ts';
 import type { EventBody, TimelineEvent } from '../../../src/timeline/event.ts';
 
 const eventAt = (atUs: number): TimelineEvent => ({
@@ -77,4 +77,20 @@ describe('EventRing with large values', () => {
     expect(ring.recent().length).toBeLessThanOrEqual(128);
     expect(ring.recent().at(-1)?.atUs).toBe(200);
   });
+});
+
+it('A follower is behind until it has applied what its leader committed a moment ago', () => {
+  const lag = new LagMonitor();
+  const isBehindAfter = (nowMs: number, leaderCommit: number, lastApplied: number): boolean => {
+    const heartbeat = { type: 'append-entries', term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [] } as const;
+    lag.recordMessage({ ...heartbeat, leaderCommit }, lastApplied, nowMs);
+    return lag.isBehind(lastApplied, nowMs);
+  };
+  expect(isBehindAfter(0, 500, 10)).toBe(true);
+  // It has the first commit index by now, but that is old.
+  expect(isBehindAfter(9_000, 900, 500)).toBe(true);
+  expect(isBehindAfter(9_100, 910, 900)).toBe(false);
+  expect(isBehindAfter(9_000 + MAX_LAG_MS, 990, 900)).toBe(false);
+  expect(isBehindAfter(9_001 + MAX_LAG_MS, 990, 900)).toBe(true);
+  expect(isBehindAfter(60_000, 990, 990)).toBe(false);
 });
