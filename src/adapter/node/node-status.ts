@@ -223,9 +223,10 @@ export class LagMonitor {
   #currentAsOfMs = -Infinity;
 
   recordMessage(message: LinkMessage, lastApplied: number, nowMs: number): void {
-    if (message.type === 'append-entries') this.#leaderCommit = message.leaderCommit;
-    else if (message.type === 'install-snapshot') this.#leaderCommit = message.lastIndex;
-    else return;
+    // A snapshot does not tell how far the leader is ahead of it.
+    if (message.type === 'install-snapshot') this.#leaderCommit = Infinity;
+    if (message.type !== 'append-entries') return;
+    this.#leaderCommit = message.leaderCommit;
     if (lastApplied < Math.min(this.#target.index, this.#leaderCommit)) return;
     this.#currentAsOfMs = this.#target.sentMs;
     this.#target = { index: this.#leaderCommit, sentMs: nowMs };

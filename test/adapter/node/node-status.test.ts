@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { EventRing, MAX_RECENT_EVENTS, LagMonitor, MAX_LAG_MS } from '../../../src/adapter/node/node-status.ts';
+import { configurationOf } from '../../../src/raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../../src/timeline/event.ts';
 
 const eventAt = (atUs: number): TimelineEvent => ({
@@ -93,4 +94,8 @@ it('A follower is behind until it has applied what its leader committed a moment
   expect(isBehindAfter(9_000 + MAX_LAG_MS, 990, 900)).toBe(false);
   expect(isBehindAfter(9_001 + MAX_LAG_MS, 990, 900)).toBe(true);
   expect(isBehindAfter(60_000, 990, 990)).toBe(false);
+  const chunk = { totalBytes: 0, offset: 0, data: new Uint8Array(), done: true };
+  const snapshot = { term: 1, lastIndex: 5_000, lastTerm: 1, configuration: configurationOf(['n1']), ...chunk };
+  lag.recordMessage({ type: 'install-snapshot', ...snapshot }, 990, 90_000);
+  expect([lag.isBehind(5_000, 90_000), isBehindAfter(90_100, 5_000, 5_000)]).toEqual([true, false]);
 });
