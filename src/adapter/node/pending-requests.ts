@@ -13,6 +13,10 @@ export const OWN_CLIENT_PREFIX = 'node ';
 /** The most local requests that wait for a reply. One more evicts the oldest of the requester with the most. */
 export const MAX_PENDING_CLIENT_REQUESTS = 10_000;
 
+/** Reads of longer values take turns, because writing many of them to their clients would delay heartbeats. */
+const MAX_SHORT_CHARACTERS = 4_096;
+export const LONG_READS_PER_TURN = 16;
+
 /** `answeredBy` is the node that sent the reply, if it is another one. */
 export type ReplyListener = (outcome: ClientReply['outcome'], answeredBy: NodeId | undefined) => void;
 
@@ -22,6 +26,7 @@ export class PendingClientRequests {
   /** The number of requests of each requester. */
   readonly #counts = new TransientMap<string, number>();
   #replies: (() => void)[] = [];
+  readonly #longReads: (() => void)[] = [];
 
   get size(): number {
     return this.#pending.size;
@@ -38,12 +43,16 @@ export class PendingClientRequests {
     };
   }
 
-  /** Keeps the reply until {@link deliver}. */
+  /** Keeps the reply until {@link deliver}. A read of a long value gets its reply in a later turn of the event loop instead. */
   resolve({ requestId, outcome, answeredBy }: ClientReply): void {
     const request = this.#pending.get(requestId);
     if (request === undefined) return;
     this.#delete(requestId);
-    this.#replies.push(() => request.onReply(outcome, answeredBy));
+    const deliver = (): void => request.onReply(outcome, answeredBy);
+    const value = outcome.type === 'read' && outcome.result.type === 'ok' ? outcome.result.value : undefined;
+    const canWait = (value?.length ?? 0) > MAX_SHORT_CHARACTERS && this.#longReads.length < MAX_PENDING_CLIENT_REQUESTS;
+    if (!canWait) this.#replies.push(deliver);
+    else if (this.#longReads.push(deliver) === 1) setImmediate(() => this.#deliverLongReads());
   }
 
   /** Calls the listeners, which may add new requests. */
@@ -51,6 +60,12 @@ export class PendingClientRequests {
     const replies = this.#replies;
     if (replies.length === 0) return;
     this.#replies = [];
+    for (const reply of replies) reply();
+  }
+
+  #deliverLongReads(): void {
+    const replies = this.#longReads.splice(0, LONG_READS_PER_TURN);
+    if (this.#longReads.length > 0) setImmediate(() => this.#deliverLongReads());
     for (const reply of replies) reply();
   }
 

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import {
   clusterRequestId,
+  LONG_READS_PER_TURN,
   MAX_PENDING_CLIENT_REQUESTS,
   PendingClientRequests,
   SnapshotWaiters,
@@ -102,4 +103,20 @@ describe('SnapshotWaiters', () => {
     waiters.abandon(new Error('The disk is full.'));
     await expect(result).rejects.toThrow('The disk is full.');
   });
+});
+
+it('Reads of long values get their replies over several turns, and other replies do not wait for them', async () => {
+  const requests = new PendingClientRequests();
+  let count = 0;
+  const values = [...Array.from({ length: LONG_READS_PER_TURN + 1 }, () => 'v'.repeat(60_000)), 'short'];
+  for (const [at, value] of values.entries()) {
+    requests.add(`${at}`, () => (count += 1));
+    const outcome = { type: 'read', index: 1, result: { type: 'ok', value }, via: 'follower' } as const;
+    requests.resolve({ type: 'client-reply', requestId: `${at}`, outcome });
+  }
+  requests.deliver();
+  for (const expected of [1, LONG_READS_PER_TURN + 1, values.length]) {
+    expect(count).toBe(expected);
+    await new Promise(setImmediate);
+  }
 });
