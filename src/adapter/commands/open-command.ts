@@ -228,11 +228,12 @@ class ReportServer {
     const port = typeof address === 'object' ? address?.port : undefined;
     const reports = new ReportServer(server, `http://127.0.0.1:${port}/#token=${token}`);
     server.on('request', (request: IncomingMessage, response: ServerResponse) => {
-      const url = new URL(request.url ?? '', 'http://127.0.0.1');
-      if (url.pathname !== '/report') {
+      // The URL parser would throw for some paths, and end the command.
+      const [path, query] = (request.url ?? '').split('?');
+      if (path !== '/report') {
         if (handlePage?.(request, response) !== true) response.writeHead(404).end();
       } else if (matchesToken(request.headers.authorization, `Bearer ${token}`)) {
-        reports.#answer(Number(url.searchParams.get('after')), response);
+        reports.#answer(Number(new URLSearchParams(query).get('after')), response);
       } else response.writeHead(401).end();
     });
     return reports;

@@ -263,8 +263,14 @@ function createApp(
       server.on('checkExpectation', onRequest);
       server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
         // The answer would be mixed with the responses in progress.
-        if ((pipelined.get(socket) ?? 0) > 0) socket.destroy();
-        else handleUpgrade(request, socket, head, options, limiter);
+        if ((pipelined.get(socket) ?? 0) > 0) return void socket.destroy();
+        try {
+          handleUpgrade(request, socket, head, options, limiter);
+        } catch (error) {
+          // Unlike the error of a route, it would end the process.
+          logFailure(logger, error, undefined);
+          socket.destroy();
+        }
       });
       return server;
     },

@@ -121,16 +121,16 @@ export function checkOrigin(request: IncomingMessage, rules: AccessRules): Probl
 function isTrustedOrigin(origin: string, host: string | undefined, rules: AccessRules): boolean {
   const { origins, token, nodes } = rules;
   if (origins.includes(origin) || (origins.includes('*') && token !== undefined)) return true;
-  const url = URL.canParse(origin) ? new URL(origin) : undefined;
-  // Browser extensions have origins too, with names of their choice.
-  if (url === undefined || !/^https?:$/.test(url.protocol)) return false;
-  if (url.host !== '' && url.host === host) return true;
+  // Browser extensions have origins too, with names of their choice. A stranger's text must not reach the URL parser unchecked.
+  const [, scheme, authority = ''] = /^(https?):\/\/(.+)$/.exec(origin) ?? [];
+  const own = parseHostPort(authority) ?? parseHostPort(`${authority}:${scheme === 'https' ? 443 : 80}`);
+  if (own === undefined) return false;
+  if (authority === host) return true;
   // The page of one node connects to all nodes. Loopback names are the same machine.
-  const own = parseHostPort(url.port === '' ? `${url.host}:${url.protocol === 'https:' ? 443 : 80}` : url.host);
   return [...nodes.values()].some(({ addresses }) =>
     addresses.some(
       (address) =>
-        address.port === own?.port && (address.host === own.host || (isLoopback(address.host) && isLoopback(own.host))),
+        address.port === own.port && (address.host === own.host || (isLoopback(address.host) && isLoopback(own.host))),
     ),
   );
 }

@@ -107,6 +107,12 @@ describe('A web page', () => {
     }
   });
 
+  it('is refused if its origin has more than a host and a port', async () => {
+    for (const origin of [`${open.url}/path`, open.url.replace('//', '//user@')]) {
+      expect((await send(open, '/status', { origin })).status, origin).toBe(403);
+    }
+  });
+
   it('can use a cluster from another origin if it has the token', async () => {
     for (const origin of ['http://localhost:5173', 'https://page.example', 'https://another.example']) {
       const page = await send(guarded, '/status', { ...bearer, origin });

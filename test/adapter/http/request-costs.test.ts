@@ -109,6 +109,16 @@ describe('A node', () => {
     expect(exempt).not.toHaveBeenCalled();
   });
 
+  it('closes only the connection of an upgrade request whose handler throws', async () => {
+    vi.spyOn(node.server.node.transport, 'handleUpgrade').mockImplementationOnce(() => {
+      throw new Error('A bug.');
+    });
+    const socket = connect(node.port, '127.0.0.1').resume();
+    socket.write(formatHead('GET /peer', UPGRADE));
+    await once(socket, 'close');
+    expect(node.logged()).toContain('A bug.');
+  });
+
   it('lists keys for one request in each turn of the event loop', async () => {
     const steps: string[] = [];
     vi.spyOn(node.server.node.store, 'keys').mockImplementation(() => {
