@@ -178,12 +178,13 @@ const minVersion = 'TLSv1.3';
 
 const headerFields = Object.entries(defaultHeaders);
 
-/** Ignores an offer to upgrade to HTTP/2, which some clients send with ordinary requests (RFC 9110, 7.8). */
+/** Ignores an offer to upgrade to HTTP/2 or TLS, which some clients send with ordinary requests (RFC 9110, 7.8). */
 class IncomingRequest extends IncomingMessage {
   declare asksForUpgrade: boolean;
 
   get upgrade(): boolean {
-    return this.asksForUpgrade && this.headers.upgrade !== 'h2c';
+    // A CONNECT request has no such header.
+    return this.asksForUpgrade && /^(?:websocket)?$/i.test(this.headers.upgrade ?? '');
   }
 
   set upgrade(asks: boolean) {

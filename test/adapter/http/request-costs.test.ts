@@ -88,8 +88,8 @@ describe('A node', () => {
     expect(await send(formatHead('GET /events', AUTHORIZED) + second)).not.toContain('HTTP/1.1 4');
   });
 
-  it('answers requests that offer an upgrade to HTTP/2', async () => {
-    const offer = 'Connection: Upgrade, close\r\nUpgrade: h2c';
+  it.each(['h2c', 'TLS/1.2'])('answers requests that offer an upgrade to %s', async (protocol) => {
+    const offer = `Connection: Upgrade, close\r\nUpgrade: ${protocol}`;
     expect(await send(`${formatHead('PUT /kv/x', AUTHORIZED, offer, 'Content-Length: 2')}ab`)).toContain(
       'HTTP/1.1 204',
     );

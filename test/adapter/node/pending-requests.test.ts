@@ -107,16 +107,16 @@ describe('SnapshotWaiters', () => {
 
 it('Reads of long values get their replies over several turns, and other replies do not wait for them', async () => {
   const requests = new PendingClientRequests();
-  let count = 0;
+  const onReply = vi.fn<() => void>();
   const values = [...Array.from({ length: LONG_READS_PER_TURN + 1 }, () => 'v'.repeat(60_000)), 'short'];
   for (const [at, value] of values.entries()) {
-    requests.add(`${at}`, () => (count += 1));
+    requests.add(`${at}`, onReply);
     const outcome = { type: 'read', index: 1, result: { type: 'ok', value }, via: 'follower' } as const;
     requests.resolve({ type: 'client-reply', requestId: `${at}`, outcome });
   }
   requests.deliver();
   for (const expected of [1, LONG_READS_PER_TURN + 1, values.length]) {
-    expect(count).toBe(expected);
+    expect(onReply).toHaveBeenCalledTimes(expected);
     await new Promise(setImmediate);
   }
 });
