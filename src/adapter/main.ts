@@ -48,15 +48,16 @@ let isPipeOpen = true;
 
 /** Ends the command when the reader of its output has closed the pipe, as `head` does. Long-running commands shut down cleanly. */
 function onOutputError(error: NodeJS.ErrnoException): void {
+  // Nodes must not stop because the disk of their log is full.
+  if (error.code !== 'EPIPE' && ['serve', 'cluster'].includes(process.argv[2] ?? '')) return;
   if (error.code !== 'EPIPE') throw error;
   if (!isPipeOpen) return;
   isPipeOpen = false;
   if (!process.emit('SIGTERM', 'SIGTERM')) process.exit(0);
 }
+process.stdout.on('error', onOutputError);
 // A node must not stop because the reader of its log has gone, or the disk of its log is full. The error cannot be reported anywhere.
-const ignoreError = (): void => undefined;
-process.stdout.on('error', process.argv[2] === 'serve' ? ignoreError : onOutputError);
-process.stderr.on('error', ignoreError);
+process.stderr.on('error', () => undefined);
 
 export async function main(version: string): Promise<void> {
   // All files that the commands write can hold keys, values or secrets. LevelDB takes no mode for its files.

@@ -62,7 +62,10 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
     stop();
   });
   await stopped;
-  await server.close();
+  await server.close().catch((error: unknown) => {
+    if (!(error instanceof StorageError)) throw error;
+    code = reportError(terminal, flags, error.message, EXIT.stopped);
+  });
   supervisor?.disconnect();
   // The process ends when the log is read to its end.
   setTimeout(() => process.exit(), LOG_TIMEOUT_MS).unref();
