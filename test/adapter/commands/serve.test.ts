@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { cp, mkdir, mkdtemp, open, rename, rm, writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -100,6 +101,9 @@ describe('whitewater serve', () => {
     const put = async (): Promise<number | undefined> =>
       (await fetch(`http://127.0.0.1:${port}/kv/x`, { method: 'PUT', body: '1' }).catch(() => undefined))?.status;
     expect(await eventually('the node answers or ends', async () => child.exitCode ?? (await put()))).toBe(204);
+    // It must not write to its folder while that is deleted.
+    child.kill('SIGKILL');
+    await once(child, 'exit');
   });
 
   it('starts in the folder of a new file system, and exits with 4 when its database is moved', async () => {

@@ -190,6 +190,8 @@ describe('A node', () => {
     await eventually('the node has received all reads', () =>
       node.server.node.status().counts.inputs - before >= 1_500 ? true : undefined,
     );
+    // The node sends at least one reply in each turn.
+    for (let turn = 0; turn < 1_500; turn++) await new Promise(setImmediate);
     const closed = new Promise((resolve) => socket.on('close', resolve).on('error', () => undefined));
     socket.resume();
     expect(await closed).toBe(1_006);
