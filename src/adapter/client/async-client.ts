@@ -144,7 +144,7 @@ export class AsyncClient {
     this.#pending.clear();
   }
 
-  /** A read of what this client has seen needs the clerk that saw its writes. */
+  /** A read with `notBefore: 'seen'` needs the clerk of the writes, because that one knows their indexes. */
   #clerkFor(operation: Operation): RealTimeClerk {
     const isOutsideLog = operation.type === 'get' && (operation.mode ?? this.#readMode) !== 'log';
     return isOutsideLog && operation.notBefore !== 'seen' ? this.#readClerk : this.#clerk;

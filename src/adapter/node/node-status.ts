@@ -211,7 +211,7 @@ export class EventRing {
   }
 }
 
-/** A follower is behind if it lacks entries that its leader had committed this long ago, milliseconds. */
+/** A follower is behind after this time without a reached target, milliseconds. A steady lag of half as much can suffice. */
 export const MAX_LAG_MS = 2_000;
 
 /** Compares the applied entries of a follower with the commit indexes that its leader sends. */

@@ -12,7 +12,7 @@ async function startServer(listener: RequestListener): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** What the leader reports about n2 in one poll. */
+/** The state of n2 in one reply of the leader. */
 type Poll = readonly [role: string, isConnected: boolean];
 
 /** Runs `member replace n2` against a leader whose polls take 6 s each. Returns the output. */
