@@ -15,9 +15,6 @@ const VALUE = 'v'.repeat(256);
 const ROUNDS = 5;
 const CLIENTS = [64, 1];
 
-/** The writes to each system before the first figure, so that the figures are those of a server that has run for a while. */
-const WARM_UP_WRITES = 20_000;
-
 /** The writes before memory is compared, and their keys. */
 const MEMORY_WRITES = Number(process.env['ADAPTER_WRITES'] ?? 300_000);
 const MEMORY_KEYS = 10_000;
@@ -60,9 +57,9 @@ export async function benchBesideEtcd(report: Report, seconds: number): Promise<
         }),
         contestantOf('etcd', etcd, 'etcd_server_leader_changes_seen_total', () => findEtcdLeader(etcd)),
       ] as const;
-      for (const one of pair) await writeAll(one, WARM_UP_WRITES);
-      for (const clients of CLIENTS) await compareWrites(report, pair, clients, seconds);
+      // First, so that the rates are those of servers that have run for a while. V8 still compiles code after 50,000 writes.
       await compareMemory(report, pair);
+      for (const clients of CLIENTS) await compareWrites(report, pair, clients, seconds);
       for (const one of pair) await measureLargeValues(report, one, one.name === 'etcd' ? etcd : undefined);
     });
   } finally {
