@@ -470,7 +470,8 @@ export class SnapshotMaker {
   #bytes = 0;
   #entries = 0;
   #lastSnapshotBytes = 0;
-  /** The share of the current snapshot that is on the disk. */
+  /** The shares of the current snapshot that are encoded, and on the disk. */
+  #encodedShare = 0;
   #stagedShare = 0;
   #writing: { readonly writer: SnapshotWriter; readonly dueUs: number } | undefined;
 
@@ -495,11 +496,11 @@ export class SnapshotMaker {
   }
 
   /**
-   * True if the log grows faster than the current snapshot is written. Half of the bytes for the next snapshot are allowed at once, and the
-   * rest in step with the disk. So writes slow down instead of waiting for the whole snapshot.
+   * True if the log grows faster than the current snapshot is written. A quarter of the bytes for the next snapshot are allowed at once, a
+   * quarter in step with the encoding, and half in step with the disk. So writes slow down instead of waiting for the whole snapshot.
    */
   get isBehind(): boolean {
-    return this.isWriting && this.#logShare >= (1 + this.#stagedShare) / 2;
+    return this.isWriting && this.#logShare >= (1 + this.#encodedShare) / 4 + this.#stagedShare / 2;
   }
 
   applied(entry: Entry, change: Change | undefined): void {
@@ -527,6 +528,7 @@ export class SnapshotMaker {
   begin(store: KvStateMachine, nowUs: number): void {
     this.#entries = 0;
     this.#bytes = 0;
+    this.#encodedShare = 0;
     this.#stagedShare = 0;
     this.#writing = { writer: new SnapshotWriter(store.freeze(), store.bytes), dueUs: nowUs };
   }
@@ -537,6 +539,7 @@ export class SnapshotMaker {
     const { writer } = this.#writing;
     const data = writer.step();
     if (data !== undefined) this.#lastSnapshotBytes = data.length;
+    this.#encodedShare = data === undefined ? writer.encodedShare : 1;
     this.#writing = { writer, dueUs: data === undefined ? nowUs + SLICE_US : Infinity };
     return data && { index: writer.lastApplied, data };
   }

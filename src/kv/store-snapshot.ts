@@ -93,6 +93,11 @@ export class SnapshotWriter {
     return this.#state.lastApplied;
   }
 
+  /** The share of the expected size that is encoded, from 0 to 1. */
+  get encodedShare(): number {
+    return this.#length / this.#buffer.length;
+  }
+
   /** Encodes the next slice. After the last one, returns the whole snapshot, without the parts that {@link takePart} has returned. */
   step(): Uint8Array | undefined {
     const { keys, sessions, forgotten = [] } = this.#state;

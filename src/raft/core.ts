@@ -401,8 +401,10 @@ function countKept({ config, log, role, peers, nowUs }: RaftCore, snapshotIndex:
   const { keepEntries = 0, keepBytes = Infinity } = config;
   if (keepBytes === Infinity) return keepEntries;
   // A follower that is catching up would otherwise need the next snapshot as soon as it has this one.
+  // It is silent while it installs a snapshot, which takes seconds for a large one.
   const answering = peers.filter(
-    (peer) => role === 'leader' && nowUs - peer.lastContactUs < config.electionTimeoutMaxUs,
+    ({ lastContactUs, sending }) =>
+      role === 'leader' && (nowUs - lastContactUs < config.electionTimeoutMaxUs || (sending?.heldBytes ?? 0) > 0),
   );
   const lacking = answering.map(({ sending, matchIndex }) => snapshotIndex - (sending?.snapshot.index ?? matchIndex));
   const wanted = Math.max(keepEntries, ...lacking);

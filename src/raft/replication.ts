@@ -297,7 +297,8 @@ function needsSnapshot({ log, snapshot }: RaftCore, { state, nextIndex }: Peer):
 
 /** Sends the next chunk if the last one is answered, or repeats it with the heartbeat. Returns true if it sent one. */
 function sendSnapshot(core: RaftCore, peer: Peer): boolean {
-  const sending = peer.sending ?? startSnapshotTransfer(core, peer);
+  const sending =
+    peer.sending === undefined || isTransferOutdated(core, peer) ? startSnapshotTransfer(core, peer) : peer.sending;
   if (sending === undefined || (sending.inFlight && !core.heartbeatDue)) return false;
   const { snapshot, heldBytes: offset } = sending;
   const totalBytes = snapshot.data.length;
@@ -324,6 +325,12 @@ function sendSnapshot(core: RaftCore, peer: Peer): boolean {
   if (!sending.inFlight) sending.sentUs = core.nowUs;
   sending.inFlight = true;
   return true;
+}
+
+/** With `keepBytes`, a follower that was away gets the latest snapshot, because the log no longer continues the earlier one. */
+function isTransferOutdated({ config, log, nowUs }: RaftCore, { sending, lastContactUs }: Peer): boolean {
+  const isSilent = nowUs - lastContactUs >= config.electionTimeoutMaxUs;
+  return config.keepBytes !== undefined && isSilent && (sending?.snapshot.index ?? 0) < log.base.index;
 }
 
 function startSnapshotTransfer(core: RaftCore, peer: Peer): SentSnapshot | undefined {

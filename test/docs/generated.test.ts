@@ -174,7 +174,7 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   maxUncommittedBytes:
     'Bytes of uncommitted entries. Beyond that the leader refuses writes, and earlier if it commits slowly.',
   quotaBytes:
-    'Bytes in the store. Beyond that the leader refuses writes; reads and deletes still work. Default and maximum: about a third of the heap of the leader.',
+    'Bytes in the store. Beyond that the leader refuses writes; reads and deletes still work. Default and maximum: about a third of the heap of the leader, at most 2 GiB.',
   snapshot:
     'When a node takes a snapshot, and how many entries it keeps before it. Missing fields keep their defaults.',
   reads: 'The consistency of reads that do not specify one.',

@@ -224,6 +224,30 @@ it('a leader accepts writes in step with the part of its snapshot that is on the
   expect([0, 0, 0.2, 0.5].map(countAccepted)).toEqual([10, 0, 2, 3]);
 });
 
+it('a leader accepts writes in step with the part of its snapshot that is encoded', () => {
+  const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 1 });
+  const snapshot = { everyBytes: 4_000_000, keepEntries: 0 };
+  const { driver } = createDriver({ raft, snapshot }, { stageSnapshot: () => undefined });
+  elect(driver);
+  let sequence = 0;
+  const countAccepted = (attempts: number): number => {
+    const before = driver.core.lastIndex;
+    for (let attempt = 0; attempt < attempts; attempt++) {
+      propose(driver, ++sequence, [{ type: 'set', key: `k${sequence}`, value: 'v'.repeat(50_000) }]);
+      driver.written(5);
+    }
+    return driver.core.lastIndex - before;
+  };
+  countAccepted(60);
+  driver.takeSnapshot(5);
+  countAccepted(60);
+  const accepted = [0, 3, 3].map((slices) => {
+    for (let count = 0; count < slices; count++) driver.continueSnapshot(5);
+    return countAccepted(60);
+  });
+  expect(accepted).toEqual([0, 6, 5]);
+});
+
 it('a follower takes only heartbeats while its snapshots are behind its log', () => {
   const staged: TakenSnapshot[] = [];
   const snapshot = { everyBytes: 1, keepEntries: 0 };

@@ -113,6 +113,24 @@ describe('§7: a leader that has compacted entries which a follower needs', () =
     expect(one.node.log.base.index).toBe(base);
   });
 
+  test.each([
+    { follower: 'holds a part of it', heldBytes: 4, base: 4, sentIndex: 4 },
+    { follower: 'has never answered', heldBytes: 0, base: 7, sentIndex: 7 },
+  ])(
+    'with keepBytes sends snapshot $sentIndex to a silent follower that $follower',
+    ({ heldBytes, base, sentIndex }) => {
+      const config = { snapshotChunkBytes: 4, keepBytes: 1_000, sizeOf: () => 100 };
+      const one = new OneNode({ config }).lead().flush().propose(1, 2, 3).flush().receive('n2', success(1, 4));
+      one.turn({ type: 'snapshot-taken', index: 4, data: bytes(10), freesSpace: true }).flush();
+      one.receive('n3', refusal(1, 1, 1));
+      one.receive('n3', installSnapshotReply(1, [4, 1], { nextOffset: heldBytes }));
+      one.nowUs += one.config.electionTimeoutMaxUs;
+      one.propose(4, 5, 6).flush().receive('n2', success(1, 7));
+      one.turn({ type: 'snapshot-taken', index: 7, data: bytes(10) });
+      expect([one.node.log.base.index, chunkTo(one.timeOut(), 'n3').lastIndex]).toEqual([base, sentIndex]);
+    },
+  );
+
   test('continues where the follower says, even at the start', () => {
     const one = sendingLeader().receive('n3', installSnapshotReply(1, [4, 1], { nextOffset: 4 }));
     one.receive('n3', installSnapshotReply(1, [4, 1], { offset: 4, nextOffset: 0 }));

@@ -8,6 +8,8 @@ import type { ServedNode } from '../http/served-node.ts';
 import { OWN_CLIENT_PREFIX } from '../node/pending-requests.ts';
 import { countOperationCharacters, MAX_WAITING_CHARACTERS } from '../node/text-size.ts';
 
+type RequestKind = 'log' | 'read' | 'stale';
+
 interface PendingRequest {
   readonly isRead: boolean;
   readonly clerk: RealTimeClerk;
@@ -37,9 +39,8 @@ interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEve
 /** A clerk in real time whose requests are promises. */
 export class AsyncClient {
   readonly #name: string;
-  readonly #clerk: RealTimeClerk;
-  /** Reads outside the log have a clerk of their own, because the session window of one slow write would hold them back. */
-  readonly #readClerk: RealTimeClerk;
+  /** Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. */
+  readonly #clerks: Readonly<Record<RequestKind, RealTimeClerk>>;
   readonly #readMode: ClientReadMode;
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
@@ -68,8 +69,8 @@ export class AsyncClient {
         if (this.#pending.size === 0) this.#endIdleWait();
       },
     };
-    this.#clerk = new RealTimeClerk(clerkOptions);
-    this.#readClerk = new RealTimeClerk(clerkOptions);
+    const createClerk = (): RealTimeClerk => new RealTimeClerk(clerkOptions);
+    this.#clerks = { log: createClerk(), read: createClerk(), stale: createClerk() };
   }
 
   get pendingCount(): number {
@@ -85,7 +86,8 @@ export class AsyncClient {
       ownNumber === undefined ? `${this.#name}-${this.#requestCount}` : `${ownNumber.client}#${ownNumber.sequence}`;
     return new Promise((resolve) => {
       const pending = this.#pending.get(requestId);
-      if (this.#pendingCharacters >= MAX_WAITING_CHARACTERS) {
+      const kind = this.#kindOf(operation);
+      if (kind !== 'stale' && this.#pendingCharacters >= MAX_WAITING_CHARACTERS) {
         // The request that this one repeats may still be applied.
         resolve({ type: pending === undefined ? 'failed' : 'unknown', reason: TOO_MUCH_DATA });
         return;
@@ -97,7 +99,7 @@ export class AsyncClient {
         pending.resolvers.push(resolve);
         return;
       }
-      const clerk = this.#clerkFor(operation);
+      const clerk = this.#clerks[kind];
       this.#pending.set(requestId, {
         isRead: operation.type === 'get',
         clerk,
@@ -110,7 +112,7 @@ export class AsyncClient {
   }
 
   handleReply(from: NodeId, reply: ClientReply): void {
-    (this.#pending.get(reply.requestId)?.clerk ?? this.#clerk).handleReply(from, reply);
+    (this.#pending.get(reply.requestId)?.clerk ?? this.#clerks.log).handleReply(from, reply);
   }
 
   /**
@@ -135,8 +137,7 @@ export class AsyncClient {
   close(): void {
     this.#isClosed = true;
     this.#endIdleWait();
-    this.#clerk.close();
-    this.#readClerk.close();
+    for (const clerk of Object.values(this.#clerks)) clerk.close();
     for (const { isRead, sentTo, resolvers } of this.#pending.values()) {
       const outcome = isRead || sentTo === undefined ? closedUnchanged : closedUnknown;
       for (const resolve of resolvers) resolve(outcome);
@@ -145,9 +146,10 @@ export class AsyncClient {
   }
 
   /** A read with `notBefore: 'seen'` needs the clerk of the writes, because that one knows their indexes. */
-  #clerkFor(operation: Operation): RealTimeClerk {
-    const isOutsideLog = operation.type === 'get' && (operation.mode ?? this.#readMode) !== 'log';
-    return isOutsideLog && operation.notBefore !== 'seen' ? this.#readClerk : this.#clerk;
+  #kindOf(operation: Operation): RequestKind {
+    if (operation.type !== 'get' || operation.notBefore === 'seen') return 'log';
+    const mode = operation.mode ?? this.#readMode;
+    return mode === 'log' || mode === 'stale' ? mode : 'read';
   }
 }
 

@@ -38,7 +38,7 @@ export interface RaftStoreOptions {
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
   /** How often a leader contacts its followers. It must be below `electionTimeoutMs.min`. Default: 60 ms. */
   readonly heartbeatMs?: number;
-  /** The limit for bytes in the store, beyond which writes are refused. Reads and deletes still work. Default and maximum: about a third of the heap. */
+  /** The limit for bytes in the store, beyond which writes are refused. Reads and deletes still work. Default and maximum: about a third of the heap, at most 2 GiB. */
   readonly quotaBytes?: number;
   /** When the log is replaced with a snapshot. */
   readonly snapshot?: {

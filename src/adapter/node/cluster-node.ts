@@ -261,7 +261,8 @@ export class ClusterNode {
   #createHandover(): LeadershipHandover {
     return new LeadershipHandover({
       driver: () => this.#eventLoop.driver,
-      transport: this.transport,
+      connectedPeers: () => this.transport.status().flatMap(({ id, connected }) => (connected ? [id] : [])),
+      hasLowDisk: (peer) => this.transport.hasLowDisk(peer),
       logger: this.#logger,
       transfer: (to) => this.transfer(to),
       hasFailed: () => this.#failure !== undefined,
@@ -286,8 +287,7 @@ export class ClusterNode {
         this.#stop({ reason: 'failed', message });
       },
       onChecked: () => {
-        // The disk of a leader must not decide how long the others accept writes.
-        if (this.#space.isDiskLow && !this.#isDiskFull()) void this.#handover.handOver();
+        this.#handover.checkSpace(this.#space.isDiskLow && !this.#isDiskFull());
         this.#handover.checkSnapshot();
       },
     });
@@ -357,9 +357,10 @@ export class ClusterNode {
     return role === 'follower' && isSilent && !configuration.voters.includes(this.id) ? undefined : leader;
   }
 
-  /** Whether the node still has to apply entries that its leader committed a while ago. */
+  /** Whether the node still has to apply entries that were committed a while ago. A restarted leader applies its log in steps. */
   get isCatchingUp(): boolean {
-    return this.core.role !== 'leader' && this.#lag.isBehind(this.core.lastApplied, performance.now());
+    const { role, lastApplied, commitIndex } = this.core;
+    return role === 'leader' ? lastApplied < commitIndex : this.#lag.isBehind(lastApplied, performance.now());
   }
 
   get #removal(): string | undefined {
@@ -643,8 +644,11 @@ function hostOf(address: string): string {
 function settingsWarnings(config: RunConfig, quotaBytes: number): readonly string[] {
   const warnings = [electionWarning(config), timingWarning(config, config.network.latency, config.disk)];
   if (quotaBytes < (config.quotaBytes ?? 0)) {
+    const advice = 'Start Node.js with a larger --max-old-space-size, and allow the process twice as much memory.';
     warnings.push(
-      `The heap limits the quota to ${byteCount(quotaBytes)}. Start Node.js with a larger --max-old-space-size.`,
+      quotaBytes < MAX_QUOTA_BYTES
+        ? `The heap limits the quota to ${byteCount(quotaBytes)}. ${advice}`
+        : `The quota is ${byteCount(quotaBytes)}, because a node cannot take a snapshot of a larger store.`,
     );
   }
   if ((config.leases?.durationMs ?? 0) >= config.client.deadlineMs) {
@@ -672,6 +676,8 @@ async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId[]): Pr
 const STORE_SHARE = 1 / 3;
 const UNCOMMITTED_SHARE = 1 / 40;
 const LOG_SHARE = 1 / 20;
+/** A snapshot is one buffer, which holds at most 4 GiB in Node.js 20. Sessions and accepted writes can exceed the quota. */
+const MAX_QUOTA_BYTES = 2 * 1_073_741_824;
 /** The memory that an `append` operation may need, however short it is: a copy of the value, with two bytes a character. */
 const APPEND_COPY_BYTES = 2 * MAX_VALUE_BYTES;
 const MAX_PENDING_APPENDS = Math.ceil((2 * DATA_HEAP_BYTES * UNCOMMITTED_SHARE) / APPEND_COPY_BYTES);
@@ -688,7 +694,7 @@ export function withMemoryLimits(config: RunConfig, heapBytes: number): RunConfi
     ...config,
     maxInflightBytes: within(UNCOMMITTED_SHARE, config.maxInflightBytes ?? 8_388_608),
     maxUncommittedBytes: within(UNCOMMITTED_SHARE, config.maxUncommittedBytes ?? 67_108_864),
-    quotaBytes: within(STORE_SHARE, config.quotaBytes),
+    quotaBytes: Math.min(MAX_QUOTA_BYTES, within(STORE_SHARE, config.quotaBytes)),
     ...(snapshot && {
       snapshot: {
         chunkBytes: 1_048_576,

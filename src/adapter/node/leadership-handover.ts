@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { NodeDriver } from '../../host/node-driver.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Transport } from '../transport/transport.ts';
 import type { NodeLogger } from './node-status.ts';
 
 /** How long a leader waits for another leader, and how often it checks, milliseconds. */
@@ -13,9 +12,13 @@ const HUNG_DISK_MS = 3_000;
 /** After a slow snapshot it tries that again only after this time, because the other disks may be just as slow. */
 const SLOW_SNAPSHOT_RETRY_MS = 60_000;
 
+/** Equal disks fill up together, but peers report that only with their next ping. */
+const LOW_DISK_DELAY_MS = 1_000;
+
 interface HandoverOptions {
   readonly driver: () => Pick<NodeDriver, 'id' | 'core' | 'isSnapshotBehind'>;
-  readonly transport: Pick<Transport, 'status' | 'hasLowDisk'>;
+  readonly connectedPeers: () => readonly NodeId[];
+  readonly hasLowDisk: (peer: NodeId) => boolean;
   readonly logger: NodeLogger;
   /** Starts a leadership transfer. Rejects if the node stops first. */
   readonly transfer: (to: NodeId) => Promise<unknown>;
@@ -29,6 +32,8 @@ export class LeadershipHandover {
   #dueMs = Infinity;
   /** The last index of the log when the snapshot was last checked. It changes while the leader accepts writes. */
   #checkedIndex = 0;
+  /** Since when this node's disk is nearly full while a majority has space. Infinity otherwise. */
+  #lowSinceMs = Infinity;
 
   constructor(options: HandoverOptions) {
     this.#options = options;
@@ -36,7 +41,7 @@ export class LeadershipHandover {
 
   /** Does nothing unless the node leads. Never rejects. */
   async handOver(): Promise<void> {
-    const { driver, transfer, hasFailed } = this.#options;
+    const { driver, connectedPeers, transfer, hasFailed } = this.#options;
     const isLeading = (): boolean => driver().core.role === 'leader' && !hasFailed();
     const target = isLeading() ? this.#chooseVoter() : undefined;
     if (target === undefined) return;
@@ -49,7 +54,7 @@ export class LeadershipHandover {
     // Stays until it has seen the new term, so that clients of this node learn of the new leader. If the whole cluster is
     // stopped, the other node is soon gone.
     const untilMs = performance.now() + MAX_HANDOVER_MS;
-    while (isLeading() && performance.now() < untilMs && this.#connectedPeers().includes(target)) {
+    while (isLeading() && performance.now() < untilMs && connectedPeers().includes(target)) {
       await delay(HANDOVER_POLL_MS);
     }
   }
@@ -58,6 +63,13 @@ export class LeadershipHandover {
   watchWrite(write: Promise<void>): Promise<void> {
     const watchdog = setInterval(() => this.#leaveSlowDisk('a write to its disk'), HUNG_DISK_MS).unref();
     return write.finally(() => clearInterval(watchdog));
+  }
+
+  /** Hands over if only this disk is nearly full, because it must not decide how long the others accept writes. Call it regularly. */
+  checkSpace(isOnlyLowDisk: boolean): void {
+    const nowMs = performance.now();
+    this.#lowSinceMs = isOnlyLowDisk ? Math.min(this.#lowSinceMs, nowMs) : Infinity;
+    if (nowMs - this.#lowSinceMs >= LOW_DISK_DELAY_MS) void this.handOver();
   }
 
   /** Hands over if the snapshot has kept the leader from accepting writes for too long. Call it regularly. */
@@ -81,18 +93,14 @@ export class LeadershipHandover {
     if (core.configuration.voters.length > 2) void this.handOver();
   }
 
-  /** Prefers connected voters with space on their disk, then the one with the highest match index. */
+  /** Chooses among connected voters that need no snapshot. Prefers space on the disk, then the highest match index. */
   #chooseVoter(): NodeId | undefined {
-    const { driver, transport } = this.#options;
+    const { driver, connectedPeers, hasLowDisk } = this.#options;
     const { core } = driver();
-    const [best] = this.#connectedPeers()
-      .filter((id) => core.configuration.voters.includes(id))
-      .map((id) => ({ id, isLow: transport.hasLowDisk(id), matchIndex: core.progress(id)?.matchIndex ?? 0 }))
+    const [best] = connectedPeers()
+      .filter((id) => core.configuration.voters.includes(id) && core.progress(id)?.state !== 'snapshot')
+      .map((id) => ({ id, isLow: hasLowDisk(id), matchIndex: core.progress(id)?.matchIndex ?? 0 }))
       .sort((one, other) => Number(one.isLow) - Number(other.isLow) || other.matchIndex - one.matchIndex);
     return best?.id;
-  }
-
-  #connectedPeers(): readonly NodeId[] {
-    return this.#options.transport.status().flatMap(({ id, connected }) => (connected ? [id] : []));
   }
 }

@@ -6,6 +6,7 @@ import type { SnapshotRefusal, TransferRefusal } from '../../raft/event.ts';
 import { assertUnreachable, type NodeId } from '../../raft/types.ts';
 import { describe } from '../../timeline/describe.ts';
 import type { EventBody } from '../../timeline/event.ts';
+import { countResultCharacters } from './text-size.ts';
 
 /** The names of the nodes' own clients start with this. Clients over HTTP cannot use it, because their names have no spaces. */
 export const OWN_CLIENT_PREFIX = 'node ';
@@ -13,9 +14,9 @@ export const OWN_CLIENT_PREFIX = 'node ';
 /** The most local requests that wait for a reply. One more evicts the oldest of the requester with the most. */
 export const MAX_PENDING_CLIENT_REQUESTS = 10_000;
 
-/** Reads of longer values take turns, because writing many of them to their clients would delay heartbeats. */
+/** Replies with longer values take turns, because writing many of them to their clients would delay heartbeats. */
 const MAX_SHORT_CHARACTERS = 4_096;
-export const LONG_READS_PER_TURN = 16;
+export const LONG_REPLIES_PER_TURN = 16;
 
 /** `answeredBy` is the node that sent the reply, if it is another one. */
 export type ReplyListener = (outcome: ClientReply['outcome'], answeredBy: NodeId | undefined) => void;
@@ -26,7 +27,7 @@ export class PendingClientRequests {
   /** The number of requests of each requester. */
   readonly #counts = new TransientMap<string, number>();
   #replies: (() => void)[] = [];
-  readonly #longReads: (() => void)[] = [];
+  readonly #longReplies: (() => void)[] = [];
 
   get size(): number {
     return this.#pending.size;
@@ -43,16 +44,16 @@ export class PendingClientRequests {
     };
   }
 
-  /** Keeps the reply until {@link deliver}. A read of a long value gets its reply in a later turn of the event loop instead. */
+  /** Keeps the reply until {@link deliver}. A reply with a long value is delivered in a later turn of the event loop instead. */
   resolve({ requestId, outcome, answeredBy }: ClientReply): void {
     const request = this.#pending.get(requestId);
     if (request === undefined) return;
     this.#delete(requestId);
     const deliver = (): void => request.onReply(outcome, answeredBy);
-    const value = outcome.type === 'read' && outcome.result.type === 'ok' ? outcome.result.value : undefined;
-    const canWait = (value?.length ?? 0) > MAX_SHORT_CHARACTERS && this.#longReads.length < MAX_PENDING_CLIENT_REQUESTS;
+    const isLong = 'result' in outcome && countResultCharacters(outcome.result) > MAX_SHORT_CHARACTERS;
+    const canWait = isLong && this.#longReplies.length < MAX_PENDING_CLIENT_REQUESTS;
     if (!canWait) this.#replies.push(deliver);
-    else if (this.#longReads.push(deliver) === 1) setImmediate(() => this.#deliverLongReads());
+    else if (this.#longReplies.push(deliver) === 1) setImmediate(() => this.#deliverLongReplies());
   }
 
   /** Calls the listeners, which may add new requests. */
@@ -63,9 +64,9 @@ export class PendingClientRequests {
     for (const reply of replies) reply();
   }
 
-  #deliverLongReads(): void {
-    const replies = this.#longReads.splice(0, LONG_READS_PER_TURN);
-    if (this.#longReads.length > 0) setImmediate(() => this.#deliverLongReads());
+  #deliverLongReplies(): void {
+    const replies = this.#longReplies.splice(0, LONG_REPLIES_PER_TURN);
+    if (this.#longReplies.length > 0) setImmediate(() => this.#deliverLongReplies());
     for (const reply of replies) reply();
   }
 

@@ -10,15 +10,26 @@ import type { AnyMessage, EventBody } from '../../timeline/event.ts';
 const RESERVED_HEAP_BYTES = 80 * 1_048_576;
 const MIN_HEAP_BYTES = 8 * 1_048_576;
 
-/** The part of the heap that is left for data. */
-export const DATA_HEAP_BYTES = Math.max(MIN_HEAP_BYTES, getHeapStatistics().heap_size_limit - RESERVED_HEAP_BYTES);
+/** The memory of a process beside its data: the program, LevelDB and the buffers of sockets. */
+const RESERVED_PROCESS_BYTES = 200 * 1_048_576;
+
+/**
+ * The part of the heap that is left for data. Snapshots take about as much again outside the heap, so a container's `limitBytes` can
+ * reduce it. 0 means no limit.
+ */
+export function computeDataHeapBytes(heapBytes: number, limitBytes = 0): number {
+  const withinLimit = limitBytes > 0 ? (limitBytes - RESERVED_PROCESS_BYTES) / 2 : Infinity;
+  return Math.max(MIN_HEAP_BYTES, Math.min(heapBytes - RESERVED_HEAP_BYTES, withinLimit));
+}
+
+export const DATA_HEAP_BYTES = computeDataHeapBytes(getHeapStatistics().heap_size_limit, process.constrainedMemory());
 
 /** The most characters in a queue of requests: a twentieth of the heap, at two bytes a character. */
 export const MAX_WAITING_CHARACTERS = DATA_HEAP_BYTES / 40;
 
 export function countEventCharacters(event: EventBody): number {
   if (event.type === 'message-sent') return countMessageCharacters(event.message);
-  if (event.type === 'applied') return countEntry(event.entry) + countResult(event.result);
+  if (event.type === 'applied') return countEntry(event.entry) + countResultCharacters(event.result);
   if (event.type === 'entries-appended') return countEntryCharacters(event.entries);
   if (event.type === 'read-answered') return event.key.length + countText(event.value);
   if (event.type !== 'store-restored') return 0;
@@ -28,7 +39,9 @@ export function countEventCharacters(event: EventBody): number {
 export function countMessageCharacters(message: AnyMessage): number {
   if (message.type === 'append-entries') return countEntryCharacters(message.entries);
   if (message.type === 'client-request') return countCommand(message.command);
-  return message.type === 'client-reply' && 'result' in message.outcome ? countResult(message.outcome.result) : 0;
+  return message.type === 'client-reply' && 'result' in message.outcome
+    ? countResultCharacters(message.outcome.result)
+    : 0;
 }
 
 export function countOperationCharacters({ key, value, expected }: Readonly<Record<string, unknown>>): number {
@@ -49,7 +62,7 @@ function countCommand(command: unknown): number {
   return isRecord(command) && isRecord(command['operation']) ? countOperationCharacters(command['operation']) : 0;
 }
 
-function countResult(result: OperationResult | undefined): number {
+export function countResultCharacters(result: OperationResult | undefined): number {
   if (result?.type === 'ok') return countText(result.value);
   return result?.type === 'mismatch' ? countText(result.actual) : 0;
 }

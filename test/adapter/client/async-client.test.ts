@@ -59,6 +59,24 @@ it('A client sends reads outside the log at once, however many follow a write wi
   }
 });
 
+it('A client sends a stale read at once, however many other requests wait for a majority', () => {
+  const sent: string[] = [];
+  const client = new AsyncClient({
+    client: 'c',
+    nodes: ['n1'],
+    attemptTimeoutUs: 60_000_000,
+    deadlineUs: 120_000_000,
+    retryDelayUs: 1_000,
+    maxInFlight: 1,
+    send: (_to, message) => void sent.push(message.type === 'client-read' ? message.mode : 'log'),
+  });
+  onTestFinished(() => client.close());
+  for (const mode of ['log', 'log', 'follower', 'lease', 'stale'] as const) {
+    void client.submit({ type: 'get', key: 'k', mode });
+  }
+  expect(sent).toEqual(['log', 'follower', 'stale']);
+});
+
 describe('A request that the client has sent more than once', () => {
   it('ends as unknown if it is a write and as failed if it is a read, although nodes refuse it', async () => {
     vi.useFakeTimers();

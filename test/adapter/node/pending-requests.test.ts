@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   clusterRequestId,
-  LONG_READS_PER_TURN,
+  LONG_REPLIES_PER_TURN,
   MAX_PENDING_CLIENT_REQUESTS,
   PendingClientRequests,
   SnapshotWaiters,
@@ -105,17 +105,20 @@ describe('SnapshotWaiters', () => {
   });
 });
 
-it('Reads of long values get their replies over several turns, and other replies do not wait for them', async () => {
+it('Replies with long values are delivered over several turns, and other replies do not wait for them', async () => {
   const requests = new PendingClientRequests();
   const onReply = vi.fn<() => void>();
-  const values = [...Array.from({ length: LONG_READS_PER_TURN + 1 }, () => 'v'.repeat(60_000)), 'short'];
+  const values = [...Array.from({ length: LONG_REPLIES_PER_TURN + 1 }, () => 'v'.repeat(60_000)), 'short'];
   for (const [at, value] of values.entries()) {
     requests.add(`${at}`, onReply);
-    const outcome = { type: 'read', index: 1, result: { type: 'ok', value }, via: 'follower' } as const;
+    const outcome =
+      at % 2 === 0
+        ? ({ type: 'read', index: 1, result: { type: 'ok', value }, via: 'follower' } as const)
+        : ({ type: 'applied', index: 1, result: { type: 'mismatch', actual: value } } as const);
     requests.resolve({ type: 'client-reply', requestId: `${at}`, outcome });
   }
   requests.deliver();
-  for (const expected of [1, LONG_READS_PER_TURN + 1, values.length]) {
+  for (const expected of [1, LONG_REPLIES_PER_TURN + 1, values.length]) {
     expect(onReply).toHaveBeenCalledTimes(expected);
     await new Promise(setImmediate);
   }

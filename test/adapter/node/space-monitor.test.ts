@@ -1,5 +1,6 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { withMemoryLimits } from '../../../src/adapter/node/cluster-node.ts';
+import { computeDataHeapBytes } from '../../../src/adapter/node/text-size.ts';
 import { silentLogger } from '../../../src/adapter/node/node-status.ts';
 import { SpaceMonitor } from '../../../src/adapter/node/node-disk.ts';
 import { defaultRunConfig } from '../../../src/timeline/run.ts';
@@ -101,6 +102,15 @@ it('a quota counts only up to a third of the heap', () => {
     withMemoryLimits({ ...defaultRunConfig, quotaBytes }, GIGABYTE),
   );
   expect(quotas.map(({ quotaBytes }) => quotaBytes)).toEqual([1_000, Math.floor(GIGABYTE / 3)]);
+});
+
+it('a store is small enough for a snapshot in one buffer, however large the heap is', () => {
+  expect(withMemoryLimits(defaultRunConfig, 64 * GIGABYTE).quotaBytes).toBe(2 ** 31);
+});
+
+it('the memory limit of a container reduces the heap for data', () => {
+  const mebibytes = [0, 4_096, 1_200].map((limit) => computeDataHeapBytes(1_080 * 2 ** 20, limit * 2 ** 20) / 2 ** 20);
+  expect(mebibytes).toEqual([1_000, 1_000, 500]);
 });
 
 it('a leader refuses writes if one follower is down and the disk of the other is nearly full', async () => {

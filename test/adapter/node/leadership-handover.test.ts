@@ -1,0 +1,42 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { LeadershipHandover } from '../../../src/adapter/node/leadership-handover.ts';
+import { silentLogger } from '../../../src/adapter/node/node-status.ts';
+import type { NodeId } from '../../../src/raft/types.ts';
+import { bytes, OneNode, refusal, success } from '../../raft/one-node.ts';
+
+/** The handover of a leader whose follower n2 is up to date but short of space, while n3 receives a snapshot. */
+function createHandover(): { readonly handover: LeadershipHandover; readonly targets: NodeId[] } {
+  const one = new OneNode().lead().flush().propose(1).flush().receive('n2', success(1, 2));
+  one
+    .turn({ type: 'snapshot-taken', index: 2, data: bytes(10) })
+    .flush()
+    .receive('n3', refusal(1, 1, 1));
+  const targets: NodeId[] = [];
+  const handover = new LeadershipHandover({
+    driver: () => ({ id: 'n1', core: one.node, isSnapshotBehind: false }),
+    connectedPeers: () => ['n2', 'n3'],
+    hasLowDisk: (peer) => peer === 'n2',
+    logger: silentLogger,
+    transfer: (to) => Promise.resolve(targets.push(to)),
+    hasFailed: () => targets.length > 0,
+  });
+  return { handover, targets };
+}
+
+it('a leader does not hand over to a voter that still receives a snapshot', async () => {
+  const { handover, targets } = createHandover();
+  await handover.handOver();
+  expect(targets).toEqual(['n2']);
+});
+
+it('a leader with a nearly full disk hands over only after its peers had a second to report their disks', () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { handover, targets } = createHandover();
+  const counts = [true, true, false, true, true, true].map((isOnlyLowDisk) => {
+    vi.advanceTimersByTime(500);
+    handover.checkSpace(isOnlyLowDisk);
+    return targets.length;
+  });
+  expect(counts).toEqual([0, 0, 0, 0, 0, 1]);
+});
