@@ -240,9 +240,10 @@ function createApp(
         pipelined.set(socket, others + 1);
         response.on('close', () => pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1));
         const answer = (): void => {
-          if (request.headers.host === undefined && request.httpVersion === '1.1') {
+          const invalid = resolveTarget(request);
+          if (invalid !== undefined) {
             response.setHeader('connection', 'close');
-            return respondWithProblem(response, new Problem('bad-request', 'The request has no Host header.'));
+            return respondWithProblem(response, invalid);
           }
           // Node.js drops what follows such a request in the same read.
           if (request.headers.upgrade !== undefined) response.setHeader('connection', 'close');
@@ -296,6 +297,26 @@ function createApp(
     readBody(payload, bodyBytes, (body) => (body === undefined ? refuse() : done(null, body)));
   });
   return app;
+}
+
+/** The scheme, host and port of a target that is a whole URL, and the first slash of its path. */
+const ABSOLUTE_TARGET = /^https?:\/\/([\w.:[\]-]{1,260})(?:\/|(?=\?|$))/i;
+
+/**
+ * Splits a target that is a whole URL into a path and a Host header (RFC 9112, 3.2.2). Otherwise the router would give a stranger's text
+ * to the URL parser. Returns a problem if the target is invalid, or if the Host header is missing.
+ */
+function resolveTarget(request: IncomingMessage): Problem | undefined {
+  const { url = '', headers, httpVersion } = request;
+  if (headers.host === undefined && httpVersion === '1.1') {
+    return new Problem('bad-request', 'The request has no Host header.');
+  }
+  if (url.startsWith('/') || url === '*') return undefined;
+  const match = ABSOLUTE_TARGET.exec(url);
+  if (match === null) return new Problem('bad-request', 'The target of the request is invalid. Send only the path.');
+  headers.host = match[1];
+  request.url = `/${url.slice(match[0].length)}`;
+  return undefined;
 }
 
 /** Ends a connection, and parses no more of what has arrived on it. Node.js has no public method for the second part. */

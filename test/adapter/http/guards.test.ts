@@ -183,6 +183,24 @@ describe('A web page', () => {
   });
 });
 
+describe('A request whose target is a whole URL', () => {
+  it('is routed by its path, and its host replaces the Host header', async () => {
+    expect((await send(open, `${open.url}/health?x`, { host: 'evil.example' })).status).toBe(200);
+    expect((await send(open, 'http://evil.example/health')).type).toBe('urn:whitewater:problem:forbidden-host');
+    expect((await send(open, `${open.url}?x`, {}, 'POST')).detail).toBe('There is no POST /.');
+    expect((await send(open, '//localhost/health')).detail).toBe('There is no GET //localhost/health.');
+  });
+
+  it('is refused unless it has a short and plain host', async () => {
+    for (const host of ['a'.repeat(300), 'user@localhost', 'local%68ost']) {
+      expect(await send(guarded, `http://${host}/health`), host).toMatchObject({
+        status: 400,
+        headers: { connection: 'close' },
+      });
+    }
+  });
+});
+
 describe('Every response', () => {
   const expected = {
     'x-content-type-options': 'nosniff',
