@@ -1,6 +1,6 @@
 import { createServer, IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { Server as SecureServer } from 'node:tls';
 import { fastify, type FastifyBaseLogger, type FastifyInstance, LogController } from 'fastify';
@@ -38,7 +38,7 @@ import {
   tooManyConnections,
 } from './problem.ts';
 import type { ServedNode } from './served-node.ts';
-import { AcceptPriority } from './throttle.ts';
+import { AcceptPriority, tcpSocketOf } from './throttle.ts';
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 
 /**
@@ -230,15 +230,31 @@ function createApp(
     requestIdHeader: false,
     serverFactory: (handler): Server => {
       const pipelined = new WeakMap<Duplex, number>();
+      const latest = new WeakMap<Duplex, ServerResponse>();
+      /** Calls `onFinish` after the only response in progress, if that is sent. Otherwise returns false. */
+      const waitIfSent = (socket: Socket, onFinish?: () => void): boolean => {
+        const response = latest.get(socket);
+        const isSent = response?.writableEnded === true && tcpSocketOf(socket).writableLength === 0;
+        if (!isSent || pipelined.get(socket) !== 1) return false;
+        if (onFinish !== undefined) response.once('close', onFinish);
+        closeUnlessFinished(socket, response, MAX_FINISH_TURNS);
+        return true;
+      };
       const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
         const { socket } = request;
         const others = pipelined.get(socket) ?? 0;
         const isWaiting = response.socket === null;
         // Node.js keeps an object for each chunk of a waiting request, however small the chunk is.
         const mayWait = (): boolean => !isChunked(request) && checkCaller(request, options.config) === undefined;
-        if (others >= MAX_PIPELINED_REQUESTS || (isWaiting && !mayWait())) return stopReading(socket);
+        if (others >= MAX_PIPELINED_REQUESTS || (isWaiting && !mayWait() && !waitIfSent(socket)))
+          return stopReading(socket);
         pipelined.set(socket, others + 1);
-        response.on('close', () => pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1));
+        latest.set(socket, response);
+        response.on('close', () => {
+          pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1);
+          // An idle connection must not keep its last request in memory.
+          if (latest.get(socket) === response) latest.delete(socket);
+        });
         const answer = (): void => {
           const invalid = resolveTarget(request);
           if (invalid !== undefined) {
@@ -264,15 +280,20 @@ function createApp(
       // Without a listener, Node.js answers requests with an unknown Expect header itself, without the headers above.
       server.on('checkExpectation', onRequest);
       server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+        const upgrade = (): void => {
+          try {
+            if (!socket.destroyed) handleUpgrade(request, socket, head, options, limiter);
+          } catch (error) {
+            // Unlike the error of a route, it would end the process.
+            logFailure(logger, error, undefined);
+            socket.destroy();
+          }
+        };
+        if ((pipelined.get(socket) ?? 0) === 0) return upgrade();
+        // Node.js has removed its own listener.
+        socket.on('error', () => socket.destroy());
         // The answer would be mixed with the responses in progress.
-        if ((pipelined.get(socket) ?? 0) > 0) return void socket.destroy();
-        try {
-          handleUpgrade(request, socket, head, options, limiter);
-        } catch (error) {
-          // Unlike the error of a route, it would end the process.
-          logFailure(logger, error, undefined);
-          socket.destroy();
-        }
+        if (!waitIfSent(request.socket, upgrade)) socket.destroy();
       });
       return server;
     },
@@ -317,6 +338,18 @@ function resolveTarget(request: IncomingMessage): Problem | undefined {
   headers.host = match[1];
   request.url = `/${url.slice(match[0].length)}`;
   return undefined;
+}
+
+/**
+ * With TLS, a response finishes a turn or two of the event loop after it is sent, so the next request can arrive earlier. That request
+ * waits at most this many turns, because TLS may still hold data that the client never reads.
+ */
+const MAX_FINISH_TURNS = 8;
+
+function closeUnlessFinished(socket: Duplex, response: ServerResponse, turns: number): void {
+  if (response.destroyed) return;
+  if (turns === 0) stopReading(socket);
+  else setImmediate(() => closeUnlessFinished(socket, response, turns - 1));
 }
 
 /** Ends a connection, and parses no more of what has arrived on it. Node.js has no public method for the second part. */

@@ -1,4 +1,5 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:https';
@@ -12,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
 import { RaftStore } from '../../../src/adapter/embed/raft-store.ts';
-import { ConnectionThrottle, MAX_HANDSHAKE_BYTES } from '../../../src/adapter/http/throttle.ts';
+import { ConnectionThrottle, MAX_HANDSHAKE_BYTES, tcpSocketOf } from '../../../src/adapter/http/throttle.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { SocketClient } from '../../support/socket-client.ts';
@@ -185,6 +186,50 @@ describe('A node with TLS and no token', () => {
     const socket = new SocketClient({ nodes: new Map([['n1', node.url]]), tls });
     expect(await socket.submit({ type: 'get', key: 'x' })).toMatchObject({ result: { type: 'ok', value: '1' } });
     socket.close();
+  });
+});
+
+describe('A TLS connection whose response has arrived, but has not finished in the node', () => {
+  const formatHead = (line: string, field = 'Connection: close'): string =>
+    `${line} HTTP/1.1\r\nHost: localhost\r\n${field}\r\n\r\n`;
+  const chunked = formatHead('PUT /kv/x', 'Connection: close\r\nTransfer-Encoding: chunked');
+  const upgrade = formatHead('GET /nowhere', 'Connection: Upgrade\r\nUpgrade: websocket');
+
+  /** Resolves to the reply to `second`. The first response finishes only after that request has arrived, or never. */
+  async function sendSecond(second: string, client: Partial<Pem>, shouldFinish: boolean): Promise<string> {
+    const delayFinish = (message: unknown): void => {
+      unsubscribe('http.server.request.start', delayFinish);
+      const tcp = tcpSocketOf((message as { socket: Socket }).socket);
+      const write = tcp.write.bind(tcp);
+      vi.spyOn(tcp, 'write').mockImplementationOnce((data, done: unknown) => {
+        if (shouldFinish) tcp.once('data', done as () => void);
+        return write(data);
+      });
+    };
+    const socket = connect({ port: node.port, host: '127.0.0.1', ca: own.cert, ...client });
+    // The next write of the node must be the response, not its session tickets.
+    await new Promise((resolve) => socket.once('session', () => setImmediate(resolve)));
+    subscribe('http.server.request.start', delayFinish);
+    socket.write(formatHead('HEAD /health', 'Connection: keep-alive'));
+    await once(socket, 'data');
+    socket.write(second);
+    return text(socket);
+  }
+
+  it('can send a request without credentials', async () => {
+    expect(await sendSecond(formatHead('GET /health'), {}, true)).toContain('HTTP/1.1 200');
+  });
+
+  it('can send a chunked request', async () => {
+    expect(await sendSecond(`${chunked}1\r\na\r\n0\r\n\r\n`, own, true)).toContain('HTTP/1.1 204');
+  });
+
+  it('can send an upgrade request', async () => {
+    expect(await sendSecond(upgrade, {}, true)).toContain('There is no WebSocket here.');
+  });
+
+  it('is closed after such a request if the response does not finish', async () => {
+    for (const second of [chunked, upgrade]) expect(await sendSecond(second, {}, false)).toBe('');
   });
 });
 
