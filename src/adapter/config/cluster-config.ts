@@ -119,13 +119,28 @@ export const defaultRun: Omit<RunConfig, 'nodes'> & Required<Pick<RunConfig, 'sn
 
 export const MAX_PORT = 65_535;
 
-/** Parses `host:port` or `[::1]:port`. Returns undefined if the text is invalid. DNS limits a name to 253 characters. */
+/** Parses `host:port` or `[::1]:port`, and spells the host as clients send it. Returns undefined if the text is invalid. */
 export function parseHostPort(text: string): HostPort | undefined {
-  const match = /^(?:\[([0-9a-fA-F:.]+)\]|([a-zA-Z0-9._-]{1,253})):(\d{1,5})$/.exec(text);
-  const host = match?.[1] ?? match?.[2];
-  const port = Number(match?.[3]);
+  const port = splitHostPort(text)?.port;
   // The pattern also matches hosts that cannot be dialled, such as 10.0.0.256.
-  return host === undefined || port < 1 || !URL.canParse(`ws://${text}`) ? undefined : { host, port };
+  const host = port === undefined ? undefined : canonicalizeHost(text);
+  return host === undefined || port === undefined ? undefined : { host, port };
+}
+
+/**
+ * Like {@link parseHostPort}, for the text of a stranger. It only converts a name to lower case, because the URL parser would decode
+ * and normalize it. DNS limits a name to 253 characters.
+ */
+export function splitHostPort(text: string): HostPort | undefined {
+  const [, ipv6, name, digits] = /^(?:(\[[\da-fA-F:.]{2,45}\])|([\w.-]{1,253})):(\d{1,5})$/.exec(text) ?? [];
+  const host = ipv6 === undefined ? name?.toLowerCase() : canonicalizeHost(ipv6);
+  const port = Number(digits);
+  return host === undefined || port < 1 || port > MAX_PORT ? undefined : { host, port };
+}
+
+function canonicalizeHost(authority: string): string | undefined {
+  const url = `ws://${authority}`;
+  return URL.canParse(url) ? new URL(url).hostname.replace(/^\[(.*)\]$/, '$1') : undefined;
 }
 
 export function formatHostPort({ host, port }: HostPort): string {

@@ -1,6 +1,6 @@
 import type { FastifyBaseLogger, FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
-import { type ClusterConfig, isLoopback, parseHostPort } from '../config/cluster-config.ts';
+import { type ClusterConfig, isLoopback, splitHostPort } from '../config/cluster-config.ts';
 import { matchesToken } from '../config/read-config.ts';
 import type { ConnectionLimiter } from './listeners.ts';
 import type { PageHandler } from './page.ts';
@@ -123,7 +123,7 @@ function isTrustedOrigin(origin: string, host: string | undefined, rules: Access
   if (origins.includes(origin) || (origins.includes('*') && token !== undefined)) return true;
   // Browser extensions have origins too, with names of their choice. A stranger's text must not reach the URL parser unchecked.
   const [, scheme, authority = ''] = /^(https?):\/\/(.+)$/.exec(origin) ?? [];
-  const own = parseHostPort(authority) ?? parseHostPort(`${authority}:${scheme === 'https' ? 443 : 80}`);
+  const own = splitHostPort(authority) ?? splitHostPort(`${authority}:${scheme === 'https' ? 443 : 80}`);
   if (own === undefined) return false;
   if (authority === host) return true;
   // The page of one node connects to all nodes. Loopback names are the same machine.
@@ -170,5 +170,5 @@ function isOwnHost(host: string | undefined, { nodes }: AccessRules): boolean {
 /** The host in a Host header, which may lack a port. */
 function parseHost(header: string | undefined): string | undefined {
   if (header === undefined) return undefined;
-  return (parseHostPort(header) ?? parseHostPort(`${header}:80`))?.host;
+  return (splitHostPort(header) ?? splitHostPort(`${header}:80`))?.host;
 }

@@ -417,7 +417,7 @@ export function redirectToLeader(
   leader: RemoteLeader,
 ): FastifyReply {
   const own = node.peers().find(({ id }) => id === node.id)?.addresses ?? [];
-  const address = leader.addresses[own.indexOf(request.headers.host ?? '')] ?? leader.addresses[0];
+  const address = leader.addresses[own.indexOf(request.headers.host?.toLowerCase() ?? '')] ?? leader.addresses[0];
   const location = `${request.protocol}://${address}${request.url}`;
   return reply.code(307).header('location', location).header('whitewater-leader', leader.id).send();
 }

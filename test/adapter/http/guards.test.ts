@@ -1,8 +1,10 @@
 import { once } from 'node:events';
 import { request as rawRequest } from 'node:http';
 import { connect } from 'node:net';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
+import { parseConfig } from '../../../src/adapter/config/read-config.ts';
+import { checkHost } from '../../../src/adapter/http/guards.ts';
 import { ATTACH_PATH, ATTACH_PROTOCOL, ATTACH_VERSION } from '../../../src/cluster/remote/attach-protocol.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -198,6 +200,25 @@ describe('A request whose target is a whole URL', () => {
         headers: { connection: 'close' },
       });
     }
+  });
+});
+
+describe('The host of a request', () => {
+  it('matches an address of the cluster however both are spelled', () => {
+    const read = parseConfig('nodes: { n1: "DB.example:4101", n2: "[2001:DB8:0::1]:4101" }', 'cluster.yml', {});
+    if ('error' in read) throw new Error(read.error);
+    for (const host of ['db.example:4101', 'DB.example:4101', '[2001:db8::1]:4101', '[2001:DB8:0::1]:4101']) {
+      expect(checkHost({ headers: { host } }, read.config), host).toBeUndefined();
+    }
+  });
+
+  it('does not reach the URL parser if it is a name', async () => {
+    const canParse = vi.spyOn(URL, 'canParse');
+    await send(open, '/health', { host: 'stranger.example' });
+    await send(guarded, '/health', { origin: 'http://stranger.example' });
+    const texts = canParse.mock.calls.join();
+    canParse.mockRestore();
+    expect(texts).not.toContain('stranger');
   });
 });
 
