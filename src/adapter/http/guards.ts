@@ -119,10 +119,12 @@ export function checkOrigin(request: IncomingMessage, rules: AccessRules): Probl
 }
 
 function isTrustedOrigin(origin: string, host: string | undefined, rules: AccessRules): boolean {
-  const { origins, token, nodes } = rules;
+  const { origins, token, tls, nodes } = rules;
   if (origins.includes(origin) || (origins.includes('*') && token !== undefined)) return true;
   // Browser extensions have origins too, with names of their choice. A stranger's text must not reach the URL parser unchecked.
   const [, scheme, authority = ''] = /^(https?):\/\/(.+)$/.exec(origin) ?? [];
+  // Nodes with TLS serve no page over HTTP, so anyone on the network may have forged it.
+  if (tls !== undefined && scheme !== 'https') return false;
   const own = splitHostPort(authority) ?? splitHostPort(`${authority}:${scheme === 'https' ? 443 : 80}`);
   if (own === undefined) return false;
   if (authority === host) return true;

@@ -2,7 +2,7 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { Agent, request } from 'node:https';
+import { Agent, request, type RequestOptions } from 'node:https';
 import { type AddressInfo, connect as connectTcp, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,10 +50,7 @@ beforeAll(async () => {
 });
 afterAll(() => node.close());
 
-function requestStatus(
-  client: { readonly cert?: string; readonly key?: string; readonly ca?: string; readonly agent?: Agent | false },
-  url = node.url,
-): Promise<number> {
+function requestStatus(client: RequestOptions, url = node.url): Promise<number> {
   return new Promise((resolve, reject) => {
     const sent = request(`${url}/status`, client, (response) => {
       response.resume();
@@ -156,6 +153,14 @@ describe('A node with TLS and no token', () => {
     const head = 'PUT /kv/long HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 60000\r\n\r\n';
     socket.write(head + 'x'.repeat(60_000));
     expect(await text(socket)).toContain('HTTP/1.1 204');
+  });
+
+  it('trusts pages of its own addresses only if they use HTTPS', async () => {
+    const ask = (site: string): Promise<number> =>
+      requestStatus({ ...own, ca: own.cert, headers: { origin: `${site}:${node.port}` } });
+    for (const host of ['127.0.0.1', 'localhost']) {
+      expect([await ask(`https://${host}`), await ask(`http://${host}`)], host).toEqual([200, 403]);
+    }
   });
 
   it('refuses TLS 1.2', async () => {
