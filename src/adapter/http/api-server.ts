@@ -265,6 +265,8 @@ function createApp(
           if (request.headers.upgrade !== undefined) response.setHeader('connection', 'close');
           if (answerDirectly(request, response)) return;
           discardUnusedBody(request, response, options.config);
+          // No route reads it, but Fastify would parse it and refuse a malformed one.
+          request.headers['content-type'] = undefined;
           for (const [name, value] of headerFields) response.setHeader(name, value);
           handler(request, response);
         };

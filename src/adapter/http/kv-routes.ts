@@ -367,7 +367,7 @@ export async function forwardToLeader(
   if (headers[FORWARDED_HEADER] !== undefined) {
     throw new Problem('not-executed', 'The leader changed while the request was forwarded.');
   }
-  const { authorization, 'content-type': contentType } = headers;
+  const { authorization } = headers;
   const client = new HttpClient({
     urls: addresses.map((address) => `${tls === undefined ? 'http' : 'https'}://${address}`),
     tls,
@@ -382,7 +382,6 @@ export async function forwardToLeader(
       headers: {
         [FORWARDED_HEADER]: '1',
         ...(authorization !== undefined && { authorization }),
-        ...(contentType !== undefined && { 'content-type': contentType }),
       },
       ...(Buffer.isBuffer(body) && { body }),
     });

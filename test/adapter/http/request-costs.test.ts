@@ -96,6 +96,12 @@ describe('A node', () => {
     expect(await send(formatHead('GET /kv/x', AUTHORIZED, offer))).toMatch(/\r\nab$/);
   });
 
+  it.each(['plain', 'with%20space'])('ignores a malformed Content-Type in a write of the key %s', async (key) => {
+    const request = { method: 'PUT', body: 'v', headers: { ...headers, 'content-type': 'text' } };
+    expect((await fetch(`${node.url}/kv/${key}`, request)).status).toBe(204);
+    expect(node.server.node.store.get(decodeURIComponent(key))).toBe('v');
+  });
+
   it.each(['.', '..'])('stores the key %s of a client that keeps the path', async (key) => {
     const client = new HttpClient({ urls: [node.url], token, keepAlive: false });
     await client.send({ method: 'PUT', path: `/kv/${key}`, body: 'dots' });
