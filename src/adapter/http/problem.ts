@@ -27,7 +27,7 @@ export const problemTypes = {
   internal: { status: 500, title: 'Internal error' },
   'not-executed': { status: 503, title: 'No node accepted the request; it was not executed' },
   'no-member': { status: 503, title: 'The cluster has not taken the node in; the request was not executed' },
-  'not-ready': { status: 503, title: 'The node knows no leader, or has stopped' },
+  'not-ready': { status: 503, title: 'The node knows no leader, is catching up, or has stopped' },
   'too-many-backups': { status: 503, title: 'The node already sends the most backups that it can' },
   'too-many-listeners': { status: 503, title: 'Too many clients read the event stream' },
   'no-space': { status: 507, title: 'The cluster has no space for the write; nothing was changed' },
