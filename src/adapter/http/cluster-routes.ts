@@ -239,11 +239,12 @@ export function addBackupRoute(
     requireMember(node);
     if (running >= MAX_BACKUPS) throw new Problem('too-many-backups', `${node.id} already sends ${running} backups.`);
     running += 1;
+    // A client that stops reading would block all later backups. The timeout of its socket would take twice as long.
+    const stallTimer = setTimeout(() => reply.raw.destroy(), limits.requestMs);
     reply.raw.on('close', () => {
       running -= 1;
+      clearTimeout(stallTimer);
     });
-    // A client that stops reading would block all later backups.
-    reply.raw.setTimeout(limits.requestMs, () => reply.raw.destroy());
     // After a linearizable read, this node has applied every write that was acknowledged before it (thesis 6.4).
     const read = await client.submit({ type: 'get', key: 'any', mode: 'follower' });
     if (read.type !== 'committed') throw new Problem('not-executed', read.reason);
@@ -253,6 +254,8 @@ export function addBackupRoute(
     const term = node.core.log.termAt(index) ?? 0;
     const start = encodeBackupStart({ cluster, clusterId, node: node.id, index, term, createdMs: Date.now() });
     const output = new PassThrough();
+    // Without the pause, the listener would start the stream before the response reads it.
+    output.pause().on('data', () => stallTimer.refresh());
     output.write(start);
     writeBackup(output, store).catch((cause: unknown) => output.destroy(new Error('The backup failed.', { cause })));
     return reply

@@ -64,11 +64,13 @@ describe('A node', () => {
   });
 
   it('ends a backup whose client stops reading, so that others can follow', async () => {
-    // Long enough that both backups are still stalled at the third request.
-    const node = await startServer('limits: { requestMs: 5000 }\n');
+    const node = await startServer('limits: { requestMs: 600000 }\n');
     await writeMuch(node);
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
     const stalled = [await readSlowly(node.port, '/backup'), await readSlowly(node.port, '/backup')];
     expect((await fetch(`${node.url}/backup`)).status).toBe(503);
+    vi.advanceTimersByTime(600_000);
+    vi.useRealTimers();
     // Both places are free only when both responses have ended.
     await eventually('two other backups run', async () => {
       const others = await Promise.all([fetch(`${node.url}/backup`), fetch(`${node.url}/backup`)]);
