@@ -229,32 +229,15 @@ function createApp(
     forceCloseConnections: true,
     requestIdHeader: false,
     serverFactory: (handler): Server => {
-      const pipelined = new WeakMap<Duplex, number>();
-      const latest = new WeakMap<Duplex, ServerResponse>();
-      /** Calls `onFinish` after the only response in progress, if that is sent. Otherwise returns false. */
-      const waitIfSent = (socket: Socket, onFinish?: () => void): boolean => {
-        const response = latest.get(socket);
-        const isSent = response?.writableEnded === true && tcpSocketOf(socket).writableLength === 0;
-        if (!isSent || pipelined.get(socket) !== 1) return false;
-        if (onFinish !== undefined) response.once('close', onFinish);
-        closeUnlessFinished(socket, response, MAX_FINISH_TURNS);
-        return true;
-      };
+      const responses = new OpenResponses();
       const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
         const { socket } = request;
-        const others = pipelined.get(socket) ?? 0;
         const isWaiting = response.socket === null;
         // Node.js keeps an object for each chunk of a waiting request, however small the chunk is.
-        const mayWait = (): boolean => !isChunked(request) && checkCaller(request, options.config) === undefined;
-        if (others >= MAX_PIPELINED_REQUESTS || (isWaiting && !mayWait() && !waitIfSent(socket)))
-          return stopReading(socket);
-        pipelined.set(socket, others + 1);
-        latest.set(socket, response);
-        response.on('close', () => {
-          pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1);
-          // An idle connection must not keep its last request in memory.
-          if (latest.get(socket) === response) latest.delete(socket);
-        });
+        const mayWait = (): boolean =>
+          (!isChunked(request) && checkCaller(request, options.config) === undefined) || responses.waitIfSent(socket);
+        if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !mayWait())) return stopReading(socket);
+        responses.add(socket, response);
         const answer = (): void => {
           const invalid = resolveTarget(request);
           if (invalid !== undefined) {
@@ -291,11 +274,11 @@ function createApp(
             socket.destroy();
           }
         };
-        if ((pipelined.get(socket) ?? 0) === 0) return upgrade();
+        if (responses.count(socket) === 0) return upgrade();
         // Node.js has removed its own listener.
         socket.on('error', () => socket.destroy());
         // The answer would be mixed with the responses in progress.
-        if (!waitIfSent(request.socket, upgrade)) socket.destroy();
+        if (!responses.waitIfSent(request.socket, upgrade)) socket.destroy();
       });
       return server;
     },
@@ -347,6 +330,31 @@ function resolveTarget(request: IncomingMessage): Problem | undefined {
  * waits at most this many turns, because TLS may still hold data that the client never reads.
  */
 const MAX_FINISH_TURNS = 8;
+
+/** The responses in progress on each connection. */
+class OpenResponses {
+  /** The oldest first. */
+  readonly #responses = new WeakMap<Duplex, ServerResponse[]>();
+
+  count(socket: Duplex): number {
+    return this.#responses.get(socket)?.length ?? 0;
+  }
+
+  add(socket: Duplex, response: ServerResponse): void {
+    const responses = this.#responses.get(socket) ?? [];
+    if (responses.push(response) === 1) this.#responses.set(socket, responses);
+    response.once('close', () => responses.splice(responses.indexOf(response), 1));
+  }
+
+  /** Returns true if the only response in progress is sent. Then it calls `onFinish` after that response, or ends the connection. */
+  waitIfSent(socket: Socket, onFinish?: () => void): boolean {
+    const [response, next] = this.#responses.get(socket) ?? [];
+    if (response?.writableEnded !== true || next !== undefined || tcpSocketOf(socket).writableLength > 0) return false;
+    if (onFinish !== undefined) response.once('close', onFinish);
+    closeUnlessFinished(socket, response, MAX_FINISH_TURNS);
+    return true;
+  }
+}
 
 function closeUnlessFinished(socket: Duplex, response: ServerResponse, turns: number): void {
   if (response.destroyed) return;
