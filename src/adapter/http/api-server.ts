@@ -1,6 +1,6 @@
 import { createServer, IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { Server as SecureServer } from 'node:tls';
 import { fastify, type FastifyBaseLogger, type FastifyInstance, LogController } from 'fastify';
@@ -38,7 +38,7 @@ import {
   tooManyConnections,
 } from './problem.ts';
 import type { ServedNode } from './served-node.ts';
-import { AcceptPriority } from './throttle.ts';
+import { AcceptPriority, tcpSocketOf } from './throttle.ts';
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 
 /**
@@ -229,25 +229,27 @@ function createApp(
     forceCloseConnections: true,
     requestIdHeader: false,
     serverFactory: (handler): Server => {
-      const pipelined = new WeakMap<Duplex, number>();
+      const responses = new OpenResponses();
       const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
         const { socket } = request;
-        const others = pipelined.get(socket) ?? 0;
         const isWaiting = response.socket === null;
         // Node.js keeps an object for each chunk of a waiting request, however small the chunk is.
-        const mayWait = (): boolean => !isChunked(request) && checkCaller(request, options.config) === undefined;
-        if (others >= MAX_PIPELINED_REQUESTS || (isWaiting && !mayWait())) return stopReading(socket);
-        pipelined.set(socket, others + 1);
-        response.on('close', () => pipelined.set(socket, (pipelined.get(socket) ?? 1) - 1));
+        const mayWait = (): boolean =>
+          (!isChunked(request) && checkCaller(request, options.config) === undefined) || responses.waitIfSent(socket);
+        if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !mayWait())) return stopReading(socket);
+        responses.add(socket, response);
         const answer = (): void => {
-          if (request.headers.host === undefined && request.httpVersion === '1.1') {
+          const invalid = resolveTarget(request);
+          if (invalid !== undefined) {
             response.setHeader('connection', 'close');
-            return respondWithProblem(response, new Problem('bad-request', 'The request has no Host header.'));
+            return respondWithProblem(response, invalid);
           }
           // Node.js drops what follows such a request in the same read.
           if (request.headers.upgrade !== undefined) response.setHeader('connection', 'close');
           if (answerDirectly(request, response)) return;
           discardUnusedBody(request, response, options.config);
+          // No route reads it, but Fastify would parse it and refuse a malformed one.
+          request.headers['content-type'] = undefined;
           for (const [name, value] of headerFields) response.setHeader(name, value);
           handler(request, response);
         };
@@ -263,15 +265,20 @@ function createApp(
       // Without a listener, Node.js answers requests with an unknown Expect header itself, without the headers above.
       server.on('checkExpectation', onRequest);
       server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+        const upgrade = (): void => {
+          try {
+            if (!socket.destroyed) handleUpgrade(request, socket, head, options, limiter);
+          } catch (error) {
+            // Unlike the error of a route, it would end the process.
+            logFailure(logger, error, undefined);
+            socket.destroy();
+          }
+        };
+        if (responses.count(socket) === 0) return upgrade();
+        // Node.js has removed its own listener.
+        socket.on('error', () => socket.destroy());
         // The answer would be mixed with the responses in progress.
-        if ((pipelined.get(socket) ?? 0) > 0) return void socket.destroy();
-        try {
-          handleUpgrade(request, socket, head, options, limiter);
-        } catch (error) {
-          // Unlike the error of a route, it would end the process.
-          logFailure(logger, error, undefined);
-          socket.destroy();
-        }
+        if (!responses.waitIfSent(request.socket, upgrade)) socket.destroy();
       });
       return server;
     },
@@ -296,6 +303,63 @@ function createApp(
     readBody(payload, bodyBytes, (body) => (body === undefined ? refuse() : done(null, body)));
   });
   return app;
+}
+
+/** The scheme, host and port of a target that is a whole URL, and the first slash of its path. */
+const ABSOLUTE_TARGET = /^https?:\/\/([\w.:[\]-]{1,260})(?:\/|(?=\?|$))/i;
+
+/**
+ * Splits a target that is a whole URL into a path and a Host header (RFC 9112, 3.2.2). Otherwise the router would give a stranger's text
+ * to the URL parser. Returns a problem if the target is invalid, or if the Host header is missing.
+ */
+function resolveTarget(request: IncomingMessage): Problem | undefined {
+  const { url = '', headers, httpVersion } = request;
+  if (headers.host === undefined && httpVersion === '1.1') {
+    return new Problem('bad-request', 'The request has no Host header.');
+  }
+  if (url.startsWith('/') || url === '*') return undefined;
+  const match = ABSOLUTE_TARGET.exec(url);
+  if (match === null) return new Problem('bad-request', 'The target of the request is invalid. Send only the path.');
+  headers.host = match[1];
+  request.url = `/${url.slice(match[0].length)}`;
+  return undefined;
+}
+
+/**
+ * With TLS, a response finishes a turn or two of the event loop after it is sent, so the next request can arrive earlier. That request
+ * waits at most this many turns, because TLS may still hold data that the client never reads.
+ */
+const MAX_FINISH_TURNS = 8;
+
+/** The responses in progress on each connection. */
+class OpenResponses {
+  /** The oldest first. */
+  readonly #responses = new WeakMap<Duplex, ServerResponse[]>();
+
+  count(socket: Duplex): number {
+    return this.#responses.get(socket)?.length ?? 0;
+  }
+
+  add(socket: Duplex, response: ServerResponse): void {
+    const responses = this.#responses.get(socket) ?? [];
+    if (responses.push(response) === 1) this.#responses.set(socket, responses);
+    response.once('close', () => responses.splice(responses.indexOf(response), 1));
+  }
+
+  /** Returns true if the only response in progress is sent. Then it calls `onFinish` after that response, or ends the connection. */
+  waitIfSent(socket: Socket, onFinish?: () => void): boolean {
+    const [response, next] = this.#responses.get(socket) ?? [];
+    if (response?.writableEnded !== true || next !== undefined || tcpSocketOf(socket).writableLength > 0) return false;
+    if (onFinish !== undefined) response.once('close', onFinish);
+    closeUnlessFinished(socket, response, MAX_FINISH_TURNS);
+    return true;
+  }
+}
+
+function closeUnlessFinished(socket: Duplex, response: ServerResponse, turns: number): void {
+  if (response.destroyed) return;
+  if (turns === 0) stopReading(socket);
+  else setImmediate(() => closeUnlessFinished(socket, response, turns - 1));
 }
 
 /** Ends a connection, and parses no more of what has arrived on it. Node.js has no public method for the second part. */

@@ -1,6 +1,6 @@
 import type { FastifyBaseLogger, FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
-import { type ClusterConfig, isLoopback, parseHostPort } from '../config/cluster-config.ts';
+import { type ClusterConfig, isLoopback, splitHostPort } from '../config/cluster-config.ts';
 import { matchesToken } from '../config/read-config.ts';
 import type { ConnectionLimiter } from './listeners.ts';
 import type { PageHandler } from './page.ts';
@@ -119,11 +119,13 @@ export function checkOrigin(request: IncomingMessage, rules: AccessRules): Probl
 }
 
 function isTrustedOrigin(origin: string, host: string | undefined, rules: AccessRules): boolean {
-  const { origins, token, nodes } = rules;
+  const { origins, token, tls, nodes } = rules;
   if (origins.includes(origin) || (origins.includes('*') && token !== undefined)) return true;
   // Browser extensions have origins too, with names of their choice. A stranger's text must not reach the URL parser unchecked.
   const [, scheme, authority = ''] = /^(https?):\/\/(.+)$/.exec(origin) ?? [];
-  const own = parseHostPort(authority) ?? parseHostPort(`${authority}:${scheme === 'https' ? 443 : 80}`);
+  // Nodes with TLS serve no page over HTTP, so anyone on the network may have forged it.
+  if (tls !== undefined && scheme !== 'https') return false;
+  const own = splitHostPort(authority) ?? splitHostPort(`${authority}:${scheme === 'https' ? 443 : 80}`);
   if (own === undefined) return false;
   if (authority === host) return true;
   // The page of one node connects to all nodes. Loopback names are the same machine.
@@ -170,5 +172,5 @@ function isOwnHost(host: string | undefined, { nodes }: AccessRules): boolean {
 /** The host in a Host header, which may lack a port. */
 function parseHost(header: string | undefined): string | undefined {
   if (header === undefined) return undefined;
-  return (parseHostPort(header) ?? parseHostPort(`${header}:80`))?.host;
+  return (splitHostPort(header) ?? splitHostPort(`${header}:80`))?.host;
 }
