@@ -430,6 +430,13 @@ describe('RaftStore', () => {
     web.close();
   });
 
+  it('creates no cluster with the option join, although it is the only first member', async () => {
+    const nodes = { n1: `127.0.0.1:${await reservePorts(1)}` };
+    const client = { attemptTimeoutMs: 100, deadlineMs: 300 };
+    await using store = await RaftStore.start({ id: 'n1', nodes, folder: join(folder, 'lost'), client, join: true });
+    await expect(store.set('x', '1')).rejects.toThrow('n1 waits until a member of cluster "whitewater" adds it.');
+  });
+
   it('joins and leaves a cluster', async () => {
     const port = await reservePorts(2);
     const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };

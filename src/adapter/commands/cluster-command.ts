@@ -149,7 +149,7 @@ class LocalCluster {
     const [, program = ''] = process.argv;
     const serveArgs = [...RUNTIME_OPTIONS, program, 'serve', `--config=${folder.configPath}`, '--supervised'];
     this.#supervisor = new Supervisor({
-      argsOf: (node, joins) => [...serveArgs, `--id=${node}`, ...(joins ? ['--join'] : [])],
+      argsOf: (node, joins) => [...serveArgs, `--id=${node}`, ...(joins || folder.hasGrown ? ['--join'] : [])],
       prepare: (node) => folder.addNode(node),
       onListening: (url, pid) => this.#saveToken(url, pid),
       onMembers: (index, members) => {

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { stringify } from 'yaml';
@@ -159,6 +160,14 @@ export class ClusterFolder {
   /** The nodes to start. */
   get running(): readonly NodeId[] {
     return [...this.#running];
+  }
+
+  /**
+   * Whether a member that was added later has a folder. Then the cluster exists, and first members without their disks must not create
+   * another one. Their own folders do not tell, because each start creates them.
+   */
+  get hasGrown(): boolean {
+    return this.running.some((node) => !this.first.includes(node) && existsSync(join(this.path, node)));
   }
 
   /** Adds a node to cluster.yml. Rejects if there are too many nodes, or if the folder is not writable. */

@@ -28,6 +28,11 @@ export interface RaftStoreOptions {
   readonly cluster?: string;
   /** The voters of a new cluster. Default: all nodes. Other nodes join with {@link RaftStore.join}. */
   readonly members?: readonly string[];
+  /**
+   * The node never creates a cluster, like `whitewater serve --join`. Set it when one of `members` has lost its disk. It has no effect
+   * if the disk belongs to a cluster. Default: false.
+   */
+  readonly join?: boolean;
   /** The secret of clients, at least 16 characters. If other machines can reach a node, it needs `token` and `peerSecret`, or `tls`. */
   readonly token?: string;
   /** The secret by which the nodes recognise each other, at least 16 characters. Default: a random one in `folder`. */
@@ -196,7 +201,7 @@ export class RaftStore {
     const earlyWarnings: string[] = [];
     let warn = (message: string): void => void earlyWarnings.push(message);
     const logger = pino({ level: 'warn' }, { write: (line) => warn(v.parse(logLineSchema, JSON.parse(line)).msg) });
-    const joins = !config.members.includes(id);
+    const joins = options.join === true || !config.members.includes(id);
     const server = await NodeServer.open({
       config,
       id,
@@ -458,8 +463,9 @@ function readOptions(options: RaftStoreOptions): ClusterConfig {
   const given: unknown = options;
   if (typeof given !== 'object' || given === null) throw invalidOption('RaftStore.start needs an object of options.');
   const defined = Object.entries(given).filter(([name, value]) => name !== 'id' && value !== undefined);
-  const { folder, ...rest }: Readonly<Record<string, unknown>> = Object.fromEntries(defined);
+  const { folder, join = false, ...rest }: Readonly<Record<string, unknown>> = Object.fromEntries(defined);
   if (typeof folder !== 'string' || folder === '') throw invalidOption('folder must be a string, and not empty.');
+  if (typeof join !== 'boolean') throw invalidOption('join must be true or false.');
   const read = buildConfig({ ...rest, data: folder }, process.cwd(), {}, () => '');
   if ('error' in read) throw invalidOption(read.error);
   return read.config;

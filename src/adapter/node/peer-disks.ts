@@ -139,5 +139,5 @@ export function isInGap(write: number, gaps: readonly WriteGap[]): boolean {
 
 /** The steps that give a member a new disk. Without `--join`, the only first member of a cluster could create a second one. */
 export function describeReplacement(id: NodeId): string {
-  return `Move the folder ${id} out of the data folder, start ${id} again (whitewater serve needs --join), and run whitewater member replace ${id}.`;
+  return `Move the folder ${id} out of the data folder, start ${id} again (whitewater serve needs --join, RaftStore needs join: true), and run whitewater member replace ${id}.`;
 }

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { type CommandResult, isRunning, readToken, RunningCommand, runWhitewater } from './run-whitewater.ts';
@@ -168,6 +168,36 @@ describe('whitewater cluster --data', () => {
     await waitForSavedNodes('n1', 'n2', 'n4', 'n3');
     const { code, note } = await command.end();
     expect({ code, note }).toEqual({ code: 0, note: '' });
+  });
+});
+
+describe('whitewater cluster that has grown from one node', () => {
+  it('creates no second cluster when that node has lost its disk, also at a later start', async () => {
+    const port = await reservePorts(2);
+    const data = join(folder, 'grown');
+    const start = async (): Promise<RunningCommand> => {
+      const started = new RunningCommand(['cluster', '--nodes=1', `--data=${data}`, `--port=${port}`, '--json']);
+      onTestFinished(async () => void (await started.end()));
+      await started.waitForFact('data');
+      return started;
+    };
+    const created = await start();
+    await created.waitForFact('ready');
+    expect(await runWhitewater(['member', 'add', 'n2', `--url=127.0.0.1:${port}`])).toMatchObject({ code: 0 });
+    await expect.poll(() => readFile(join(data, 'processes.json'), 'utf8')).toContain('n2');
+    const headers = { authorization: `Bearer ${await readToken(created)}` };
+    await created.end();
+    await rm(join(data, 'n1'), { recursive: true });
+    for (let starts = 0; starts < 2; starts++) {
+      const again = await start();
+      const status = await eventually('n1 has decided', async () => {
+        const text = await (await fetch(`http://127.0.0.1:${port}/status`, { headers })).text();
+        return /clusterId|has an empty disk/.test(text) ? text : undefined;
+      });
+      // Only a node that was started with --join suggests the addition first.
+      expect(status).toContain('Run whitewater member add n1, or whitewater member replace n1');
+      await again.end();
+    }
   });
 });
 

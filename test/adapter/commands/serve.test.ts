@@ -39,7 +39,9 @@ describe('whitewater serve', () => {
     await writeFile(join(nodeFolder, 'disk', 'CURRENT'), 'half');
     const { code, note } = await runWhitewater(['serve', '--config', path, '--id', 'n1']);
     expect(code).toBe(4);
-    expect(note).toContain('(whitewater serve needs --join), and run whitewater member replace n1.');
+    expect(note).toContain(
+      '(whitewater serve needs --join, RaftStore needs join: true), and run whitewater member replace n1.',
+    );
   });
 
   it('ends if its supervisor has gone before it starts', async () => {
