@@ -331,6 +331,29 @@ describe('RaftStore', () => {
     await eventually('a warning names the secret', () => warnings.find((message) => message.includes('secret')));
   });
 
+  it('warns of a known node that runs in another cluster, also if both start at once', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const start = (id: string): Promise<RaftStore> =>
+      RaftStore.start({ id, nodes, members: [id], folder: join(folder, 'separate') });
+    for (const id of ['n1', 'n2']) {
+      await using alone = await start(id);
+      await alone.set('x', id);
+    }
+    const warnings = new Map<string, string>();
+    const startWatched = async (id: string): Promise<RaftStore> => {
+      const store = await start(id);
+      store.on('warning', (message) => {
+        if (message.includes('different clusters')) warnings.set(id, message);
+      });
+      return store;
+    };
+    const stores = await Promise.all(['n1', 'n2'].map(startWatched));
+    await expect.poll(() => warnings.size).toBe(2);
+    expect(warnings.get('n1')).toContain('with an empty data folder and --join');
+    await Promise.all(stores.map((store) => store.close()));
+  });
+
   it('refuses stale reads until it is a member', async () => {
     const port = await reservePorts(2);
     const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };

@@ -118,6 +118,8 @@ export class NodeServer {
           '/client': clientSockets.handleUpgrade,
         },
       });
+      // Both sides report it if a known node runs in another cluster. The node that listens later always finds the other one.
+      for (const peer of node.transport.status()) void node.transport.contact(peer.id);
       return new NodeServer(options, node, api, clientSockets, attachServer);
     } catch (error) {
       await node.close();

@@ -274,7 +274,7 @@ function checkCluster(self: PeerIdentity, peer: PeerIdentity): Rejection | undef
   if (self.clusterId !== undefined && peer.clusterId !== undefined) {
     if (self.clusterId === peer.clusterId) return undefined;
     const [own, other] = [self.clusterId, peer.clusterId].map((id) => id.slice(0, 8));
-    const message = `${self.id} and ${peer.id} belong to different clusters that are both called ${name} (${own} and ${other}). To move a node to the other cluster, give it an empty data folder and run whitewater member replace.`;
+    const message = `${self.id} and ${peer.id} belong to different clusters that are both called ${name} (${own} and ${other}). To move a node to the other cluster, start it with an empty data folder and --join. Then run whitewater member add, or member replace if it is a member there.`;
     return { status: OTHER_CLUSTER, message };
   }
   // Before a cluster is created, its members have to agree on who they are.

@@ -1,4 +1,5 @@
 import type { NodeLogger } from '../node/node-status.ts';
+import { OTHER_CLUSTER } from './handshake.ts';
 
 const INTERVAL_MS = 1_000;
 /** The number of reasons that are remembered. */
@@ -27,7 +28,8 @@ export class RefusalLog {
     if (this.#known.size >= MAX_REASONS) this.#known.clear();
     this.#known.add(reason);
     if (this.#timer === undefined) {
-      this.#logger.warn({ status }, `Refused a peer connection: ${reason}`);
+      // Both clusters may accept writes that are meant for one.
+      this.#logger[status === OTHER_CLUSTER ? 'error' : 'warn']({ status }, `Refused a peer connection: ${reason}`);
       this.#timer = setInterval(() => this.#summarize(), INTERVAL_MS).unref();
       return;
     }

@@ -19,3 +19,11 @@ it('A refusal log writes one line per second, whatever strangers send', () => {
     'Refused a peer connection: Version 400.',
   ]);
 });
+
+it('A refusal log reports a node of another cluster as an error', () => {
+  const errors: string[] = [];
+  const log = new RefusalLog({ ...silentLogger, error: (_fields, message) => errors.push(message) });
+  log.add(403, 'Another cluster.');
+  log.close();
+  expect(errors).toEqual(['Refused a peer connection: Another cluster.']);
+});
