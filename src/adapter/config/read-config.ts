@@ -298,10 +298,19 @@ export async function readTlsFiles(
 
 /** With an empty `ca`, Node.js would trust all public authorities. It also ignores a damaged certificate in it, and all later ones. */
 function checkCertificates(pem: string): string | undefined {
-  const blocks = pem.split(/^(?=-----BEGIN )/m).filter((block) => /-----BEGIN [A-Z\d ]*CERTIFICATE/.test(block));
+  const blocks = splitCertificates(pem);
   if (blocks.length === 0) return 'contains no certificate in PEM format';
   const damagedAt = blocks.findIndex((block) => !isCertificate(block));
   return damagedAt < 0 ? undefined : `has a damaged certificate (number ${damagedAt + 1})`;
+}
+
+function splitCertificates(pem: string): readonly string[] {
+  return pem.split(/^(?=-----BEGIN )/m).filter((block) => /-----BEGIN [A-Z\d ]*CERTIFICATE/.test(block));
+}
+
+/** The certificates in a file that {@link readTlsFiles} has accepted. */
+export function parseCertificates(pem: string): readonly X509Certificate[] {
+  return splitCertificates(pem).map((block) => new X509Certificate(block));
 }
 
 function isCertificate(pem: string): boolean {

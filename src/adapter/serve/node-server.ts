@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createSecureContext } from 'node:tls';
+import { checkServerIdentity, createSecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyBaseLogger } from 'fastify';
 import { ATTACH_PATH } from '../../cluster/remote/attach-protocol.ts';
@@ -10,7 +10,7 @@ import { errorMessage } from '../../timeline/words.ts';
 import { AttachableClusterNode } from '../attach/attachable-cluster-node.ts';
 import { AttachServer, markServedPage } from '../attach/attached-page.ts';
 import { type ClusterConfig, formatHostPort, type HostPort, requestsCertificates } from '../config/cluster-config.ts';
-import { readTlsFiles, type TlsCredentials } from '../config/read-config.ts';
+import { parseCertificates, readTlsFiles, type TlsCredentials } from '../config/read-config.ts';
 import { builtPageFolder, readSharedSecret, restrictDataFolder } from '../files.ts';
 import { ApiServer } from '../http/api-server.ts';
 import { checkCaller, checkOrigin } from '../http/guards.ts';
@@ -134,7 +134,8 @@ export class NodeServer {
     if (config.tls === undefined || tls === undefined) return;
     const read = await readTlsFiles(config.tls, id);
     const isChanged = 'error' in read || !isDeepStrictEqual(read.tls, tls);
-    const problem = 'error' in read ? read.error : findCertificateProblem(read.tls);
+    const problem =
+      'error' in read ? read.error : (findCertificateProblem(read.tls) ?? findNewRefusal(tls, read.tls, config, id));
     if ('tls' in read && isChanged && problem === undefined) {
       Object.assign(tls, read.tls);
       this.api.setCertificates(tls);
@@ -191,6 +192,44 @@ function findCertificateProblem(tls: TlsCredentials): string | undefined {
   } catch (error) {
     return `${errorMessage(error)}.`;
   }
+}
+
+/**
+ * Why peers would refuse the renewed certificate. A check that the current one fails too does not count, because peers may then have
+ * another `ca`, or reach the node under another name.
+ */
+function findNewRefusal(
+  current: TlsCredentials,
+  renewed: TlsCredentials,
+  config: ClusterConfig,
+  id: NodeId,
+): string | undefined {
+  const hosts = config.nodes.get(id)?.addresses.map(({ host }) => host) ?? [];
+  const namesHost = ({ cert }: TlsCredentials): boolean => {
+    const certificate = new X509Certificate(cert).toLegacyObject();
+    // Peers accept the common name only together with the peer secret.
+    if (config.peerSecret === undefined) certificate.subject = { ...certificate.subject, CN: '' };
+    return hosts.some((host) => checkServerIdentity(host, certificate) === undefined);
+  };
+  if (namesHost(current) && !namesHost(renewed)) {
+    return `the new certificate does not name ${hosts.join(' or ')} as a subjectAltName.`;
+  }
+  if (isSignedByCa(current) && !isSignedByCa(renewed)) {
+    return 'no authority in tls.ca has signed the certificate. Add its CA to tls.ca on all nodes, or its intermediate certificates to tls.cert.';
+  }
+  return undefined;
+}
+
+/** Follows the intermediate certificates in `cert`, in any order. */
+function isSignedByCa({ cert, ca }: TlsCredentials): boolean {
+  const [authorities, intermediates] = [parseCertificates(ca), parseCertificates(cert)];
+  const chain = new Set(intermediates.slice(0, 1));
+  for (const link of chain) {
+    const isIssuer = (other: X509Certificate): boolean => link.checkIssued(other) && link.verify(other.publicKey);
+    if (authorities.some((authority) => authority.raw.equals(link.raw) || isIssuer(authority))) return true;
+    for (const issuer of intermediates.filter(isIssuer)) chain.add(issuer);
+  }
+  return false;
 }
 
 /** Nodes on one machine share a secret in their data folder, unless the configuration has one or they have certificates. */

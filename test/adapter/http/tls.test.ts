@@ -113,6 +113,49 @@ describe('A node whose certificate is renewed', () => {
     await renewed.close();
     await rm(folder, { recursive: true });
   });
+
+  it('keeps the old one if its peers would refuse the new one, and accepts a new authority with an intermediate', async () => {
+    const issue = async (name: string, ca: Pem, ip?: string): Promise<Pem> => {
+      const { cert, private: key } = await generate([{ name: 'commonName', value: name }], {
+        keyType: 'ec',
+        algorithm: 'sha256',
+        ca,
+        extensions: [
+          ip === undefined
+            ? { name: 'basicConstraints', cA: true }
+            : { name: 'subjectAltName', altNames: [{ type: 7, ip }] },
+        ],
+      });
+      return { cert, key };
+    };
+    const folder = await mkdtemp(join(tmpdir(), 'whitewater-tls-'));
+    const files = `tls: { cert: ${folder}/cert, key: ${folder}/key, ca: ${folder}/ca }\n`;
+    const renewed = await startServer(files, { ...own, ca: own.cert });
+    const reload = async (tls: Pem & { readonly ca: string }): Promise<string> => {
+      for (const name of ['cert', 'key', 'ca'] as const) await writeFile(join(folder, name), tls[name]);
+      const before = renewed.logged().length;
+      await renewed.server.reloadCertificates();
+      return renewed.logged().slice(before);
+    };
+    const elsewhere = await issue('n1', own, '127.0.0.2');
+    expect(await reload({ ...elsewhere, ca: own.cert })).toMatch(
+      /keeps its old certificates: .* not name 127\.0\.0\.1/,
+    );
+    const intermediate = await issue('intermediate', foreign);
+    const { cert, key } = await issue('n1', intermediate, '127.0.0.1');
+    const chain = { cert: `${cert}\n${intermediate.cert}`, key };
+    expect(await reload({ ...chain, ca: own.cert })).toMatch(/keeps its old certificates: .* tls\.ca/);
+    const both = `${own.cert}\n${foreign.cert}`;
+    for (const step of [
+      { ...own, ca: both },
+      { ...chain, ca: both },
+      { ...chain, ca: foreign.cert },
+    ]) {
+      expect(await reload(step)).toContain('n1 uses its new certificates.');
+    }
+    await renewed.close();
+    await rm(folder, { recursive: true });
+  });
 });
 
 describe('A node with TLS and no token', () => {
