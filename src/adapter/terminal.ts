@@ -146,9 +146,12 @@ export async function withDraft<T>(
   }
 }
 
+/** npm forwards a signal that the whole process group has received, so one Ctrl-C arrives twice within this time. */
+const REPEATED_SIGNAL_MS = 500;
+
 /**
  * Listens for Ctrl-C, SIGTERM and SIGHUP. At the first signal or when `stop` is called, `stopped` resolves and `signal` aborts. A second
- * signal ends the process at once, with exit code 130 for Ctrl-C.
+ * signal after {@link REPEATED_SIGNAL_MS} ends the process at once, with exit code 130 for Ctrl-C.
  */
 export function onStopSignal(): {
   readonly stopped: Promise<void>;
@@ -159,10 +162,14 @@ export function onStopSignal(): {
   const { signal } = controller;
   const stopped = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve()));
   const stop = (): void => controller.abort();
-  const onSignal = (name: NodeJS.Signals): void => {
-    stop();
-    process.once(name, () => process.exit(128 + constants.signals[name]));
-  };
-  for (const name of stopSignals) process.once(name, onSignal);
+  // The listeners stay, because a signal without a listener ends the process.
+  for (const name of stopSignals) {
+    let firstMs: number | undefined;
+    process.on(name, () => {
+      firstMs ??= performance.now();
+      if (performance.now() - firstMs >= REPEATED_SIGNAL_MS) process.exit(128 + constants.signals[name]);
+      stop();
+    });
+  }
   return { stopped, signal, stop };
 }
