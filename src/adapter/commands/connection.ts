@@ -59,7 +59,7 @@ export function addConnectionOptions(command: Command, json: string, notes = '')
   );
 }
 
-function parseUrls({ url }: ConnectionFlags): readonly string[] {
+export function parseUrls({ url }: ConnectionFlags): readonly string[] {
   const text = url ?? process.env['WHITEWATER_URL'];
   if (text === undefined) return [...new Set([DEFAULT_URL, ...findLocalNodes(DEFAULT_PORT)])];
   return text
@@ -181,6 +181,11 @@ export async function withClient(
 /** The node sends nothing until the snapshot is on its disk, which can take minutes for a large store. */
 export const snapshotRequest: HttpRequest = { method: 'POST', path: '/snapshot', timeoutMs: 3_600_000 };
 
+/** Throws a CommandError if the node is frozen. Call it before a request with a long time limit. */
+export async function requireAnswer(client: HttpClient): Promise<void> {
+  await sendRequest(client, { method: 'GET', path: '/health' });
+}
+
 /** Sends a request. Throws a CommandError unless the status is below 300. */
 export async function requireSuccess(client: HttpClient, request: HttpRequest): Promise<HttpResponse> {
   const response = await sendRequest(client, request);
@@ -272,6 +277,7 @@ export async function undefinedIfFailed<Value>(request: Promise<Value>): Promise
 
 const statusSchema = v.object({
   id: v.string(),
+  clusterId: v.optional(v.string()),
   role: v.string(),
   term: v.number(),
   leader: v.optional(v.string()),

@@ -2,23 +2,28 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import * as v from 'valibot';
 import type { NodeId } from '../../raft/types.ts';
-import { countOf } from '../../timeline/words.ts';
+import { countOf, listed } from '../../timeline/words.ts';
 import type { HttpClient, HttpRequest } from '../client/http-client.ts';
 import { type AddCommand, EXIT, formatTable, printResult, type Terminal } from '../terminal.ts';
 import {
   addConnectionOptions,
   CommandError,
+  connect,
   type ConnectionFlags,
   fetchMembers,
   fetchStatus,
   type Member,
+  type Members,
   membersSchema,
   type NodeState,
   parseBody,
+  parseUrls,
+  requireAnswer,
   requireSuccess,
   sendRequest,
   snapshotRequest,
   UnauthorizedError,
+  undefinedIfFailed,
   withClient,
   withMember,
 } from './connection.ts';
@@ -103,14 +108,14 @@ export const addMemberCommands: AddCommand = (program, terminal, exit) => {
       if (!added.hasAddress) {
         printResult(terminal, flags, added.members, `${node} is being added.\n`);
         terminal.note(`The address of ${node} is not known yet. Start it with whitewater serve --join.\n`);
-      } else await printJoined(client, flags, terminal, node);
+      } else await printJoined(client, flags, terminal, node, v.parse(membersSchema, added.members));
     }),
   );
   const replace = group.command('replace <node>').description('Take a node in again with its new disk');
   addChange(replace, replaceHelp).action((node: string, flags: ChangeFlags) =>
     run(flags, async (client) => {
-      await requireSuccess(client, { method: 'POST', path: memberPath(node, flags, '/replace') });
-      await printJoined(client, flags, terminal, node);
+      const { body } = await requireSuccess(client, { method: 'POST', path: memberPath(node, flags, '/replace') });
+      await printJoined(client, flags, terminal, node, parseBody(membersSchema, body));
     }),
   );
   const remove = group.command('remove <node>').description('Remove a node');
@@ -138,6 +143,7 @@ export const addMemberCommands: AddCommand = (program, terminal, exit) => {
   addConnectionOptions(snapshot, '{"node":"n1","index":7}, with the last log index in the snapshot.').action(
     (flags: ConnectionFlags) =>
       run(flags, async (client) => {
+        await requireAnswer(client);
         terminal.progress('Waiting for the snapshot …');
         const response = await requireSuccess(client, snapshotRequest).finally(() => terminal.progress(''));
         const taken = parseBody(v.object({ node: v.string(), index: v.number() }), response.body);
@@ -154,19 +160,21 @@ function memberPath(node: string, { force }: ChangeFlags, action = ''): string {
 const MAX_DISCONNECTED_MS = 10_000;
 const POLL_MS = 100;
 
-/** Waits until a new member has caught up, shows its progress, and prints the result. */
+/** Waits until a new member has caught up, shows its progress, and prints the result. `accepted` is the leader's answer to the change. */
 async function printJoined(
   client: HttpClient,
   flags: ConnectionFlags,
   terminal: Terminal,
   node: string,
+  accepted: Members,
 ): Promise<void> {
   let lastConnectedMs = performance.now();
+  let members = accepted;
   for (;;) {
-    const members = await fetchMembers(client);
+    members = (await fetchMembersFromLeader(flags, members)) ?? (await fetchMembers(client));
     const member = members.members.find((one) => one.node === node);
     if (member === undefined) throw new CommandError(`${node} was removed meanwhile.`, EXIT.no);
-    const leader = members.members.find((one) => one.node === members.leader);
+    const leader = findLeader(members);
     const state = leader && stateOf(await fetchMemberStatus(flags, leader));
     const peer = state?.peers.find(({ id }) => id === node);
     if (peer?.connected === true) lastConnectedMs = performance.now();
@@ -182,10 +190,42 @@ async function printJoined(
   }
 }
 
+function findLeader({ members, leader }: Members): Member | undefined {
+  return members.find(({ node }) => node === leader);
+}
+
+/** A follower may not have the latest change yet. Returns undefined if the leader is unknown or does not answer. */
+async function fetchMembersFromLeader(flags: ConnectionFlags, known: Members): Promise<Members | undefined> {
+  const leader = findLeader(known);
+  return leader && undefinedIfFailed(withMember(flags, leader, fetchMembers, STATUS_TIMEOUT_MS));
+}
+
 const MAJORITY_LOST =
   'The voters that still count are too few to elect a leader, and only a leader can take nodes in again. Run whitewater recover instead.';
 
 export async function printStatus(client: HttpClient, flags: ConnectionFlags, terminal: Terminal): Promise<void> {
+  const [warning] = await Promise.all([findDifferentClusters(flags), printMemberStates(client, flags, terminal)]);
+  if (warning !== undefined) terminal.note(`${warning}\n`);
+}
+
+/** Returns a warning if the nodes at the given URLs belong to more than one cluster. */
+async function findDifferentClusters(flags: ConnectionFlags): Promise<string | undefined> {
+  const urls = parseUrls(flags);
+  if (urls.length < 2) return undefined;
+  const fetchFrom = async (url: string): Promise<NodeState> => {
+    const client = await connect(flags, [url], STATUS_TIMEOUT_MS);
+    return fetchStatus(client).finally(() => client.close());
+  };
+  const states = await Promise.all(urls.map((url) => undefinedIfFailed(fetchFrom(url))));
+  const nodes = states.flatMap((state) =>
+    state?.clusterId === undefined ? [] : [{ id: state.id, clusterId: state.clusterId }],
+  );
+  if (new Set(nodes.map(({ clusterId }) => clusterId)).size < 2) return undefined;
+  const names = listed(nodes.map(({ id, clusterId }) => `${id} (${clusterId.slice(0, 8)})`));
+  return `These nodes belong to different clusters: ${names}. They share no data, and the status shows only one cluster.`;
+}
+
+async function printMemberStates(client: HttpClient, flags: ConnectionFlags, terminal: Terminal): Promise<void> {
   const { term, leader, members } = await fetchMembers(client);
   if (members.length === 0) {
     const state = await fetchStatus(client);

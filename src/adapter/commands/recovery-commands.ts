@@ -115,7 +115,7 @@ Exit codes:
 const restoreHelp = `
 Use this if all disks are lost, or to get the keys of an earlier time. If some disks are left, whitewater recover saves newer writes.
 
-The new cluster has one node with all keys of the backup. Start it, then add others with empty folders.
+The new cluster has one node with all keys of the backup. So restore on one machine only. Start that node, then add others with empty folders.
 
 Exit codes:
   0  done

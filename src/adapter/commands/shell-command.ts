@@ -26,6 +26,7 @@ import {
   memberUrls,
   parseBody,
   readAccess,
+  requireAnswer,
   requireSuccess,
   snapshotRequest,
   undefinedIfFailed,
@@ -287,9 +288,10 @@ async function runAction(action: Action, context: ShellContext): Promise<number>
   }
   switch (action.type) {
     case 'snapshot':
-      return withNode(action.node, context, (client) =>
-        runRequest({ ...context, client }, snapshotRequest, `${action.node} took a snapshot.`),
-      );
+      return withNode(action.node, context, async (client) => {
+        await requireAnswer(client);
+        return runRequest({ ...context, client }, snapshotRequest, `${action.node} took a snapshot.`);
+      });
     case 'request':
       throw new CommandError(playgroundOnly, EXIT.invalid);
     case 'set-load':

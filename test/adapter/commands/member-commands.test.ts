@@ -50,3 +50,58 @@ describe('whitewater member replace', () => {
     expect(await replaceMember(connected, disconnected, disconnected)).toMatch(/^n2 does not answer\./);
   });
 });
+
+const emptyLog = { commitIndex: 0, lastApplied: 0, firstIndex: 1, lastIndex: 0, keys: 0 };
+
+describe('A change of the members through a follower that lags', () => {
+  it.each([
+    ['add', []],
+    ['replace', [{ node: 'n2', role: 'voter', address: '' }]],
+  ])('ends when the leader reports the result: member %s', async (verb, outdated) => {
+    const describeMembers = (...others: readonly object[]): string =>
+      JSON.stringify({ term: 1, leader: 'n1', members: [{ node: 'n1', role: 'voter', address: leader }, ...others] });
+    const withRole = (role: string): string => describeMembers({ node: 'n2', role, address: '127.0.0.1:1' });
+    const roles = ['joining', 'voter'];
+    const leader: string = await startServer(({ url }, response) => {
+      const status = { id: 'n1', role: 'leader', term: 1, ...emptyLog, peers: [{ id: 'n2', connected: true }] };
+      response.end(url === '/status' ? JSON.stringify(status) : withRole(roles.shift() ?? ''));
+    });
+    const follower = await startServer(({ url, method }, response) => {
+      if (url === '/processes') response.statusCode = 404;
+      response.end(method === 'POST' ? withRole('joining') : describeMembers(...outdated));
+    });
+    const { code, out } = await runInProcess(['member', verb, 'n2', '--url', follower]);
+    expect({ code, out, roles }).toEqual({ code: 0, out: 'n2 is a voter now.\n', roles: [] });
+  });
+});
+
+describe('whitewater status with several addresses', () => {
+  it.each([
+    ['a', /^$/],
+    ['b', /^These nodes belong to different clusters: n1 \(a\) and n2 \(b\)\./],
+  ])('warns only if the nodes belong to different clusters: a and %s', async (other, warning) => {
+    const startNode = async (id: string, clusterId: string): Promise<string> => {
+      const address: string = await startServer((_request, response) => {
+        const members = [{ node: id, role: 'voter', address }];
+        response.end(
+          JSON.stringify({ id, clusterId, role: 'leader', term: 1, leader: id, ...emptyLog, peers: [], members }),
+        );
+      });
+      return address;
+    };
+    const urls = [await startNode('n1', 'a'), await startNode('n2', other)];
+    expect((await runInProcess(['status', '--url', urls.join()])).note).toMatch(warning);
+  });
+});
+
+describe('whitewater snapshot', () => {
+  it('does not start its long wait for a node that answers no other request', async () => {
+    const methods: unknown[] = [];
+    const address = await startServer(({ method, socket }) => {
+      methods.push(method);
+      socket.destroy();
+    });
+    expect(await runInProcess(['snapshot', '--url', address])).toMatchObject({ code: 5 });
+    expect(methods).not.toContain('POST');
+  });
+});
