@@ -16,6 +16,15 @@ import { createServer, type Server } from 'node:net';
 /** Otherwise glibc keeps freed memory for each thread of a node, and keeps the large buffers of earlier snapshots. */
 const MALLOC_SETTINGS = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };
 
+/** These would override the cluster.yml that the supervisor has written for its nodes. */
+const UNSET_VARIABLES = {
+  WHITEWATER_CLUSTER: undefined,
+  WHITEWATER_DATA: undefined,
+  WHITEWATER_TLS_CERT: undefined,
+  WHITEWATER_TLS_KEY: undefined,
+  WHITEWATER_TLS_CA: undefined,
+};
+
 /** How long a foreign program may take to listen, milliseconds. Our own nodes have no limit, because they load their whole store first. */
 const START_TIMEOUT_MS = 30_000;
 /** How long a process may take to stop, milliseconds. */
@@ -164,7 +173,7 @@ export class Supervisor implements Supervision {
       stdio: ['ignore', 'pipe', 'pipe', ...(program === undefined ? (['ipc'] as const) : [])],
       detached: true,
       // The logs of all processes together would hide what matters.
-      env: program?.env ?? { WHITEWATER_LOG_LEVEL: 'error', ...MALLOC_SETTINGS, ...process.env },
+      env: program?.env ?? { WHITEWATER_LOG_LEVEL: 'error', ...MALLOC_SETTINGS, ...process.env, ...UNSET_VARIABLES },
     });
     if (program !== undefined) signalAfterExit(child, 'KILL');
     let earlyOutput = '';

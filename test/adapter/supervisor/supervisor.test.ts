@@ -41,6 +41,15 @@ describe('A supervisor', () => {
     expect(ended).toEqual([]);
   });
 
+  it('does not pass on the variables that would replace the folder, name or certificates of its cluster', async () => {
+    const names = ['DATA', 'CLUSTER', 'TLS_CERT', 'TLS_KEY', 'TLS_CA', 'TOKEN'];
+    for (const name of names) vi.stubEnv(`WHITEWATER_${name}`, 'set');
+    createSupervisor(`
+      process.on('message', ({ type }) => { if (type === 'stop') process.disconnect(); });
+      process.send({ type: 'listening', url: Object.keys(process.env).filter((name) => process.env[name] === 'set').join() });`);
+    expect(await supervisor.launch('n1').finally(() => vi.unstubAllEnvs())).toBe('WHITEWATER_TOKEN');
+  });
+
   it('refuses to kill or pause the last running node for a process', async () => {
     const answers: string[] = [];
     const asking = `
