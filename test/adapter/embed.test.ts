@@ -485,6 +485,22 @@ describe('RaftStore', () => {
     await first.set('x', '2');
     await Promise.all([first.close(), second.close()]);
   });
+
+  it('can join again after a restart, but not with an empty disk', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const shared = { nodes, members: ['n1'], folder: join(folder, 'again') };
+    await using first = await RaftStore.start({ ...shared, id: 'n1' });
+    await first.set('x', '1');
+    for (let starts = 0; starts < 2; starts++) {
+      await using second = await RaftStore.start({ ...shared, id: 'n2' });
+      await second.join('learner');
+      expect(await second.get('x')).toBe('1');
+    }
+    await rm(join(shared.folder, 'n2'), { recursive: true });
+    await using emptied = await RaftStore.start({ ...shared, id: 'n2' });
+    await expect(emptied.join('learner')).rejects.toMatchObject({ code: 'WHITEWATER_REFUSED' });
+  });
 });
 
 it('a store does not keep the text of which a value is a part', async () => {

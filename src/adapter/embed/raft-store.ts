@@ -287,8 +287,9 @@ export class RaftStore {
     return result.type === 'ok';
   }
 
-  /** Adds this node to the cluster. Resolves when the leader has started the change. */
+  /** Adds this node to the cluster. Resolves when the leader has started the change. Changes nothing if the node has joined with that role before. */
   async join(role: 'voter' | 'learner' = 'voter'): Promise<void> {
+    if (await this.#hasJoinedAs(role)) return;
     const address = this.#config.nodes.get(this.id)?.addresses.map(formatHostPort);
     await this.#askPeers({ method: 'POST', path: '/members', body: JSON.stringify({ node: this.id, role, address }) });
   }
@@ -371,6 +372,18 @@ export class RaftStore {
   #requireOpen(): void {
     // A new error has the stack of the caller.
     if (this.#end !== undefined) throw new RaftStoreError(this.#end.code, this.#end.message);
+  }
+
+  async #hasJoinedAs(role: 'voter' | 'learner'): Promise<boolean> {
+    const hasRole = (): boolean => {
+      const { configuration, disk } = this.#server.node.core;
+      const { voters, learners, joining = [], disks } = configuration;
+      const isVoter = voters.includes(this.id) || joining.includes(this.id);
+      return disks?.[this.id] === disk && (role === 'voter' ? isVoter : !isVoter && learners.includes(this.id));
+    };
+    if (!hasRole()) return false;
+    // The members may have changed while this node was down. After a linearizable read its configuration is current.
+    return this.#submit({ type: 'get', key: '-', mode: 'follower' }).then(hasRole, () => false);
   }
 
   async #askPeers(request: HttpRequest): Promise<void> {
