@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { NodeFailure } from '../../host/node-event-loop.ts';
 import {
   type Configuration,
   configurationOf,
@@ -8,7 +9,7 @@ import {
   type NodeId,
 } from '../../raft/types.ts';
 import type { Identity } from '../../storage/codec.ts';
-import { listed } from '../../timeline/words.ts';
+import { errorMessage, listed } from '../../timeline/words.ts';
 import type { Admission } from '../transport/frame.ts';
 import type { PeerIdentity } from '../transport/handshake.ts';
 import type { NodeDisk } from './node-disk.ts';
@@ -25,6 +26,8 @@ export interface AdmissionPorts {
   /** Resolves when the peer is connected, or when an attempt to reach it has failed. */
   readonly contact: (peer: NodeId) => Promise<unknown>;
   readonly isStopped: () => boolean;
+  /** Stops the node, because its disk has failed. */
+  readonly stop: (failure: NodeFailure) => void;
   readonly admit: (peer: NodeId, admission: Admission) => void;
   /** The latest configuration in this node's log. */
   readonly configuration: () => Configuration;
@@ -159,12 +162,12 @@ export class ClusterAdmission {
   async #join(clusterId: string, created: Admission['created']): Promise<void> {
     if (this.#isJoining) return;
     this.#isJoining = true;
-    const { disk, logger, onJoined } = this.#ports;
+    const { disk, logger, onJoined, stop } = this.#ports;
     try {
       await disk.setIdentity({ ...disk.identity, clusterId, ...(created && { created }) });
     } catch (error) {
-      // The node stops with its first write, which fails for the same reason.
-      logger.error({}, `${this.#id} could not store the identity of its cluster: ${String(error)}`);
+      const message = `${this.#id} stopped, because it could not store the identity of its cluster: ${errorMessage(error)}`;
+      stop({ reason: 'failed', message });
       return;
     }
     this.#isJoining = false;

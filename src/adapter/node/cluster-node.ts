@@ -245,6 +245,7 @@ export class ClusterNode {
       knownPeers: () => this.transport.status().map(({ id }) => id),
       contact: (peer) => this.transport.contact(peer),
       isStopped: () => this.#failure !== undefined || this.#closing !== undefined,
+      stop: (failure) => this.#stop(failure),
       admit: (peer, admission) => {
         this.transport.admit(peer, admission);
         this.transport.reviewPeers();

@@ -1,8 +1,10 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ClusterNode, ClusterNodeOptions } from '../../../src/adapter/node/cluster-node.ts';
+import { NodeDisk } from '../../../src/adapter/node/node-disk.ts';
 import { silentLogger } from '../../../src/adapter/node/node-status.ts';
+import { StorageError } from '../../../src/host/ports.ts';
 import type { ClientReply } from '../../../src/kv/client-message.ts';
 import type { MembershipChange } from '../../../src/raft/membership-change.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
@@ -124,6 +126,16 @@ describe('A cluster', () => {
     expect(new Set(errors).size).toBe(errors.length);
     await cluster.stop('n1');
     await other.end();
+  });
+});
+
+describe('A node that cannot store the identity of its cluster', () => {
+  it('stops with the error of its disk', async () => {
+    const full = new StorageError('failed', 'The disk is full.');
+    const setIdentity = vi.spyOn(NodeDisk.prototype, 'setIdentity').mockRejectedValueOnce(full);
+    onTestFinished(() => setIdentity.mockRestore());
+    const node = await cluster.start('n1', { members: ['n1'] });
+    await expect.poll(() => node.status().failure?.message).toContain('The disk is full.');
   });
 });
 
