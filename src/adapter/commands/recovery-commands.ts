@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { byteCount, countOf, pluralize } from '../../timeline/words.ts';
@@ -36,7 +37,8 @@ export const addBackupCommand: AddCommand = (program, terminal, exit) => {
 
 async function backUp(client: HttpClient, file: string, flags: ConnectionFlags, terminal: Terminal): Promise<void> {
   const exists = new CommandError(`${file} exists already. Choose a new name.`, EXIT.invalid);
-  const draft = `${file}.incomplete`;
+  // Another run may be writing a backup with the same name.
+  const draft = `${file}.${randomBytes(4).toString('hex')}.incomplete`;
   try {
     if (await isPresent(file)) throw exists;
     await makeFolder(dirname(resolve(file)));
@@ -69,7 +71,6 @@ interface Download {
 async function download(client: HttpClient, path: string, terminal: Terminal): Promise<Download> {
   const reader = new BackupReader({ shouldKeepKeys: false });
   let bytes = 0;
-  await rm(path, { force: true });
   const file = await open(path, 'wx', PRIVATE_FILE);
   try {
     const onBody = async (body: AsyncIterable<Buffer>): Promise<void> => {
