@@ -331,6 +331,29 @@ describe('RaftStore', () => {
     await eventually('a warning names the secret', () => warnings.find((message) => message.includes('secret')));
   });
 
+  it('warns of a known node that runs in another cluster, also if both start at once', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const start = (id: string): Promise<RaftStore> =>
+      RaftStore.start({ id, nodes, members: [id], folder: join(folder, 'separate') });
+    for (const id of ['n1', 'n2']) {
+      await using alone = await start(id);
+      await alone.set('x', id);
+    }
+    const warnings = new Map<string, string>();
+    const startWatched = async (id: string): Promise<RaftStore> => {
+      const store = await start(id);
+      store.on('warning', (message) => {
+        if (message.includes('different clusters')) warnings.set(id, message);
+      });
+      return store;
+    };
+    const stores = await Promise.all(['n1', 'n2'].map(startWatched));
+    await expect.poll(() => warnings.size).toBe(2);
+    expect(warnings.get('n1')).toContain('with an empty data folder and --join');
+    await Promise.all(stores.map((store) => store.close()));
+  });
+
   it('refuses stale reads until it is a member', async () => {
     const port = await reservePorts(2);
     const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
@@ -430,6 +453,13 @@ describe('RaftStore', () => {
     web.close();
   });
 
+  it('creates no cluster with the option join, although it is the only first member', async () => {
+    const nodes = { n1: `127.0.0.1:${await reservePorts(1)}` };
+    const client = { attemptTimeoutMs: 100, deadlineMs: 300 };
+    await using store = await RaftStore.start({ id: 'n1', nodes, folder: join(folder, 'lost'), client, join: true });
+    await expect(store.set('x', '1')).rejects.toThrow('n1 waits until a member of cluster "whitewater" adds it.');
+  });
+
   it('joins and leaves a cluster', async () => {
     const port = await reservePorts(2);
     const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
@@ -454,6 +484,22 @@ describe('RaftStore', () => {
     });
     await first.set('x', '2');
     await Promise.all([first.close(), second.close()]);
+  });
+
+  it('can join again after a restart, but not with an empty disk', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const shared = { nodes, members: ['n1'], folder: join(folder, 'again') };
+    await using first = await RaftStore.start({ ...shared, id: 'n1' });
+    await first.set('x', '1');
+    for (let starts = 0; starts < 2; starts++) {
+      await using second = await RaftStore.start({ ...shared, id: 'n2' });
+      await second.join('learner');
+      expect(await second.get('x')).toBe('1');
+    }
+    await rm(join(shared.folder, 'n2'), { recursive: true });
+    await using emptied = await RaftStore.start({ ...shared, id: 'n2' });
+    await expect(emptied.join('learner')).rejects.toMatchObject({ code: 'WHITEWATER_REFUSED' });
   });
 });
 
