@@ -118,6 +118,7 @@ export class NodeEventLoop {
           maxAppliedPerTurn: MAX_APPLIED_PER_TURN,
           adaptiveWindows: true,
           catchUpRounds: true,
+          transfersWhenRemoved: true,
           // The leader's quota limits the store. A node that refused a snapshot could never compact its log or catch up.
           maxSnapshotBytes: Infinity,
         },
@@ -233,14 +234,17 @@ export class NodeEventLoop {
     const received = this.#inputs;
     this.#inputs = [];
     const inputs: DriverInput[] = [];
+    const isOverdue = driver.deadlineUs <= nowUs;
     for (const { input, messageId } of received) {
       if (messageId !== undefined && input.type === 'received') {
         const { from, message } = input;
         this.#options.emit(nowUs, { type: 'message-received', messageId, from, messageType: message.type });
       }
-      inputs.push(input);
+      // A node that was frozen must not act on a transfer that has timed out. The leader repeats a current one.
+      const isLateTransfer = input.type === 'received' && input.message.type === 'timeout-now' && isOverdue;
+      if (!isLateTransfer) inputs.push(input);
     }
-    if (driver.deadlineUs <= nowUs || this.#hasEntriesToApply) inputs.push({ type: 'timer' });
+    if (isOverdue || this.#hasEntriesToApply) inputs.push({ type: 'timer' });
     this.counts.turns += 1;
     this.counts.inputs += inputs.length;
     if (inputs.length > 0) driver.handle(nowUs, inputs);

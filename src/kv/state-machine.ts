@@ -53,7 +53,7 @@ export interface StoreOptions {
 }
 
 /** The approximate memory of a key and its value without their texts. */
-const PAIR_OVERHEAD_BYTES = 100;
+export const PAIR_OVERHEAD_BYTES = 100;
 
 const NO_EFFECT: Applied = { result: undefined, change: undefined, isDuplicate: false };
 

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { OperationResult } from './command.ts';
 import { decodeRecord, encodeRecord } from './record.ts';
 import type { SavedSession } from './sessions.ts';
-import type { FrozenState, StoreState } from './state-machine.ts';
+import { type FrozenState, PAIR_OVERHEAD_BYTES, type StoreState } from './state-machine.ts';
 
 // A snapshot consists of slices: a header, then keys with their values, then client sessions, then the names of forgotten clients. Each slice is a record with its
 // own checksum, preceded by its length (four bytes, big-endian). Equal stores have equal snapshots, byte for byte.
@@ -93,9 +93,9 @@ export class SnapshotWriter {
     return this.#state.lastApplied;
   }
 
-  /** The share of the expected size that is encoded, from 0 to 1. */
+  /** The share of the store that is encoded, from 0 to 1. The buffer has the size that the store has in memory. */
   get encodedShare(): number {
-    return this.#length / this.#buffer.length;
+    return Math.min(1, (this.#length + this.#nextKey * PAIR_OVERHEAD_BYTES) / this.#buffer.length);
   }
 
   /** Encodes the next slice. After the last one, returns the whole snapshot, without the parts that {@link takePart} has returned. */

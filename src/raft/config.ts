@@ -79,6 +79,8 @@ export interface RaftConfig extends RaftTiming {
    * says `force`. Default: false.
    */
   readonly keepsMajority?: boolean;
+  /** A leader that has committed its own removal transfers its leadership, so that no election timeout passes (thesis 4.2.2). Default: false. */
+  readonly transfersWhenRemoved?: boolean;
   /** How many entries stay in the log behind a snapshot, for followers that lag a little. Default: 0. */
   readonly keepEntries?: number;
   /** The maximum size of those entries in bytes. With it, a leader also keeps the entries that its followers still need. Default: no limit. */

@@ -35,7 +35,7 @@ import {
 import { defaultRules, type Rules } from './rules.ts';
 import type { LeaseState, Progress, ReceivedSnapshot, Transfer } from './state.ts';
 import { becomeFollower, checkQuorum } from './step-down.ts';
-import { checkTransfer, handleTransferLeadership } from './transfer.ts';
+import { checkTransfer, handleTransferLeadership, transferAfterRemoval } from './transfer.ts';
 import { assertUnreachable, type Configuration, type DiskId, type NodeId, type Role, type Snapshot } from './types.ts';
 
 /**
@@ -280,7 +280,9 @@ function handleMessage(core: RaftCore, from: NodeId, disk: DiskId | undefined, m
   }
   const peer = core.findPeer(from);
   const isMember = peer !== undefined && core.rules.isDiskOfMember(peer.disk, disk);
-  if (!isMember && !isRequest(message)) {
+  const isTransferAfterRemoval =
+    message.type === 'timeout-now' && from === core.leader && core.config.transfersWhenRemoved === true;
+  if (!isMember && !isRequest(message) && !isTransferAfterRemoval) {
     core.ignore(from, message.type, peer === undefined ? 'not-understood' : 'other-disk');
     return;
   }
@@ -365,6 +367,7 @@ function endLeaderTurn(core: RaftCore): void {
   sendAppends(core);
   // A leader that is the only voter needs no acknowledgement.
   if (hasNewRound) confirmRounds(core);
+  if (isRemoved && core.config.transfersWhenRemoved === true) transferAfterRemoval(core);
   if (isRemoved) becomeFollower(core, undefined, 'removed-leader');
   else setLeaseWaitDeadline(core);
 }

@@ -47,3 +47,12 @@ export function completeTransferIfCaughtUp(core: RaftCore): void {
   giveUpLease(core, transfer.to);
   core.send(transfer.to, { type: 'timeout-now', term });
 }
+
+/** A removed leader asks the most up-to-date voter to start an election. It has just sent that voter the rest of its log. */
+export function transferAfterRemoval(core: RaftCore): void {
+  const voters = core.peers.filter(({ isIncoming }) => isIncoming);
+  const [best] = voters.sort((one, other) => other.matchIndex - one.matchIndex);
+  if (best === undefined || isWaitingForLease(core)) return;
+  giveUpLease(core, best.id);
+  core.send(best.id, { type: 'timeout-now', term: core.term });
+}

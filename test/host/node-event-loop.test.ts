@@ -82,3 +82,25 @@ it('a real node applies a long log in several turns, without further input', asy
   });
   await expect.poll(() => [...applied]).toEqual([MAX_APPLIED_PER_TURN, 2 * MAX_APPLIED_PER_TURN, count]);
 });
+
+it.each([
+  { pauseUs: 1_000, role: 'candidate' },
+  { pauseUs: 3_000_000, role: 'follower' },
+])('a follower that reads TimeoutNow after a pause of $pauseUs µs is a $role', async ({ pauseUs, role }) => {
+  let nowUs = 0;
+  const loop = createLoop({ nowUs: () => nowUs });
+  const heartbeat = {
+    type: 'append-entries',
+    term: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [],
+    leaderCommit: 0,
+  } as const;
+  await loop.command({ type: 'received', from: 'n2', message: heartbeat });
+  nowUs = pauseUs;
+  loop.push({ type: 'received', from: 'n2', message: heartbeat });
+  loop.push({ type: 'received', from: 'n2', message: { type: 'timeout-now', term: 1 } });
+  await loop.command({ type: 'timer' });
+  expect(loop.driver.core.role).toBe(role);
+});
