@@ -61,12 +61,15 @@ export const MAX_IDLE_CONNECTIONS = 64;
 
 /**
  * Limits the connections of clients. A client takes a place with a request in progress or a WebSocket, once it has proved who it is.
- * All other connections count as idle, also those of strangers: a new connection closes the one that has been idle for longest.
+ * All other connections count as idle: a new connection closes the one that has been idle for longest. Strangers lose theirs first while
+ * they have more than half of the room.
  * Connections of peers do not count, so that nodes can always connect to each other.
  */
 export class ConnectionLimiter {
   readonly #limit: number;
-  /** The TCP sockets of the connections without a place, the longest idle first. */
+  /** The TCP sockets of the connections that have never had a place, the oldest first. */
+  readonly #strangers = new TransientMap<Socket, true>();
+  /** Those of clients without a place, the longest idle first. */
   readonly #idle = new TransientMap<Socket, true>();
   /** Requests in progress on each connection with a place. A WebSocket is a request without an end. */
   readonly #busy = new TransientMap<Socket, number>();
@@ -79,14 +82,14 @@ export class ConnectionLimiter {
 
   /** The connections that count. */
   get size(): number {
-    return this.#idle.size + this.#busy.size;
+    return this.#strangers.size + this.#idle.size + this.#busy.size;
   }
 
   /** Counts the connections of a server. */
   watch(server: HttpServer): void {
     // TLS servers emit this event too, before the TLS handshake.
     server.on('connection', (socket: Socket) => {
-      this.#idle.set(socket, true);
+      this.#strangers.set(socket, true);
       socket.on('close', () => this.#forget(socket));
       this.#closeIdle();
     });
@@ -128,6 +131,7 @@ export class ConnectionLimiter {
   }
 
   #forget(socket: Socket): void {
+    this.#strangers.delete(socket);
     this.#idle.delete(socket);
     this.#busy.delete(socket);
   }
@@ -138,7 +142,7 @@ export class ConnectionLimiter {
     const others = this.#busy.get(socket);
     if (others === undefined && this.#busy.size >= this.#limit) return false;
     this.#busy.set(socket, (others ?? 0) + 1);
-    this.#idle.delete(socket);
+    if (!this.#idle.delete(socket)) this.#strangers.delete(socket);
     this.#closeIdle();
     return true;
   }
@@ -146,14 +150,19 @@ export class ConnectionLimiter {
   #closeIdle(): void {
     const room = Math.max(this.#limit - this.#busy.size, Math.min(MAX_IDLE_CONNECTIONS, this.#limit));
     const maxIdle = this.#isClosed ? 0 : room;
-    if (this.#idle.size <= maxIdle) return;
-    for (const [socket] of this.#idle) {
-      if (this.#idle.size <= maxIdle) return;
-      this.#idle.delete(socket);
-      socket.destroy();
+    while (this.#strangers.size + this.#idle.size > maxIdle) {
+      const isStranger = this.#strangers.size > Math.ceil(maxIdle / 2) || this.#idle.size === 0;
+      const socket = (isStranger ? this.#strangers : this.#idle).keys().next().value;
+      if (socket === undefined) return;
+      this.#forget(socket);
+      // After a regular close, the system keeps the data that a stranger has not read.
+      if (isStranger && socket.writable && socket.bytesWritten > MAX_ORPHANED_BYTES) socket.resetAndDestroy();
+      else socket.destroy();
     }
   }
 }
+
+const MAX_ORPHANED_BYTES = 65_536;
 
 /** A request that arrived in one piece. */
 export interface WholeRequest {

@@ -10,6 +10,8 @@ import { Problem } from './problem.ts';
 
 /** Work that takes this long uses up a turn, whatever it reports. */
 const TURN_MS = 5;
+/** The most turns that a queue skips in succession. */
+export const MAX_SKIPPED_TURNS = 32;
 
 /**
  * Spreads costly work over turns of the event loop, so that the node works in between. A connection has at most one place in a queue.
@@ -21,6 +23,8 @@ export class TurnQueue {
   #used = 0;
   #usedMs = 0;
   #isNextTurnPlanned = false;
+  #skipsNextTurn = false;
+  #skippedTurns = 0;
   readonly #maxRestMs: number;
 
   /** After a very long turn, the queue rests for as long as the turn took, up to `maxRestMs`. That leaves time for the node's own work. */
@@ -37,6 +41,14 @@ export class TurnQueue {
   /** Lets running work continue after all other work. */
   defer(work: () => number, group?: string): void {
     if (this.#waiting.get(group)?.push(work) === undefined) this.#waiting.set(group, [work]);
+  }
+
+  /** Does no work in this turn of the event loop, so that it ends soon. */
+  skipTurn(): void {
+    if (this.#skippedTurns >= MAX_SKIPPED_TURNS) return;
+    this.#skipsNextTurn = true;
+    this.#used = 1;
+    this.#planNextTurn();
   }
 
   /** Gives a request a turn of its own. Rejects with a Problem if the client has gone by then. */
@@ -56,8 +68,7 @@ export class TurnQueue {
       const work = works.shift();
       this.#waiting.delete(group);
       if (works.length > 0) this.#waiting.set(group, works);
-      if (!this.#isNextTurnPlanned) setImmediate(() => this.#startTurn());
-      this.#isNextTurnPlanned = true;
+      this.#planNextTurn();
       const startedMs = performance.now();
       const share = work?.() ?? 0;
       this.#usedMs += performance.now() - startedMs;
@@ -65,7 +76,18 @@ export class TurnQueue {
     }
   }
 
+  #planNextTurn(): void {
+    if (!this.#isNextTurnPlanned) setImmediate(() => this.#startTurn());
+    this.#isNextTurnPlanned = true;
+  }
+
   #startTurn(): void {
+    if (this.#skipsNextTurn) {
+      this.#skipsNextTurn = false;
+      this.#skippedTurns += 1;
+      return void setImmediate(() => this.#startTurn());
+    }
+    this.#skippedTurns = 0;
     const restMs = Math.min(this.#usedMs, this.#maxRestMs);
     this.#usedMs = 0;
     if (restMs > 4 * TURN_MS) return void setTimeout(() => this.#startTurn(), restMs);
@@ -129,7 +151,10 @@ export class ConnectionThrottle {
 
   watch(server: Server): void {
     server.on('connection', (socket: Socket) => this.#throttleReads(socket));
-    if (server instanceof SecureServer) decryptThroughStream(server);
+    if (!(server instanceof SecureServer)) return;
+    // Node.js accepts one connection per turn. Behind a flood of handshakes, a peer would wait in the backlog, where addresses take no turns.
+    server.on('connection', () => this.#reads.skipTurn());
+    decryptThroughStream(server);
   }
 
   /** The connection has proved who it is. */

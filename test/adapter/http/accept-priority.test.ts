@@ -1,5 +1,11 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { AcceptPriority, MAX_HOLD_CONNECTIONS, MIN_TURN_REQUESTS } from '../../../src/adapter/http/throttle.ts';
+import {
+  AcceptPriority,
+  MAX_HOLD_CONNECTIONS,
+  MAX_SKIPPED_TURNS,
+  MIN_TURN_REQUESTS,
+  TurnQueue,
+} from '../../../src/adapter/http/throttle.ts';
 
 let nowMs = 0;
 beforeEach(() => void vi.spyOn(performance, 'now').mockImplementation(() => nowMs));
@@ -38,4 +44,20 @@ it('requests do not wait if they are too few to make the turns slow', async () =
 it('a flood of connections holds requests only for a limited time and number of connections', async () => {
   expect(await countHeld([100, 100, 100, 100, 1])).toEqual([0, 1, 2, 0, 0, 0]);
   expect(Math.max(...(await countHeld([100, ...Array<number>(600).fill(0)])))).toBe(MAX_HOLD_CONNECTIONS - 1);
+});
+
+it.each([3, 100])('a queue that is asked to skip %i turns skips them up to its limit', async (turns) => {
+  const queue = new TurnQueue();
+  let turn = 0;
+  const doneIn = new Promise<number>((resolve) =>
+    queue.defer(() => {
+      resolve(turn);
+      return 0;
+    }),
+  );
+  for (; turn < 200; turn++) {
+    if (turn < turns) queue.skipTurn();
+    await new Promise(setImmediate);
+  }
+  expect(await doneIn).toBe(Math.min(turns, MAX_SKIPPED_TURNS));
 });

@@ -1,8 +1,9 @@
-import { createServer, type Server } from 'node:http';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, connect, Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { ConnectionLimiter, MAX_IDLE_CONNECTIONS, parseWholeRequest } from '../../../src/adapter/http/listeners.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -217,6 +218,32 @@ describe('ConnectionLimiter', () => {
     await eventually('the number of connections is at the limit', () => (limiter.size === 2 ? true : undefined));
     last.socket.write(REQUEST);
     expect(verdicts).toEqual([true, true]);
+  });
+
+  it('closes the connections of strangers before the idle one of a client', async () => {
+    const server = createServer((request, response) => {
+      limiter.take(request, response);
+      response.end('ok');
+    });
+    const { limiter, port } = await listenWithLimit(server, 4);
+    const client = sendText(port, REQUEST);
+    await eventually('the answer', () => (client.received().includes('ok') ? true : undefined));
+    const strangers = Array.from({ length: 10 }, () => sendText(port, '').socket);
+    const countClosed = (): number => [client.socket, ...strangers].filter(({ destroyed }) => destroyed).length;
+    await eventually('seven connections are closed', () => (countClosed() === 7 ? true : undefined));
+    expect(client.socket.destroyed).toBe(false);
+  });
+
+  it('resets the connection of a stranger that has not read a long response', async () => {
+    const reset = vi.spyOn(Socket.prototype, 'resetAndDestroy');
+    onTestFinished(() => reset.mockRestore());
+    const server = createServer((_request, response) => response.end(Buffer.alloc(100_000)));
+    const { port } = await listenWithLimit(server, 1);
+    sendText(port, REQUEST).socket.pause();
+    const [{ socket }] = (await once(server, 'request')) as [IncomingMessage];
+    sendText(port, '');
+    await once(socket, 'close');
+    expect(reset.mock.contexts).toEqual([socket]);
   });
 
   it('refuses requests beyond the limit of concurrent ones', async () => {
