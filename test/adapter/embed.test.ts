@@ -486,6 +486,22 @@ describe('RaftStore', () => {
     await Promise.all([first.close(), second.close()]);
   });
 
+  it('rejects operations without waiting for their deadline once it has left', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const shared = { nodes, folder: join(folder, 'left'), client: { deadlineMs: 600_000 } };
+    await using first = await RaftStore.start({ ...shared, id: 'n1' });
+    await using second = await RaftStore.start({ ...shared, id: 'n2' });
+    await Promise.all([first.set('x', '1'), second.set('x', '1')]);
+    const leaving = first.leader === 'n1' ? second : first;
+    await leaving.leave();
+    const readUntilFailure = async (): Promise<never> => {
+      for (;;) await leaving.get('x');
+    };
+    await expect(readUntilFailure()).rejects.toThrow('was removed from the cluster');
+    await expect(leaving.set('x', '2')).rejects.toMatchObject({ code: 'WHITEWATER_UNAVAILABLE' });
+  });
+
   it('can join again after a restart, but not with an empty disk', async () => {
     const port = await reservePorts(2);
     const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };

@@ -1,5 +1,5 @@
 import { WebSocket } from 'ws';
-import type { ClientRead, ClientRequest, RequestOutcome } from '../../src/kv/client-message.ts';
+import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../src/kv/client-message.ts';
 import type { ClientReadMode, Operation } from '../../src/kv/command.ts';
 import type { NodeId } from '../../src/raft/types.ts';
 import type { TlsCredentials } from '../../src/adapter/config/read-config.ts';
@@ -43,6 +43,8 @@ export class SocketClient {
   readonly #connections = new Map<NodeId, Connection>();
   /** The index of the URL to try next, for each node. */
   readonly #nextUrl = new Map<NodeId, number>();
+  /** The attempts without a reply, by request id. */
+  readonly #sent = new Map<string, { readonly to: NodeId; readonly isRead: boolean }>();
   readonly #client: AsyncClient;
 
   constructor(options: SocketClientOptions) {
@@ -59,7 +61,10 @@ export class SocketClient {
       readMode,
       maxInFlight: 1_024,
       maxQueued: 100_000,
-      send: (to, message) => this.#connectionTo(to).send(message),
+      send: (to, message) => {
+        this.#sent.set(message.requestId, { to, isRead: message.type === 'client-read' });
+        this.#connectionTo(to).send(message);
+      },
     });
   }
 
@@ -73,6 +78,11 @@ export class SocketClient {
     for (const connection of this.#connections.values()) connection.close();
   }
 
+  #handleReply(from: NodeId, reply: ClientReply): void {
+    if (this.#sent.get(reply.requestId)?.to === from) this.#sent.delete(reply.requestId);
+    this.#client.handleReply(from, reply);
+  }
+
   #connectionTo(node: NodeId): Connection {
     const open = this.#connections.get(node);
     if (open !== undefined && !open.isClosed) return open;
@@ -80,16 +90,20 @@ export class SocketClient {
     const at = this.#nextUrl.get(node) ?? 0;
     const connection = new Connection(urls[at] ?? '', this.#options, {
       onMessages: (messages) => {
-        for (const message of messages) if (message.type === 'client-reply') this.#client.handleReply(node, message);
+        for (const message of messages) if (message.type === 'client-reply') this.#handleReply(node, message);
       },
       onClose: (wasAlive) => {
         this.#nextUrl.set(node, wasAlive ? 0 : (at + 1) % urls.length);
-        this.#client.retry(node);
+        // The node may have proposed a command. Its sequence number then prevents a second execution.
+        for (const [requestId, { to, isRead }] of this.#sent) {
+          const outcome = { type: isRead ? 'not-leader' : 'leadership-lost', leader: undefined } as const;
+          if (to === node) this.#handleReply(node, { type: 'client-reply', requestId, outcome });
+        }
       },
       // The node has not received the request, so another node can safely get it.
       onUnsent: ({ requestId }) => {
         const outcome = { type: 'not-leader', leader: undefined } as const;
-        this.#client.handleReply(node, { type: 'client-reply', requestId, outcome });
+        this.#handleReply(node, { type: 'client-reply', requestId, outcome });
       },
     });
     this.#connections.set(node, connection);

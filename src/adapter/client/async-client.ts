@@ -45,7 +45,7 @@ export class AsyncClient {
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
   #pendingCharacters = 0;
-  #isClosed = false;
+  #refusal: string | undefined;
   #endIdleWait = (): void => undefined;
 
   constructor(options: AsyncClientOptions) {
@@ -79,7 +79,7 @@ export class AsyncClient {
 
   /** Never rejects. A repeated own number shares the outcome of the pending request. */
   submit(operation: Operation, ownNumber?: OwnNumber): Promise<RequestOutcome> {
-    if (this.#isClosed) return Promise.resolve({ type: 'failed', reason: 'The client is closed.' });
+    if (this.#refusal !== undefined) return Promise.resolve({ type: 'failed', reason: this.#refusal });
     this.#requestCount += 1;
     // The id of an own number is the same in all clients. Other ids must be unique, hence the two separators.
     const requestId =
@@ -115,17 +115,19 @@ export class AsyncClient {
     (this.#pending.get(reply.requestId)?.clerk ?? this.#clerks.log).handleReply(from, reply);
   }
 
-  /**
-   * Repeats the requests to that node, or to all, without waiting for their timeout. Call it when replies may have been lost: the
-   * connection is gone, or there is a new leader.
-   */
-  retry(node?: NodeId): void {
-    for (const [requestId, { isRead, sentTo }] of this.#pending) {
-      if (sentTo === undefined || (node !== undefined && sentTo !== node)) continue;
-      // The node may have proposed a command. Its sequence number then prevents a second execution.
-      const type = isRead ? 'not-leader' : 'leadership-lost';
-      this.handleReply(sentTo, { type: 'client-reply', requestId, outcome: { type, leader: undefined } });
+  /** Ends the waiting of all callers, with that sentence. The clerks go on, so each write may still happen. */
+  abandon(reason: string): void {
+    for (const { isRead, resolvers } of this.#pending.values()) {
+      for (const resolve of resolvers) resolve({ type: isRead ? 'failed' : 'unknown', reason });
     }
+    this.#pending.clear();
+    this.#pendingCharacters = 0;
+    this.#endIdleWait();
+  }
+
+  /** New requests fail with that sentence. */
+  refuseRequests(reason: string): void {
+    this.#refusal ??= reason;
   }
 
   /** Resolves when no request is pending. That takes at most the deadline of the requests. */
@@ -135,7 +137,7 @@ export class AsyncClient {
 
   /** Ends all requests. A write that was sent may still happen. */
   close(): void {
-    this.#isClosed = true;
+    this.refuseRequests('The client is closed.');
     this.#endIdleWait();
     for (const clerk of Object.values(this.#clerks)) clerk.close();
     for (const { isRead, sentTo, resolvers } of this.#pending.values()) {
@@ -155,7 +157,7 @@ export class AsyncClient {
 
 /** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. `schedule` can delay that. */
 export function localClient(
-  node: Pick<ServedNode, 'id' | 'request' | 'core' | 'subscribe'>,
+  node: Pick<ServedNode, 'id' | 'request' | 'core' | 'removal' | 'subscribe'>,
   { run, limits }: ClusterConfig,
   schedule = (send: () => void): void => send(),
 ): AsyncClient {
@@ -181,12 +183,9 @@ export function localClient(
       schedule(() => node.request(asAnswerableBy(message, node.core.leader === node.id), onReply));
     },
   });
-  let knownLeader = node.core.leader;
   node.subscribe(() => {
-    const { leader } = node.core;
-    if (leader === undefined || leader === knownLeader) return;
-    knownLeader = leader;
-    client.retry();
+    // No leader will contact this node again, so its requests would wait until their deadline.
+    if (node.core.leader === undefined && node.removal !== undefined) client.abandon(node.removal);
   });
   return client;
 }

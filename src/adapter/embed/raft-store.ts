@@ -346,6 +346,9 @@ export class RaftStore {
     this.#requireOpen();
     const invalid = checkArguments(operation) ?? checkOperation(operation);
     if (invalid !== undefined) throw invalidArgument(invalid);
+    const { removal } = this.#server.node;
+    const isStale = operation.type === 'get' && operation.mode === 'stale';
+    if (removal !== undefined && !isStale) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', removal);
     const outcome = await this.#client.submit(copyOperation(operation));
     if (outcome.type === 'failed') {
       throw new RaftStoreError(

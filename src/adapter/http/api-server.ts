@@ -2,6 +2,7 @@ import { createServer, IncomingMessage, type Server, type ServerResponse } from 
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Server as SecureServer } from 'node:tls';
 import { fastify, type FastifyBaseLogger, type FastifyInstance, LogController } from 'fastify';
 import { ATTACH_PATH } from '../../cluster/remote/attach-protocol.ts';
@@ -154,7 +155,13 @@ export class ApiServer {
   /** New connections use these certificates. */
   setCertificates(tls: TlsCredentials): void {
     const { server } = this.#app;
-    if (server instanceof SecureServer) server.setSecureContext({ ...tls, minVersion });
+    if (server instanceof SecureServer) server.setSecureContext({ ...tls, ...tlsProtocol });
+  }
+
+  /** Refuses new reads and writes, and waits briefly for those in progress, so that their clients learn the outcome. */
+  async drain(reason: string): Promise<void> {
+    this.#client.refuseRequests(reason);
+    await Promise.race([this.#client.waitForIdle(), delay(MAX_DRAIN_MS, undefined, { ref: false })]);
   }
 
   /** Stops accepting requests, waits for those in progress, and frees the port. */
@@ -173,8 +180,17 @@ export class ApiServer {
  */
 const MAX_PIPELINED_REQUESTS = 16;
 
-/** TLS 1.2 can renegotiate, which would escape the limit of a handshake's size. */
-const minVersion = 'TLSv1.3';
+/** Without a majority, requests would delay the stop of a node until their deadline. */
+const MAX_DRAIN_MS = 1_000;
+
+const hasPostQuantumGroup = process.versions.openssl.localeCompare('3.5', 'en', { numeric: true }) >= 0;
+
+const tlsProtocol = {
+  // TLS 1.2 can renegotiate, which would escape the limit of a handshake's size.
+  minVersion: 'TLSv1.3',
+  // The client chooses the key exchange, so only the common and fast ones are on offer.
+  ecdhCurve: `${hasPostQuantumGroup ? 'X25519MLKEM768:' : ''}X25519:P-256`,
+} as const;
 
 const headerFields = Object.entries(defaultHeaders);
 
@@ -217,7 +233,7 @@ function createApp(
     requestCert: requestsCertificates(options.config),
     rejectUnauthorized: false,
     handshakeTimeout: requestMs,
-    minVersion,
+    ...tlsProtocol,
   } as const;
   const app = fastify({
     loggerInstance: logger,
@@ -261,6 +277,8 @@ function createApp(
         tls === undefined
           ? createServer(settings, onRequest)
           : createSecureServer({ ...settings, ...tls, ...tlsSettings }, onRequest);
+      // Node.js would hide later headers from the checks. Their size is limited anyway.
+      server.maxHeadersCount = 0;
       limiter.watch(server);
       // Without a listener, Node.js answers requests with an unknown Expect header itself, without the headers above.
       server.on('checkExpectation', onRequest);

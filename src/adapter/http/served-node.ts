@@ -1,11 +1,10 @@
 import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-message.ts';
 import type { KvStateMachine } from '../../kv/state-machine.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { TransferRefusal } from '../../raft/event.ts';
 import type { MembershipChange, MembershipRefusal } from '../../raft/membership-change.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
 import type { TimelineEvent } from '../../timeline/event.ts';
-import type { CommandResult, SnapshotResult } from '../node/pending-requests.ts';
+import type { CommandResult, SnapshotResult, TransferResult } from '../node/pending-requests.ts';
 import type { NodeStatus } from '../node/node-status.ts';
 import { Problem, type ProblemType } from './problem.ts';
 
@@ -28,6 +27,8 @@ export interface ServedNode {
   readonly store: Pick<KvStateMachine, 'freeze' | 'keys'>;
   /** Why the cluster has to take this node in before it can answer clients, as a sentence. */
   readonly exclusion: string | undefined;
+  /** Set if the node knows that it was removed from the cluster, as a sentence. */
+  readonly removal: string | undefined;
   /** Whether the node has failed or is closed. */
   readonly isStopped: boolean;
   /** Whether the node still has to apply entries that its leader committed a while ago. */
@@ -47,7 +48,7 @@ export interface ServedNode {
     requester?: string,
   ): () => void;
   changeMembership(change: MembershipChange): Promise<CommandResult<MembershipRefusal>>;
-  transfer(to: NodeId): Promise<CommandResult<TransferRefusal>>;
+  transfer(to: NodeId): Promise<TransferResult>;
   takeSnapshot(): Promise<SnapshotResult>;
   /** Sets the addresses of a node that may join. */
   setAddresses(node: NodeId, addresses: readonly string[]): void;

@@ -7,7 +7,6 @@ import type { StorageWrite } from '../../host/ports.ts';
 import type { ClientRead, ClientRequest } from '../../kv/client-message.ts';
 import { MAX_VALUE_BYTES } from '../../kv/command.ts';
 import type { KvStateMachine } from '../../kv/state-machine.ts';
-import type { TransferRefusal } from '../../raft/event.ts';
 import { MAX_TERM_STEP } from '../../raft/message.ts';
 import { describeNodes, type MembershipChange, type MembershipRefusal, nodesIn } from '../../raft/membership-change.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
@@ -43,6 +42,7 @@ import {
   type ReplyListener,
   type SnapshotResult,
   SnapshotWaiters,
+  type TransferResult,
 } from './pending-requests.ts';
 import { countEntryCharacters, countMessageCharacters, DATA_HEAP_BYTES, MAX_WAITING_CHARACTERS } from './text-size.ts';
 import { monotonicNowUs, processTimers } from './thread-timers.ts';
@@ -119,6 +119,8 @@ export class ClusterNode {
   readonly #members: readonly NodeId[];
   /** The characters in the requests of local clients since the node was last idle. */
   #requestCharacters = 0;
+  /** The leader that got the forwarded requests. Undefined after its connection was replaced. */
+  #askedLeader: NodeId | undefined;
   #slowWrites = 0;
   /** The snapshots that the node has installed since it last appended entries. */
   #installedSnapshots = 0;
@@ -170,6 +172,7 @@ export class ClusterNode {
       leader: () => this.leader,
       onConnectionChanged: (peer) => {
         this.#eventLoop.driver.handleLostConnection(peer);
+        if (peer === this.#askedLeader) this.#askedLeader = undefined;
         this.#admission.review();
       },
       onAdmission: (peer, admission) => {
@@ -216,6 +219,7 @@ export class ClusterNode {
         this.#requestCharacters = 0;
         if (this.#unnamedMembers.size > 0) this.#nameMembers();
         this.#events.publish();
+        this.#retryAtNewLeader();
         this.#clientRequests.deliver();
       },
       onFailure: (failure) => this.#fail(failure),
@@ -341,7 +345,7 @@ export class ClusterNode {
       return () => undefined;
     }
     const requestId = clusterRequestId(requester, message.requestId);
-    const cancel = this.#clientRequests.add(requestId, onReply, requester);
+    const cancel = this.#clientRequests.add(requestId, onReply, requester, message.type === 'client-read');
     if (this.#requestCharacters >= MAX_WAITING_CHARACTERS) {
       this.#clientRequests.resolve({ type: 'client-reply', requestId, outcome: { type: 'busy' } });
       return cancel;
@@ -364,7 +368,8 @@ export class ClusterNode {
     return role === 'leader' ? lastApplied < commitIndex : this.#lag.isBehind(lastApplied, performance.now());
   }
 
-  get #removal(): string | undefined {
+  /** Set if the node knows that it was removed from the cluster, as a sentence. */
+  get removal(): string | undefined {
     const { id } = this;
     const { removedAt, leader, configuration, configurationIndex, commitIndex } = this.core;
     if (removedAt === undefined && leader !== undefined) return undefined;
@@ -377,7 +382,7 @@ export class ClusterNode {
 
   /** Why the cluster has to take this node in before it can answer clients, as a sentence. */
   get exclusion(): string | undefined {
-    return this.#removal ?? this.#admission.exclusion;
+    return this.removal ?? this.#admission.exclusion;
   }
 
   /** Whether the node has failed or is closed. Its core then keeps its last role and leader. */
@@ -398,7 +403,7 @@ export class ClusterNode {
       clusterId,
       disk,
       waiting: this.#admission.waiting,
-      removed: this.#removal,
+      removed: this.removal,
       startedMs,
       ...statusOf(this.#eventLoop.driver, links),
       leader: this.leader,
@@ -453,7 +458,12 @@ export class ClusterNode {
     return { type: 'refused', reason, leader: this.core.leader, ...(missing && { missing }) };
   }
 
-  async transfer(to: NodeId): Promise<CommandResult<TransferRefusal>> {
+  async transfer(to: NodeId): Promise<TransferResult> {
+    const isReady = this.transport.findNode(to) !== undefined && this.core.progress(to)?.state !== 'snapshot';
+    const isOtherVoter = to !== this.id && this.core.configuration.voters.includes(to);
+    if (this.core.role === 'leader' && isOtherVoter && !isReady) {
+      return { type: 'refused', reason: 'not-ready', leader: this.id };
+    }
     const refusal = await this.#eventLoop.command({ type: 'transfer-leadership', to });
     if (refusal?.type !== 'transfer-refused') return { type: 'accepted' };
     return { type: 'refused', reason: refusal.reason, leader: this.core.leader };
@@ -492,6 +502,15 @@ export class ClusterNode {
     this.#snapshotWaiters.abandon(new Error(`${this.id} has stopped.`));
     this.transport.close();
     await this.#closeDisk();
+  }
+
+  /** Otherwise clients would wait for their timeout. */
+  #retryAtNewLeader(): void {
+    const { leader } = this.core;
+    if (leader === undefined || leader === this.#askedLeader) return;
+    if (leader !== this.id && this.transport.findNode(leader) === undefined) return;
+    this.#askedLeader = leader;
+    this.#clientRequests.askForRetries(leader);
   }
 
   /** Only one change of the configuration can be pending, so this waits until the member's addition is committed. */
@@ -564,7 +583,8 @@ export class ClusterNode {
     if (event.type === 'snapshot-installed') this.#warnOfRepeatedSnapshots();
     if (event.type === 'configuration-changed') this.#admission.review();
     if (event.type === 'removed' || (event.type === 'became-follower' && event.rule === 'removed-leader')) {
-      this.#logger.warn({}, this.#removal ?? '');
+      // A leader that was demoted is still a member.
+      if (this.removal !== undefined) this.#logger.warn({}, this.removal);
     }
     if (event.type === 'became-leader') {
       this.#logger.info({ term: event.term }, `${this.id} became leader in term ${event.term}.`);
@@ -645,10 +665,10 @@ function hostOf(address: string): string {
 function settingsWarnings(config: RunConfig, quotaBytes: number): readonly string[] {
   const warnings = [electionWarning(config), timingWarning(config, config.network.latency, config.disk)];
   if (quotaBytes < (config.quotaBytes ?? 0)) {
-    const advice = 'Start Node.js with a larger --max-old-space-size, and allow the process twice as much memory.';
+    const advice = 'Raise --max-old-space-size and the memory limit of the container, if there is one.';
     warnings.push(
       quotaBytes < MAX_QUOTA_BYTES
-        ? `The heap limits the quota to ${byteCount(quotaBytes)}. ${advice}`
+        ? `The memory of the process limits the quota to ${byteCount(quotaBytes)}. ${advice}`
         : `The quota is ${byteCount(quotaBytes)}, because a node cannot take a snapshot of a larger store.`,
     );
   }

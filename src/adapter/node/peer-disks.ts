@@ -45,8 +45,8 @@ export class PeerDisks {
   readonly #known: Map<NodeId, KnownDisks[string]>;
   /** The peers that have an older copy of their disk, each with the reason why they do not count. */
   readonly #outdated = new Map<NodeId, string>();
-  /** When each peer started that has connected since this node started. */
-  readonly #incarnations = new Map<NodeId, number>();
+  /** The start times of the last two processes of each peer. They have no order, because clocks can go back. */
+  readonly #incarnations = new Map<NodeId, readonly number[]>();
   #saveTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
   #lastSave: Promise<void> = Promise.resolve();
@@ -68,7 +68,8 @@ export class PeerDisks {
 
   record({ id, disk, incarnation }: PeerIdentity, lastWrite: number): void {
     // The last ping of an earlier process can arrive after the next one has connected.
-    this.#incarnations.set(id, Math.max(incarnation, this.#incarnations.get(id) ?? 0));
+    const incarnations = this.#incarnations.get(id) ?? [];
+    if (!incarnations.includes(incarnation)) this.#incarnations.set(id, [...incarnations.slice(-1), incarnation]);
     if (disk === undefined || !Number.isSafeInteger(lastWrite)) return;
     const known = this.#known.get(id);
     if (known?.disk === disk && known.lastWrite >= lastWrite) return;
@@ -96,7 +97,7 @@ export class PeerDisks {
     const known = this.#known.get(id);
     this.#outdated.delete(id);
     // If two nodes dial each other at the same time, one request can arrive after news of later writes.
-    if (incarnation !== undefined && this.#incarnations.get(id) === incarnation) return undefined;
+    if (incarnation !== undefined && this.#incarnations.get(id)?.includes(incarnation)) return undefined;
     if (known === undefined || known.disk !== disk) return undefined;
     const hasWrittenSince = isInGap(known.lastWrite, writeGaps);
     if (lastWrite >= known.lastWrite && !hasWrittenSince) return undefined;

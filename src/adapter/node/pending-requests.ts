@@ -21,9 +21,15 @@ export const LONG_REPLIES_PER_TURN = 16;
 /** `answeredBy` is the node that sent the reply, if it is another one. */
 export type ReplyListener = (outcome: ClientReply['outcome'], answeredBy: NodeId | undefined) => void;
 
+interface PendingRequest {
+  readonly onReply: ReplyListener;
+  readonly requester: string;
+  readonly isRead: boolean;
+}
+
 /** The requests of a node's local clients that wait for a reply. */
 export class PendingClientRequests {
-  readonly #pending = new TransientMap<string, { readonly onReply: ReplyListener; readonly requester: string }>();
+  readonly #pending = new TransientMap<string, PendingRequest>();
   /** The number of requests of each requester. */
   readonly #counts = new TransientMap<string, number>();
   #replies: (() => void)[] = [];
@@ -34,10 +40,10 @@ export class PendingClientRequests {
   }
 
   /** A second request with the same id replaces the first. Returns a function that cancels this one. */
-  add(requestId: string, onReply: ReplyListener, requester = ''): () => void {
+  add(requestId: string, onReply: ReplyListener, requester = '', isRead = false): () => void {
     this.#delete(requestId);
     if (this.#pending.size >= MAX_PENDING_CLIENT_REQUESTS) this.#evict();
-    this.#pending.set(requestId, { onReply, requester });
+    this.#pending.set(requestId, { onReply, requester, isRead });
     this.#counts.set(requester, (this.#counts.get(requester) ?? 0) + 1);
     return () => {
       if (this.#pending.get(requestId)?.onReply === onReply) this.#delete(requestId);
@@ -54,6 +60,14 @@ export class PendingClientRequests {
     const canWait = isLong && this.#longReplies.length < MAX_PENDING_CLIENT_REQUESTS;
     if (!canWait) this.#replies.push(deliver);
     else if (this.#longReplies.push(deliver) === 1) setImmediate(() => this.#deliverLongReplies());
+  }
+
+  /** Tells all clients to retry, because their requests or the replies may be lost. A leader may have accepted the commands. */
+  askForRetries(leader: NodeId): void {
+    for (const [requestId, { isRead }] of this.#pending) {
+      const type = isRead ? 'not-leader' : 'leadership-lost';
+      this.resolve({ type: 'client-reply', requestId, outcome: { type, leader } });
+    }
   }
 
   /** Calls the listeners, which may add new requests. */
@@ -147,7 +161,11 @@ export class SnapshotWaiters {
   }
 }
 
-export function transferRefusalMessage(reason: TransferRefusal, from: NodeId, to: NodeId): string {
+/** A real node also refuses a transfer that cannot end in time, because it accepts no writes meanwhile. */
+export type TransferResult = CommandResult<TransferRefusal | 'not-ready'>;
+
+export function transferRefusalMessage(reason: TransferRefusal | 'not-ready', from: NodeId, to: NodeId): string {
+  if (reason === 'not-ready') return `${from} stays the leader, because ${to} is not connected or needs a snapshot.`;
   const event = { type: 'transfer-refused', to, reason, rule: 'transfer' } as const;
   return `${describe({ atUs: 0, actor: from, event }).text}.`;
 }

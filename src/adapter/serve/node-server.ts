@@ -157,6 +157,7 @@ export class NodeServer {
   async close(): Promise<void> {
     clearInterval(this.#certificateTimer);
     try {
+      await this.api.drain(`${this.node.id} is stopping. Nothing was changed.`);
       await this.node.close();
     } finally {
       this.#clientSockets.close();

@@ -182,6 +182,8 @@ export class Dialer {
       if ('status' in peer) return fail(peer.message, peer.status);
       if (peer.id !== target) return fail(`The node at ${address} is ${peer.id}, not ${target}.`);
       this.#socket = undefined;
+      // The addresses may have changed meanwhile.
+      this.#next = Math.max(0, this.#next);
       socket.removeAllListeners();
       onOpen(socket, peer, stream);
     });

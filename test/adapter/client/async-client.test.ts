@@ -4,36 +4,6 @@ import { buildConfig } from '../../../src/adapter/config/read-config.ts';
 import type { ClientRead, ClientRequest } from '../../../src/kv/client-message.ts';
 import { SESSION_WINDOW } from '../../../src/kv/limits.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
-import { eventually } from '../../support/eventually.ts';
-
-describe('AsyncClient.retry()', () => {
-  it('resends the pending requests to that node at once, with the same sequence numbers', async () => {
-    const sent: (ClientRequest | ClientRead)[] = [];
-    const client = new AsyncClient({
-      client: 'c',
-      nodes: ['n1'],
-      attemptTimeoutUs: 60_000_000,
-      deadlineUs: 120_000_000,
-      retryDelayUs: 1_000,
-      send: (_to, message) => void sent.push(message),
-    });
-    const write = client.submit({ type: 'set', key: 'k', value: 'v' });
-    const read = client.submit({ type: 'get', key: 'k', mode: 'follower' });
-    expect(sent).toHaveLength(2);
-    client.retry('n2');
-    client.retry('n1');
-    await eventually('two repeated requests', () => (sent.length === 4 ? true : undefined));
-    expect(sent.slice(2)).toEqual(sent.slice(0, 2));
-    client.handleReply('n1', {
-      type: 'client-reply',
-      requestId: sent[0]?.requestId ?? '',
-      outcome: { type: 'applied', index: 7, result: { type: 'ok', value: 'v' } },
-    });
-    expect(await write).toMatchObject({ type: 'committed', index: 7 });
-    client.close();
-    expect(await read).toMatchObject({ type: 'failed' });
-  });
-});
 
 it('A client sends reads outside the log at once, however many follow a write without an answer', async () => {
   const outcome = { type: 'read', index: 1, result: { type: 'ok', value: 'v' }, via: 'stale' } as const;
@@ -98,7 +68,10 @@ describe('A request that the client has sent more than once', () => {
     const sentIds: string[] = [];
     const write = client.submit({ type: 'set', key: 'k', value: 'v' });
     const read = client.submit({ type: 'get', key: 'k', mode: 'follower' });
-    client.retry();
+    const [writeId = '', readId = ''] = sentIds;
+    const reply = { type: 'client-reply' } as const;
+    client.handleReply('n1', { ...reply, requestId: writeId, outcome: { type: 'leadership-lost', leader: undefined } });
+    client.handleReply('n1', { ...reply, requestId: readId, outcome: { type: 'not-leader', leader: undefined } });
     await vi.advanceTimersByTimeAsync(80);
     expect(await write).toMatchObject({ type: 'unknown' });
     expect(await read).toMatchObject({ type: 'failed' });
@@ -176,7 +149,10 @@ describe('localClient', () => {
       sent.push(message);
       return () => undefined;
     };
-    const client = localClient({ id: 'n1', core, subscribe: () => () => undefined, request }, read.config);
+    const client = localClient(
+      { id: 'n1', core, removal: undefined, subscribe: () => () => undefined, request },
+      read.config,
+    );
     // The first read gives no mode, so it uses the mode of the configuration.
     for (const mode of [undefined, 'lease', 'follower', 'stale'] as const) {
       void client.submit({ type: 'get', key: 'k', ...(mode && { mode }) });

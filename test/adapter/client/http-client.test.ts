@@ -146,8 +146,8 @@ describe('whitewater snapshot', () => {
   it('waits for a snapshot that takes ten minutes', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     cleanups.push(() => vi.useRealTimers());
-    const url = await startServer((_request, response) => {
-      vi.advanceTimersByTime(600_000);
+    const url = await startServer(({ url: path }, response) => {
+      if (path === '/snapshot') vi.advanceTimersByTime(600_000);
       response.end('{"node":"n1","index":7}');
     });
     const ended = await runInProcess(['snapshot', '--url', url]);

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { AsyncClient } from '../../../src/adapter/client/async-client.ts';
 import { eventually } from '../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -186,4 +187,27 @@ describe('GET /events', () => {
     });
     stream.destroy();
   });
+});
+
+it('A node that stops answers the writes in progress, and refuses new ones', async () => {
+  const stopping = await startServer();
+  const write = (): Promise<Response> => fetch(`${stopping.url}/kv/k`, { method: 'PUT', body: 'v' });
+  await write();
+  const { node: own } = stopping.server;
+  const request = own.request.bind(own);
+  const held: Parameters<typeof request>[] = [];
+  vi.spyOn(own, 'request').mockImplementation((...args) => {
+    held.push(args);
+    return () => undefined;
+  });
+  const inProgress = write();
+  const args = await eventually('the write has arrived', () => held[0]);
+  const refuse = vi.spyOn(AsyncClient.prototype, 'refuseRequests');
+  onTestFinished(() => refuse.mockRestore());
+  request(...args);
+  const closed = stopping.close();
+  const [client] = refuse.mock.contexts as AsyncClient[];
+  expect(await client?.submit({ type: 'delete', key: 'k' })).toMatchObject({ type: 'failed' });
+  expect((await inProgress).status).toBe(204);
+  await closed;
 });

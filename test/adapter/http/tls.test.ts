@@ -206,6 +206,11 @@ describe('A node with TLS and no token', () => {
     }
   });
 
+  it('offers only common key exchanges', async () => {
+    const socket = connect({ port: node.port, host: '127.0.0.1', ca: own.cert, ecdhCurve: 'P-384' });
+    await expect(once(socket, 'secureConnect')).rejects.toThrow('handshake failure');
+  });
+
   it('refuses TLS 1.2', async () => {
     const socket = connect({ port: node.port, host: '127.0.0.1', ca: own.cert, maxVersion: 'TLSv1.2' });
     await expect(once(socket, 'secureConnect')).rejects.toThrow('protocol version');

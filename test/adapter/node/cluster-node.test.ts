@@ -55,6 +55,49 @@ function findFollower(): ClusterNode {
 }
 
 describe('Three nodes', () => {
+  it('elect another leader without a timeout when the leader removes itself', async () => {
+    cluster = new ListeningNodes(three, { config: patient });
+    const leader = await start();
+    await request(leader, write('x', 'y'));
+    const rules: string[] = [];
+    for (const node of cluster.nodes.values()) {
+      node.subscribe((events) => rules.push(...events.map(({ event }) => ('rule' in event ? event.rule : ''))));
+    }
+    expect(await leader.changeMembership({ type: 'remove', node: leader.id })).toEqual({ type: 'accepted' });
+    await eventually('another node leads', () => (cluster.findLeader() === leader ? undefined : cluster.findLeader()));
+    expect(rules).toContain('timeout-now');
+  });
+
+  it('refuse a transfer to a node that is down', async () => {
+    cluster = new ListeningNodes(three, { config: patient });
+    const leader = await start();
+    const { id } = findFollower();
+    await cluster.stop(id);
+    await eventually('the leader has noticed', () => (leader.transport.findNode(id) === undefined ? true : undefined));
+    expect(await leader.transfer(id)).toMatchObject({ type: 'refused', reason: 'not-ready' });
+  });
+
+  it.each(['another node leads', 'the leader is connected again'])(
+    'tell the client of a lost forwarded request to retry when %s',
+    async (change) => {
+      cluster = new ListeningNodes(three, { config: patient });
+      const leader = await start();
+      await request(leader, write('x', 'y'));
+      const follower = findFollower();
+      const send = follower.transport.send.bind(follower.transport);
+      vi.spyOn(follower.transport, 'send').mockImplementation((envelope) =>
+        envelope.message.type === 'client-request' ? 'lost' : send(envelope),
+      );
+      const outcome = request(follower, write('x', 'z'));
+      if (change === 'another node leads') await leader.transfer(follower.id);
+      else {
+        for (const socket of cluster.ports.get(follower.id)?.sockets ?? []) socket.destroy();
+        for (const socket of cluster.ports.get(leader.id)?.sockets ?? []) socket.destroy();
+      }
+      expect(await outcome).toMatchObject({ type: 'leadership-lost' });
+    },
+  );
+
   it.each(['write', 'stageSnapshot'] as const)(
     'get another leader if %s hangs on the disk of the leader',
     async (method) => {

@@ -17,14 +17,22 @@ export type OtherUpgrade = (id: NodeId, request: IncomingMessage, socket: Duplex
 interface Port {
   readonly server: Server;
   readonly address: string;
+  /** The connections that it has accepted. */
+  readonly sockets: Duplex[];
   node: ClusterNode | undefined;
 }
 
 async function openPort(id: NodeId, other: OtherUpgrade | undefined): Promise<Port> {
   const server = createServer((_request, response) => response.writeHead(404).end());
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const port: Port = { server, address: `127.0.0.1:${(server.address() as AddressInfo).port}`, node: undefined };
+  const port: Port = {
+    server,
+    address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    sockets: [],
+    node: undefined,
+  };
   server.on('upgrade', (request, socket, head) => {
+    port.sockets.push(socket);
     if (request.url === PEER_PATH && port.node !== undefined) port.node.transport.handleUpgrade(request, socket, head);
     else if (other?.(id, request, socket, head) !== true) socket.destroy();
   });

@@ -20,6 +20,9 @@ it('objects to an older copy of a disk after a restart of the peer, but not to a
   // A ping of the earlier process arrives late.
   disks.record(peer, 20);
   expect(disks.objectTo(restarted)).toBeUndefined();
+  const withEarlierClock = { ...peer, incarnation: 0, lastWrite: 30 };
+  disks.record(withEarlierClock, 40);
+  expect(disks.objectTo(withEarlierClock)).toBeUndefined();
   await disks.close();
 });
 
