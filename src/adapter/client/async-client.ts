@@ -5,8 +5,9 @@ import type { ClientReadMode, Operation } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { ServedNode } from '../http/served-node.ts';
+import { MAX_WAITING_CHARACTERS } from '../node/memory-limits.ts';
 import { OWN_CLIENT_PREFIX } from '../node/pending-requests.ts';
-import { countOperationCharacters, MAX_WAITING_CHARACTERS } from '../node/text-size.ts';
+import { countOperationCharacters } from '../node/text-size.ts';
 
 type RequestKind = 'log' | 'read' | 'stale';
 

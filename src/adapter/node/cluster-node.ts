@@ -5,7 +5,6 @@ import type { DiskSpace } from '../../host/node-driver.ts';
 import { type NodeEnvelope, NodeEventLoop, type NodeFailure } from '../../host/node-event-loop.ts';
 import type { StorageWrite } from '../../host/ports.ts';
 import type { ClientRead, ClientRequest } from '../../kv/client-message.ts';
-import { MAX_VALUE_BYTES } from '../../kv/command.ts';
 import type { KvStateMachine } from '../../kv/state-machine.ts';
 import { MAX_TERM_STEP } from '../../raft/message.ts';
 import { describeNodes, type MembershipChange, type MembershipRefusal, nodesIn } from '../../raft/membership-change.ts';
@@ -15,13 +14,19 @@ import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
 import { electionWarning, timingWarning } from '../../timeline/diagnosis.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../timeline/event.ts';
 import type { RunConfig } from '../../timeline/run.ts';
-import { byteCount } from '../../timeline/words.ts';
 import type { PeerTls } from '../transport/dialer.ts';
 import { FaultLayer } from '../transport/fault-layer.ts';
 import { isLoopback, isNodeName, parseHostPort } from '../config/cluster-config.ts';
 import { Transport } from '../transport/transport.ts';
 import { ClusterAdmission, legacyClusterId } from './cluster-admission.ts';
 import { LeadershipHandover } from './leadership-handover.ts';
+import {
+  DATA_HEAP_BYTES,
+  MAX_PENDING_APPENDS,
+  MAX_WAITING_CHARACTERS,
+  quotaWarning,
+  withMemoryLimits,
+} from './memory-limits.ts';
 import { NodeDisk, SpaceMonitor } from './node-disk.ts';
 import { describeReplacement, PEER_DISKS, PeerDisks } from './peer-disks.ts';
 import {
@@ -44,7 +49,7 @@ import {
   SnapshotWaiters,
   type TransferResult,
 } from './pending-requests.ts';
-import { countEntryCharacters, countMessageCharacters, DATA_HEAP_BYTES, MAX_WAITING_CHARACTERS } from './text-size.ts';
+import { countEntryCharacters, countMessageCharacters } from './text-size.ts';
 import { monotonicNowUs, processTimers } from './thread-timers.ts';
 
 /** How long a membership change waits until its new nodes are connected, and how often it checks, milliseconds. */
@@ -663,15 +668,11 @@ function hostOf(address: string): string {
 }
 
 function settingsWarnings(config: RunConfig, quotaBytes: number): readonly string[] {
-  const warnings = [electionWarning(config), timingWarning(config, config.network.latency, config.disk)];
-  if (quotaBytes < (config.quotaBytes ?? 0)) {
-    const advice = 'Raise --max-old-space-size and the memory limit of the container, if there is one.';
-    warnings.push(
-      quotaBytes < MAX_QUOTA_BYTES
-        ? `The memory of the process limits the quota to ${byteCount(quotaBytes)}. ${advice}`
-        : `The quota is ${byteCount(quotaBytes)}, because a node cannot take a snapshot of a larger store.`,
-    );
-  }
+  const warnings = [
+    electionWarning(config),
+    timingWarning(config, config.network.latency, config.disk),
+    quotaWarning(config, quotaBytes),
+  ];
   if ((config.leases?.durationMs ?? 0) >= config.client.deadlineMs) {
     warnings.push('Writes fail after each failover, because leases.durationMs is not below client.deadlineMs.');
   }
@@ -688,41 +689,4 @@ async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId[]): Pr
     const created = { members, disks: {} };
     await disk.setIdentity({ ...identity, clusterId: legacyClusterId(identity.cluster), created });
   }
-}
-
-/**
- * The shares of the heap that a node uses at most for its store, for uncommitted entries and for the log. Uncommitted entries and
- * those behind a snapshot count UTF-8, and a text can need four times as much in the heap.
- */
-const STORE_SHARE = 1 / 3;
-const UNCOMMITTED_SHARE = 1 / 40;
-const LOG_SHARE = 1 / 20;
-/** A snapshot is one buffer, which holds at most 4 GiB in Node.js 20. Sessions and accepted writes can exceed the quota. */
-const MAX_QUOTA_BYTES = 2 * 1_073_741_824;
-/** The memory that an `append` operation may need, however short it is: a copy of the value, with two bytes a character. */
-const APPEND_COPY_BYTES = 2 * MAX_VALUE_BYTES;
-const MAX_PENDING_APPENDS = Math.ceil((2 * DATA_HEAP_BYTES * UNCOMMITTED_SHARE) / APPEND_COPY_BYTES);
-
-/**
- * Adds the limits that a real node always has: 64 KiB per append, 1 MiB per snapshot chunk, 8 MiB in flight, 64 MiB uncommitted, and the quota. With a small heap
- * the node takes snapshots more often and keeps a shorter log.
- */
-export function withMemoryLimits(config: RunConfig, heapBytes: number): RunConfig & { readonly quotaBytes: number } {
-  const within = (share: number, limit = Infinity): number => Math.min(limit, Math.floor(heapBytes * share));
-  const { snapshot } = config;
-  return {
-    maxBytesPerAppend: 65_536,
-    ...config,
-    maxInflightBytes: within(UNCOMMITTED_SHARE, config.maxInflightBytes ?? 8_388_608),
-    maxUncommittedBytes: within(UNCOMMITTED_SHARE, config.maxUncommittedBytes ?? 67_108_864),
-    quotaBytes: Math.min(MAX_QUOTA_BYTES, within(STORE_SHARE, config.quotaBytes)),
-    ...(snapshot && {
-      snapshot: {
-        chunkBytes: 1_048_576,
-        ...snapshot,
-        everyBytes: within(LOG_SHARE, snapshot.everyBytes),
-        keepBytes: within(LOG_SHARE / 2, snapshot.keepBytes),
-      },
-    }),
-  };
 }

@@ -5,7 +5,8 @@ import { type Configuration, type DiskId, membersOf, type NodeId, type Role } fr
 import type { EventBody, LinkMessage, TimelineEvent } from '../../timeline/event.ts';
 import { listed } from '../../timeline/words.ts';
 import type { LinkStatus } from '../transport/peer-link.ts';
-import { countEventCharacters, MAX_WAITING_CHARACTERS } from './text-size.ts';
+import { MAX_WAITING_CHARACTERS } from './memory-limits.ts';
+import { countEventCharacters } from './text-size.ts';
 
 /** A connection to a peer. The replication fields are defined only on a leader. */
 interface PeerStatus extends LinkStatus {

@@ -1,31 +1,9 @@
-import { getHeapStatistics } from 'node:v8';
 import type { OperationResult } from '../../kv/command.ts';
 import { isRecord } from '../../kv/limits.ts';
 import type { Entry } from '../../raft/types.ts';
 import type { AnyMessage, EventBody } from '../../timeline/event.ts';
 
 // Counts the characters of keys and values, to limit memory. It runs for every write, so it only reads lengths.
-
-/** The limit of the heap includes its young generation of 48 MiB, and the program needs 32 MiB. */
-const RESERVED_HEAP_BYTES = 80 * 1_048_576;
-const MIN_HEAP_BYTES = 8 * 1_048_576;
-
-/** The memory of a process beside its data: the program, LevelDB and the buffers of sockets. */
-const RESERVED_PROCESS_BYTES = 200 * 1_048_576;
-
-/**
- * The part of the heap that is left for data. Snapshots take about as much again outside the heap, so a container's `limitBytes` can
- * reduce it. 0 means no limit.
- */
-export function computeDataHeapBytes(heapBytes: number, limitBytes = 0): number {
-  const withinLimit = limitBytes > 0 ? (limitBytes - RESERVED_PROCESS_BYTES) / 2 : Infinity;
-  return Math.max(MIN_HEAP_BYTES, Math.min(heapBytes - RESERVED_HEAP_BYTES, withinLimit));
-}
-
-export const DATA_HEAP_BYTES = computeDataHeapBytes(getHeapStatistics().heap_size_limit, process.constrainedMemory());
-
-/** The most characters in a queue of requests: a twentieth of the heap, at two bytes a character. */
-export const MAX_WAITING_CHARACTERS = DATA_HEAP_BYTES / 40;
 
 export function countEventCharacters(event: EventBody): number {
   if (event.type === 'message-sent') return countMessageCharacters(event.message);

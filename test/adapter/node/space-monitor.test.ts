@@ -1,6 +1,5 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { withMemoryLimits } from '../../../src/adapter/node/cluster-node.ts';
-import { computeDataHeapBytes } from '../../../src/adapter/node/text-size.ts';
+import { computeDataHeapBytes, withMemoryLimits } from '../../../src/adapter/node/memory-limits.ts';
 import { silentLogger } from '../../../src/adapter/node/node-status.ts';
 import { SpaceMonitor } from '../../../src/adapter/node/node-disk.ts';
 import { defaultRunConfig } from '../../../src/timeline/run.ts';

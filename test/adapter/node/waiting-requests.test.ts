@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { AsyncClient } from '../../../src/adapter/client/async-client.ts';
-import { MAX_WAITING_CHARACTERS } from '../../../src/adapter/node/text-size.ts';
+import { MAX_WAITING_CHARACTERS } from '../../../src/adapter/node/memory-limits.ts';
 import { ListeningNodes } from './listening-nodes.ts';
 
 const operation = { type: 'set', key: 'k', value: 'v'.repeat(65_535) } as const;
