@@ -30,10 +30,10 @@ export function RealPanel() {
               <tr>
                 <th scope="col">node</th>
                 <th scope="col" title="The time of a round trip from this page">
-                  trip, ms
+                  trip (ms)
                 </th>
                 <th scope="col" title="How far its clock is ahead of this page’s, with the error of that measurement">
-                  clock, ms
+                  clock (ms)
                 </th>
               </tr>
             </thead>
