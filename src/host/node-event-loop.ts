@@ -240,7 +240,7 @@ export class NodeEventLoop {
         const { from, message } = input;
         this.#options.emit(nowUs, { type: 'message-received', messageId, from, messageType: message.type });
       }
-      // A node that was frozen must not act on a transfer that has timed out. The leader repeats a current one.
+      // A node that was frozen must not act on a transfer that has timed out. Its own timer starts an election if one is needed.
       const isLateTransfer = input.type === 'received' && input.message.type === 'timeout-now' && isOverdue;
       if (!isLateTransfer) inputs.push(input);
     }

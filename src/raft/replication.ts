@@ -297,8 +297,7 @@ function needsSnapshot({ log, snapshot }: RaftCore, { state, nextIndex }: Peer):
 
 /** Sends the next chunk if the last one is answered, or repeats it with the heartbeat. Returns true if it sent one. */
 function sendSnapshot(core: RaftCore, peer: Peer): boolean {
-  const sending =
-    peer.sending === undefined || isTransferOutdated(core, peer) ? startSnapshotTransfer(core, peer) : peer.sending;
+  const sending = findSnapshotToContinue(core, peer) ?? startSnapshotTransfer(core, peer);
   if (sending === undefined || (sending.inFlight && !core.heartbeatDue)) return false;
   const { snapshot, heldBytes: offset } = sending;
   const totalBytes = snapshot.data.length;
@@ -328,9 +327,13 @@ function sendSnapshot(core: RaftCore, peer: Peer): boolean {
 }
 
 /** With `keepBytes`, a follower that was away gets the latest snapshot, because the log no longer continues the earlier one. */
-function isTransferOutdated({ config, log, nowUs }: RaftCore, { sending, lastContactUs }: Peer): boolean {
+function findSnapshotToContinue(
+  { config, log, nowUs }: RaftCore,
+  { sending, lastContactUs }: Peer,
+): SentSnapshot | undefined {
+  if (sending === undefined || config.keepBytes === undefined) return sending;
   const isSilent = nowUs - lastContactUs >= config.electionTimeoutMaxUs;
-  return config.keepBytes !== undefined && isSilent && (sending?.snapshot.index ?? 0) < log.base.index;
+  return isSilent && sending.snapshot.index < log.base.index ? undefined : sending;
 }
 
 function startSnapshotTransfer(core: RaftCore, peer: Peer): SentSnapshot | undefined {

@@ -48,7 +48,7 @@ export function completeTransferIfCaughtUp(core: RaftCore): void {
   core.send(transfer.to, { type: 'timeout-now', term });
 }
 
-/** A removed leader asks the most up-to-date voter to start an election. It has just sent that voter the rest of its log. */
+/** A removed leader asks the most up-to-date voter to start an election. If that fails, an election timeout follows. */
 export function transferAfterRemoval(core: RaftCore): void {
   const voters = core.peers.filter(({ isIncoming }) => isIncoming);
   const [best] = voters.sort((one, other) => other.matchIndex - one.matchIndex);

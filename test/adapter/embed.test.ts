@@ -486,7 +486,7 @@ describe('RaftStore', () => {
     await Promise.all([first.close(), second.close()]);
   });
 
-  it('rejects operations without waiting for their deadline once it has left', async () => {
+  it('rejects operations without waiting for their deadline once it has left, until it joins again', async () => {
     const port = await reservePorts(2);
     const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
     const shared = { nodes, folder: join(folder, 'left'), client: { deadlineMs: 600_000 } };
@@ -500,6 +500,8 @@ describe('RaftStore', () => {
     };
     await expect(readUntilFailure()).rejects.toThrow('was removed from the cluster');
     await expect(leaving.set('x', '2')).rejects.toMatchObject({ code: 'WHITEWATER_UNAVAILABLE' });
+    await leaving.join();
+    await leaving.set('x', '3');
   });
 
   it('can join again after a restart, but not with an empty disk', async () => {

@@ -236,6 +236,17 @@ describe('thesis 3.10, 6.4.1: a leader that transfers its leadership', () => {
     expect(one.read('lease', 7).all('read-ready')).toEqual([]);
   });
 
+  test.each(['remove', 'demote'] as const)(
+    'also does so with transfersWhenRemoved after it has committed "%s" of itself',
+    (type) => {
+      const { one } = leader({ config: { transfersWhenRemoved: true } });
+      one.turn({ type: 'change-membership', change: { type, node: 'n1' } }).flush();
+      one.receive('n2', successInRound(1, 2, 1)).receive('n3', successInRound(1, 2, 1));
+      expect([one.node.role, one.has('lease-released')]).toEqual(['follower', true]);
+      expect(one.all('send').at(-1)).toMatchObject({ to: 'n2', message: { type: 'timeout-now' } });
+    },
+  );
+
   test('keeps its lease while the target is catching up', () => {
     const { one } = leader();
     one.propose(1).flush().turn(transfer);

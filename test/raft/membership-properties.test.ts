@@ -5,7 +5,12 @@ import type { Rules } from '../../src/raft/rules.ts';
 import { findViolation, frequentMembershipChanges, Network } from './network.ts';
 
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
-const switches = fc.record({ preVote: fc.boolean(), checkQuorum: fc.boolean(), leaderStickiness: fc.boolean() });
+const switches = fc.record({
+  preVote: fc.boolean(),
+  checkQuorum: fc.boolean(),
+  leaderStickiness: fc.boolean(),
+  transfersWhenRemoved: fc.boolean(),
+});
 const STEPS = 1_500;
 
 test('Figure 3 holds, consecutive quorums overlap and all members agree, under random membership changes', () => {

@@ -46,6 +46,7 @@ export class AsyncClient {
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
   #pendingCharacters = 0;
+  #callerCount = 0;
   #refusal: string | undefined;
   #endIdleWait = (): void => undefined;
 
@@ -66,8 +67,7 @@ export class AsyncClient {
         const request = this.#pending.get(event.requestId);
         this.#pending.delete(event.requestId);
         this.#pendingCharacters -= request?.characters ?? 0;
-        for (const resolve of request?.resolvers ?? []) resolve(event.outcome);
-        if (this.#pending.size === 0) this.#endIdleWait();
+        if (request !== undefined) this.#answer(request, event.outcome);
       },
     };
     const createClerk = (): RealTimeClerk => new RealTimeClerk(clerkOptions);
@@ -80,19 +80,21 @@ export class AsyncClient {
 
   /** Never rejects. A repeated own number shares the outcome of the pending request. */
   submit(operation: Operation, ownNumber?: OwnNumber): Promise<RequestOutcome> {
-    if (this.#refusal !== undefined) return Promise.resolve({ type: 'failed', reason: this.#refusal });
     this.#requestCount += 1;
     // The id of an own number is the same in all clients. Other ids must be unique, hence the two separators.
     const requestId =
       ownNumber === undefined ? `${this.#name}-${this.#requestCount}` : `${ownNumber.client}#${ownNumber.sequence}`;
     return new Promise((resolve) => {
       const pending = this.#pending.get(requestId);
-      const kind = this.#kindOf(operation);
-      if (kind !== 'stale' && this.#pendingCharacters >= MAX_WAITING_CHARACTERS) {
+      const kind = this.#classify(operation);
+      const isFull = kind !== 'stale' && this.#pendingCharacters >= MAX_WAITING_CHARACTERS;
+      const refusal = this.#refusal ?? (isFull ? TOO_MUCH_DATA : undefined);
+      if (refusal !== undefined) {
         // The request that this one repeats may still be applied.
-        resolve({ type: pending === undefined ? 'failed' : 'unknown', reason: TOO_MUCH_DATA });
+        resolve({ type: pending === undefined ? 'failed' : 'unknown', reason: refusal });
         return;
       }
+      this.#callerCount += 1;
       const characters = countOperationCharacters(operation);
       this.#pendingCharacters += characters;
       if (pending !== undefined) {
@@ -118,12 +120,9 @@ export class AsyncClient {
 
   /** Ends the waiting of all callers, with that sentence. The clerks go on, so each write may still happen. */
   abandon(reason: string): void {
-    for (const { isRead, resolvers } of this.#pending.values()) {
-      for (const resolve of resolvers) resolve({ type: isRead ? 'failed' : 'unknown', reason });
+    for (const request of this.#pending.values()) {
+      this.#answer(request, { type: request.isRead ? 'failed' : 'unknown', reason });
     }
-    this.#pending.clear();
-    this.#pendingCharacters = 0;
-    this.#endIdleWait();
   }
 
   /** New requests fail with that sentence. */
@@ -131,25 +130,30 @@ export class AsyncClient {
     this.#refusal ??= reason;
   }
 
-  /** Resolves when no request is pending. That takes at most the deadline of the requests. */
+  /** Resolves when no caller waits. That takes at most the deadline of the requests. */
   async waitForIdle(): Promise<void> {
-    if (this.#pending.size > 0) await new Promise<void>((resolve) => (this.#endIdleWait = resolve));
+    if (this.#callerCount > 0) await new Promise<void>((resolve) => (this.#endIdleWait = resolve));
   }
 
   /** Ends all requests. A write that was sent may still happen. */
   close(): void {
     this.refuseRequests('The client is closed.');
-    this.#endIdleWait();
     for (const clerk of Object.values(this.#clerks)) clerk.close();
-    for (const { isRead, sentTo, resolvers } of this.#pending.values()) {
-      const outcome = isRead || sentTo === undefined ? closedUnchanged : closedUnknown;
-      for (const resolve of resolvers) resolve(outcome);
+    for (const request of this.#pending.values()) {
+      this.#answer(request, request.isRead || request.sentTo === undefined ? closedUnchanged : closedUnknown);
     }
     this.#pending.clear();
   }
 
+  #answer({ resolvers }: PendingRequest, outcome: RequestOutcome): void {
+    this.#callerCount -= resolvers.length;
+    for (const resolve of resolvers) resolve(outcome);
+    resolvers.length = 0;
+    if (this.#callerCount === 0) this.#endIdleWait();
+  }
+
   /** A read with `notBefore: 'seen'` needs the clerk of the writes, because that one knows their indexes. */
-  #kindOf(operation: Operation): RequestKind {
+  #classify(operation: Operation): RequestKind {
     if (operation.type !== 'get' || operation.notBefore === 'seen') return 'log';
     const mode = operation.mode ?? this.#readMode;
     return mode === 'log' || mode === 'stale' ? mode : 'read';
@@ -185,8 +189,9 @@ export function localClient(
     },
   });
   node.subscribe(() => {
-    // No leader will contact this node again, so its requests would wait until their deadline.
-    if (node.core.leader === undefined && node.removal !== undefined) client.abandon(node.removal);
+    const removal = node.core.leader === undefined ? node.removal : undefined;
+    // No leader will contact this node again, so its requests would wait until their deadline. The replies of this turn go first.
+    if (removal !== undefined) queueMicrotask(() => client.abandon(removal));
   });
   return client;
 }

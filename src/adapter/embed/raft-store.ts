@@ -292,6 +292,9 @@ export class RaftStore {
     if (await this.#hasJoinedAs(role)) return;
     const address = this.#config.nodes.get(this.id)?.addresses.map(formatHostPort);
     await this.#askPeers({ method: 'POST', path: '/members', body: JSON.stringify({ node: this.id, role, address }) });
+    // A node that was removed refuses operations until the leader has contacted it.
+    const deadlineMs = performance.now() + this.#config.run.client.deadlineMs;
+    while (this.#server.node.removal !== undefined && performance.now() < deadlineMs) await delay(PEER_POLL_MS);
   }
 
   /** Removes this node from the cluster. Resolves when the leader has started the change. */
@@ -347,8 +350,7 @@ export class RaftStore {
     const invalid = checkArguments(operation) ?? checkOperation(operation);
     if (invalid !== undefined) throw invalidArgument(invalid);
     const { removal } = this.#server.node;
-    const isStale = operation.type === 'get' && operation.mode === 'stale';
-    if (removal !== undefined && !isStale) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', removal);
+    if (removal !== undefined) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', removal);
     const outcome = await this.#client.submit(copyOperation(operation));
     if (outcome.type === 'failed') {
       throw new RaftStoreError(

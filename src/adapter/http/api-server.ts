@@ -158,10 +158,10 @@ export class ApiServer {
     if (server instanceof SecureServer) server.setSecureContext({ ...tls, ...tlsProtocol });
   }
 
-  /** Refuses new reads and writes, and waits briefly for those in progress, so that their clients learn the outcome. */
-  async drain(reason: string): Promise<void> {
+  /** Refuses new reads and writes, and waits at most `maxMs` for those in progress, so that their clients learn the outcome. */
+  async drain(reason: string, maxMs: number): Promise<void> {
     this.#client.refuseRequests(reason);
-    await Promise.race([this.#client.waitForIdle(), delay(MAX_DRAIN_MS, undefined, { ref: false })]);
+    await Promise.race([this.#client.waitForIdle(), delay(maxMs, undefined, { ref: false })]);
   }
 
   /** Stops accepting requests, waits for those in progress, and frees the port. */
@@ -179,9 +179,6 @@ export class ApiServer {
  * memory. It is disconnected.
  */
 const MAX_PIPELINED_REQUESTS = 16;
-
-/** Without a majority, requests would delay the stop of a node until their deadline. */
-const MAX_DRAIN_MS = 1_000;
 
 const hasPostQuantumGroup = process.versions.openssl.localeCompare('3.5', 'en', { numeric: true }) >= 0;
 
@@ -250,9 +247,10 @@ function createApp(
         const { socket } = request;
         const isWaiting = response.socket === null;
         // Node.js keeps an object for each chunk of a waiting request, however small the chunk is.
-        const mayWait = (): boolean =>
-          (!isChunked(request) && checkCaller(request, options.config) === undefined) || responses.waitIfSent(socket);
-        if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !mayWait())) return stopReading(socket);
+        const canWait = (): boolean =>
+          (!isChunked(request) && checkCaller(request, options.config) === undefined) ||
+          responses.allowBriefWait(socket);
+        if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !canWait())) return stopReading(socket);
         responses.add(socket, response);
         const answer = (): void => {
           const invalid = resolveTarget(request);
@@ -296,7 +294,7 @@ function createApp(
         // Node.js has removed its own listener.
         socket.on('error', () => socket.destroy());
         // The answer would be mixed with the responses in progress.
-        if (!responses.waitIfSent(request.socket, upgrade)) socket.destroy();
+        if (!responses.allowBriefWait(request.socket, upgrade)) socket.destroy();
       });
       return server;
     },
@@ -365,7 +363,7 @@ class OpenResponses {
   }
 
   /** Returns true if the only response in progress is sent. Then it calls `onFinish` after that response, or ends the connection. */
-  waitIfSent(socket: Socket, onFinish?: () => void): boolean {
+  allowBriefWait(socket: Socket, onFinish?: () => void): boolean {
     const [response, next] = this.#responses.get(socket) ?? [];
     if (response?.writableEnded !== true || next !== undefined || tcpSocketOf(socket).writableLength > 0) return false;
     if (onFinish !== undefined) response.once('close', onFinish);

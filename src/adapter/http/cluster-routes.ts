@@ -64,7 +64,7 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
     requireRunning(node, 'not-ready');
     const { leader, role: ownRole } = node.status();
     if (leader === undefined) throw new Problem('not-ready', `${node.id} knows no leader.`);
-    if (node.isCatchingUp) throw new Problem('not-ready', `${node.id} is catching up with ${leader}.`);
+    if (node.isCatchingUp) throw new Problem('not-ready', `${node.id} has not applied all committed entries yet.`);
     return { status: 'ready', node: node.id, role: ownRole, leader };
   });
   const logReads = new TurnQueue();
@@ -239,11 +239,8 @@ export function addBackupRoute(
     requireMember(node);
     if (running >= MAX_BACKUPS) throw new Problem('too-many-backups', `${node.id} already sends ${running} backups.`);
     running += 1;
-    // A client that stops reading would block all later backups. The timeout of its socket would take twice as long.
-    const stallTimer = setTimeout(() => reply.raw.destroy(), limits.requestMs);
     reply.raw.on('close', () => {
       running -= 1;
-      clearTimeout(stallTimer);
     });
     // After a linearizable read, this node has applied every write that was acknowledged before it (thesis 6.4).
     const read = await client.submit({ type: 'get', key: 'any', mode: 'follower' });
@@ -254,6 +251,9 @@ export function addBackupRoute(
     const term = node.core.log.termAt(index) ?? 0;
     const start = encodeBackupStart({ cluster, clusterId, node: node.id, index, term, createdMs: Date.now() });
     const output = new PassThrough();
+    // A client that stops reading would block all later backups. The timeout of its socket would take twice as long.
+    const stallTimer = setTimeout(() => reply.raw.destroy(), limits.requestMs).unref();
+    reply.raw.on('close', () => clearTimeout(stallTimer));
     // Without the pause, the listener would start the stream before the response reads it.
     output.pause().on('data', () => stallTimer.refresh());
     output.write(start);

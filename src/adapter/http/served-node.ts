@@ -31,7 +31,7 @@ export interface ServedNode {
   readonly removal: string | undefined;
   /** Whether the node has failed or is closed. */
   readonly isStopped: boolean;
-  /** Whether the node still has to apply entries that its leader committed a while ago. */
+  /** Whether the node still has to apply entries that were committed a while ago. */
   readonly isCatchingUp: boolean;
   status(): NodeStatus;
   /** Calls the listener once if the node fails. */

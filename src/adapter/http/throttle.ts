@@ -10,8 +10,8 @@ import { Problem } from './problem.ts';
 
 /** Work that takes this long uses up a turn, whatever it reports. */
 const TURN_MS = 5;
-/** The most turns that a queue skips in succession. */
-export const MAX_SKIPPED_TURNS = 32;
+/** The most turns that a queue skips in succession. With many more, new connections could displace one before its turn. */
+export const MAX_SKIPPED_TURNS = 16;
 
 /**
  * Spreads costly work over turns of the event loop, so that the node works in between. A connection has at most one place in a queue.
@@ -23,7 +23,7 @@ export class TurnQueue {
   #used = 0;
   #usedMs = 0;
   #isNextTurnPlanned = false;
-  #skipsNextTurn = false;
+  #shouldSkipTurn = false;
   #skippedTurns = 0;
   readonly #maxRestMs: number;
 
@@ -46,7 +46,7 @@ export class TurnQueue {
   /** Does no work in this turn of the event loop, so that it ends soon. */
   skipTurn(): void {
     if (this.#skippedTurns >= MAX_SKIPPED_TURNS) return;
-    this.#skipsNextTurn = true;
+    this.#shouldSkipTurn = true;
     this.#used = 1;
     this.#planNextTurn();
   }
@@ -82,8 +82,8 @@ export class TurnQueue {
   }
 
   #startTurn(): void {
-    if (this.#skipsNextTurn) {
-      this.#skipsNextTurn = false;
+    if (this.#shouldSkipTurn) {
+      this.#shouldSkipTurn = false;
       this.#skippedTurns += 1;
       return void setImmediate(() => this.#startTurn());
     }

@@ -224,7 +224,7 @@ export class ClusterNode {
         this.#requestCharacters = 0;
         if (this.#unnamedMembers.size > 0) this.#nameMembers();
         this.#events.publish();
-        this.#retryAtNewLeader();
+        this.#askForRetriesIfLost();
         this.#clientRequests.deliver();
       },
       onFailure: (failure) => this.#fail(failure),
@@ -467,7 +467,7 @@ export class ClusterNode {
     const isReady = this.transport.findNode(to) !== undefined && this.core.progress(to)?.state !== 'snapshot';
     const isOtherVoter = to !== this.id && this.core.configuration.voters.includes(to);
     if (this.core.role === 'leader' && isOtherVoter && !isReady) {
-      return { type: 'refused', reason: 'not-ready', leader: this.id };
+      return { type: 'refused', reason: 'target-not-ready', leader: this.id };
     }
     const refusal = await this.#eventLoop.command({ type: 'transfer-leadership', to });
     if (refusal?.type !== 'transfer-refused') return { type: 'accepted' };
@@ -509,8 +509,8 @@ export class ClusterNode {
     await this.#closeDisk();
   }
 
-  /** Otherwise clients would wait for their timeout. */
-  #retryAtNewLeader(): void {
+  /** A change of the leader or of its connection can lose requests and replies. Their clients would wait for a timeout. */
+  #askForRetriesIfLost(): void {
     const { leader } = this.core;
     if (leader === undefined || leader === this.#askedLeader) return;
     if (leader !== this.id && this.transport.findNode(leader) === undefined) return;

@@ -162,10 +162,12 @@ export class SnapshotWaiters {
 }
 
 /** A real node also refuses a transfer that cannot end in time, because it accepts no writes meanwhile. */
-export type TransferResult = CommandResult<TransferRefusal | 'not-ready'>;
+export type TransferResult = CommandResult<TransferRefusal | 'target-not-ready'>;
 
-export function transferRefusalMessage(reason: TransferRefusal | 'not-ready', from: NodeId, to: NodeId): string {
-  if (reason === 'not-ready') return `${from} stays the leader, because ${to} is not connected or needs a snapshot.`;
+export function transferRefusalMessage(reason: TransferRefusal | 'target-not-ready', from: NodeId, to: NodeId): string {
+  if (reason === 'target-not-ready') {
+    return `${from} stays the leader, because ${to} is not connected or needs a snapshot.`;
+  }
   const event = { type: 'transfer-refused', to, reason, rule: 'transfer' } as const;
   return `${describe({ atUs: 0, actor: from, event }).text}.`;
 }

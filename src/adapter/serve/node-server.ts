@@ -157,7 +157,7 @@ export class NodeServer {
   async close(): Promise<void> {
     clearInterval(this.#certificateTimer);
     try {
-      await this.api.drain(`${this.node.id} is stopping. Nothing was changed.`);
+      await this.api.drain(`${this.node.id} is stopping.`, MAX_DRAIN_MS);
       await this.node.close();
     } finally {
       this.#clientSockets.close();
@@ -166,6 +166,9 @@ export class NodeServer {
     }
   }
 }
+
+/** Without a majority, requests would delay the stop of a node until their deadline. */
+const MAX_DRAIN_MS = 1_000;
 
 /** The open files that a node needs beside the connections of clients. */
 const RESERVED_FILES = 256;
@@ -206,13 +209,13 @@ function findNewRefusal(
   id: NodeId,
 ): string | undefined {
   const hosts = config.nodes.get(id)?.addresses.map(({ host }) => host) ?? [];
-  const namesHost = ({ cert }: TlsCredentials): boolean => {
+  const hasHostName = ({ cert }: TlsCredentials): boolean => {
     const certificate = new X509Certificate(cert).toLegacyObject();
     // Peers accept the common name only together with the peer secret.
     if (config.peerSecret === undefined) certificate.subject = { ...certificate.subject, CN: '' };
     return hosts.some((host) => checkServerIdentity(host, certificate) === undefined);
   };
-  if (namesHost(current) && !namesHost(renewed)) {
+  if (hasHostName(current) && !hasHostName(renewed)) {
     return `the new certificate does not name ${hosts.join(' or ')} as a subjectAltName.`;
   }
   if (isSignedByCa(current) && !isSignedByCa(renewed)) {

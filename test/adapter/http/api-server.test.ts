@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { AsyncClient } from '../../../src/adapter/client/async-client.ts';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -189,25 +188,21 @@ describe('GET /events', () => {
   });
 });
 
-it('A node that stops answers the writes in progress, and refuses new ones', async () => {
-  const stopping = await startServer();
-  const write = (): Promise<Response> => fetch(`${stopping.url}/kv/k`, { method: 'PUT', body: 'v' });
-  await write();
-  const { node: own } = stopping.server;
-  const request = own.request.bind(own);
-  const held: Parameters<typeof request>[] = [];
-  vi.spyOn(own, 'request').mockImplementation((...args) => {
-    held.push(args);
-    return () => undefined;
-  });
-  const inProgress = write();
-  const args = await eventually('the write has arrived', () => held[0]);
-  const refuse = vi.spyOn(AsyncClient.prototype, 'refuseRequests');
-  onTestFinished(() => refuse.mockRestore());
-  request(...args);
+it('A node that stops answers the writes in progress, and refuses new ones and repeats', async () => {
+  const stopping = await startServer('client: { attemptTimeoutMs: 600000, deadlineMs: 600000 }');
+  const write = async (sequence: number): Promise<number> => {
+    const headers = { 'whitewater-client': 'c', 'whitewater-sequence': `${sequence}` };
+    return (await fetch(`${stopping.url}/kv/k`, { method: 'PUT', headers, body: 'v' })).status;
+  };
+  const { node: own, api } = stopping.server;
+  const [request, drain] = [own.request.bind(own), api.drain.bind(api)];
+  const held = vi.spyOn(own, 'request').mockReturnValue(() => undefined);
+  vi.spyOn(api, 'drain').mockImplementation((reason) => drain(reason, 600_000));
+  const inProgress = write(1);
+  const args = await eventually('the write has arrived', () => held.mock.calls[0]);
   const closed = stopping.close();
-  const [client] = refuse.mock.contexts as AsyncClient[];
-  expect(await client?.submit({ type: 'delete', key: 'k' })).toMatchObject({ type: 'failed' });
-  expect((await inProgress).status).toBe(204);
+  expect([await write(2), await write(1)]).toEqual([503, 504]);
+  request(...args);
+  expect(await inProgress).toBe(204);
   await closed;
 });

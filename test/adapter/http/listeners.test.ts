@@ -91,6 +91,14 @@ it('A node disconnects a client that sends many requests without waiting for the
   await node.close();
 });
 
+it('A node reads the last of very many headers', async () => {
+  const node = await startServer();
+  onTestFinished(() => node.close());
+  const headers = `Host: localhost\r\n${'a: 1\r\n'.repeat(2_100)}Whitewater-Read: stale\r\n`;
+  const { received } = sendText(node.port, `GET /kv/k HTTP/1.1\r\n${headers}\r\n`);
+  expect(await eventually('the response', () => /whitewater-via: (\S+)\r/.exec(received())?.[1])).toBe('stale');
+});
+
 describe('A connection', () => {
   const put = 'PUT /kv/x HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\n';
   const get = 'GET /kv/x HTTP/1.1\r\nHost: localhost\r\n\r\n';

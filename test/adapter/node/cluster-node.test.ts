@@ -68,13 +68,24 @@ describe('Three nodes', () => {
     expect(rules).toContain('timeout-now');
   });
 
+  it('have a leader that counts as catching up until it has applied its log', async () => {
+    cluster = new ListeningNodes(three, { config: patient });
+    const leader = await start();
+    await request(leader, write('x', 'y'));
+    expect(leader.isCatchingUp).toBe(false);
+    const lastApplied = vi.spyOn(leader.core, 'lastApplied', 'get').mockReturnValue(1);
+    const { isCatchingUp } = leader;
+    lastApplied.mockRestore();
+    expect(isCatchingUp).toBe(true);
+  });
+
   it('refuse a transfer to a node that is down', async () => {
     cluster = new ListeningNodes(three, { config: patient });
     const leader = await start();
     const { id } = findFollower();
     await cluster.stop(id);
     await eventually('the leader has noticed', () => (leader.transport.findNode(id) === undefined ? true : undefined));
-    expect(await leader.transfer(id)).toMatchObject({ type: 'refused', reason: 'not-ready' });
+    expect(await leader.transfer(id)).toMatchObject({ type: 'refused', reason: 'target-not-ready' });
   });
 
   it.each(['another node leads', 'the leader is connected again'])(

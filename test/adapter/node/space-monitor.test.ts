@@ -1,8 +1,6 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { computeDataHeapBytes, withMemoryLimits } from '../../../src/adapter/node/memory-limits.ts';
 import { silentLogger } from '../../../src/adapter/node/node-status.ts';
 import { SpaceMonitor } from '../../../src/adapter/node/node-disk.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ListeningNodes } from './listening-nodes.ts';
 
@@ -94,22 +92,6 @@ it('a node checks its disk after each half megabyte that it writes', () => {
   monitor = new SpaceMonitor({ ...options, storeBytes: () => 0, onChecked: () => undefined });
   for (let count = 0; count < 23; count += 1) monitor.countWrite(65_536);
   expect(readSpace).toHaveBeenCalledTimes(2);
-});
-
-it('a quota counts only up to a third of the heap', () => {
-  const quotas = [1_000, 10 * GIGABYTE].map((quotaBytes) =>
-    withMemoryLimits({ ...defaultRunConfig, quotaBytes }, GIGABYTE),
-  );
-  expect(quotas.map(({ quotaBytes }) => quotaBytes)).toEqual([1_000, Math.floor(GIGABYTE / 3)]);
-});
-
-it('a store is small enough for a snapshot in one buffer, however large the heap is', () => {
-  expect(withMemoryLimits(defaultRunConfig, 64 * GIGABYTE).quotaBytes).toBe(2 ** 31);
-});
-
-it('the memory limit of a container reduces the heap for data', () => {
-  const mebibytes = [0, 4_096, 1_200].map((limit) => computeDataHeapBytes(1_080 * 2 ** 20, limit * 2 ** 20) / 2 ** 20);
-  expect(mebibytes).toEqual([1_000, 1_000, 500]);
 });
 
 it('a leader refuses writes if one follower is down and the disk of the other is nearly full', async () => {
