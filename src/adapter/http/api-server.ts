@@ -180,6 +180,21 @@ export class ApiServer {
  */
 const MAX_PIPELINED_REQUESTS = 16;
 
+/** Each header takes memory, however short it is. Node.js silently drops those beyond its limit, so such a request is refused. */
+const MAX_HEADERS = 100;
+
+/** The router makes an object of all parameters, before any check of the caller. */
+const MAX_QUERY_PARAMETERS = 100;
+
+function checkCounts({ rawHeaders, url = '' }: IncomingMessage): Problem | undefined {
+  if (rawHeaders.length > 2 * MAX_HEADERS) {
+    return new Problem('headers-too-large', `The request has more than ${MAX_HEADERS} headers.`);
+  }
+  const parameters = /[?#].*/s.exec(url)?.[0].split('&', MAX_QUERY_PARAMETERS + 1) ?? [];
+  if (parameters.length <= MAX_QUERY_PARAMETERS) return undefined;
+  return new Problem('bad-request', `The query has more than ${MAX_QUERY_PARAMETERS} parameters.`);
+}
+
 const hasPostQuantumGroup = process.versions.openssl.localeCompare('3.5', 'en', { numeric: true }) >= 0;
 
 const tlsProtocol = {
@@ -253,7 +268,7 @@ function createApp(
         if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !canWait())) return stopReading(socket);
         responses.add(socket, response);
         const answer = (): void => {
-          const invalid = resolveTarget(request);
+          const invalid = checkCounts(request) ?? resolveTarget(request);
           if (invalid !== undefined) {
             response.setHeader('connection', 'close');
             return respondWithProblem(response, invalid);
@@ -275,8 +290,7 @@ function createApp(
         tls === undefined
           ? createServer(settings, onRequest)
           : createSecureServer({ ...settings, ...tls, ...tlsSettings }, onRequest);
-      // Node.js would hide later headers from the checks. Their size is limited anyway.
-      server.maxHeadersCount = 0;
+      server.maxHeadersCount = MAX_HEADERS + 1;
       limiter.watch(server);
       // Without a listener, Node.js answers requests with an unknown Expect header itself, without the headers above.
       server.on('checkExpectation', onRequest);

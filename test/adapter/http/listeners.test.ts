@@ -91,13 +91,24 @@ it('A node disconnects a client that sends many requests without waiting for the
   await node.close();
 });
 
-it('A node reads the last of very many headers', async () => {
-  const node = await startServer();
-  onTestFinished(() => node.close());
-  const headers = `Host: localhost\r\n${'a: 1\r\n'.repeat(2_100)}Whitewater-Read: stale\r\n`;
-  const { received } = sendText(node.port, `GET /kv/k HTTP/1.1\r\n${headers}\r\n`);
-  expect(await eventually('the response', () => /whitewater-via: (\S+)\r/.exec(received())?.[1])).toBe('stale');
-});
+it.each([
+  { headers: 100, parameters: 100, status: '200' },
+  { headers: 101, parameters: 1, status: '431' },
+  { headers: 300, parameters: 1, status: '431' },
+  { headers: 1, parameters: 101, status: '400' },
+])(
+  'A node answers $headers headers and $parameters parameters with $status',
+  async ({ headers, parameters, status }) => {
+    const node = await startServer();
+    onTestFinished(() => node.close());
+    const target = `/health?${'a&'.repeat(parameters - 1)}a`;
+    const { received } = sendText(
+      node.port,
+      `GET ${target} HTTP/1.1\r\nHost: localhost\r\n${'a: 1\r\n'.repeat(headers - 1)}\r\n`,
+    );
+    expect(await eventually('the response', () => /^HTTP\/1\.1 (\d{3})/.exec(received())?.[1])).toBe(status);
+  },
+);
 
 describe('A connection', () => {
   const put = 'PUT /kv/x HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\n';
