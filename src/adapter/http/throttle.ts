@@ -12,6 +12,8 @@ import { Problem } from './problem.ts';
 const TURN_MS = 5;
 /** The most turns that a queue skips in succession. With many more, new connections could displace one before its turn. */
 export const MAX_SKIPPED_TURNS = 16;
+/** It skips them for at most this long, because skipping gains nothing if other work makes the turns slow. */
+const MAX_SKIPPED_MS = 10;
 
 /**
  * Spreads costly work over turns of the event loop, so that the node works in between. A connection has at most one place in a queue.
@@ -25,6 +27,7 @@ export class TurnQueue {
   #isNextTurnPlanned = false;
   #shouldSkipTurn = false;
   #skippedTurns = 0;
+  #skippingSinceMs = 0;
   readonly #maxRestMs: number;
 
   /** After a very long turn, the queue rests for as long as the turn took, up to `maxRestMs`. That leaves time for the node's own work. */
@@ -45,7 +48,9 @@ export class TurnQueue {
 
   /** Does no work in this turn of the event loop, so that it ends soon. */
   skipTurn(): void {
-    if (this.#skippedTurns >= MAX_SKIPPED_TURNS) return;
+    const nowMs = performance.now();
+    if (this.#skippedTurns === 0) this.#skippingSinceMs = nowMs;
+    if (this.#skippedTurns >= MAX_SKIPPED_TURNS || nowMs - this.#skippingSinceMs >= MAX_SKIPPED_MS) return;
     this.#shouldSkipTurn = true;
     this.#used = 1;
     this.#planNextTurn();

@@ -46,7 +46,11 @@ it('a flood of connections holds requests only for a limited time and number of 
   expect(Math.max(...(await countHeld([100, ...Array<number>(600).fill(0)])))).toBe(MAX_HOLD_CONNECTIONS - 1);
 });
 
-it.each([3, 100])('a queue that is asked to skip %i turns skips them up to its limit', async (turns) => {
+it.each([
+  { turns: 3, turnMs: 0, skipped: 3 },
+  { turns: 100, turnMs: 0, skipped: MAX_SKIPPED_TURNS },
+  { turns: 100, turnMs: 5, skipped: 2 },
+])('a queue that is asked to skip $turns turns of $turnMs ms skips $skipped', async ({ turns, turnMs, skipped }) => {
   const queue = new TurnQueue();
   let turn = 0;
   const doneIn = new Promise<number>((resolve) =>
@@ -57,7 +61,8 @@ it.each([3, 100])('a queue that is asked to skip %i turns skips them up to its l
   );
   for (; turn < 200; turn++) {
     if (turn < turns) queue.skipTurn();
+    nowMs += turnMs;
     await new Promise(setImmediate);
   }
-  expect(await doneIn).toBe(Math.min(turns, MAX_SKIPPED_TURNS));
+  expect(await doneIn).toBe(skipped);
 });
