@@ -9,9 +9,10 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../src/adapter/embed/raft-store.ts';
 import { NodeDisk } from '../../src/adapter/node/node-disk.ts';
+import { Transport } from '../../src/adapter/transport/transport.ts';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
 
@@ -517,7 +518,21 @@ describe('RaftStore', () => {
     }
     await rm(join(shared.folder, 'n2'), { recursive: true });
     await using emptied = await RaftStore.start({ ...shared, id: 'n2' });
-    await expect(emptied.join('learner')).rejects.toMatchObject({ code: 'WHITEWATER_REFUSED' });
+    await expect(emptied.join('learner')).rejects.toThrow('with another disk. Run whitewater member replace n2.');
+  });
+
+  it('can join again before it has caught up', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const shared = { nodes, members: ['n1'], folder: join(folder, 'behind') };
+    await using first = await RaftStore.start({ ...shared, id: 'n1' });
+    await first.set('x', '1');
+    await using second = await RaftStore.start({ ...shared, id: 'n2' });
+    const send = vi.spyOn(Transport.prototype, 'send').mockReturnValue('lost');
+    onTestFinished(() => send.mockRestore());
+    await second.join();
+    await first.set('x', '2');
+    await expect(second.join()).resolves.toBeUndefined();
   });
 });
 

@@ -5,6 +5,7 @@ import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
 import { checkOperation } from '../../kv/limits.ts';
 import { errorMessage } from '../../timeline/words.ts';
+import type { MembershipRefusal } from '../../raft/membership-change.ts';
 import { type AsyncClient, localClient } from '../client/async-client.ts';
 import { HttpClient, type HttpRequest, NoResponseError } from '../client/http-client.ts';
 import { type ClusterConfig, formatHostPort } from '../config/cluster-config.ts';
@@ -132,6 +133,7 @@ const outcomes: { readonly [Code in RaftStoreErrorCode]?: RaftStoreOutcome } = {
   WHITEWATER_TIMEOUT: 'unknown',
 };
 
+const disksSchema = v.object({ disks: v.record(v.string(), v.string()) });
 const logLineSchema = v.object({ msg: v.fallback(v.string(), 'The node logged an error without a message.') });
 
 /** How often a node that joins checks for a connection, milliseconds. */
@@ -291,7 +293,10 @@ export class RaftStore {
   async join(role: 'voter' | 'learner' = 'voter'): Promise<void> {
     if (await this.#hasJoinedAs(role)) return;
     const address = this.#config.nodes.get(this.id)?.addresses.map(formatHostPort);
-    await this.#askPeers({ method: 'POST', path: '/members', body: JSON.stringify({ node: this.id, role, address }) });
+    const body = JSON.stringify({ node: this.id, role, address });
+    const answer = await this.#askPeers({ method: 'POST', path: '/members', body }, 'nothing-changes');
+    // The own configuration lacks this node until it has caught up.
+    if (answer('reason') !== undefined) await this.#requireKnownDisk();
     // A node that was removed refuses operations until the leader has contacted it.
     const deadlineMs = performance.now() + this.#config.run.client.deadlineMs;
     while (this.#server.node.removal !== undefined && performance.now() < deadlineMs) await delay(PEER_POLL_MS);
@@ -391,7 +396,18 @@ export class RaftStore {
     return this.#submit({ type: 'get', key: '-', mode: 'follower' }).then(hasRole, () => false);
   }
 
-  async #askPeers(request: HttpRequest): Promise<void> {
+  async #requireKnownDisk(): Promise<void> {
+    const answer = await this.#askPeers({ method: 'GET', path: '/members' });
+    const { id, core } = this.#server.node;
+    const configuration = answer('configuration');
+    const known = v.is(disksSchema, configuration) ? configuration.disks[id] : undefined;
+    if (known === undefined || known === core.disk) return;
+    const message = `${id} is a member already, but with another disk. Run whitewater member replace ${id}.`;
+    throw new RaftStoreError('WHITEWATER_REFUSED', message);
+  }
+
+  /** Returns a function that reads a field of the answer. Throws for a refusal, unless it has `acceptedReason`. */
+  async #askPeers(request: HttpRequest, acceptedReason?: MembershipRefusal): Promise<(field: string) => unknown> {
     this.#requireOpen();
     const scheme = this.#tls === undefined ? 'http' : 'https';
     const urls = (await this.#findPeers()).map((address) => `${scheme}://${address}`);
@@ -401,8 +417,9 @@ export class RaftStore {
       throw new RaftStoreError(error.wasNeverSent ? 'WHITEWATER_UNAVAILABLE' : 'WHITEWATER_TIMEOUT', error.message);
     });
     const { status } = response;
-    if (status === 202) return;
-    const detail = client.fieldOf(response, 'detail');
+    const answer = (field: string): unknown => client.fieldOf(response, field);
+    if (status < 300 || (acceptedReason !== undefined && answer('reason') === acceptedReason)) return answer;
+    const detail = answer('detail');
     const codes: Readonly<Record<number, RaftStoreErrorCode>> = {
       503: 'WHITEWATER_UNAVAILABLE',
       504: 'WHITEWATER_TIMEOUT',

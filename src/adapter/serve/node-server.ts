@@ -218,10 +218,20 @@ function findNewRefusal(
   if (hasHostName(current) && !hasHostName(renewed)) {
     return `the new certificate does not name ${hosts.join(' or ')} as a subjectAltName.`;
   }
+  const purposes = requestsCertificates(config) ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
+  const lost = purposes.find((purpose) => isValidFor(current, purpose) && !isValidFor(renewed, purpose));
+  if (lost !== undefined) return `the extended key usage of the new certificate lacks ${lost}.`;
   if (isSignedByCa(current) && !isSignedByCa(renewed)) {
     return 'no authority in tls.ca has signed the certificate. Add its CA to tls.ca on all nodes, or its intermediate certificates to tls.cert.';
   }
   return undefined;
+}
+
+/** RFC 5280, 4.2.1.12. */
+const purposeIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
+
+function isValidFor({ cert }: TlsCredentials, purpose: keyof typeof purposeIds): boolean {
+  return new X509Certificate(cert).toLegacyObject().ext_key_usage?.includes(purposeIds[purpose]) ?? true;
 }
 
 /** Follows the intermediate certificates in `cert`, in any order. */

@@ -113,7 +113,7 @@ describe('A node whose certificate is renewed', () => {
   });
 
   it('keeps the old one if its peers would refuse the new one, and accepts a new authority with an intermediate', async () => {
-    const issue = async (name: string, ca: Pem, ip?: string): Promise<Pem> => {
+    const issue = async (name: string, ca: Pem, ip?: string, isOnlyForServers = false): Promise<Pem> => {
       const { cert, private: key } = await generate([{ name: 'commonName', value: name }], {
         keyType: 'ec',
         algorithm: 'sha256',
@@ -122,6 +122,7 @@ describe('A node whose certificate is renewed', () => {
           ip === undefined
             ? { name: 'basicConstraints', cA: true }
             : { name: 'subjectAltName', altNames: [{ type: 7, ip }] },
+          ...(isOnlyForServers ? [{ name: 'extKeyUsage', serverAuth: true } as const] : []),
         ],
       });
       return { cert, key };
@@ -138,6 +139,10 @@ describe('A node whose certificate is renewed', () => {
     const elsewhere = await issue('n1', own, '127.0.0.2');
     expect(await reload({ ...elsewhere, ca: own.cert })).toMatch(
       /keeps its old certificates: .* not name 127\.0\.0\.1/,
+    );
+    const onlyForServers = await issue('n1', own, '127.0.0.1', true);
+    expect(await reload({ ...onlyForServers, ca: own.cert })).toMatch(
+      /keeps its old certificates: .* lacks clientAuth/,
     );
     const intermediate = await issue('intermediate', foreign);
     const { cert, key } = await issue('n1', intermediate, '127.0.0.1');
