@@ -16,7 +16,8 @@ export class WaitingWrites {
 
   add(write: Persist): void {
     this.#writes.push(write);
-    if (this.#writes.length < MAX_WAITING_WRITES) return;
+    // A snapshot replaces earlier ones, each of which takes as much memory as the store.
+    if (this.#writes.length < MAX_WAITING_WRITES && write.snapshot === undefined) return;
     const joined = joinWrites(this.#writes);
     this.#writes = joined === undefined ? [] : [joined];
   }

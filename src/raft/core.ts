@@ -402,9 +402,10 @@ function countKept({ config, log, role, peers, nowUs }: RaftCore, snapshotIndex:
   if (keepBytes === Infinity) return keepEntries;
   // A follower that is catching up would otherwise need the next snapshot as soon as it has this one.
   // It is silent while it installs a snapshot, which takes seconds for a large one.
+  const isInstalling = ({ sending }: Peer): boolean =>
+    sending !== undefined && sending.heldBytes > 0 && sending.snapshot.index >= log.base.index;
   const answering = peers.filter(
-    ({ lastContactUs, sending }) =>
-      role === 'leader' && (nowUs - lastContactUs < config.electionTimeoutMaxUs || (sending?.heldBytes ?? 0) > 0),
+    (peer) => role === 'leader' && (nowUs - peer.lastContactUs < config.electionTimeoutMaxUs || isInstalling(peer)),
   );
   const lacking = answering.map(({ sending, matchIndex }) => snapshotIndex - (sending?.snapshot.index ?? matchIndex));
   const wanted = Math.max(keepEntries, ...lacking);

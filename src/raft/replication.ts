@@ -326,14 +326,14 @@ function sendSnapshot(core: RaftCore, peer: Peer): boolean {
   return true;
 }
 
-/** With `keepBytes`, a follower that was away gets the latest snapshot, because the log no longer continues the earlier one. */
-function findSnapshotToContinue(
-  { config, log, nowUs }: RaftCore,
-  { sending, lastContactUs }: Peer,
-): SentSnapshot | undefined {
-  if (sending === undefined || config.keepBytes === undefined) return sending;
-  const isSilent = nowUs - lastContactUs >= config.electionTimeoutMaxUs;
-  return isSilent && sending.snapshot.index < log.base.index ? undefined : sending;
+/**
+ * With `keepBytes`, a follower that was away gets the latest snapshot if the log no longer continues the earlier one. Silence does not
+ * tell that it was away, because it is also silent while it writes a snapshot to a slow disk.
+ */
+function findSnapshotToContinue({ config, log }: RaftCore, { sending }: Peer): SentSnapshot | undefined {
+  const isOutdated =
+    config.keepBytes !== undefined && sending?.heldBytes === 0 && sending.snapshot.index < log.base.index;
+  return isOutdated ? undefined : sending;
 }
 
 function startSnapshotTransfer(core: RaftCore, peer: Peer): SentSnapshot | undefined {

@@ -85,6 +85,18 @@ it('a joined write gives the same disk as its parts one after the other', () => 
   );
 });
 
+it('a waiting write with a snapshot replaces earlier snapshots at once', () => {
+  const waiting = new WaitingWrites();
+  for (const [at, persist] of persistsOf(0, [
+    [1, 1, 0, false],
+    [1, 1, 0, false],
+  ]).entries()) {
+    const snapshot = { index: at + 1, term: 1, configuration: configurationOf(['n1']), data: new Uint8Array(1) };
+    waiting.add({ ...persist, snapshot });
+  }
+  expect([waiting.size, waiting.takeAll()?.snapshot?.index]).toEqual([1, 2]);
+});
+
 it(`fewer than ${MAX_WAITING_WRITES} writes wait separately, and takeAll joins them into one`, () => {
   const waiting = new WaitingWrites();
   let longest = 0;
