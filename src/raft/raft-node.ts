@@ -175,7 +175,7 @@ export class RaftNode {
   }
 
   /** This leader's knowledge about a peer. Undefined on other nodes, and for nodes that are not members. */
-  progress(peer: NodeId): Progress | undefined {
+  progress(peer: NodeId): (Progress & { readonly lastContactUs: number }) | undefined {
     return this.core.role === 'leader' ? this.core.findPeer(peer) : undefined;
   }
 

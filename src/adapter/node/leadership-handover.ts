@@ -93,14 +93,22 @@ export class LeadershipHandover {
     if (core.configuration.voters.length > 2) void this.handOver();
   }
 
-  /** Chooses among connected voters that need no snapshot. Prefers space on the disk, then the highest match index. */
+  /** Chooses among connected voters that need no snapshot. Prefers space on the disk, then the highest match index, then the latest answer. */
   #chooseVoter(): NodeId | undefined {
     const { driver, connectedPeers, hasLowDisk } = this.#options;
     const { core } = driver();
     const [best] = connectedPeers()
       .filter((id) => core.configuration.voters.includes(id) && core.progress(id)?.state !== 'snapshot')
-      .map((id) => ({ id, isLow: hasLowDisk(id), matchIndex: core.progress(id)?.matchIndex ?? 0 }))
-      .sort((one, other) => Number(one.isLow) - Number(other.isLow) || other.matchIndex - one.matchIndex);
+      .map((id) => {
+        const { matchIndex = 0, lastContactUs = 0 } = core.progress(id) ?? {};
+        return { id, isLow: hasLowDisk(id), matchIndex, lastContactUs };
+      })
+      .sort(
+        (one, other) =>
+          Number(one.isLow) - Number(other.isLow) ||
+          other.matchIndex - one.matchIndex ||
+          other.lastContactUs - one.lastContactUs,
+      );
     return best?.id;
   }
 }

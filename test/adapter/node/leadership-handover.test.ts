@@ -4,18 +4,22 @@ import { silentLogger } from '../../../src/adapter/node/node-status.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { bytes, OneNode, refusal, success } from '../../raft/one-node.ts';
 
-/** The handover of a leader whose follower n2 is up to date but short of space, while n3 receives a snapshot. */
-function createHandover(): { readonly handover: LeadershipHandover; readonly targets: NodeId[] } {
+/** A leader whose follower n2 is up to date, while n3 receives a snapshot. */
+function createSendingLeader(): OneNode {
   const one = new OneNode().lead().flush().propose(1).flush().receive('n2', success(1, 2));
-  one
-    .turn({ type: 'snapshot-taken', index: 2, data: bytes(10) })
-    .flush()
-    .receive('n3', refusal(1, 1, 1));
+  one.turn({ type: 'snapshot-taken', index: 2, data: bytes(10) }).flush();
+  return one.receive('n3', refusal(1, 1, 1));
+}
+
+function createHandover(
+  one = createSendingLeader(),
+  lowDisks = ['n2'],
+): { readonly handover: LeadershipHandover; readonly targets: NodeId[] } {
   const targets: NodeId[] = [];
   const handover = new LeadershipHandover({
     driver: () => ({ id: 'n1', core: one.node, isSnapshotBehind: false }),
     connectedPeers: () => ['n2', 'n3'],
-    hasLowDisk: (peer) => peer === 'n2',
+    hasLowDisk: (peer) => lowDisks.includes(peer),
     logger: silentLogger,
     transfer: (to) => Promise.resolve(targets.push(to)),
     hasFailed: () => targets.length > 0,
@@ -39,4 +43,12 @@ it('a leader with a nearly full disk hands over only after its peers had a secon
     return targets.length;
   });
   expect(counts).toEqual([0, 0, 0, 0, 0, 1]);
+});
+
+it('an idle leader hands over to the voter that answered last', async () => {
+  const one = new OneNode().lead().flush().receive('n2', success(1, 1));
+  one.nowUs += 1_000;
+  const { handover, targets } = createHandover(one.receive('n3', success(1, 1)), []);
+  await handover.handOver();
+  expect(targets).toEqual(['n3']);
 });
