@@ -183,16 +183,16 @@ const MAX_PIPELINED_REQUESTS = 16;
 /** Each header takes memory, however short it is. Node.js silently drops those beyond its limit, so such a request is refused. */
 const MAX_HEADERS = 100;
 
-/** The router makes an object of all parameters, before any check of the caller. */
-const MAX_QUERY_PARAMETERS = 100;
+function checkHeaderCount({ rawHeaders }: IncomingMessage): Problem | undefined {
+  if (rawHeaders.length <= 2 * MAX_HEADERS) return undefined;
+  return new Problem('headers-too-large', `The request has more than ${MAX_HEADERS} headers.`);
+}
 
-function checkCounts({ rawHeaders, url = '' }: IncomingMessage): Problem | undefined {
-  if (rawHeaders.length > 2 * MAX_HEADERS) {
-    return new Problem('headers-too-large', `The request has more than ${MAX_HEADERS} headers.`);
-  }
-  const parameters = /[?#].*/s.exec(url)?.[0].split('&', MAX_QUERY_PARAMETERS + 1) ?? [];
-  if (parameters.length <= MAX_QUERY_PARAMETERS) return undefined;
-  return new Problem('bad-request', `The query has more than ${MAX_QUERY_PARAMETERS} parameters.`);
+/** No public route reads a query. The router would parse it before any check, which can take far more memory than its text. */
+function discardUnusedQuery(request: IncomingMessage, config: ClusterConfig): void {
+  const { url = '' } = request;
+  const start = url.search(/[?#]/);
+  if (start >= 0 && checkCaller(request, config) !== undefined) request.url = url.slice(0, start);
 }
 
 const hasPostQuantumGroup = process.versions.openssl.localeCompare('3.5', 'en', { numeric: true }) >= 0;
@@ -268,7 +268,7 @@ function createApp(
         if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !canWait())) return stopReading(socket);
         responses.add(socket, response);
         const answer = (): void => {
-          const invalid = checkCounts(request) ?? resolveTarget(request);
+          const invalid = checkHeaderCount(request) ?? resolveTarget(request);
           if (invalid !== undefined) {
             response.setHeader('connection', 'close');
             return respondWithProblem(response, invalid);
@@ -276,6 +276,7 @@ function createApp(
           // Node.js drops what follows such a request in the same read.
           if (request.headers.upgrade !== undefined) response.setHeader('connection', 'close');
           if (answerDirectly(request, response)) return;
+          discardUnusedQuery(request, options.config);
           discardUnusedBody(request, response, options.config);
           // No route reads it, but Fastify would parse it and refuse a malformed one.
           request.headers['content-type'] = undefined;

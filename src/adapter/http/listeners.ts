@@ -12,7 +12,7 @@ import { Server as SecureServer } from 'node:tls';
 import { TransientMap } from '../../kv/clerk-request.ts';
 import type { HostPort } from '../config/cluster-config.ts';
 import { defaultHeaders, Problem, refuseUpgrade } from './problem.ts';
-import { ConnectionThrottle, parseThroughStream, tcpSocketOf } from './throttle.ts';
+import { ConnectionThrottle, parseThroughStream, resetConnection, tcpSocketOf } from './throttle.ts';
 
 /** TCP keep-alive finds connections whose other end is gone. */
 export const socketSettings = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };
@@ -155,13 +155,13 @@ export class ConnectionLimiter {
       const socket = (isStranger ? this.#strangers : this.#idle).keys().next().value;
       if (socket === undefined) return;
       this.#forget(socket);
-      // After a regular close, the system keeps the data that a stranger has not read.
-      if (isStranger && socket.writable && socket.bytesWritten > MAX_ORPHANED_BYTES) socket.resetAndDestroy();
+      if (isStranger && socket.bytesWritten > MAX_ORPHANED_BYTES) resetConnection(socket);
       else socket.destroy();
     }
   }
 }
 
+/** A stranger may leave this much unread data in the system when its connection is closed. */
 const MAX_ORPHANED_BYTES = 65_536;
 
 /** A request that arrived in one piece. */

@@ -5,7 +5,7 @@ import { ATTACH_PATH } from '../../cluster/remote/attach-protocol.ts';
 import type { AttachableNode } from '../attach/attachable-cluster-node.ts';
 import { type AttachOptions, AttachServer, markServedPage } from '../attach/attached-page.ts';
 import { builtPageFolder } from '../files.ts';
-import { TurnQueue } from './throttle.ts';
+import { resetConnection, TurnQueue } from './throttle.ts';
 
 const headers: Readonly<Record<string, string>> = {
   'referrer-policy': 'no-referrer',
@@ -56,11 +56,21 @@ const PIECE_BYTES = 32_768;
 /** For all responses together, because a burst of downloads would otherwise delay heartbeats. */
 export const PIECES_PER_TURN = 8;
 const pieces = new TurnQueue();
+/** Each one holds memory while its client does not read. One more ends the one that has been without progress for longest. */
+export const MAX_DOWNLOADS = 256;
+const downloads = new Set<ServerResponse>();
 
 function sendInPieces(body: Buffer, response: ServerResponse, address: string | undefined): void {
+  for (const oldest of downloads) {
+    if (downloads.size < MAX_DOWNLOADS) break;
+    downloads.delete(oldest);
+    if (oldest.socket !== null) resetConnection(oldest.socket);
+  }
+  downloads.add(response.once('close', () => downloads.delete(response)));
   let rest = body;
   const writePiece = (): number => {
     if (response.destroyed) return 0;
+    if (downloads.delete(response)) downloads.add(response);
     const hasRoom = response.write(rest.subarray(0, PIECE_BYTES));
     rest = rest.subarray(PIECE_BYTES);
     if (rest.length === 0) response.end();

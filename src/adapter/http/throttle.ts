@@ -323,6 +323,13 @@ export function tcpSocketOf(socket: Socket): Socket {
   return tcpSockets.get(socket) ?? socket;
 }
 
+/** Ends a connection and drops its unsent data, which the system would keep after a regular close. */
+export function resetConnection(socket: Socket): void {
+  const tcpSocket = tcpSocketOf(socket);
+  if (tcpSocket.writable) tcpSocket.resetAndDestroy();
+  else tcpSocket.destroy();
+}
+
 function decryptThroughStream(server: SecureServer): void {
   // The first listener is that of Node.js, which starts the handshake.
   const [decrypt, ...others] = server.listeners('connection');

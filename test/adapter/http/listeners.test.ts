@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
@@ -92,23 +93,31 @@ it('A node disconnects a client that sends many requests without waiting for the
 });
 
 it.each([
-  { headers: 100, parameters: 100, status: '200' },
-  { headers: 101, parameters: 1, status: '431' },
-  { headers: 300, parameters: 1, status: '431' },
-  { headers: 1, parameters: 101, status: '400' },
-])(
-  'A node answers $headers headers and $parameters parameters with $status',
-  async ({ headers, parameters, status }) => {
-    const node = await startServer();
-    onTestFinished(() => node.close());
-    const target = `/health?${'a&'.repeat(parameters - 1)}a`;
-    const { received } = sendText(
-      node.port,
-      `GET ${target} HTTP/1.1\r\nHost: localhost\r\n${'a: 1\r\n'.repeat(headers - 1)}\r\n`,
-    );
-    expect(await eventually('the response', () => /^HTTP\/1\.1 (\d{3})/.exec(received())?.[1])).toBe(status);
-  },
-);
+  [100, '200'],
+  [101, '431'],
+  [300, '431'],
+])('A node answers a request with %i headers with status %s', async (headers, status) => {
+  const node = await startServer();
+  onTestFinished(() => node.close());
+  const { received } = sendText(
+    node.port,
+    `GET /health HTTP/1.1\r\nHost: localhost\r\n${'a: 1\r\n'.repeat(headers - 1)}\r\n`,
+  );
+  expect(await eventually('the response', () => /^HTTP\/1\.1 (\d{3})/.exec(received())?.[1])).toBe(status);
+});
+
+it('A node gives its router only the queries of callers with the token', async () => {
+  const node = await startServer('token: a-token-of-the-tests');
+  const urls: (string | undefined)[] = [];
+  const record = (message: unknown): void => void urls.push((message as { request: IncomingMessage }).request.url);
+  subscribe('http.server.response.finish', record);
+  onTestFinished(() => node.close());
+  onTestFinished(() => void unsubscribe('http.server.response.finish', record));
+  for (const token of ['another', 'a-token-of-the-tests']) {
+    await (await fetch(`${node.url}/health?a=1`, { headers: { authorization: `Bearer ${token}` } })).text();
+  }
+  expect(urls).toEqual(['/health', '/health?a=1']);
+});
 
 describe('A connection', () => {
   const put = 'PUT /kv/x HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\n';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterAll, expect, it, vi } from 'vitest';
-import { createPageHandler, PIECES_PER_TURN } from '../../../src/adapter/http/page.ts';
+import { createPageHandler, MAX_DOWNLOADS, PIECES_PER_TURN } from '../../../src/adapter/http/page.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'whitewater-page-'));
 const site = join(folder, 'site');
@@ -63,6 +63,21 @@ it('a turn of the event loop writes only a part of a large file', async () => {
   write.mockRestore();
   // The first count can include two turns.
   expect(mostPieces).toBeLessThanOrEqual(2 * PIECES_PER_TURN);
+});
+
+it('one download more than the limit ends the oldest one', async () => {
+  await writeFile(join(site, 'assets/unread.js'), 'a'.repeat(100_000));
+  // Without a connection, these sockets never take any data.
+  const sockets = Array.from({ length: MAX_DOWNLOADS + 1 }, () => new Socket());
+  for (const socket of sockets) {
+    const incoming = Object.assign(new IncomingMessage(socket), { url: '/assets/unread.js', method: 'GET' });
+    const response = new ServerResponse(incoming);
+    response.assignSocket(socket.on('error', () => undefined));
+    socket.cork();
+    handlePage?.(incoming, response);
+  }
+  expect(sockets.flatMap(({ destroyed }, at) => (destroyed ? [at] : []))).toEqual([0]);
+  for (const socket of sockets) socket.destroy();
 });
 
 it.each(['/../outside.txt', '/assets', '/index.html/more', '/absent.js'])('%s is not found', async (path) => {
