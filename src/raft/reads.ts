@@ -16,7 +16,7 @@ import type { NodeId, ReadMode, ReadRefusal } from './types.ts';
 // Reads outside the log (thesis 6.4). The leader notes its commit index as the read index and sends a heartbeat round. Once
 // a majority has acknowledged the round, the leader has proved that it still led when the read arrived.
 
-/** The maximum number of reads that wait on a node. It refuses further ones. */
+/** The maximum number of reads that wait on a node. It refuses further ones of its own clients. */
 export const MAX_PENDING_READS = 1_000;
 
 /** The maximum number of unacknowledged rounds. At the limit the leader repeats the last one. */
@@ -68,7 +68,8 @@ function refuseNewRead(core: RaftCore, readId: number, from: NodeId | undefined,
 
 function queueRead(core: RaftCore, readId: number, from: NodeId | undefined): void {
   const { waiting } = core.reads;
-  if (waiting.length >= MAX_PENDING_READS) {
+  // A follower has at most one request here, for all of its reads. The leader's own reads must not keep it out.
+  if (from === undefined && waiting.length >= MAX_PENDING_READS) {
     refuseNewRead(core, readId, from, 'too-many-pending');
     return;
   }

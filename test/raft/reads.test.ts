@@ -123,6 +123,12 @@ describe('thesis 6.4: a leader that gets a read', () => {
     expect(ready(one.receive('n5', successInRound(2, 2, 1)))).toEqual([[7, 2]]);
   });
 
+  test('accepts the request of a follower, however many of its own reads are waiting', () => {
+    const one = leader().read('read-index', ...Array.from({ length: MAX_PENDING_READS }, (_, id) => id));
+    one.receive('n2', { type: 'read-index', term: 1, token: 77 });
+    expect(one.node.waitingReads).toBe(MAX_PENDING_READS + 1);
+  });
+
   test('refuses the read if too many are waiting', () => {
     const ids = Array.from({ length: MAX_PENDING_READS }, (_, id) => id);
     const one = leader().read('read-index', ...ids);

@@ -1,4 +1,6 @@
 import { RealTimeClerk, type RealTimeClerkOptions } from '../../cluster/remote/real-time-clerk.ts';
+import { MAX_WAITING_READS } from '../../host/request-tracker.ts';
+import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/clerk.ts';
 import { type OwnNumber, TransientMap } from '../../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../kv/client-message.ts';
 import type { ClientReadMode, Operation } from '../../kv/command.ts';
@@ -29,6 +31,9 @@ const closedUnknown: RequestOutcome = {
   type: 'unknown',
   reason: 'The client was closed before the reply, so the write may still happen.',
 };
+
+/** Reads that a node refuses as busy are overtaken by new ones. A node has two such clients: for HTTP, and for its RaftStore. */
+const MAX_READS_IN_FLIGHT = MAX_WAITING_READS / 2;
 
 const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
 
@@ -70,8 +75,12 @@ export class AsyncClient {
         if (request !== undefined) this.#answer(request, event.outcome);
       },
     };
-    const createClerk = (): RealTimeClerk => new RealTimeClerk(clerkOptions);
-    this.#clerks = { log: createClerk(), read: createClerk(), stale: createClerk() };
+    const maxReads = Math.min(options.maxInFlight ?? DEFAULT_MAX_IN_FLIGHT, MAX_READS_IN_FLIGHT);
+    this.#clerks = {
+      log: new RealTimeClerk(clerkOptions),
+      read: new RealTimeClerk({ ...clerkOptions, maxInFlight: maxReads }),
+      stale: new RealTimeClerk(clerkOptions),
+    };
   }
 
   get pendingCount(): number {

@@ -143,7 +143,7 @@ const PEER_POLL_MS = 20;
  * A node of a replicated key-value store in this process. It also serves the HTTP API at its addresses. Keys have 1 to 256 bytes,
  * values up to 65,536. Operations that run at the same time can be applied in any order, so await a write before the next one to the same key.
  *
- * Up to 1,024 writes run at once, and 10,000 more can wait. Reads have the same limits. Further ones fail with `WHITEWATER_UNAVAILABLE`.
+ * Up to 1,024 writes and 500 reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  */
 export class RaftStore {

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AsyncClient, localClient } from '../../../src/adapter/client/async-client.ts';
 import { buildConfig } from '../../../src/adapter/config/read-config.ts';
+import { MAX_WAITING_READS } from '../../../src/host/request-tracker.ts';
 import type { ClientRead, ClientRequest } from '../../../src/kv/client-message.ts';
 import { SESSION_WINDOW } from '../../../src/kv/limits.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
@@ -45,6 +46,16 @@ it('A client sends a stale read at once, however many other requests wait for a 
     void client.submit({ type: 'get', key: 'k', mode });
   }
   expect(sent).toEqual(['log', 'follower', 'stale']);
+});
+
+it('A client sends at most half as many reads at once as a node accepts', () => {
+  const send = vi.fn<() => void>();
+  const times = { attemptTimeoutUs: 60_000_000, deadlineUs: 120_000_000, retryDelayUs: 1_000 };
+  const client = new AsyncClient({ client: 'c', nodes: ['n1'], ...times, maxInFlight: 10_000, send });
+  onTestFinished(() => client.close());
+  for (let count = 0; count < MAX_WAITING_READS; count++)
+    void client.submit({ type: 'get', key: 'k', mode: 'follower' });
+  expect(send).toHaveBeenCalledTimes(MAX_WAITING_READS / 2);
 });
 
 describe('A request that the client has sent more than once', () => {
