@@ -500,7 +500,10 @@ describe('RaftStore', () => {
       for (;;) await leaving.get('x');
     };
     await expect(readUntilFailure()).rejects.toThrow('was removed from the cluster');
+    const onTurn = vi.fn<() => void>();
+    setTimeout(onTurn);
     await expect(leaving.set('x', '2')).rejects.toMatchObject({ code: 'WHITEWATER_UNAVAILABLE' });
+    expect(onTurn).toHaveBeenCalled();
     await leaving.join();
     await leaving.set('x', '3');
   });

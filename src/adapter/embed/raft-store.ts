@@ -355,7 +355,11 @@ export class RaftStore {
     const invalid = checkArguments(operation) ?? checkOperation(operation);
     if (invalid !== undefined) throw invalidArgument(invalid);
     const { removal } = this.#server.node;
-    if (removal !== undefined) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', removal);
+    if (removal !== undefined) {
+      // Otherwise a caller that retries without a pause would block the event loop, and the node could never join again.
+      await delay(0);
+      throw new RaftStoreError('WHITEWATER_UNAVAILABLE', removal);
+    }
     const outcome = await this.#client.submit(copyOperation(operation));
     if (outcome.type === 'failed') {
       throw new RaftStoreError(
