@@ -63,7 +63,7 @@ const NO_EFFECT: Applied = { result: undefined, change: undefined, isDuplicate: 
  * it throw.
  */
 export class KvStateMachine {
-  readonly #map = new Map<string, string>();
+  readonly #map = new KeyValueMap();
   readonly #sessions: Sessions;
   readonly #rules: Rules;
   #lastApplied = 0;
@@ -140,7 +140,7 @@ export class KvStateMachine {
 
   /** A copy of all keys, in the order in which they were created. */
   keys(): readonly string[] {
-    return [...this.#map.keys()];
+    return this.#map.keys();
   }
 
   /** Applies a committed entry. The caller passes every entry once, in the order of the log. */
@@ -208,8 +208,7 @@ export class KvStateMachine {
     return {
       lastApplied: this.#lastApplied,
       ...(clockUs > 0 && { clockUs }),
-      keys: this.keys(),
-      values: [...this.#map.values()],
+      ...this.#map.copy(),
       sessions: { length: sessions.length, slice: (from, to) => sessions.slice(from, to).map((one) => one.save()) },
       ...(forgotten.size > 0 && { forgotten: [...forgotten] }),
     };
@@ -263,6 +262,55 @@ export class KvStateMachine {
     this.#bytes += heapBytes(value);
     this.#bytes += before === undefined ? PAIR_OVERHEAD_BYTES + heapBytes(key) : -heapBytes(before);
     this.#map.set(key, value);
+  }
+}
+
+/** The number of new keys that move to the large map together. */
+export const MAX_RECENT_KEYS = 1_024;
+
+/**
+ * Keys and values in the order of creation. A large `Map` of V8 keeps each deleted entry in its hash chain until it is rebuilt. So a key that
+ * is created and deleted again and again, such as a lock, would get slower each time. Therefore new keys enter a small map first.
+ */
+class KeyValueMap {
+  readonly #settled = new Map<string, string>();
+  readonly #recent = new Map<string, string>();
+
+  get size(): number {
+    return this.#settled.size + this.#recent.size;
+  }
+
+  get(key: string): string | undefined {
+    return this.#settled.get(key) ?? this.#recent.get(key);
+  }
+
+  set(key: string, value: string): void {
+    (this.#settled.has(key) ? this.#settled : this.#recent).set(key, value);
+    if (this.#recent.size >= MAX_RECENT_KEYS) this.#settle();
+  }
+
+  #settle(): void {
+    for (const [recentKey, recentValue] of this.#recent) this.#settled.set(recentKey, recentValue);
+    this.#recent.clear();
+  }
+
+  delete(key: string): void {
+    if (!this.#recent.delete(key)) this.#settled.delete(key);
+  }
+
+  keys(): string[] {
+    return [...this.#settled.keys()].concat([...this.#recent.keys()]);
+  }
+
+  /** Faster than {@link keys}, because it joins no lists. It must be rare, because a lock that exists then enters the large map. */
+  copy(): { readonly keys: string[]; readonly values: string[] } {
+    this.#settle();
+    return { keys: [...this.#settled.keys()], values: [...this.#settled.values()] };
+  }
+
+  *entries(): IterableIterator<[string, string]> {
+    yield* this.#settled;
+    yield* this.#recent;
   }
 }
 

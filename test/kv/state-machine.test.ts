@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type KvCommand, MAX_VALUE_BYTES, type Operation, type OperationResult } from '../../src/kv/command.ts';
 import { MAX_SESSIONS, SESSION_WINDOW } from '../../src/kv/limits.ts';
-import { type Applied, KvStateMachine } from '../../src/kv/state-machine.ts';
+import { type Applied, KvStateMachine, MAX_RECENT_KEYS } from '../../src/kv/state-machine.ts';
 import type { Command } from '../../src/raft/types.ts';
 
 /** A state machine that gets each command at the next index. */
@@ -37,6 +37,35 @@ describe('the store', () => {
       isDuplicate: false,
     });
     expect(store.machine.get('x')).toBeUndefined();
+  });
+
+  it('keeps thousands of keys in the order of their creation', () => {
+    const store = new Store();
+    const expected = new Map<string, string>();
+    for (let step = 0; step < 8 * MAX_RECENT_KEYS; step++) {
+      const [key, value] = [`k${(step * step) % 6_007}`, `${step}`];
+      store.do(step % 5 === 0 ? { type: 'delete', key } : { type: 'set', key, value });
+      if (step % 5 === 0) expected.delete(key);
+      else expected.set(key, value);
+    }
+    const { machine } = store;
+    expect(expected.size).toBeGreaterThan(2 * MAX_RECENT_KEYS);
+    expect([machine.size, machine.keys(), [...machine.entries()]]).toEqual([
+      expected.size,
+      [...expected.keys()],
+      [...expected],
+    ]);
+    expect(machine.freeze()).toMatchObject({ keys: [...expected.keys()], values: [...expected.values()] });
+  });
+
+  it('keeps a short-lived key out of the large map, in which it would get slower with each life', () => {
+    const store = new Store();
+    for (let at = 0; at < 3 * MAX_RECENT_KEYS; at++) store.do({ type: 'set', key: `k${at}`, value: '' });
+    const set = vi.spyOn(Map.prototype, 'set');
+    store.do({ type: 'set', key: 'lock', value: 'c1' });
+    const maps = set.mock.contexts.filter((_, at) => set.mock.calls[at]?.[0] === 'lock');
+    set.mockRestore();
+    expect(maps).toEqual([new Map([['lock', 'c1']])]);
   });
 
   it('returns undefined for an absent key, and changes nothing when it deletes one', () => {

@@ -53,8 +53,9 @@ it('A client sends at most half as many reads at once as a node accepts', () => 
   const times = { attemptTimeoutUs: 60_000_000, deadlineUs: 120_000_000, retryDelayUs: 1_000 };
   const client = new AsyncClient({ client: 'c', nodes: ['n1'], ...times, maxInFlight: 10_000, send });
   onTestFinished(() => client.close());
-  for (let count = 0; count < MAX_WAITING_READS; count++)
+  for (let count = 0; count < MAX_WAITING_READS; count++) {
     void client.submit({ type: 'get', key: 'k', mode: 'follower' });
+  }
   expect(send).toHaveBeenCalledTimes(MAX_WAITING_READS / 2);
 });
 
