@@ -327,13 +327,16 @@ function sendSnapshot(core: RaftCore, peer: Peer): boolean {
 }
 
 /**
- * With `keepBytes`, a follower that was away gets the latest snapshot if the log no longer continues the earlier one. Silence does not
- * tell that it was away, because it is also silent while it writes a snapshot to a slow disk.
+ * With `keepBytes`, a silent follower gets the latest snapshot if the log no longer continues the earlier one. A follower that may have the
+ * last of several chunks does not, because it is also silent while it writes the snapshot to a slow disk.
  */
-function findSnapshotToContinue({ config, log }: RaftCore, { sending }: Peer): SentSnapshot | undefined {
-  const isOutdated =
-    config.keepBytes !== undefined && sending?.heldBytes === 0 && sending.snapshot.index < log.base.index;
-  return isOutdated ? undefined : sending;
+function findSnapshotToContinue({ config, log, nowUs }: RaftCore, peer: Peer): SentSnapshot | undefined {
+  const { sending, lastContactUs } = peer;
+  const { keepBytes, snapshotChunkBytes = SNAPSHOT_CHUNK_BYTES, electionTimeoutMaxUs } = config;
+  if (sending === undefined || keepBytes === undefined || sending.snapshot.index >= log.base.index) return sending;
+  const { heldBytes, chunkBytes, snapshot } = sending;
+  const isAtLastChunk = heldBytes > 0 && heldBytes + Math.min(chunkBytes, snapshotChunkBytes) >= snapshot.data.length;
+  return isAtLastChunk || nowUs - lastContactUs < electionTimeoutMaxUs ? sending : undefined;
 }
 
 function startSnapshotTransfer(core: RaftCore, peer: Peer): SentSnapshot | undefined {

@@ -536,6 +536,7 @@ describe('RaftStore', () => {
     await second.join();
     await first.set('x', '2');
     await expect(second.join()).resolves.toBeUndefined();
+    await expect(second.join('learner')).rejects.toThrow('n2 has joined as a voter already.');
   });
 });
 

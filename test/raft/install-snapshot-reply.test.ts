@@ -131,17 +131,21 @@ describe('§7: a leader that has compacted entries which a follower needs', () =
     },
   );
 
-  test('with keepBytes sends no further snapshot to a follower that is silent while it installs one', () => {
-    const one = sendingLeader({ keepBytes: 0, sizeOf: () => 100 });
-    one.receive('n3', installSnapshotReply(1, [4, 1], { nextOffset: 8 }));
-    one.nowUs += one.config.electionTimeoutMaxUs;
-    one.propose(4, 5, 6).flush().receive('n2', success(1, 7));
-    one.turn({ type: 'snapshot-taken', index: 7, data: bytes(10) });
-    expect([one.node.log.base.index, chunkTo(one.timeOut(), 'n3').lastIndex]).toEqual([7, 4]);
-    // It has restarted instead.
-    one.receive('n3', installSnapshotReply(1, [4, 1], { offset: 8, nextOffset: 0 }));
-    expect(chunkTo(one, 'n3').lastIndex).toBe(7);
-  });
+  test.each([
+    { follower: 'answers', heldBytes: 0, isSilent: false, sentIndex: 4 },
+    { follower: 'is silent in the middle', heldBytes: 4, isSilent: true, sentIndex: 7 },
+    { follower: 'is silent at the last chunk', heldBytes: 8, isSilent: true, sentIndex: 4 },
+  ])(
+    'sends snapshot $sentIndex after the log has moved on, if the follower $follower',
+    ({ heldBytes, isSilent, sentIndex }) => {
+      const one = sendingLeader({ keepBytes: 0, sizeOf: () => 100 });
+      one.receive('n3', installSnapshotReply(1, [4, 1], { nextOffset: heldBytes }));
+      if (isSilent) one.nowUs += one.config.electionTimeoutMaxUs;
+      one.propose(4, 5, 6).flush().receive('n2', success(1, 7));
+      one.turn({ type: 'snapshot-taken', index: 7, data: bytes(10) });
+      expect([one.node.log.base.index, chunkTo(one.timeOut(), 'n3').lastIndex]).toEqual([7, sentIndex]);
+    },
+  );
 
   test('continues where the follower says, even at the start', () => {
     const one = sendingLeader().receive('n3', installSnapshotReply(1, [4, 1], { nextOffset: 4 }));

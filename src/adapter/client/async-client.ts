@@ -32,7 +32,7 @@ const closedUnknown: RequestOutcome = {
   reason: 'The client was closed before the reply, so the write may still happen.',
 };
 
-/** Reads that a node refuses as busy are overtaken by new ones. A node has two such clients: for HTTP, and for its RaftStore. */
+/** The clients for HTTP and for RaftStore together stay within the limit of their node, because new reads would overtake refused ones. */
 const MAX_READS_IN_FLIGHT = MAX_WAITING_READS / 2;
 
 const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';

@@ -133,7 +133,11 @@ const outcomes: { readonly [Code in RaftStoreErrorCode]?: RaftStoreOutcome } = {
   WHITEWATER_TIMEOUT: 'unknown',
 };
 
-const disksSchema = v.object({ disks: v.record(v.string(), v.string()) });
+const configurationSchema = v.object({
+  learners: v.array(v.string()),
+  joining: v.optional(v.array(v.string()), []),
+  disks: v.optional(v.record(v.string(), v.string()), {}),
+});
 const logLineSchema = v.object({ msg: v.fallback(v.string(), 'The node logged an error without a message.') });
 
 /** How often a node that joins checks for a connection, milliseconds. */
@@ -143,7 +147,7 @@ const PEER_POLL_MS = 20;
  * A node of a replicated key-value store in this process. It also serves the HTTP API at its addresses. Keys have 1 to 256 bytes,
  * values up to 65,536. Operations that run at the same time can be applied in any order, so await a write before the next one to the same key.
  *
- * Up to 1,024 writes and 500 reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
+ * Up to 1,024 writes and 500 linearizable reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  */
 export class RaftStore {
@@ -296,10 +300,13 @@ export class RaftStore {
     const body = JSON.stringify({ node: this.id, role, address });
     const answer = await this.#askPeers({ method: 'POST', path: '/members', body }, 'nothing-changes');
     // The own configuration lacks this node until it has caught up.
-    if (answer('reason') !== undefined) await this.#requireKnownDisk();
+    if (answer('reason') !== undefined) await this.#requireMembership(role);
     // A node that was removed refuses operations until the leader has contacted it.
     const deadlineMs = performance.now() + this.#config.run.client.deadlineMs;
-    while (this.#server.node.removal !== undefined && performance.now() < deadlineMs) await delay(PEER_POLL_MS);
+    while (this.#server.node.removal !== undefined && performance.now() < deadlineMs) {
+      this.#requireOpen();
+      await delay(PEER_POLL_MS);
+    }
   }
 
   /** Removes this node from the cluster. Resolves when the leader has started the change. */
@@ -400,14 +407,18 @@ export class RaftStore {
     return this.#submit({ type: 'get', key: '-', mode: 'follower' }).then(hasRole, () => false);
   }
 
-  async #requireKnownDisk(): Promise<void> {
+  /** The leader also answers that nothing changes if this node has another disk, or if a voter asks to be a learner. */
+  async #requireMembership(role: 'voter' | 'learner'): Promise<void> {
     const answer = await this.#askPeers({ method: 'GET', path: '/members' });
     const { id, core } = this.#server.node;
-    const configuration = answer('configuration');
-    const known = v.is(disksSchema, configuration) ? configuration.disks[id] : undefined;
-    if (known === undefined || known === core.disk) return;
-    const message = `${id} is a member already, but with another disk. Run whitewater member replace ${id}.`;
-    throw new RaftStoreError('WHITEWATER_REFUSED', message);
+    const { learners, joining, disks } = v.parse(configurationSchema, answer('configuration'));
+    if ((disks[id] ?? core.disk) !== core.disk) {
+      const message = `${id} is a member already, but with another disk. Run whitewater member replace ${id}.`;
+      throw new RaftStoreError('WHITEWATER_REFUSED', message);
+    }
+    if (role === 'learner' && (!learners.includes(id) || joining.includes(id))) {
+      throw new RaftStoreError('WHITEWATER_REFUSED', `${id} has joined as a voter already.`);
+    }
   }
 
   /** Returns a function that reads a field of the answer. Throws for a refusal, unless it has `acceptedReason`. */

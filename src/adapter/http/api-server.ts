@@ -426,7 +426,10 @@ function handleUpgrade(
 ): void {
   const path = request.url?.split('?')[0] ?? '';
   const handler = Object.hasOwn(upgrades, path) ? upgrades[path] : undefined;
-  const problem = checkHost(request, config) ?? (path === ATTACH_PATH ? undefined : checkOrigin(request, config));
+  const problem =
+    checkHeaderCount(request) ??
+    checkHost(request, config) ??
+    (path === ATTACH_PATH ? undefined : checkOrigin(request, config));
   if (problem !== undefined) refuseUpgrade(socket, problem);
   else if (handler === undefined) refuseUpgrade(socket, new Problem('no-such-route', 'There is no WebSocket here.'));
   else {

@@ -56,7 +56,7 @@ const PIECE_BYTES = 32_768;
 /** For all responses together, because a burst of downloads would otherwise delay heartbeats. */
 export const PIECES_PER_TURN = 8;
 const pieces = new TurnQueue();
-/** Each one holds memory while its client does not read. One more ends the one that has been without progress for longest. */
+/** A download holds memory while its client does not read. Beyond this limit, the server ends the download that has been without progress for longest. */
 export const MAX_DOWNLOADS = 256;
 const downloads = new Set<ServerResponse>();
 
