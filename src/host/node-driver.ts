@@ -136,6 +136,7 @@ export class NodeDriver {
         return this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true, ...timed } : timed;
       },
       refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options),
+      hasLongValue: (key) => options.maxPendingAppends !== undefined && this.#hasLongValue(key),
       windows: this.#windows,
       emit: ports.emit,
       send: ports.send,
@@ -297,6 +298,8 @@ export class NodeDriver {
     if (this.isSnapshotBehind) return { type: 'busy' };
     const isAppend = command.operation.type === 'append';
     if (isAppend && this.#proposals.appendCount >= maxPendingAppends) return { type: 'busy' };
+    const isLongAppend = isAppend && this.#hasLongValue(command.operation.key);
+    if (isLongAppend && this.#proposals.longAppendCount >= MAX_LONG_APPENDS) return { type: 'busy' };
     if (this.#machine.size >= MAX_KEYS && this.#addsKey(command)) return { type: 'full', maxKeys: MAX_KEYS };
     const isOver = this.#machine.bytes >= quotaBytes;
     const isDiskFull = this.#ports.isDiskFull?.() === true;
@@ -315,6 +318,10 @@ export class NodeDriver {
     const sequence = this.#core.lastIndex + 1;
     this.#clockCommand = { ...command, ...clockRead, sequence, firstUnanswered: sequence };
     return { type: 'busy' };
+  }
+
+  #hasLongValue(key: string): boolean {
+    return (this.#machine.get(key)?.length ?? 0) > MAX_SHORT_CHARACTERS;
   }
 
   #addsKey(command: KvCommand): boolean {
@@ -440,6 +447,10 @@ function withTime(command: LogCommand, atUs: number): LogCommand {
 
 /** A leader refuses further keys. A Map of V8 can overflow with twice as many, and each snapshot lists all of them in one step. */
 export const MAX_KEYS = 4_000_000;
+
+/** With `maxPendingAppends`: the most waiting appends to longer values. All nodes apply them in one step, and each can take 0.4 ms. */
+export const MAX_LONG_APPENDS = 32;
+const MAX_SHORT_CHARACTERS = 8_192;
 
 /** Beyond the quota, client sessions may use this share of it before the leader refuses commands that enlarge them. */
 const MAX_SESSION_SHARE = 0.25;

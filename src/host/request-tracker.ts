@@ -19,6 +19,8 @@ export interface ProposalTrackerPorts {
   readonly commandOf: (nowUs: number, request: ClientRequest) => ClientRequest['command'];
   /** Returns the answer to a command for which this leader has no space. Takes it as it goes into the log. */
   readonly refuseWithoutSpace: (command: LogCommand) => FullOutcome | undefined;
+  /** Returns true if the key has a value that takes long to copy. */
+  readonly hasLongValue: (key: string) => boolean;
   /** Limits the unanswered requests of this node's clients. Left out: there is no limit. */
   readonly windows?: RequestWindows | undefined;
   readonly emit: (nowUs: number, event: HostEvent) => void;
@@ -36,6 +38,7 @@ export class ProposalTracker {
   /** The proposals of this turn, by the id that the core knows. */
   readonly #proposing = new TransientMap<number, { readonly request: ClientRequest; readonly requester: Requester }>();
   #proposingAppends = 0;
+  #proposingLongAppends = 0;
   #count = 0;
 
   /** `forwarding`: forwards a refused request to the leader, if it is known (thesis 6.2). */
@@ -54,11 +57,17 @@ export class ProposalTracker {
     return this.#pending.appendCount + this.#proposingAppends;
   }
 
+  /** How many of them append to a long value. */
+  get longAppendCount(): number {
+    return this.#pending.longAppendCount + this.#proposingLongAppends;
+  }
+
   /** Accepts a command. Returns the input for the core; undefined if the command waits here already. */
   take(nowUs: number, from: ActorId, request: ClientRequest): Input | undefined {
     const { requestId, forwardedFor, command } = request;
     const isAppend = 'operation' in command && command.operation.type === 'append';
-    const requester = { requestId, from, forwardedFor, commandKey: commandKeyOf(request), isAppend };
+    const isLongAppend = isAppend && this.#ports.hasLongValue(command.operation.key);
+    const requester = { requestId, from, forwardedFor, commandKey: commandKeyOf(request), isAppend, isLongAppend };
     if (this.#pending.isRepeat(requester)) return undefined;
     const proposed = this.#ports.commandOf(nowUs, request);
     const full = this.#ports.refuseWithoutSpace(proposed);
@@ -72,6 +81,7 @@ export class ProposalTracker {
     }
     this.#count += 1;
     if (isAppend) this.#proposingAppends += 1;
+    if (isLongAppend) this.#proposingLongAppends += 1;
     this.#proposing.set(this.#count, { request, requester });
     return { type: 'propose', proposalId: this.#count, command: proposed };
   }
@@ -107,6 +117,7 @@ export class ProposalTracker {
   turnEnds(): void {
     this.#proposing.clear();
     this.#proposingAppends = 0;
+    this.#proposingLongAppends = 0;
   }
 
   /** Answers the request whose entry was applied or replaced. */
@@ -152,6 +163,7 @@ export interface Requester {
   /** The same for all retries of the command. */
   readonly commandKey: string;
   readonly isAppend: boolean;
+  readonly isLongAppend?: boolean | undefined;
 }
 
 /** A proposal in the leader's log whose client waits. */
@@ -165,6 +177,7 @@ export class PendingProposals {
   /** Indexes by the key of the command: two clients may use the same request id. */
   readonly #indexes = new TransientMap<string, number>();
   #appendCount = 0;
+  #longAppendCount = 0;
 
   get size(): number {
     return this.#byIndex.size;
@@ -174,10 +187,15 @@ export class PendingProposals {
     return this.#appendCount;
   }
 
+  get longAppendCount(): number {
+    return this.#longAppendCount;
+  }
+
   add(index: number, proposal: PendingProposal): void {
     this.#byIndex.set(index, proposal);
     this.#indexes.set(proposal.commandKey, index);
     if (proposal.isAppend) this.#appendCount += 1;
+    if (proposal.isLongAppend === true) this.#longAppendCount += 1;
   }
 
   /**
@@ -188,7 +206,8 @@ export class PendingProposals {
     const index = this.#indexes.get(requester.commandKey);
     const pending = index === undefined ? undefined : this.#byIndex.get(index);
     if (index === undefined || pending === undefined) return false;
-    this.#byIndex.set(index, { ...requester, term: pending.term, isAppend: pending.isAppend });
+    const { term, isAppend, isLongAppend } = pending;
+    this.#byIndex.set(index, { ...requester, term, isAppend, isLongAppend });
     return true;
   }
 
@@ -198,6 +217,7 @@ export class PendingProposals {
     this.#byIndex.delete(index);
     this.#indexes.delete(pending.commandKey);
     if (pending.isAppend) this.#appendCount -= 1;
+    if (pending.isLongAppend === true) this.#longAppendCount -= 1;
     return pending;
   }
 
@@ -206,6 +226,7 @@ export class PendingProposals {
     this.#byIndex.clear();
     this.#indexes.clear();
     this.#appendCount = 0;
+    this.#longAppendCount = 0;
     return all;
   }
 }

@@ -3,6 +3,7 @@ import {
   type DriverOptions,
   type DriverPorts,
   MAX_KEYS,
+  MAX_LONG_APPENDS,
   NodeDriver,
   raftConfigOf,
   type TakenSnapshot,
@@ -299,6 +300,23 @@ it('a leader is busy for appends, but not for other writes, while the most appen
   commitAll(driver);
   propose(driver, 6, [append, append]);
   expect(listBusy()).toEqual(['c1 3', 'c1 4']);
+});
+
+it('a leader accepts fewer waiting appends to long values than to short ones', () => {
+  const { driver } = createDriver({ maxPendingAppends: 1_000 });
+  elect(driver);
+  propose(driver, 1, [{ type: 'set', key: 'x', value: 'v'.repeat(10_000) }]);
+  const accepted = ['x', 'x', 'short'].map((key, round) => {
+    commitAll(driver);
+    const before = driver.core.lastIndex;
+    propose(
+      driver,
+      2 + 50 * round,
+      Array.from({ length: 50 }, () => ({ ...append, key })),
+    );
+    return driver.core.lastIndex - before;
+  });
+  expect(accepted).toEqual([MAX_LONG_APPENDS, MAX_LONG_APPENDS, 50]);
 });
 
 it('short appends to a long value lead to a snapshot as soon as writes of the whole value do', () => {
