@@ -102,7 +102,7 @@ export class ApiServer {
     const addresses = config.nodes.get(node.id)?.listenAddresses;
     if (addresses === undefined) throw new RangeError(`The configuration has no address for ${node.id}.`);
     const priority = new AcceptPriority();
-    const client = localClient(node, config, (send) => priority.run(send));
+    const client = localClient(node, config, (work, characters) => priority.run(work, characters));
     // Requests in progress would wait until their deadline.
     node.onFailure(() => client.close());
     const limiter = new ConnectionLimiter(config.limits.connections);

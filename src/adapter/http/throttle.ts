@@ -210,6 +210,8 @@ export const MAX_HOLD_CONNECTIONS = 256;
 const SLOW_TURN_MS = 2;
 /** If fewer requests started per turn, something else makes the turns slow, such as the TLS handshakes of strangers. */
 export const MIN_TURN_REQUESTS = 16;
+/** This many characters of keys and values take about as long as a short request. */
+const CHARACTERS_PER_REQUEST = 4_096;
 
 /**
  * Node.js accepts only one connection per turn of its event loop (findings/node-accepts-one-connection-per-turn.sh). With many busy
@@ -237,8 +239,8 @@ export class AcceptPriority {
   }
 
   /** Starts a request now, or when the waiting connections are accepted. */
-  run(start: () => void): void {
-    this.#requestsSince += 1;
+  run(start: () => void, characters = 0): void {
+    this.#requestsSince += 1 + Math.floor(characters / CHARACTERS_PER_REQUEST);
     if (this.#held === undefined) start();
     else this.#held.push(start);
   }

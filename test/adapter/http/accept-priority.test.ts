@@ -12,7 +12,11 @@ beforeEach(() => void vi.spyOn(performance, 'now').mockImplementation(() => nowM
 afterEach(() => void vi.restoreAllMocks());
 
 /** Lets each turn accept a connection and start requests. Returns the number of turns whose requests are held, after each turn and after one without a connection. */
-async function countHeld(turnsMs: readonly number[], requests = MIN_TURN_REQUESTS): Promise<readonly number[]> {
+async function countHeld(
+  turnsMs: readonly number[],
+  requests = MIN_TURN_REQUESTS,
+  characters = 0,
+): Promise<readonly number[]> {
   const priority = new AcceptPriority();
   let held = 0;
   const start = (): void => void (held -= 1);
@@ -20,7 +24,7 @@ async function countHeld(turnsMs: readonly number[], requests = MIN_TURN_REQUEST
   for (const turnMs of turnsMs) {
     priority.countConnection();
     held += requests;
-    for (let count = 0; count < requests; count++) priority.run(start);
+    for (let count = 0; count < requests; count++) priority.run(start, characters);
     nowMs += turnMs;
     await new Promise(setImmediate);
     counts.push(held / requests);
@@ -39,6 +43,10 @@ it('requests do not wait while turns are short', async () => {
 
 it('requests do not wait if they are too few to make the turns slow', async () => {
   expect(await countHeld([50, 50, 1, 1], 2)).toEqual([0, 0, 0, 0, 0]);
+});
+
+it('a few long requests wait like many short ones', async () => {
+  expect(await countHeld([50, 50, 1, 1], 2, 65_536)).toEqual([0, 0, 1, 2, 0]);
 });
 
 it('a flood of connections holds requests only for a limited time and number of connections', async () => {
