@@ -6,15 +6,20 @@ import type { ClientRead, ClientRequest } from '../../../src/kv/client-message.t
 import { SESSION_WINDOW } from '../../../src/kv/limits.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 
+/** Timeouts that never expire during a test. */
+const patient = {
+  client: 'c',
+  nodes: ['n1'],
+  attemptTimeoutUs: 60_000_000,
+  deadlineUs: 120_000_000,
+  retryDelayUs: 1_000,
+};
+
 it('A client sends reads outside the log at once, however many follow a write without an answer', async () => {
   const outcome = { type: 'read', index: 1, result: { type: 'ok', value: 'v' }, via: 'stale' } as const;
   let reads = 0;
   const client: AsyncClient = new AsyncClient({
-    client: 'c',
-    nodes: ['n1'],
-    attemptTimeoutUs: 60_000_000,
-    deadlineUs: 120_000_000,
-    retryDelayUs: 1_000,
+    ...patient,
     send: (to, { type, requestId }) => {
       if (type !== 'client-read') return;
       reads += 1;
@@ -33,11 +38,7 @@ it('A client sends reads outside the log at once, however many follow a write wi
 it('A client sends a stale read at once, however many other requests wait for a majority', () => {
   const sent: string[] = [];
   const client = new AsyncClient({
-    client: 'c',
-    nodes: ['n1'],
-    attemptTimeoutUs: 60_000_000,
-    deadlineUs: 120_000_000,
-    retryDelayUs: 1_000,
+    ...patient,
     maxInFlight: 1,
     send: (_to, message) => void sent.push(message.type === 'client-read' ? message.mode : 'log'),
   });
@@ -50,8 +51,7 @@ it('A client sends a stale read at once, however many other requests wait for a 
 
 it('A client sends at most half as many reads at once as a node accepts', () => {
   const send = vi.fn<() => void>();
-  const times = { attemptTimeoutUs: 60_000_000, deadlineUs: 120_000_000, retryDelayUs: 1_000 };
-  const client = new AsyncClient({ client: 'c', nodes: ['n1'], ...times, maxInFlight: 10_000, send });
+  const client = new AsyncClient({ ...patient, maxInFlight: 10_000, send });
   onTestFinished(() => client.close());
   for (let count = 0; count < MAX_WAITING_READS; count++) {
     void client.submit({ type: 'get', key: 'k', mode: 'follower' });
@@ -61,8 +61,7 @@ it('A client sends at most half as many reads at once as a node accepts', () => 
 
 it('A client schedules a refusal like a request, so that refused callers cannot keep new connections waiting', () => {
   const schedule = vi.fn<(work: () => void, characters: number) => void>();
-  const times = { attemptTimeoutUs: 60_000_000, deadlineUs: 120_000_000, retryDelayUs: 1_000 };
-  const client = new AsyncClient({ client: 'c', nodes: ['n1'], ...times, send: () => undefined, schedule });
+  const client = new AsyncClient({ ...patient, send: () => undefined, schedule });
   client.close();
   void client.submit({ type: 'set', key: 'k', value: 'value' });
   expect(schedule).toHaveBeenCalledExactlyOnceWith(expect.any(Function), 6);
@@ -108,11 +107,7 @@ describe('A read that waits for a later index', () => {
   ] as const)('does not hold up more than a session window of $type requests', (operation) => {
     const sent: string[] = [];
     const client = new AsyncClient({
-      client: 'c',
-      nodes: ['n1'],
-      attemptTimeoutUs: 60_000_000,
-      deadlineUs: 120_000_000,
-      retryDelayUs: 1_000,
+      ...patient,
       send: (_to, { requestId }) => void sent.push(requestId),
     });
     void client.submit({ type: 'get', key: 'k', mode: 'stale', notBefore: 1_000_000 });
@@ -131,11 +126,7 @@ describe('A closed AsyncClient', () => {
   it('ends sent writes as unknown and all other requests as failed, and accepts no new ones', async () => {
     const sent: string[] = [];
     const client = new AsyncClient({
-      client: 'c',
-      nodes: ['n1'],
-      attemptTimeoutUs: 60_000_000,
-      deadlineUs: 120_000_000,
-      retryDelayUs: 1_000,
+      ...patient,
       maxInFlight: 1,
       send: (_to, { requestId }) => void sent.push(requestId),
     });
