@@ -401,7 +401,7 @@ function countKept({ config, log, role, peers, nowUs }: RaftCore, snapshotIndex:
   const { keepEntries = 0, keepBytes = Infinity } = config;
   if (keepBytes === Infinity) return keepEntries;
   // A follower that is catching up would otherwise need the next snapshot as soon as it has this one.
-  // It is silent while it installs a snapshot, which takes seconds for a large one.
+  // A follower is silent while it installs a snapshot, which takes seconds for a large one.
   const isInstalling = ({ sending }: Peer): boolean =>
     sending !== undefined && sending.heldBytes > 0 && sending.snapshot.index >= log.base.index;
   const answering = peers.filter(

@@ -136,14 +136,14 @@ export class AsyncClient {
     (this.#pending.get(reply.requestId)?.clerk ?? this.#clerks.log).handleReply(from, reply);
   }
 
-  /** Ends the waiting of all callers, with that sentence. The clerks go on, so each write may still happen. */
+  /** Answers all waiting callers with `reason`. The clerks keep retrying, so each write may still happen. */
   abandon(reason: string): void {
     for (const request of this.#pending.values()) {
       this.#answer(request, { type: request.isRead ? 'failed' : 'unknown', reason });
     }
   }
 
-  /** New requests fail with that sentence. */
+  /** New requests fail with `reason`. */
   refuseRequests(reason: string): void {
     this.#refusal ??= reason;
   }

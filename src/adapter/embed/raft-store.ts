@@ -148,6 +148,7 @@ const PEER_POLL_MS = 20;
  * values up to 65,536. Operations that run at the same time can be applied in any order, so await a write before the next one to the same key.
  *
  * Up to 1,024 writes and 500 linearizable reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
+ * Reads through the log count as writes here.
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  */
 export class RaftStore {
@@ -299,7 +300,7 @@ export class RaftStore {
     const address = this.#config.nodes.get(this.id)?.addresses.map(formatHostPort);
     const body = JSON.stringify({ node: this.id, role, address });
     const answer = await this.#askPeers({ method: 'POST', path: '/members', body }, 'nothing-changes');
-    // The own configuration lacks this node until it has caught up.
+    // This node's copy of the configuration lacks the node until it has caught up, so it asks a peer.
     if (answer('reason') !== undefined) await this.#requireMembership(role);
     // A node that was removed refuses operations until the leader has contacted it.
     const deadlineMs = performance.now() + this.#config.run.client.deadlineMs;

@@ -69,7 +69,7 @@ export class ConnectionLimiter {
   readonly #limit: number;
   /** The TCP sockets of the connections that have never had a place, the oldest first. */
   readonly #strangers = new TransientMap<Socket, true>();
-  /** Those of clients without a place, the longest idle first. */
+  /** The TCP sockets of clients without a place, the longest idle first. */
   readonly #idle = new TransientMap<Socket, true>();
   /** Requests in progress on each connection with a place. A WebSocket is a request without an end. */
   readonly #busy = new TransientMap<Socket, number>();

@@ -12,7 +12,7 @@ import { Problem } from './problem.ts';
 const TURN_MS = 5;
 /** The most turns that a queue skips in succession. With many more, new connections could displace one before its turn. */
 export const MAX_SKIPPED_TURNS = 16;
-/** It skips them for at most this long, because skipping gains nothing if other work makes the turns slow. */
+/** A queue skips turns for at most this long, because skipping gains nothing if other work makes the turns slow. */
 const MAX_SKIPPED_MS = 10;
 
 /**

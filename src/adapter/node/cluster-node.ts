@@ -588,7 +588,7 @@ export class ClusterNode {
     if (event.type === 'snapshot-installed') this.#warnOfRepeatedSnapshots();
     if (event.type === 'configuration-changed') this.#admission.review();
     if (event.type === 'removed' || (event.type === 'became-follower' && event.rule === 'removed-leader')) {
-      // A leader that was demoted is still a member.
+      // A demoted leader is still a member, so it gets no warning.
       if (this.removal !== undefined) this.#logger.warn({}, this.removal);
     }
     if (event.type === 'became-leader') {
