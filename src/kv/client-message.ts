@@ -7,16 +7,7 @@ import {
   type Operation,
   type OperationResult,
 } from './command.ts';
-import {
-  checkOperation,
-  fits,
-  isCount,
-  isRecord,
-  isWellFormedText,
-  MAX_CLIENT_BYTES,
-  parseCommand,
-  parseOpenSession,
-} from './limits.ts';
+import { checkOperation, fits, isCount, isRecord, MAX_CLIENT_BYTES, parseCommand, parseOpenSession } from './limits.ts';
 
 /** The maximum length of a request id in UTF-16 code units. */
 export const MAX_REQUEST_ID_LENGTH = 200;
@@ -123,13 +114,13 @@ const operationFields: Readonly<Record<Operation['type'], readonly string[]>> = 
 
 function isLogCommand(value: unknown): boolean {
   const opening = parseOpenSession(value);
-  if (opening !== undefined) return hasOnly(opening, ['type', 'client', 'atUs']) && isWellFormedText(opening.client);
+  if (opening !== undefined) return hasOnly(opening, ['type', 'client', 'atUs']) && opening.client.isWellFormed();
   const command = parseCommand(value);
   return (
     command !== undefined &&
     hasOnly(command, ['client', 'session', 'sequence', 'firstUnanswered', 'operation', 'atUs']) &&
     hasOnly(command.operation, operationFields[command.operation.type]) &&
-    isWellFormedText(command.client) &&
+    command.client.isWellFormed() &&
     checkOperation(command.operation) === undefined
   );
 }

@@ -78,17 +78,12 @@ export function checkOperation(operation: Operation): string | undefined {
   );
 }
 
-/** A lone surrogate has no UTF-8 form. Disks and sockets would change it silently, and the replicas would differ. */
-export function isWellFormedText(text: string): boolean {
-  // With the `u` flag a surrogate pair is one character, so this matches only lone ones.
-  return !/\p{Surrogate}/u.test(text);
-}
-
 function checkText(text: string, name: string, kind: string, maxBytes: number): string | undefined {
   if (!fits(text, maxBytes)) {
     return `The ${name} is ${utf8Length(text)} bytes long; a ${kind} may have at most ${maxBytes} bytes.`;
   }
-  return isWellFormedText(text)
+  // A lone surrogate has no UTF-8 form. Disks and sockets would change it silently, and the replicas would differ.
+  return text.isWellFormed()
     ? undefined
     : `The ${name} holds half a character (a lone surrogate), which cannot be stored.`;
 }
