@@ -123,10 +123,10 @@ async function runCluster(flags: ClusterFlags, terminal: Terminal): Promise<numb
 /** How long {@link LocalCluster.reportLeader} waits for the first leader. */
 const LEADER_TIMEOUT_MS = 30_000;
 /**
- * Nodes on one machine share its memory and its processors. So the young generation has a quarter of its default size in megabytes, because the
+ * Nodes on one machine share its memory and its processors. So the young generation has half of its default size in megabytes, because the
  * objects of most requests are short-lived anyway. Each node collects its garbage in one thread, which takes less processor time than several.
  */
-const RUNTIME_OPTIONS = ['--max-semi-space-size=4', '--single-threaded-gc'];
+const RUNTIME_OPTIONS = ['--max-semi-space-size=8', '--single-threaded-gc'];
 
 /** Runs the node processes and reports what happens to them. */
 class LocalCluster {
