@@ -540,14 +540,27 @@ describe('RaftStore', () => {
   });
 });
 
-it('a store does not keep the text of which a value is a part', async () => {
+it('a store with too many waiting writes lets the event loop turn before it refuses another one', async () => {
+  const port = await reservePorts(2);
+  const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+  const store = await RaftStore.start({ id: 'n1', nodes, folder: join(folder, 'full'), client: { deadlineMs: 100 } });
+  const waiting = Promise.allSettled(Array.from({ length: 12_000 }, () => store.set('x', '1')));
+  const onTurn = vi.fn<() => void>();
+  setTimeout(onTurn);
+  await expect(store.set('x', '2')).rejects.toMatchObject({ code: 'WHITEWATER_UNAVAILABLE' });
+  expect(onTurn).toHaveBeenCalled();
+  await waiting;
+  await store.close();
+});
+
+it.each([' ', '€'])('a store does not keep the text of "%s" of which a value is a part', async (filler) => {
   setFlagsFromString('--expose-gc');
   const collectGarbage = runInNewContext('gc') as () => void;
   const nodes = { n1: `127.0.0.1:${await reservePorts(1)}` };
-  const store = await RaftStore.start({ id: 'n1', nodes, folder: join(folder, 'parts') });
+  const store = await RaftStore.start({ id: 'n1', nodes, folder: join(folder, `parts-${filler.codePointAt(0)}`) });
   collectGarbage();
   const before = process.memoryUsage().heapUsed;
-  for (let at = 0; at < 100; at++) await store.set(`key${at}`, `${at}`.padEnd(500_000).slice(0, 40));
+  for (let at = 0; at < 100; at++) await store.set(`key${at}`, `${at}`.padEnd(500_000, filler).slice(0, 40));
   collectGarbage();
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(25_000_000);
   await store.close();

@@ -363,16 +363,14 @@ export class RaftStore {
     const invalid = checkArguments(operation) ?? checkOperation(operation);
     if (invalid !== undefined) throw invalidArgument(invalid);
     const { removal } = this.#server.node;
-    if (removal !== undefined) {
-      // Otherwise a caller that retries without a pause would block the event loop, and the node could never join again.
-      await delay(0);
-      throw new RaftStoreError('WHITEWATER_UNAVAILABLE', removal);
-    }
-    const outcome = await this.#client.submit(copyOperation(operation));
+    const outcome: RequestOutcome =
+      removal === undefined ? await this.#client.submit(copyOperation(operation)) : { type: 'failed', reason: removal };
     if (outcome.type === 'failed') {
+      // A refusal can come at once. A caller that retries without a pause would then block the event loop, and so the node.
+      await delay(0);
       throw new RaftStoreError(
         outcome.isFull === true ? 'WHITEWATER_NO_SPACE' : 'WHITEWATER_UNAVAILABLE',
-        explainFailure(this.#server.node.status(), outcome.reason),
+        removal ?? explainFailure(this.#server.node.status(), outcome.reason),
       );
     }
     if (outcome.type === 'unknown') {

@@ -57,5 +57,7 @@ const MIN_SLICED_LENGTH = 13;
  * character if the whole string does.
  */
 export function copyText(text: string): string {
-  return text.length < MIN_SLICED_LENGTH ? text : Buffer.from(text).toString();
+  if (text.length < MIN_SLICED_LENGTH) return text;
+  // Other text counts as two bytes a character anyway, and UTF-8 is slow to decode.
+  return Buffer.byteLength(text) === text.length ? Buffer.from(text).toString() : structuredClone(text);
 }
