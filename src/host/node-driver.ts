@@ -60,6 +60,8 @@ export interface DriverOptions {
   readonly quotaBytes?: number | undefined;
   /** As a leader, the node is busy for another `append` operation while this many wait to be applied. Left out: no limit. */
   readonly maxPendingAppends?: number | undefined;
+  /** Reads of long values wait for {@link NodeDriver.answerLongReads}. Default: false. */
+  readonly defersLongReads?: boolean;
   /** Commands carry the time, by which the store forgets unused clients. Default: only if sessions expire. */
   readonly writesTime?: boolean;
   /** When the node takes snapshots automatically. Left out: never. */
@@ -136,13 +138,13 @@ export class NodeDriver {
         return this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true, ...timed } : timed;
       },
       refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options),
-      hasLongValue: (key) => options.maxPendingAppends !== undefined && this.#hasLongValue(key),
       windows: this.#windows,
       emit: ports.emit,
       send: ports.send,
     });
     this.#reads = new ReadTracker({
       store: () => this.#machine,
+      defersLongValues: options.defersLongReads,
       mayAnswer: rules.isReadApplied,
       emit: ports.emit,
       reply: (atUs, client, requestId, outcome) =>
@@ -190,6 +192,15 @@ export class NodeDriver {
   /** How many commands of clients wait to be applied. */
   get pendingCount(): number {
     return this.#proposals.size;
+  }
+
+  get hasLongReads(): boolean {
+    return this.#reads.hasDeferred;
+  }
+
+  /** Answers some of the reads that `defersLongReads` has kept. */
+  answerLongReads(nowUs: number): void {
+    this.#reads.answerDeferred(nowUs);
   }
 
   /** Handles all inputs in one turn, which joins their entries into few appends and one disk write. */
@@ -298,8 +309,6 @@ export class NodeDriver {
     if (this.isSnapshotBehind) return { type: 'busy' };
     const isAppend = command.operation.type === 'append';
     if (isAppend && this.#proposals.appendCount >= maxPendingAppends) return { type: 'busy' };
-    const isLongAppend = isAppend && this.#hasLongValue(command.operation.key);
-    if (isLongAppend && this.#proposals.longAppendCount >= MAX_LONG_APPENDS) return { type: 'busy' };
     if (this.#machine.size >= MAX_KEYS && this.#addsKey(command)) return { type: 'full', maxKeys: MAX_KEYS };
     const isOver = this.#machine.bytes >= quotaBytes;
     const isDiskFull = this.#ports.isDiskFull?.() === true;
@@ -318,10 +327,6 @@ export class NodeDriver {
     const sequence = this.#core.lastIndex + 1;
     this.#clockCommand = { ...command, ...clockRead, sequence, firstUnanswered: sequence };
     return { type: 'busy' };
-  }
-
-  #hasLongValue(key: string): boolean {
-    return (this.#machine.get(key)?.length ?? 0) > MAX_SHORT_CHARACTERS;
   }
 
   #addsKey(command: KvCommand): boolean {
@@ -447,10 +452,6 @@ function withTime(command: LogCommand, atUs: number): LogCommand {
 
 /** A leader refuses further keys. A Map of V8 can overflow with twice as many, and each snapshot lists all of them in one step. */
 export const MAX_KEYS = 4_000_000;
-
-/** With `maxPendingAppends`: the most waiting appends to longer values. All nodes apply them in one step, and each can take 0.4 ms. */
-export const MAX_LONG_APPENDS = 32;
-const MAX_SHORT_CHARACTERS = 8_192;
 
 /** Beyond the quota, client sessions may use this share of it before the leader refuses commands that enlarge them. */
 const MAX_SESSION_SHARE = 0.25;

@@ -128,6 +128,7 @@ export class NodeEventLoop {
         store: storeOptionsOf(config),
         quotaBytes: config.quotaBytes,
         maxPendingAppends: options.maxPendingAppends,
+        defersLongReads: true,
         writesTime: true,
         snapshot: config.snapshot,
         forwarding: true,
@@ -219,7 +220,7 @@ export class NodeEventLoop {
   #finishTurn(): void {
     this.#options.onIdle();
     this.#scheduleWake();
-    if (this.#hasEntriesToApply) this.#schedule();
+    if (this.#hasEntriesToApply || this.driver.hasLongReads) this.#schedule();
   }
 
   get #hasEntriesToApply(): boolean {
@@ -258,7 +259,7 @@ export class NodeEventLoop {
       driver.written(nowUs);
     }
     if (driver.snapshotDueUs <= nowUs) driver.continueSnapshot(nowUs);
-    this.#hasFailed();
+    if (!this.#hasFailed()) driver.answerLongReads(nowUs);
   }
 
   #hasFailed(): boolean {

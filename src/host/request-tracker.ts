@@ -5,7 +5,7 @@ import { assertUnreachable, type Entry, type NodeId } from '../raft/types.ts';
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import type { ActorId, HostEvent, LinkMessage } from '../timeline/event.ts';
 import { forwardRequest } from './link-message.ts';
-import type { RequestWindows } from './request-windows.ts';
+import { MAX_SHORT_CHARACTERS, type RequestWindows } from './request-windows.ts';
 import type { KvStateMachine } from '../kv/state-machine.ts';
 
 type Accepted = Extract<Effect, { readonly type: 'proposal-accepted' }>;
@@ -19,8 +19,6 @@ export interface ProposalTrackerPorts {
   readonly commandOf: (nowUs: number, request: ClientRequest) => ClientRequest['command'];
   /** Returns the answer to a command for which this leader has no space. Takes it as it goes into the log. */
   readonly refuseWithoutSpace: (command: LogCommand) => FullOutcome | undefined;
-  /** Returns true if the key has a value that takes long to copy. */
-  readonly hasLongValue: (key: string) => boolean;
   /** Limits the unanswered requests of this node's clients. Left out: there is no limit. */
   readonly windows?: RequestWindows | undefined;
   readonly emit: (nowUs: number, event: HostEvent) => void;
@@ -38,7 +36,6 @@ export class ProposalTracker {
   /** The proposals of this turn, by the id that the core knows. */
   readonly #proposing = new TransientMap<number, { readonly request: ClientRequest; readonly requester: Requester }>();
   #proposingAppends = 0;
-  #proposingLongAppends = 0;
   #count = 0;
 
   /** `forwarding`: forwards a refused request to the leader, if it is known (thesis 6.2). */
@@ -57,17 +54,11 @@ export class ProposalTracker {
     return this.#pending.appendCount + this.#proposingAppends;
   }
 
-  /** How many of them append to a long value. */
-  get longAppendCount(): number {
-    return this.#pending.longAppendCount + this.#proposingLongAppends;
-  }
-
   /** Accepts a command. Returns the input for the core; undefined if the command waits here already. */
   take(nowUs: number, from: ActorId, request: ClientRequest): Input | undefined {
     const { requestId, forwardedFor, command } = request;
     const isAppend = 'operation' in command && command.operation.type === 'append';
-    const isLongAppend = isAppend && this.#ports.hasLongValue(command.operation.key);
-    const requester = { requestId, from, forwardedFor, commandKey: commandKeyOf(request), isAppend, isLongAppend };
+    const requester = { requestId, from, forwardedFor, commandKey: commandKeyOf(request), isAppend };
     if (this.#pending.isRepeat(requester)) return undefined;
     const proposed = this.#ports.commandOf(nowUs, request);
     const full = this.#ports.refuseWithoutSpace(proposed);
@@ -81,7 +72,6 @@ export class ProposalTracker {
     }
     this.#count += 1;
     if (isAppend) this.#proposingAppends += 1;
-    if (isLongAppend) this.#proposingLongAppends += 1;
     this.#proposing.set(this.#count, { request, requester });
     return { type: 'propose', proposalId: this.#count, command: proposed };
   }
@@ -117,7 +107,6 @@ export class ProposalTracker {
   turnEnds(): void {
     this.#proposing.clear();
     this.#proposingAppends = 0;
-    this.#proposingLongAppends = 0;
   }
 
   /** Answers the request whose entry was applied or replaced. */
@@ -163,7 +152,6 @@ export interface Requester {
   /** The same for all retries of the command. */
   readonly commandKey: string;
   readonly isAppend: boolean;
-  readonly isLongAppend?: boolean | undefined;
 }
 
 /** A proposal in the leader's log whose client waits. */
@@ -177,7 +165,6 @@ export class PendingProposals {
   /** Indexes by the key of the command: two clients may use the same request id. */
   readonly #indexes = new TransientMap<string, number>();
   #appendCount = 0;
-  #longAppendCount = 0;
 
   get size(): number {
     return this.#byIndex.size;
@@ -187,15 +174,10 @@ export class PendingProposals {
     return this.#appendCount;
   }
 
-  get longAppendCount(): number {
-    return this.#longAppendCount;
-  }
-
   add(index: number, proposal: PendingProposal): void {
     this.#byIndex.set(index, proposal);
     this.#indexes.set(proposal.commandKey, index);
     if (proposal.isAppend) this.#appendCount += 1;
-    if (proposal.isLongAppend === true) this.#longAppendCount += 1;
   }
 
   /**
@@ -206,8 +188,7 @@ export class PendingProposals {
     const index = this.#indexes.get(requester.commandKey);
     const pending = index === undefined ? undefined : this.#byIndex.get(index);
     if (index === undefined || pending === undefined) return false;
-    const { term, isAppend, isLongAppend } = pending;
-    this.#byIndex.set(index, { ...requester, term, isAppend, isLongAppend });
+    this.#byIndex.set(index, { ...requester, term: pending.term, isAppend: pending.isAppend });
     return true;
   }
 
@@ -217,7 +198,6 @@ export class PendingProposals {
     this.#byIndex.delete(index);
     this.#indexes.delete(pending.commandKey);
     if (pending.isAppend) this.#appendCount -= 1;
-    if (pending.isLongAppend === true) this.#longAppendCount -= 1;
     return pending;
   }
 
@@ -226,7 +206,6 @@ export class PendingProposals {
     this.#byIndex.clear();
     this.#indexes.clear();
     this.#appendCount = 0;
-    this.#longAppendCount = 0;
     return all;
   }
 }
@@ -240,6 +219,10 @@ export function commandKeyOf({ requestId, command }: Pick<ClientRequest, 'reques
 /** The most reads that wait on one node. The next one is answered with `busy`. */
 export const MAX_WAITING_READS = 1_000;
 
+/** With `defersLongValues`: the most reads of long values that wait for their turn, and the characters that one turn answers. */
+export const MAX_DEFERRED_READS = 10_000;
+export const READ_CHARACTERS_PER_TURN = 1_048_576;
+
 interface PendingRead {
   readonly client: ActorId;
   readonly read: ClientRead;
@@ -247,6 +230,8 @@ interface PendingRead {
 
 interface ReadTrackerPorts {
   readonly store: () => KvStateMachine;
+  /** Reads of long values wait for {@link ReadTracker.answerDeferred}, because writing many of them to clients would delay heartbeats. */
+  readonly defersLongValues?: boolean | undefined;
   /** Returns true if a store that has applied `lastApplied` may answer a read at `readIndex` (thesis 6.4). */
   readonly mayAnswer: (readIndex: number, lastApplied: number) => boolean;
   readonly emit: (nowUs: number, event: HostEvent) => void;
@@ -263,17 +248,24 @@ export class ReadTracker {
   readonly #unconfirmed = new TransientMap<number, PendingRead>();
   /** Reads that wait for the store. */
   #ready: { readonly asked: PendingRead; readonly index: number; readonly via: ReadVia }[] = [];
+  /** Reads of long values that the store may answer, by request id. They hold no value, because it may be replaced meanwhile. */
+  readonly #deferred = new TransientMap<string, { readonly asked: PendingRead; readonly via: ReadVia }>();
   #count = 0;
 
   constructor(ports: ReadTrackerPorts) {
     this.#ports = ports;
   }
 
+  get hasDeferred(): boolean {
+    return this.#deferred.size > 0;
+  }
+
   /** Accepts a read. Returns the input for the core; undefined if the read is answered or waits already. */
   take(nowUs: number, client: ActorId, read: ClientRead): Input | undefined {
     const { requestId, mode } = read;
+    if (this.#deferred.has(requestId)) return undefined;
     if (mode === 'stale') {
-      this.#answer(nowUs, { client, read }, 'stale');
+      this.#answerOrDefer(nowUs, { client, read }, 'stale');
       return undefined;
     }
     // A retry of a read that waits here: one answer serves both.
@@ -311,7 +303,30 @@ export class ReadTracker {
     const due = this.#ready.filter(({ index }) => this.#ports.mayAnswer(index, lastApplied));
     if (due.length === 0) return;
     this.#ready = this.#ready.filter(({ index }) => !this.#ports.mayAnswer(index, lastApplied));
-    for (const { asked, via } of due) this.#answer(nowUs, asked, via);
+    for (const { asked, via } of due) this.#answerOrDefer(nowUs, asked, via);
+  }
+
+  /** Answers the oldest reads of long values. A later state of the store is still linearizable, because the clients still wait. */
+  answerDeferred(nowUs: number): void {
+    let characters = 0;
+    for (const [requestId, { asked, via }] of this.#deferred) {
+      if (characters >= READ_CHARACTERS_PER_TURN) return;
+      characters += this.#lengthOf(asked);
+      this.#deferred.delete(requestId);
+      this.#answer(nowUs, asked, via);
+    }
+  }
+
+  #lengthOf({ read }: PendingRead): number {
+    return this.#ports.store().get(read.key)?.length ?? 0;
+  }
+
+  #answerOrDefer(nowUs: number, asked: PendingRead, via: ReadVia): void {
+    const { requestId } = asked.read;
+    const isLong = this.#ports.defersLongValues === true && this.#lengthOf(asked) > MAX_SHORT_CHARACTERS;
+    if (!isLong) this.#answer(nowUs, asked, via);
+    else if (this.#deferred.size < MAX_DEFERRED_READS) this.#deferred.set(requestId, { asked, via });
+    else this.#ports.reply(nowUs, asked.client, requestId, { type: 'busy' });
   }
 
   #answer(nowUs: number, { client, read }: PendingRead, via: ReadVia): void {

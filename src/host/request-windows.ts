@@ -9,8 +9,10 @@ import type { RaftNode } from '../raft/raft-node.ts';
 
 /** A forwarded request counts as lost after this time, which leaves its client time for a retry. */
 const LOST_AFTER_US = 2_500_000;
-/** Requests up to this many characters have their own window, so that neither kind starves the other. */
-const MAX_SMALL_CHARACTERS = 4_096;
+/** Longer values take much time to copy, to encode and to send. */
+export const MAX_SHORT_CHARACTERS = 4_096;
+/** All nodes apply waiting commands in one step, and this node then encodes their results. So long results have a fixed limit too. */
+export const MAX_RESULT_BYTES = 2_097_152;
 /**
  * While at most this many bytes are unanswered, a retry is forwarded again, because the first attempt may be lost. With more, the answer is probably
  * just late, and copies would keep the link full.
@@ -27,47 +29,62 @@ interface WindowOwner {
 
 /**
  * Limits the requests of a node's clients that the leader has not answered. Forwarded ones share a link with the Raft messages of both
- * nodes, which would otherwise wait behind them, as would their own retries.
+ * nodes, which would otherwise wait behind them, as would their own retries. Short requests, long requests and requests with long results
+ * have a window each, so that no kind starves another.
  */
 export class RequestWindows {
   readonly #node: WindowOwner;
-  readonly #small: RequestWindow;
-  readonly #large: RequestWindow;
+  readonly #short: RequestWindow;
+  readonly #long: RequestWindow;
+  readonly #longResults: RequestWindow;
 
   constructor(node: WindowOwner, halfLifeUs: number) {
     this.#node = node;
-    this.#small = new RequestWindow(halfLifeUs);
-    this.#large = new RequestWindow(halfLifeUs);
+    this.#short = new RequestWindow(halfLifeUs, Infinity);
+    this.#long = new RequestWindow(halfLifeUs, Infinity);
+    this.#longResults = new RequestWindow(halfLifeUs, MAX_RESULT_BYTES);
   }
 
-  reserveForwarding(nowUs: number, { requestId, command }: ClientRequest): ForwardingDecision {
-    const { core, store } = this.#node;
-    // The result can have the current value of the key.
-    const value = 'operation' in command ? store.get(command.operation.key) : undefined;
-    const resultLength = value?.length ?? 0;
-    const measure = (): number => ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), resultLength);
-    const isLarge = Math.max(countValueCharacters(command), resultLength) > MAX_SMALL_CHARACTERS;
-    return (isLarge ? this.#large : this.#small).reserve(nowUs, core.term, requestId, measure);
-  }
-
-  release(nowUs: number, reply: ClientReply): void {
-    this.#small.release(nowUs, reply);
-    this.#large.release(nowUs, reply);
+  reserveForwarding(nowUs: number, request: ClientRequest): ForwardingDecision {
+    return this.#reserve(nowUs, request, this.#chooseWindow(request.command));
   }
 
   /**
-   * Returns false if the request has to wait. The leader's own clients get the same window for large values as those of a follower, because
+   * Returns false if the request has to wait. The leader's own clients get the same windows for long values as those of a follower, because
    * they would otherwise take all of its room.
    */
-  reserveOnLeader(nowUs: number, { requestId, command }: ClientRequest): boolean {
-    const { role, term } = this.#node.core;
-    if (role !== 'leader' || countValueCharacters(command) <= MAX_SMALL_CHARACTERS) return true;
-    return this.#large.reserve(nowUs, term, requestId, () => commandBytes(command)) !== 'busy';
+  reserveOnLeader(nowUs: number, request: ClientRequest): boolean {
+    if (this.#node.core.role !== 'leader') return true;
+    const window = this.#chooseWindow(request.command);
+    return window === this.#short || this.#reserve(nowUs, request, window) !== 'busy';
+  }
+
+  release(nowUs: number, reply: ClientReply): void {
+    this.#short.release(nowUs, reply);
+    this.#long.release(nowUs, reply);
+    this.#longResults.release(nowUs, reply);
   }
 
   clear(): void {
-    this.#small.clear();
-    this.#large.clear();
+    for (const window of [this.#short, this.#long, this.#longResults]) window.clear();
+  }
+
+  #chooseWindow(command: LogCommand): RequestWindow {
+    if (this.#countResultCharacters(command) > MAX_SHORT_CHARACTERS) return this.#longResults;
+    return countValueCharacters(command) > MAX_SHORT_CHARACTERS ? this.#long : this.#short;
+  }
+
+  #reserve(nowUs: number, { requestId, command }: ClientRequest, window: RequestWindow): ForwardingDecision {
+    const measure = (): number =>
+      ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), this.#countResultCharacters(command));
+    return window.reserve(nowUs, this.#node.core.term, requestId, measure);
+  }
+
+  /** The result of a read, an append or a compare-and-set can have the current value of the key. */
+  #countResultCharacters(command: LogCommand): number {
+    if (!('operation' in command)) return 0;
+    const { type, key } = command.operation;
+    return type === 'set' || type === 'delete' ? 0 : (this.#node.store.get(key)?.length ?? 0);
   }
 }
 
@@ -79,6 +96,7 @@ function countValueCharacters(command: LogCommand): number {
 
 class RequestWindow {
   readonly #halfLifeUs: number;
+  readonly #maxBytes: number;
   readonly #window = new AdaptiveWindow();
   /** By request id, the oldest first. */
   readonly #inFlight = new TransientMap<
@@ -88,8 +106,9 @@ class RequestWindow {
   #bytes = 0;
   #term = 0;
 
-  constructor(halfLifeUs: number) {
+  constructor(halfLifeUs: number, maxBytes: number) {
     this.#halfLifeUs = halfLifeUs;
+    this.#maxBytes = maxBytes;
   }
 
   /**
@@ -99,7 +118,7 @@ class RequestWindow {
   reserve(nowUs: number, term: number, requestId: string, measure: () => number): ForwardingDecision {
     if (term !== this.#term) this.clear();
     this.#term = term;
-    const maxBytes = this.#window.sizeBytes(nowUs, this.#halfLifeUs);
+    const maxBytes = Math.min(this.#maxBytes, this.#window.sizeBytes(nowUs, this.#halfLifeUs));
     if (this.#bytes >= maxBytes || this.#inFlight.has(requestId)) {
       this.#forgetSentBefore(nowUs - LOST_AFTER_US);
     }

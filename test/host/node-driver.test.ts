@@ -3,13 +3,14 @@ import {
   type DriverOptions,
   type DriverPorts,
   MAX_KEYS,
-  MAX_LONG_APPENDS,
   NodeDriver,
   raftConfigOf,
   type TakenSnapshot,
 } from '../../src/host/node-driver.ts';
 import { StorageError } from '../../src/host/ports.ts';
 import type { Persist } from '../../src/host/ports.ts';
+import { MAX_DEFERRED_READS, READ_CHARACTERS_PER_TURN } from '../../src/host/request-tracker.ts';
+import { MAX_RESULT_BYTES } from '../../src/host/request-windows.ts';
 import type { ClientRequest } from '../../src/kv/client-message.ts';
 import type { KvCommand, Operation } from '../../src/kv/command.ts';
 import { MAX_SESSIONS } from '../../src/kv/limits.ts';
@@ -302,21 +303,49 @@ it('a leader is busy for appends, but not for other writes, while the most appen
   expect(listBusy()).toEqual(['c1 3', 'c1 4']);
 });
 
-it('a leader accepts fewer waiting appends to long values than to short ones', () => {
-  const { driver } = createDriver({ maxPendingAppends: 1_000 });
-  elect(driver);
-  propose(driver, 1, [{ type: 'set', key: 'x', value: 'v'.repeat(10_000) }]);
-  const accepted = ['x', 'x', 'short'].map((key, round) => {
+it.each<Operation>([append, { type: 'get', key: 'x' }, { type: 'compare-and-set', key: 'x', expected: '', value: '' }])(
+  'a leader limits the waiting results of $type on a long value, however fast it commits them',
+  (operation) => {
+    const raft = { ...raftConfigOf('n1', { ...defaultRunConfig, nodes: 3 }), adaptiveWindows: true };
+    const { driver } = createDriver({ raft });
+    elect(driver);
+    propose(driver, 1, [{ type: 'set', key: 'x', value: 'v'.repeat(60_000) }]);
+    const accepted = ['x', 'x', 'x', 'x', 'x', 'x', 'short'].map((key, round) => {
+      commitAll(driver);
+      const before = driver.core.lastIndex;
+      propose(driver, 2 + 50 * round, Array<Operation>(50).fill({ ...operation, key }));
+      return driver.core.lastIndex - before;
+    });
+    expect(accepted.slice(-2)).toEqual([Math.ceil(MAX_RESULT_BYTES / 60_000), 50]);
+  },
+);
+
+it('reads of long values get the current value over several turns, once each, and short reads do not wait for them', () => {
+  const { driver, sent } = createDriver({ defersLongReads: true });
+  const setLong = (sequence: number, character: string): void => {
+    propose(driver, sequence, [{ type: 'set', key: 'x', value: character.repeat(READ_CHARACTERS_PER_TURN / 16) }]);
     commitAll(driver);
-    const before = driver.core.lastIndex;
-    propose(
-      driver,
-      2 + 50 * round,
-      Array.from({ length: 50 }, () => ({ ...append, key })),
-    );
-    return driver.core.lastIndex - before;
-  });
-  expect(accepted).toEqual([MAX_LONG_APPENDS, MAX_LONG_APPENDS, 50]);
+    sent.length = 0;
+  };
+  const read = (requestId: string, key: string): void => {
+    const message = { type: 'client-read', requestId, key, mode: 'stale', notBefore: 0 } as const;
+    driver.handle(5, [{ type: 'received', from: 'c1', message }]);
+  };
+  elect(driver);
+  setLong(1, 'a');
+  for (let count = 0; count <= MAX_DEFERRED_READS; count++) read(`${count}`, 'x');
+  read('0', 'x');
+  read('short', 'y');
+  expect(sent.map(({ message }) => message)).toMatchObject([
+    { requestId: `${MAX_DEFERRED_READS}`, outcome: { type: 'busy' } },
+    { requestId: 'short', outcome: { type: 'read' } },
+  ]);
+  setLong(2, 'b');
+  driver.answerLongReads(5);
+  const outcome = { result: { value: driver.store.get('x') } };
+  expect(sent.map(({ message }) => message)).toMatchObject(
+    Array.from({ length: 16 }, (_, at) => ({ requestId: `${at}`, outcome })),
+  );
 });
 
 it('short appends to a long value lead to a snapshot as soon as writes of the whole value do', () => {
@@ -552,7 +581,7 @@ it('a leader with adaptive windows leaves room for forwarded and small requests 
     { type: 'received', from: 'n2', message: { type: 'append-entries-reply', term: 1, success: true, ...place } },
   ]);
   expect(countAccepted('c1', manyFrom(33))).toBe(10);
-  const swap = { type: 'compare-and-set', key: 'x', expected: operation.value, value: '' } as const;
+  const swap = { type: 'compare-and-set', key: 'y', expected: operation.value, value: '' } as const;
   const command = { client: 'c1', sequence: 70, firstUnanswered: 1, operation: swap };
   expect(countAccepted('c1', [{ ...write(70), command }])).toBe(0);
 });

@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { type EventLoopOptions, MAX_APPLIED_PER_TURN, NodeEventLoop } from '../../src/host/node-event-loop.ts';
+import { READ_CHARACTERS_PER_TURN } from '../../src/host/request-tracker.ts';
 import { MAX_REPORT_KEYS } from '../../src/host/state-report.ts';
 import { SnapshotWriter } from '../../src/kv/store-snapshot.ts';
 import { MAX_SNAPSHOT_BYTES } from '../../src/raft/config.ts';
@@ -81,6 +82,25 @@ it('a real node applies a long log in several turns, without further input', asy
     message: { type: 'append-entries', term: 1, ...place, entries: [], leaderCommit: count },
   });
   await expect.poll(() => [...applied]).toEqual([MAX_APPLIED_PER_TURN, 2 * MAX_APPLIED_PER_TURN, count]);
+});
+
+it('a real node answers many reads of a long value in several turns, without further input', async () => {
+  const operation = { type: 'set', key: 'x', value: 'v'.repeat(READ_CHARACTERS_PER_TURN / 16) } as const;
+  const command = { client: 'c1', sequence: 1, firstUnanswered: 1, operation };
+  let replies = 0;
+  const counts = new Set<number>();
+  const loop = createLoop({
+    recovered: { term: 1, votedFor: undefined, entries: [{ type: 'command', index: 1, term: 1, command }], atUs: 0 },
+    send: ({ to }) => void (replies += Number(to === 'c1')),
+    onIdle: () => counts.add(replies),
+  });
+  const heartbeat = { type: 'append-entries', term: 1, prevLogIndex: 1, prevLogTerm: 1, entries: [] } as const;
+  await loop.command({ type: 'received', from: 'n2', message: { ...heartbeat, leaderCommit: 1 } });
+  for (let count = 0; count < 40; count++) {
+    const message = { type: 'client-read', requestId: `${count}`, key: 'x', mode: 'stale', notBefore: 0 } as const;
+    loop.push({ type: 'received', from: 'c1', message });
+  }
+  await expect.poll(() => [...counts]).toEqual([0, 16, 32, 40]);
 });
 
 it.each([

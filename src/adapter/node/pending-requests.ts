@@ -6,17 +6,12 @@ import type { SnapshotRefusal, TransferRefusal } from '../../raft/event.ts';
 import { assertUnreachable, type NodeId } from '../../raft/types.ts';
 import { describe } from '../../timeline/describe.ts';
 import type { EventBody } from '../../timeline/event.ts';
-import { countResultCharacters } from './text-size.ts';
 
 /** The names of the nodes' own clients start with this. Clients over HTTP cannot use it, because their names have no spaces. */
 export const OWN_CLIENT_PREFIX = 'node ';
 
 /** The most local requests that wait for a reply. One more evicts the oldest of the requester with the most. */
 export const MAX_PENDING_CLIENT_REQUESTS = 10_000;
-
-/** Reads of longer values take turns, because writing many of them to their clients would delay heartbeats. */
-const MAX_SHORT_CHARACTERS = 4_096;
-export const LONG_READS_PER_TURN = 16;
 
 /** `answeredBy` is the node that sent the reply, if it is another one. */
 export type ReplyListener = (outcome: ClientReply['outcome'], answeredBy: NodeId | undefined) => void;
@@ -33,7 +28,6 @@ export class PendingClientRequests {
   /** The number of requests of each requester. */
   readonly #counts = new TransientMap<string, number>();
   #replies: (() => void)[] = [];
-  readonly #longReads: (() => void)[] = [];
 
   get size(): number {
     return this.#pending.size;
@@ -50,17 +44,12 @@ export class PendingClientRequests {
     };
   }
 
-  /** Keeps the reply until {@link deliver}. A read of a long value gets its reply in a later turn of the event loop instead. */
+  /** Keeps the reply until {@link deliver}. */
   resolve({ requestId, outcome, answeredBy }: ClientReply): void {
     const request = this.#pending.get(requestId);
     if (request === undefined) return;
     this.#delete(requestId);
-    const deliver = (): void => request.onReply(outcome, answeredBy);
-    // A read shares its value with the store. The results of commands can be copies, and thousands of them would fill the heap.
-    const isLong = outcome.type === 'read' && countResultCharacters(outcome.result) > MAX_SHORT_CHARACTERS;
-    const canWait = isLong && this.#longReads.length < MAX_PENDING_CLIENT_REQUESTS;
-    if (!canWait) this.#replies.push(deliver);
-    else if (this.#longReads.push(deliver) === 1) setImmediate(() => this.#deliverLongReads());
+    this.#replies.push(() => request.onReply(outcome, answeredBy));
   }
 
   /** Tells all clients to retry, because their requests or the replies may be lost. A leader may have accepted the commands. */
@@ -76,12 +65,6 @@ export class PendingClientRequests {
     const replies = this.#replies;
     if (replies.length === 0) return;
     this.#replies = [];
-    for (const reply of replies) reply();
-  }
-
-  #deliverLongReads(): void {
-    const replies = this.#longReads.splice(0, LONG_READS_PER_TURN);
-    if (this.#longReads.length > 0) setImmediate(() => this.#deliverLongReads());
     for (const reply of replies) reply();
   }
 

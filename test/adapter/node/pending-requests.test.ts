@@ -1,7 +1,6 @@
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import {
   clusterRequestId,
-  LONG_READS_PER_TURN,
   MAX_PENDING_CLIENT_REQUESTS,
   PendingClientRequests,
   SnapshotWaiters,
@@ -103,30 +102,4 @@ describe('SnapshotWaiters', () => {
     waiters.abandon(new Error('The disk is full.'));
     await expect(result).rejects.toThrow('The disk is full.');
   });
-});
-
-it('Reads of long values get their replies over several turns, and other replies do not wait for them', async () => {
-  const requests = new PendingClientRequests();
-  const onReply = vi.fn<() => void>();
-  const values = [...Array.from({ length: LONG_READS_PER_TURN + 1 }, () => 'v'.repeat(60_000)), 'short'];
-  for (const [at, value] of values.entries()) {
-    requests.add(`${at}`, onReply);
-    const outcome = { type: 'read', index: 1, result: { type: 'ok', value }, via: 'follower' } as const;
-    requests.resolve({ type: 'client-reply', requestId: `${at}`, outcome });
-  }
-  requests.deliver();
-  for (const expected of [1, LONG_READS_PER_TURN + 1, values.length]) {
-    expect(onReply).toHaveBeenCalledTimes(expected);
-    await new Promise(setImmediate);
-  }
-});
-
-it('Long results of commands do not wait for later turns, because each one may be a copy', () => {
-  const requests = new PendingClientRequests();
-  const onReply = vi.fn<() => void>();
-  requests.add('1', onReply);
-  const outcome = { type: 'applied', index: 1, result: { type: 'mismatch', actual: 'v'.repeat(60_000) } } as const;
-  requests.resolve({ type: 'client-reply', requestId: '1', outcome });
-  requests.deliver();
-  expect(onReply).toHaveBeenCalledOnce();
 });
