@@ -9,7 +9,7 @@ import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { ServedNode } from '../http/served-node.ts';
 import { MAX_WAITING_CHARACTERS } from '../node/memory-limits.ts';
 import { OWN_CLIENT_PREFIX } from '../node/pending-requests.ts';
-import { countMessageCharacters, countOperationCharacters } from '../node/text-size.ts';
+import { countOperationCharacters } from '../node/text-size.ts';
 
 type RequestKind = 'log' | 'read' | 'stale';
 
@@ -40,13 +40,7 @@ const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
 interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send'> {
   /** Must pass replies, if any come, to {@link AsyncClient.handleReply}. */
   readonly send: (to: NodeId, message: ClientRequest | ClientRead) => void;
-  /** Can delay the refusal of a request with that many characters. Default: no delay. */
-  readonly schedule?: Schedule;
 }
-
-type Schedule = (work: () => void, characters: number) => void;
-
-const runAtOnce: Schedule = (work) => work();
 
 /** A clerk in real time whose requests are promises. */
 export class AsyncClient {
@@ -54,7 +48,6 @@ export class AsyncClient {
   /** Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. */
   readonly #clerks: Readonly<Record<RequestKind, RealTimeClerk>>;
   readonly #readMode: ClientReadMode;
-  readonly #schedule: Schedule;
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
   #pendingCharacters = 0;
@@ -65,7 +58,6 @@ export class AsyncClient {
   constructor(options: AsyncClientOptions) {
     this.#name = options.client;
     this.#readMode = options.readMode ?? 'log';
-    this.#schedule = options.schedule ?? runAtOnce;
     const clerkOptions: RealTimeClerkOptions = {
       ...options,
       nowUs: () => performance.now() * 1_000,
@@ -110,7 +102,7 @@ export class AsyncClient {
       if (refusal !== undefined) {
         // The request that this one repeats may still be applied.
         const type = pending === undefined ? 'failed' : 'unknown';
-        this.#schedule(() => resolve({ type, reason: refusal }), characters);
+        resolve({ type, reason: refusal });
         return;
       }
       this.#callerCount += 1;
@@ -178,11 +170,11 @@ export class AsyncClient {
   }
 }
 
-/** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. `schedule` can delay that, and refusals. */
+/** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. */
 export function localClient(
   node: Pick<ServedNode, 'id' | 'request' | 'core' | 'removal' | 'subscribe'>,
   { run, limits }: ClusterConfig,
-  schedule = runAtOnce,
+  maxQueued = limits.waiting,
 ): AsyncClient {
   // The listener stays if the reply is lost, so it must not share a closure with the message and its value.
   const createReplyListener =
@@ -200,14 +192,9 @@ export function localClient(
     forwarding: true,
     readMode: run.reads ?? 'follower',
     maxInFlight: limits.waiting,
-    maxQueued: limits.waiting,
-    schedule,
+    maxQueued,
     send: (to, message) => {
-      const onReply = createReplyListener(to, message.requestId);
-      schedule(
-        () => node.request(asAnswerableBy(message, node.core.leader === node.id), onReply),
-        countMessageCharacters(message),
-      );
+      node.request(asAnswerableBy(message, node.core.leader === node.id), createReplyListener(to, message.requestId));
     },
   });
   node.subscribe(() => {

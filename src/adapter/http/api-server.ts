@@ -39,7 +39,7 @@ import {
   tooManyConnections,
 } from './problem.ts';
 import type { ServedNode } from './served-node.ts';
-import { AcceptPriority, tcpSocketOf } from './throttle.ts';
+import { RequestScheduler, tcpSocketOf } from './throttle.ts';
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 
 /**
@@ -101,20 +101,21 @@ export class ApiServer {
     const { node, config } = options;
     const addresses = config.nodes.get(node.id)?.listenAddresses;
     if (addresses === undefined) throw new RangeError(`The configuration has no address for ${node.id}.`);
-    const priority = new AcceptPriority();
-    const client = localClient(node, config, (work, characters) => priority.run(work, characters));
+    const scheduler = new RequestScheduler();
+    // Each open connection has one request at a time. Further ones are left from clients that have gone, and only take memory.
+    const client = localClient(node, config, Math.min(config.limits.waiting, config.limits.connections));
     // Requests in progress would wait until their deadline.
     node.onFailure(() => client.close());
     const limiter = new ConnectionLimiter(config.limits.connections);
     let handlePut: DirectHandler = () => false;
     const app = createApp(options, limiter, (request, response) => handlePut(request, response));
-    app.server.on('connection', () => priority.countConnection());
+    app.server.on('connection', () => scheduler.countConnection());
     const routes: string[] = [];
     app.addHook('onRoute', ({ method, url }) => {
       routes.push(...[method].flat().map((one) => `${one} ${url}`));
     });
     addGuards(app, config, limiter, options.handlePage);
-    addKvRoutes(app, node, client);
+    addKvRoutes(app, node, client, scheduler);
     addClusterRoutes(app, node, options.tls);
     addBackupRoute(app, node, client, config);
     addEventStream(app, node);
@@ -123,6 +124,7 @@ export class ApiServer {
     const handlers = createPutHandlers({
       node,
       client,
+      scheduler,
       maxBodyBytes: config.limits.bodyBytes,
       admit: (request) => passesGuards(request, config) && limiter.takeSocket(request),
       release: (request) => limiter.release(request),

@@ -13,6 +13,7 @@ import { type Caller, toProblem } from './guards.ts';
 import { formatResponse, readBody, type WholeRequestHandler } from './listeners.ts';
 import { defaultHeaders, Problem, PROBLEM_TYPE, respondWithProblem } from './problem.ts';
 import { requireMember, type ServedNode } from './served-node.ts';
+import type { RequestScheduler } from './throttle.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { HttpClient, NoResponseError } from '../client/http-client.ts';
 import { KeyLister } from '../node/key-lister.ts';
@@ -58,13 +59,19 @@ const compareAndSetSchema = v.strictObject(
 );
 
 /** Routes that read and write keys. A key is one percent-encoded part of the path, a value is a body. */
-export function addKvRoutes(app: FastifyInstance, node: ServedNode, client: AsyncClient): void {
+export function addKvRoutes(
+  app: FastifyInstance,
+  node: ServedNode,
+  client: AsyncClient,
+  scheduler: RequestScheduler,
+): void {
   /** Returns undefined if it redirected the request to the leader. */
   const execute = async (
     request: FastifyRequest,
     reply: FastifyReply,
     createOperation: (options: RequestOptions) => Operation,
   ): Promise<Result | undefined> => {
+    await scheduler.wait(request.body instanceof Uint8Array ? request.body.length : 0);
     requireMember(node);
     const options = readRequestOptions(request.headers);
     const operation = createOperation(options);
@@ -80,8 +87,12 @@ export function addKvRoutes(app: FastifyInstance, node: ServedNode, client: Asyn
     reply.header(INDEX_HEADER, result.index);
     return result;
   };
-  const write = async (request: FastifyRequest, reply: FastifyReply, operation: Operation): Promise<FastifyReply> => {
-    const result = await execute(request, reply, () => operation);
+  const write = async (
+    request: FastifyRequest,
+    reply: FastifyReply,
+    createOperation: () => Operation,
+  ): Promise<FastifyReply> => {
+    const result = await execute(request, reply, createOperation);
     return result === undefined ? reply : reply.code(204).send();
   };
 
@@ -115,19 +126,20 @@ export function addKvRoutes(app: FastifyInstance, node: ServedNode, client: Asyn
     return reply.type('text/plain; charset=utf-8').send(result.value);
   });
   app.put<KeyRoute>(KEY_ROUTE, (request, reply) =>
-    write(request, reply, { type: 'set', key: request.params.key, value: parseTextBody(request.body) }),
+    write(request, reply, () => ({ type: 'set', key: request.params.key, value: parseTextBody(request.body) })),
   );
   app.delete<KeyRoute>(KEY_ROUTE, (request, reply) =>
-    write(request, reply, { type: 'delete', key: request.params.key }),
+    write(request, reply, () => ({ type: 'delete', key: request.params.key })),
   );
   app.post<KeyRoute>('/kv/:key/append', (request, reply) =>
-    write(request, reply, { type: 'append', key: request.params.key, value: parseTextBody(request.body) }),
+    write(request, reply, () => ({ type: 'append', key: request.params.key, value: parseTextBody(request.body) })),
   );
-  app.post<KeyRoute>('/kv/:key/compare-and-set', (request, reply) => {
-    const { expected, value } = parseJsonBody(request.body, compareAndSetSchema);
-    const { key } = request.params;
-    return write(request, reply, { type: 'compare-and-set', key, expected: expected ?? undefined, value });
-  });
+  app.post<KeyRoute>('/kv/:key/compare-and-set', (request, reply) =>
+    write(request, reply, () => {
+      const { expected, value } = parseJsonBody(request.body, compareAndSetSchema);
+      return { type: 'compare-and-set', key: request.params.key, expected: expected ?? undefined, value };
+    }),
+  );
 }
 
 /** The path of a key that needs no decoding. */
@@ -138,6 +150,7 @@ const defaultHeaderList = Object.entries(defaultHeaders).flat();
 interface PutHandlerOptions {
   readonly node: ServedNode;
   readonly client: AsyncClient;
+  readonly scheduler: RequestScheduler;
   /** Longer bodies are left to the routes. */
   readonly maxBodyBytes: number;
   /** Returns false if the routes have to refuse the request, or to answer it with more headers. Otherwise the request takes a place. */
@@ -160,11 +173,13 @@ interface PutHandlers {
  * take longer for such a request than for the write itself.
  */
 export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
-  const { node, client, admit, release, onFailure, onAnswered } = options;
+  const { node, client, scheduler, admit, release, onFailure, onAnswered } = options;
   const maxBytes = Math.min(options.maxBodyBytes, MAX_VALUE_BYTES);
   /** Returns the index of the write, or why it failed. */
   const put = async (key: string, body: Uint8Array): Promise<number | Problem> => {
     const startedMs = performance.now();
+    const turn = scheduler.wait(body.length);
+    if (turn !== undefined) await turn;
     let answer: number | Problem;
     try {
       answer = resultOf(

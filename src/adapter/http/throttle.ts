@@ -3,6 +3,7 @@ import type { Server, Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { Server as SecureServer, type TLSSocket } from 'node:tls';
 import type { WebSocket } from 'ws';
+import { MAX_SHORT_CHARACTERS } from '../../host/request-windows.ts';
 import { isRecord } from '../../kv/limits.ts';
 import { Problem } from './problem.ts';
 
@@ -56,14 +57,19 @@ export class TurnQueue {
     this.#planNextTurn();
   }
 
-  /** Gives a request a turn of its own. Rejects with a Problem if the client has gone by then. */
-  async wait(response: ServerResponse): Promise<void> {
-    await new Promise<void>((resolve) =>
+  /** Resolves when the caller may use that part of a turn. */
+  take(share: number): Promise<void> {
+    return new Promise((resolve) =>
       this.run(() => {
         resolve();
-        return 1;
+        return share;
       }),
     );
+  }
+
+  /** Gives a request a turn of its own. Rejects with a Problem if the client has gone by then. */
+  async wait(response: ServerResponse): Promise<void> {
+    await this.take(1);
     if (response.destroyed) throw new Problem('not-executed', 'The connection was closed.');
   }
 
@@ -210,15 +216,18 @@ export const MAX_HOLD_CONNECTIONS = 256;
 const SLOW_TURN_MS = 2;
 /** If fewer requests started per turn, something else makes the turns slow, such as the TLS handshakes of strangers. */
 export const MIN_TURN_REQUESTS = 16;
-/** This many characters of keys and values take about as long as a short request. */
-const CHARACTERS_PER_REQUEST = 4_096;
+/** The long bodies that one turn decodes have about this size. */
+export const DECODED_TURN_BYTES = 1_048_576;
 
 /**
+ * Decides when reads and writes start. They wait before their bodies are decoded, so that they take no space in the heap meanwhile.
+ *
  * Node.js accepts only one connection per turn of its event loop (findings/node-accepts-one-connection-per-turn.sh). With many busy
  * clients, new ones and `/health` would wait for seconds. So while each turn accepts a connection, requests are held now and then.
  * That makes the turns short.
  */
-export class AcceptPriority {
+export class RequestScheduler {
+  readonly #longBodies = new TurnQueue();
   #isWatching = false;
   #hasAccepted = false;
   #held: (() => void)[] | undefined;
@@ -238,11 +247,14 @@ export class AcceptPriority {
     setImmediate(() => this.#endTurn(this.#sinceMs));
   }
 
-  /** Starts a request now, or when the waiting connections are accepted. */
-  run(start: () => void, characters = 0): void {
-    this.#requestsSince += 1 + Math.floor(characters / CHARACTERS_PER_REQUEST);
-    if (this.#held === undefined) start();
-    else this.#held.push(start);
+  /** Returns undefined if the request may start now. Long bodies take turns, because decoding one can take half a millisecond. */
+  wait(bodyBytes: number): Promise<void> | undefined {
+    this.#requestsSince += 1 + Math.floor(bodyBytes / MAX_SHORT_CHARACTERS);
+    const held = this.#held;
+    const accepted = held && new Promise<void>((resolve) => held.push(resolve));
+    if (bodyBytes <= MAX_SHORT_CHARACTERS) return accepted;
+    const takeTurn = (): Promise<void> => this.#longBodies.take(bodyBytes / DECODED_TURN_BYTES);
+    return accepted?.then(takeTurn) ?? takeTurn();
   }
 
   #endTurn(startedMs: number): void {

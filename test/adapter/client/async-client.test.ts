@@ -59,14 +59,6 @@ it('A client sends at most half as many reads at once as a node accepts', () => 
   expect(send).toHaveBeenCalledTimes(MAX_WAITING_READS / 2);
 });
 
-it('A client schedules a refusal like a request, so that refused callers cannot keep new connections waiting', () => {
-  const schedule = vi.fn<(work: () => void, characters: number) => void>();
-  const client = new AsyncClient({ ...patient, send: () => undefined, schedule });
-  client.close();
-  void client.submit({ type: 'set', key: 'k', value: 'value' });
-  expect(schedule).toHaveBeenCalledExactlyOnceWith(expect.any(Function), 6);
-});
-
 describe('A request that the client has sent more than once', () => {
   it('ends as unknown if it is a write and as failed if it is a read, although nodes refuse it', async () => {
     vi.useFakeTimers();

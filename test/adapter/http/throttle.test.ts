@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import {
-  AcceptPriority,
+  DECODED_TURN_BYTES,
   MAX_HOLD_CONNECTIONS,
   MAX_SKIPPED_TURNS,
   MIN_TURN_REQUESTS,
+  RequestScheduler,
   TurnQueue,
 } from '../../../src/adapter/http/throttle.ts';
 
@@ -15,16 +16,16 @@ afterEach(() => void vi.restoreAllMocks());
 async function countHeld(
   turnsMs: readonly number[],
   requests = MIN_TURN_REQUESTS,
-  characters = 0,
+  bodyBytes = 0,
 ): Promise<readonly number[]> {
-  const priority = new AcceptPriority();
+  const scheduler = new RequestScheduler();
   let held = 0;
   const start = (): void => void (held -= 1);
   const counts: number[] = [];
   for (const turnMs of turnsMs) {
-    priority.countConnection();
+    scheduler.countConnection();
     held += requests;
-    for (let count = 0; count < requests; count++) priority.run(start, characters);
+    for (let count = 0; count < requests; count++) void Promise.resolve(scheduler.wait(bodyBytes)).then(start);
     nowMs += turnMs;
     await new Promise(setImmediate);
     counts.push(held / requests);
@@ -47,6 +48,17 @@ it('requests do not wait if they are too few to make the turns slow', async () =
 
 it('a few long requests wait like many short ones', async () => {
   expect(await countHeld([50, 50, 1, 1], 2, 65_536)).toEqual([0, 0, 1, 2, 0]);
+});
+
+it('long bodies start over several turns, and short ones do not wait for them', async () => {
+  const scheduler = new RequestScheduler();
+  const start = vi.fn<() => void>();
+  for (let count = 0; count < 20; count++) void scheduler.wait(DECODED_TURN_BYTES / 16)?.then(start);
+  expect(scheduler.wait(100)).toBeUndefined();
+  await Promise.resolve();
+  expect(start).toHaveBeenCalledTimes(16);
+  await new Promise(setImmediate);
+  expect(start).toHaveBeenCalledTimes(20);
 });
 
 it('a flood of connections holds requests only for a limited time and number of connections', async () => {
