@@ -313,7 +313,11 @@ it.each<Operation>([append, { type: 'get', key: 'x' }, { type: 'compare-and-set'
     const accepted = ['x', 'x', 'x', 'x', 'x', 'x', 'short'].map((key, round) => {
       commitAll(driver);
       const before = driver.core.lastIndex;
-      propose(driver, 2 + 50 * round, Array<Operation>(50).fill({ ...operation, key }));
+      propose(
+        driver,
+        2 + 50 * round,
+        Array.from({ length: 50 }, () => ({ ...operation, key })),
+      );
       return driver.core.lastIndex - before;
     });
     expect(accepted.slice(-2)).toEqual([Math.ceil(MAX_RESULT_BYTES / 60_000), 50]);

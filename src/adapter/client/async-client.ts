@@ -170,11 +170,18 @@ export class AsyncClient {
   }
 }
 
+interface LocalClientOptions {
+  /** The most requests of each kind that wait for their first attempt. Default: `limits.waiting`. */
+  readonly maxQueued?: number;
+  /** Can delay an attempt. Default: no delay. */
+  readonly schedule?: (attempt: () => void) => void;
+}
+
 /** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. */
 export function localClient(
   node: Pick<ServedNode, 'id' | 'request' | 'core' | 'removal' | 'subscribe'>,
   { run, limits }: ClusterConfig,
-  maxQueued = limits.waiting,
+  { maxQueued = limits.waiting, schedule = (attempt) => attempt() }: LocalClientOptions = {},
 ): AsyncClient {
   // The listener stays if the reply is lost, so it must not share a closure with the message and its value.
   const createReplyListener =
@@ -194,7 +201,8 @@ export function localClient(
     maxInFlight: limits.waiting,
     maxQueued,
     send: (to, message) => {
-      node.request(asAnswerableBy(message, node.core.leader === node.id), createReplyListener(to, message.requestId));
+      const onReply = createReplyListener(to, message.requestId);
+      schedule(() => node.request(asAnswerableBy(message, node.core.leader === node.id), onReply));
     },
   });
   node.subscribe(() => {

@@ -102,8 +102,11 @@ export class ApiServer {
     const addresses = config.nodes.get(node.id)?.listenAddresses;
     if (addresses === undefined) throw new RangeError(`The configuration has no address for ${node.id}.`);
     const scheduler = new RequestScheduler();
-    // Each open connection has one request at a time. Further ones are left from clients that have gone, and only take memory.
-    const client = localClient(node, config, Math.min(config.limits.waiting, config.limits.connections));
+    const client = localClient(node, config, {
+      // An open connection has one request at a time. Further ones are left from clients that have gone, and only take memory.
+      maxQueued: Math.min(config.limits.waiting, config.limits.connections),
+      schedule: (attempt) => scheduler.runAttempt(attempt),
+    });
     // Requests in progress would wait until their deadline.
     node.onFailure(() => client.close());
     const limiter = new ConnectionLimiter(config.limits.connections);

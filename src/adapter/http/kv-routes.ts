@@ -71,7 +71,7 @@ export function addKvRoutes(
     reply: FastifyReply,
     createOperation: (options: RequestOptions) => Operation,
   ): Promise<Result | undefined> => {
-    await scheduler.wait(request.body instanceof Uint8Array ? request.body.length : 0);
+    await scheduler.waitToDecode(request.body instanceof Uint8Array ? request.body.length : 0);
     requireMember(node);
     const options = readRequestOptions(request.headers);
     const operation = createOperation(options);
@@ -178,7 +178,7 @@ export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
   /** Returns the index of the write, or why it failed. */
   const put = async (key: string, body: Uint8Array): Promise<number | Problem> => {
     const startedMs = performance.now();
-    const turn = scheduler.wait(body.length);
+    const turn = scheduler.waitToDecode(body.length);
     if (turn !== undefined) await turn;
     let answer: number | Problem;
     try {

@@ -57,19 +57,14 @@ export class TurnQueue {
     this.#planNextTurn();
   }
 
-  /** Resolves when the caller may use that part of a turn. */
-  take(share: number): Promise<void> {
-    return new Promise((resolve) =>
-      this.run(() => {
-        resolve();
-        return share;
-      }),
-    );
-  }
-
   /** Gives a request a turn of its own. Rejects with a Problem if the client has gone by then. */
   async wait(response: ServerResponse): Promise<void> {
-    await this.take(1);
+    await new Promise<void>((resolve) =>
+      this.run(() => {
+        resolve();
+        return 1;
+      }),
+    );
     if (response.destroyed) throw new Problem('not-executed', 'The connection was closed.');
   }
 
@@ -220,7 +215,7 @@ export const MIN_TURN_REQUESTS = 16;
 export const DECODED_TURN_BYTES = 1_048_576;
 
 /**
- * Decides when reads and writes start. They wait before their bodies are decoded, so that they take no space in the heap meanwhile.
+ * Decides when reads and writes start.
  *
  * Node.js accepts only one connection per turn of its event loop (findings/node-accepts-one-connection-per-turn.sh). With many busy
  * clients, new ones and `/health` would wait for seconds. So while each turn accepts a connection, requests are held now and then.
@@ -247,14 +242,31 @@ export class RequestScheduler {
     setImmediate(() => this.#endTurn(this.#sinceMs));
   }
 
-  /** Returns undefined if the request may start now. Long bodies take turns, because decoding one can take half a millisecond. */
-  wait(bodyBytes: number): Promise<void> | undefined {
-    this.#requestsSince += 1 + Math.floor(bodyBytes / MAX_SHORT_CHARACTERS);
-    const held = this.#held;
-    const accepted = held && new Promise<void>((resolve) => held.push(resolve));
-    if (bodyBytes <= MAX_SHORT_CHARACTERS) return accepted;
-    const takeTurn = (): Promise<void> => this.#longBodies.take(bodyBytes / DECODED_TURN_BYTES);
-    return accepted?.then(takeTurn) ?? takeTurn();
+  /** Passes a request or its retry to the node now, or when the waiting connections are accepted. */
+  runAttempt(attempt: () => void): void {
+    this.#requestsSince += 1;
+    if (this.#held === undefined) attempt();
+    else this.#held.push(attempt);
+  }
+
+  /**
+   * Returns undefined if the body may be decoded now. Long ones take turns, because each can take half a millisecond. They wait as bytes,
+   * which are outside the heap.
+   */
+  waitToDecode(bodyBytes: number): Promise<void> | undefined {
+    if (bodyBytes <= MAX_SHORT_CHARACTERS) return undefined;
+    this.#requestsSince += bodyBytes / MAX_SHORT_CHARACTERS;
+    return new Promise((resolve) => {
+      const decode = (): number => {
+        if (this.#held !== undefined) {
+          this.#held.push(() => this.#longBodies.run(decode));
+          return 0;
+        }
+        resolve();
+        return bodyBytes / DECODED_TURN_BYTES;
+      };
+      this.#longBodies.run(decode);
+    });
   }
 
   #endTurn(startedMs: number): void {

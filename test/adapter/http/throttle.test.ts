@@ -25,7 +25,11 @@ async function countHeld(
   for (const turnMs of turnsMs) {
     scheduler.countConnection();
     held += requests;
-    for (let count = 0; count < requests; count++) void Promise.resolve(scheduler.wait(bodyBytes)).then(start);
+    for (let count = 0; count < requests; count++) {
+      const turn = scheduler.waitToDecode(bodyBytes);
+      if (turn === undefined) scheduler.runAttempt(start);
+      else void turn.then(start);
+    }
     nowMs += turnMs;
     await new Promise(setImmediate);
     counts.push(held / requests);
@@ -53,8 +57,8 @@ it('a few long requests wait like many short ones', async () => {
 it('long bodies start over several turns, and short ones do not wait for them', async () => {
   const scheduler = new RequestScheduler();
   const start = vi.fn<() => void>();
-  for (let count = 0; count < 20; count++) void scheduler.wait(DECODED_TURN_BYTES / 16)?.then(start);
-  expect(scheduler.wait(100)).toBeUndefined();
+  for (let count = 0; count < 20; count++) void scheduler.waitToDecode(DECODED_TURN_BYTES / 16)?.then(start);
+  expect(scheduler.waitToDecode(100)).toBeUndefined();
   await Promise.resolve();
   expect(start).toHaveBeenCalledTimes(16);
   await new Promise(setImmediate);
