@@ -46,6 +46,8 @@ export class ClusterAdmission {
   readonly #id: NodeId;
   /** Peers that had no cluster when they connected, and have joined this one since. */
   readonly #joined = new WeakSet<PeerIdentity>();
+  /** Peers that this node has told of its joining. Undefined unless it has joined since it started. */
+  #informed: WeakSet<PeerIdentity> | undefined;
   #isJoining = false;
   #hasContactedOtherNodes = false;
   /** The peers whose disks the cluster does not know, each with the reason as a sentence. */
@@ -102,6 +104,7 @@ export class ClusterAdmission {
     if (this.#isJoining) return;
     const peers = this.#ports.connectedPeers();
     if (this.identity.clusterId === undefined) return this.#createIfComplete(peers);
+    this.#announceJoining(peers);
     this.#admitKnown(peers.filter((peer) => !this.isAdmitted(peer)));
     // A former member is admitted already. Its messages count only when the configuration names its disk again.
     const configuration = this.#ports.configuration();
@@ -171,10 +174,25 @@ export class ClusterAdmission {
       return;
     }
     this.#isJoining = false;
+    this.#informed = new WeakSet();
     const verb = created === undefined ? 'joined' : 'created';
     logger.info({ clusterId }, `${this.#id} has ${verb} cluster ${JSON.stringify(disk.identity.cluster)}.`);
     onJoined(created && configurationOf(created.members, created.disks));
     this.review();
+  }
+
+  /**
+   * The handshake of this node may have named no cluster. A member that has missed its addition would then ignore it, even as the leader.
+   * A handshake can still be in progress when the node joins, so later connections get the frame too.
+   */
+  #announceJoining(peers: readonly PeerIdentity[]): void {
+    const { clusterId } = this.identity;
+    if (clusterId === undefined || this.#informed === undefined) return;
+    for (const peer of peers) {
+      if (peer.clusterId !== clusterId || this.#informed.has(peer)) continue;
+      this.#informed.add(peer);
+      this.#ports.admit(peer.id, { clusterId, created: undefined });
+    }
   }
 
   /** Takes in the peers whose disks the configuration names, and reports the others. */

@@ -330,6 +330,26 @@ describe('A node that is added before it runs', () => {
   });
 });
 
+describe('A follower that has missed the addition of a node', () => {
+  it('follows that node when it leads', async () => {
+    await startAll();
+    await writeAll('x');
+    const n4 = await cluster.start('n4', { members: [] });
+    await eventually('n4 is connected to all members', () => n4.transport.connectedPeers().length === 3 || undefined);
+    const { id: leader } = await waitForLeader();
+    const behind = three.find((id) => id !== leader) ?? '';
+    for (const { transport } of [...cluster.nodes.values()].filter((node) => node !== n4)) {
+      const send = transport.send.bind(transport);
+      vi.spyOn(transport, 'send').mockImplementation((envelope) => (envelope.to === behind ? 'lost' : send(envelope)));
+    }
+    await changeMembers({ type: 'add-voter', node: 'n4' });
+    await eventually('the follower knows n4 as its leader', async () => {
+      await cluster.findLeader()?.transfer('n4');
+      return cluster.nodes.get(behind)?.leader === 'n4' || undefined;
+    });
+  });
+});
+
 describe('A former member that is added again while it is down', () => {
   it.each([
     { type: 'add-voter', node: 'n3' },
