@@ -137,7 +137,7 @@ export class NodeDriver {
         const timed = withTime(command, logTimeUs);
         return this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true, ...timed } : timed;
       },
-      refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options),
+      refuseWithoutSpace: (command) => this.#deferFull(this.#refuseWithoutSpace(command, options)),
       windows: this.#windows,
       emit: ports.emit,
       send: ports.send,
@@ -327,6 +327,13 @@ export class NodeDriver {
     const sequence = this.#core.lastIndex + 1;
     this.#clockCommand = { ...command, ...clockRead, sequence, firstUnanswered: sequence };
     return { type: 'busy' };
+  }
+
+  /** `full` tells the client that nothing was changed. But an unapplied entry of an earlier term may hold the same command. */
+  #deferFull(outcome: FullOutcome | undefined): FullOutcome | undefined {
+    if (outcome?.type !== 'full') return outcome;
+    const { log, lastApplied, term } = this.#core;
+    return (log.termAt(lastApplied + 1) ?? term) < term ? { type: 'busy' } : outcome;
   }
 
   #addsKey(command: KvCommand): boolean {

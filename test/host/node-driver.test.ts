@@ -494,6 +494,19 @@ it('a new leader continues the time of the entries that it applies after its fir
   expect(driver.store.clockUs).toBe(8_000_100);
 });
 
+it('a new leader without space is busy until it has applied the entries of earlier terms, and then answers a repeat', () => {
+  const command = { ...write(1).command, operation: append };
+  const recovered = { ...nothing, term: 1, entries: [{ type: 'command', index: 1, term: 1, command }] } as const;
+  const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 1 });
+  const { driver, sent } = createDriver({ raft, recovered }, { isDiskFull: () => true });
+  driver.handle(1, [{ type: 'time-out-now' }]);
+  driver.written(2);
+  for (const sequence of [1, 1, 2]) propose(driver, sequence, [append]);
+  const outcomes = sent.flatMap(({ message }) => ('outcome' in message ? [message.outcome.type] : []));
+  expect(outcomes).toEqual(['busy', 'applied', 'full']);
+  expect(driver.store.get('x')).toBe('.');
+});
+
 it('a leader refuses only new keys while its store has the most keys', () => {
   const { driver, sent } = createDriver();
   elect(driver);
