@@ -209,15 +209,14 @@ function findNewRefusal(
   id: NodeId,
 ): string | undefined {
   const hosts = config.nodes.get(id)?.addresses.map(({ host }) => host) ?? [];
-  const hasHostName = ({ cert }: TlsCredentials): boolean => {
+  const hasHostName = ({ cert }: TlsCredentials, host: string): boolean => {
     const certificate = new X509Certificate(cert).toLegacyObject();
     // Peers accept the common name only together with the peer secret.
     if (config.peerSecret === undefined) certificate.subject = { ...certificate.subject, CN: '' };
-    return hosts.some((host) => checkServerIdentity(host, certificate) === undefined);
+    return checkServerIdentity(host, certificate) === undefined;
   };
-  if (hasHostName(current) && !hasHostName(renewed)) {
-    return `the new certificate does not name ${hosts.join(' or ')} as a subjectAltName.`;
-  }
+  const lostHost = hosts.find((host) => hasHostName(current, host) && !hasHostName(renewed, host));
+  if (lostHost !== undefined) return `the new certificate does not name ${lostHost} as a subjectAltName.`;
   const purposes = requestsCertificates(config) ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
   const lost = purposes.find((purpose) => isValidFor(current, purpose) && !isValidFor(renewed, purpose));
   if (lost !== undefined) return `the extended key usage of the new certificate lacks ${lost}.`;

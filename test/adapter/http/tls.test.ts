@@ -8,12 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect, createServer } from 'node:tls';
+import { pino } from 'pino';
 import { generate, type SelfsignedOptions } from 'selfsigned';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
+import { buildConfig } from '../../../src/adapter/config/read-config.ts';
 import { RaftStore } from '../../../src/adapter/embed/raft-store.ts';
 import { ConnectionThrottle, MAX_HANDSHAKE_BYTES, tcpSocketOf } from '../../../src/adapter/http/throttle.ts';
+import { NodeServer } from '../../../src/adapter/serve/node-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { SocketClient } from '../../support/socket-client.ts';
@@ -158,6 +161,37 @@ describe('A node whose certificate is renewed', () => {
     }
     await renewed.close();
     await rm(folder, { recursive: true });
+  });
+
+  it('keeps the old one if the new one has lost one of its hosts', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'whitewater-tls-'));
+    const port = await reservePorts(1);
+    const settings = {
+      nodes: { n1: [`127.0.0.1:${port}`, `127.0.0.2:${port}`] },
+      tls: { cert: 'own.pem', key: 'own.pem', ca: 'own.pem' },
+    };
+    const read = buildConfig(settings, folder, {}, () => '');
+    if ('error' in read) throw new Error(read.error);
+    const altNames = ['127.0.0.1', '127.0.0.2'].map((ip) => ({ type: 7 as const, ip }));
+    const { cert, private: key } = await generate([{ name: 'commonName', value: 'n1' }], {
+      keyType: 'ec',
+      extensions: [{ name: 'subjectAltName', altNames }],
+    });
+    let log = '';
+    const server = await NodeServer.open({
+      config: read.config,
+      id: 'n1',
+      joins: false,
+      tls: { cert, key, ca: cert },
+      version: '',
+      supervision: undefined,
+      logger: pino({}, { write: (line: string) => void (log += line) }),
+    });
+    await writeFile(join(folder, 'own.pem'), `${own.cert}\n${own.key}`);
+    await server.reloadCertificates();
+    await server.close();
+    await rm(folder, { recursive: true });
+    expect(log).toMatch(/keeps its old certificates: .* not name 127\.0\.0\.2/);
   });
 });
 
