@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { HttpClient } from '../../src/adapter/client/http-client.ts';
 import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../src/adapter/embed/raft-store.ts';
 import { NodeDisk } from '../../src/adapter/node/node-disk.ts';
 import { Transport } from '../../src/adapter/transport/transport.ts';
@@ -537,6 +538,21 @@ describe('RaftStore', () => {
     await first.set('x', '2');
     await expect(second.join()).resolves.toBeUndefined();
     await expect(second.join('learner')).rejects.toThrow('n2 has joined as a voter already.');
+  });
+
+  it('can join again as a learner if it asks a peer that has missed its addition', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const shared = { nodes, members: ['n1'], folder: join(folder, 'lagging') };
+    await using first = await RaftStore.start({ ...shared, id: 'n1' });
+    await first.set('x', '1');
+    await using second = await RaftStore.start({ ...shared, id: 'n2' });
+    const lagging = await (await fetch(`http://${nodes.n1}/members`)).text();
+    const sendRequest = vi.spyOn(HttpClient.prototype, 'send');
+    onTestFinished(() => sendRequest.mockRestore());
+    sendRequest.mockResolvedValueOnce({ status: 409, headers: {}, body: '{"reason":"nothing-changes"}' });
+    sendRequest.mockResolvedValueOnce({ status: 200, headers: {}, body: lagging });
+    await expect(second.join('learner')).resolves.toBeUndefined();
   });
 });
 

@@ -134,7 +134,7 @@ const outcomes: { readonly [Code in RaftStoreErrorCode]?: RaftStoreOutcome } = {
 };
 
 const configurationSchema = v.object({
-  learners: v.array(v.string()),
+  voters: v.array(v.string()),
   joining: v.optional(v.array(v.string()), []),
   disks: v.optional(v.record(v.string(), v.string()), {}),
 });
@@ -410,12 +410,13 @@ export class RaftStore {
   async #requireMembership(role: 'voter' | 'learner'): Promise<void> {
     const answer = await this.#askPeers({ method: 'GET', path: '/members' });
     const { id, core } = this.#server.node;
-    const { learners, joining, disks } = v.parse(configurationSchema, answer('configuration'));
+    const { voters, joining, disks } = v.parse(configurationSchema, answer('configuration'));
     if ((disks[id] ?? core.disk) !== core.disk) {
       const message = `${id} is a member already, but with another disk. Run whitewater member replace ${id}.`;
       throw new RaftStoreError('WHITEWATER_REFUSED', message);
     }
-    if (role === 'learner' && (!learners.includes(id) || joining.includes(id))) {
+    // A peer that lags may not list this node at all.
+    if (role === 'learner' && (voters.includes(id) || joining.includes(id))) {
       throw new RaftStoreError('WHITEWATER_REFUSED', `${id} has joined as a voter already.`);
     }
   }
