@@ -104,7 +104,7 @@ export type RaftStoreErrorCode =
   | 'WHITEWATER_CLOSED'
   /** The node stopped itself, for example because its disk failed. */
   | 'WHITEWATER_STOPPED'
-  /** The store has reached its quota, or the disk of the leader is nearly full. Reads and deletes still work. */
+  /** The store has reached its quota, or no majority of the nodes has space on its disks. Reads and deletes still work. */
   | 'WHITEWATER_NO_SPACE'
   /** No node accepted the operation before its deadline. */
   | 'WHITEWATER_UNAVAILABLE'
