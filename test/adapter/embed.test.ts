@@ -540,6 +540,47 @@ describe('RaftStore', () => {
     await expect(second.join('learner')).rejects.toThrow('n2 has joined as a voter already.');
   });
 
+  it('repeats its request to join while another change is pending, until its deadline', async () => {
+    const port = await reservePorts(3);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}`, n3: `127.0.0.1:${port + 2}` };
+    const shared = { nodes, members: ['n1'], folder: join(folder, 'pending'), client: { deadlineMs: 600_000 } };
+    await using first = await RaftStore.start({ ...shared, id: 'n1' });
+    await first.set('x', '1');
+    const refusal = { status: 409, headers: {}, body: '{"reason":"change-pending","detail":"A change is pending."}' };
+    const send = vi.spyOn(HttpClient.prototype, 'send').mockResolvedValueOnce(refusal);
+    onTestFinished(() => send.mockRestore());
+    await using second = await RaftStore.start({ ...shared, id: 'n2' });
+    await second.join('learner');
+    expect(await second.get('x')).toBe('1');
+    send.mockResolvedValue(refusal);
+    const client = { attemptTimeoutMs: 100, deadlineMs: 300 };
+    await using third = await RaftStore.start({ ...shared, id: 'n3', client });
+    await expect(third.join()).rejects.toMatchObject({
+      code: 'WHITEWATER_UNAVAILABLE',
+      message: 'A change is pending.',
+    });
+  });
+
+  it('joins through another peer if the first one is frozen', async () => {
+    const port = await reservePorts(2);
+    const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };
+    const shared = { nodes, members: ['n1'], folder: join(folder, 'frozen') };
+    await using first = await RaftStore.start({ ...shared, id: 'n1' });
+    await first.set('x', '1');
+    const frozen = createServer(() => undefined);
+    await new Promise<void>((resolve) => frozen.listen(0, '127.0.0.1', resolve));
+    onTestFinished(() => frozen.close().closeAllConnections());
+    const addresses = [`127.0.0.1:${(frozen.address() as AddressInfo).port}`];
+    const start = vi.spyOn(Transport.prototype, 'start');
+    onTestFinished(() => start.mockRestore());
+    await using second = await RaftStore.start({ ...shared, id: 'n2' });
+    const transport = start.mock.contexts[0] as Transport;
+    const link = await eventually('n2 is connected to n1', () => transport.status().find(({ connected }) => connected));
+    vi.spyOn(transport, 'status').mockReturnValue([{ ...link, id: 'n3', addresses }, link]);
+    await second.join('learner');
+    expect(await second.get('x')).toBe('1');
+  });
+
   it('can join again as a learner if it asks a peer that has missed its addition', async () => {
     const port = await reservePorts(2);
     const nodes = { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}` };

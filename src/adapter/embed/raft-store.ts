@@ -140,8 +140,17 @@ const configurationSchema = v.object({
 });
 const logLineSchema = v.object({ msg: v.fallback(v.string(), 'The node logged an error without a message.') });
 
-/** How often a node that joins checks for a connection, milliseconds. */
+/** How often a node that joins or leaves checks for a connection, or repeats its request, milliseconds. */
 const PEER_POLL_MS = 20;
+
+/** The refusals that end when the leader has finished what is in progress. */
+const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
+  'not-leader',
+  'transferring',
+  'change-pending',
+  'nothing-committed',
+  'in-joint',
+]);
 
 /**
  * A node of a replicated key-value store in this process. It also serves the HTTP API at its addresses. Keys have 1 to 256 bytes,
@@ -294,7 +303,10 @@ export class RaftStore {
     return result.type === 'ok';
   }
 
-  /** Adds this node to the cluster. Resolves when the leader has started the change. Changes nothing if the node has joined with that role before. */
+  /**
+   * Adds this node to the cluster. Resolves when the leader has started the change. Changes nothing if the node has joined with that role
+   * before. Waits up to `client.deadlineMs` for a leader, and for the end of another change.
+   */
   async join(role: 'voter' | 'learner' = 'voter'): Promise<void> {
     if (await this.#hasJoinedAs(role)) return;
     const address = this.#config.nodes.get(this.id)?.addresses.map(formatHostPort);
@@ -310,7 +322,7 @@ export class RaftStore {
     }
   }
 
-  /** Removes this node from the cluster. Resolves when the leader has started the change. */
+  /** Removes this node from the cluster. Resolves when the leader has started the change. Waits like {@link RaftStore.join}. */
   async leave(): Promise<void> {
     await this.#askPeers({ method: 'DELETE', path: `/members/${this.id}` });
   }
@@ -421,37 +433,47 @@ export class RaftStore {
     }
   }
 
-  /** Returns a function that reads a field of the answer. Throws for a refusal, unless it has `acceptedReason`. */
+  /**
+   * Returns a function that reads a field of the answer. Repeats the request until its deadline while the refusal is temporary. Throws for
+   * a refusal, unless it has `acceptedReason`.
+   */
   async #askPeers(request: HttpRequest, acceptedReason?: MembershipRefusal): Promise<(field: string) => unknown> {
+    const deadlineMs = performance.now() + this.#config.run.client.deadlineMs;
+    for (;;) {
+      const { status, answer } = await this.#sendToPeers(request, deadlineMs);
+      const [reason, detail] = [answer('reason'), answer('detail')];
+      if (status < 300 || (acceptedReason !== undefined && reason === acceptedReason)) return answer;
+      const message = typeof detail === 'string' ? detail : `Status ${status}.`;
+      if (status === 504) throw new RaftStoreError('WHITEWATER_TIMEOUT', message);
+      if (status !== 503 && !temporaryRefusals.has(reason)) throw new RaftStoreError('WHITEWATER_REFUSED', message);
+      if (performance.now() >= deadlineMs) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', message);
+      await delay(PEER_POLL_MS);
+    }
+  }
+
+  /** Prefers a node that is ready, because a frozen one can still be connected. */
+  async #sendToPeers(
+    request: HttpRequest,
+    deadlineMs: number,
+  ): Promise<{ readonly status: number; readonly answer: (field: string) => unknown }> {
     this.#requireOpen();
     const scheme = this.#tls === undefined ? 'http' : 'https';
-    const urls = (await this.#findPeers()).map((address) => `${scheme}://${address}`);
-    const client = new HttpClient({ urls, token: this.#config.token, tls: this.#tls, keepAlive: false });
+    const urls = (await this.#findPeers(deadlineMs)).map((address) => `${scheme}://${address}`);
+    const { token } = this.#config;
+    const client = new HttpClient({ urls, token, tls: this.#tls, keepAlive: false, prefersReadyNode: true });
     const response = await client.send(request).catch((error: unknown) => {
       if (!(error instanceof NoResponseError)) throw error;
       throw new RaftStoreError(error.wasNeverSent ? 'WHITEWATER_UNAVAILABLE' : 'WHITEWATER_TIMEOUT', error.message);
     });
-    const { status } = response;
-    const answer = (field: string): unknown => client.fieldOf(response, field);
-    if (status < 300 || (acceptedReason !== undefined && answer('reason') === acceptedReason)) return answer;
-    const detail = answer('detail');
-    const codes: Readonly<Record<number, RaftStoreErrorCode>> = {
-      503: 'WHITEWATER_UNAVAILABLE',
-      504: 'WHITEWATER_TIMEOUT',
-    };
-    throw new RaftStoreError(
-      codes[status] ?? 'WHITEWATER_REFUSED',
-      typeof detail === 'string' ? detail : `Status ${status}.`,
-    );
+    return { status: response.status, answer: (field) => client.fieldOf(response, field) };
   }
 
   /**
    * The addresses of the connected nodes, and then of this one, which knows no cluster before it joins. The token must not get to
    * other programs at the address of a node, and only connected nodes have proved who they are.
    */
-  async #findPeers(): Promise<readonly string[]> {
+  async #findPeers(deadlineMs: number): Promise<readonly string[]> {
     const { node } = this.#server;
-    const deadlineMs = performance.now() + this.#config.run.client.deadlineMs;
     for (;;) {
       const peers = node.transport.status().filter(({ connected }) => connected);
       const isLast = node.core.leader === this.id || this.#end !== undefined || performance.now() > deadlineMs;
