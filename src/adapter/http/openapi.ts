@@ -214,7 +214,9 @@ const paths: Readonly<Record<string, Readonly<Record<string, Json>>>> = {
   },
   '/health': { get: query('Succeeds unless the node has stopped', json(object), ['not-ready']) },
   '/ready': {
-    get: query('Succeeds if the node knows a leader, and has caught up with it', json(object), ['not-ready']),
+    get: query('Succeeds if the node has caught up with a leader, and no disk write is overdue', json(object), [
+      'not-ready',
+    ]),
   },
   '/metrics': { get: query('Metrics for Prometheus', { 'text/plain': { schema: text } }, general) },
   '/openapi.json': { get: query('This description', json(object), []) },

@@ -33,6 +33,8 @@ export interface ServedNode {
   readonly isStopped: boolean;
   /** Whether the node still has to apply entries that were committed a while ago. */
   readonly isCatchingUp: boolean;
+  /** Whether a write to its disk has not ended for seconds. */
+  readonly isWriteOverdue: boolean;
   status(): NodeStatus;
   /** Calls the listener once if the node fails. */
   onFailure(listener: () => void): void;

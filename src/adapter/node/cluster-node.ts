@@ -373,6 +373,11 @@ export class ClusterNode {
     return role === 'leader' ? lastApplied < commitIndex : this.#lag.isBehind(lastApplied, performance.now());
   }
 
+  /** Whether a write to its disk has not ended for seconds. The node then acknowledges nothing, although it applies entries. */
+  get isWriteOverdue(): boolean {
+    return this.#handover.isWriteOverdue;
+  }
+
   /** Set if the node knows that it was removed from the cluster, as a sentence. */
   get removal(): string | undefined {
     const { id } = this;

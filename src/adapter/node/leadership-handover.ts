@@ -34,9 +34,15 @@ export class LeadershipHandover {
   #checkedIndex = 0;
   /** Since when this node's disk is nearly full while a majority has space. Infinity otherwise. */
   #lowSinceMs = Infinity;
+  #isWriteOverdue = false;
 
   constructor(options: HandoverOptions) {
     this.#options = options;
+  }
+
+  /** Whether the write in progress has taken {@link HUNG_DISK_MS} already. */
+  get isWriteOverdue(): boolean {
+    return this.#isWriteOverdue;
   }
 
   /** Does nothing unless the node leads. Never rejects. */
@@ -61,8 +67,14 @@ export class LeadershipHandover {
 
   /** A write that blocks the thread is not noticed here. It stops the heartbeats, so the others elect a leader. */
   watchWrite(write: Promise<void>): Promise<void> {
-    const watchdog = setInterval(() => this.#leaveSlowDisk('a write to its disk'), HUNG_DISK_MS).unref();
-    return write.finally(() => clearInterval(watchdog));
+    const watchdog = setInterval(() => {
+      this.#isWriteOverdue = true;
+      this.#leaveSlowDisk('a write to its disk');
+    }, HUNG_DISK_MS).unref();
+    return write.finally(() => {
+      clearInterval(watchdog);
+      this.#isWriteOverdue = false;
+    });
   }
 
   /** Hands over if only this disk is nearly full, because it must not decide how long the others accept writes. Call it regularly. */

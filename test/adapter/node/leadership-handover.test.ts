@@ -52,3 +52,16 @@ it('an idle leader hands over to the voter that answered last', async () => {
   await handover.handOver();
   expect(targets).toEqual(['n3']);
 });
+
+it('a write is overdue from three seconds after its start until it ends', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { handover } = createHandover();
+  const write = handover.watchWrite(Promise.resolve());
+  const states = [2_999, 1].map((stepMs) => {
+    vi.advanceTimersByTime(stepMs);
+    return handover.isWriteOverdue;
+  });
+  await write;
+  expect([...states, handover.isWriteOverdue]).toEqual([false, true, false]);
+});
