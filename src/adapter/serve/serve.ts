@@ -14,6 +14,9 @@ import type { Writable } from 'node:stream';
 /** How long a node that has stopped waits until its log is read, milliseconds. */
 const LOG_TIMEOUT_MS = 1_000;
 
+/** How often a node that stops checks for a hung disk, milliseconds. It has answered its clients and handed over before the first check. */
+const HUNG_CHECK_MS = 3_000;
+
 /** The options of `whitewater serve`. */
 export interface ServeFlags {
   readonly config: string;
@@ -62,6 +65,12 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
     stop();
   });
   await stopped;
+  setInterval(() => {
+    if (!server.node.isWriteOverdue) return;
+    reportError(terminal, flags, `${id} kills its process, because a write to its disk hangs. Check the disk.`, code);
+    // `process.exit` would wait for the blocked thread. The write is not acknowledged, so this is as safe as a crash.
+    process.kill(process.pid, 'SIGKILL');
+  }, HUNG_CHECK_MS).unref();
   await server.close().catch((error: unknown) => {
     if (!(error instanceof StorageError)) throw error;
     code = reportError(terminal, flags, error.message, EXIT.stopped);

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cp, mkdir, mkdtemp, open, rename, rm, writeFile } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
@@ -115,6 +115,35 @@ describe('whitewater serve', () => {
     await eventually('it leads', () => command.note.includes('became leader') || undefined);
     await rename(join(folder, 'data', 'n1', 'disk'), join(folder, 'moved'));
     expect((await command.ended).code).toBe(4);
+  });
+
+  it.skipIf(process.platform === 'win32')('is not ready while a disk write hangs, and ends at SIGTERM', async () => {
+    const port = await reservePorts(1);
+    const path = await writeConfig(`nodes: { n1: "127.0.0.1:${port}" }\n`);
+    const [pipe, preload] = [join(folder, 'pipe'), join(folder, 'hang.cjs')];
+    // Slow syncs move to the thread pool. Opening a pipe without a writer blocks a thread there, as a hung disk does.
+    const lines = [
+      "const fs = require('node:fs');",
+      'fs.fdatasyncSync = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);',
+      `fs.fdatasync = (_descriptor, done) => fs.open(${JSON.stringify(pipe)}, () => done(null));`,
+    ];
+    await writeFile(preload, lines.join('\n'));
+    const args = ['serve', '--config', path, '--id', 'n1', '--json'];
+    const command = new RunningCommand(args, { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` });
+    onTestFinished(() => void command.child.kill('SIGKILL'));
+    await command.waitForFact('listening');
+    const url = `http://127.0.0.1:${port}`;
+    await expect.poll(async () => (await fetch(`${url}/ready`)).status).toBe(200);
+    execFileSync('mkfifo', [pipe]);
+    await eventually('it warns of its disk', async () => {
+      await fetch(`${url}/kv/x`, { method: 'PUT', body: '1' });
+      return command.note.includes('for a write to its disk') || undefined;
+    });
+    expect(await (await fetch(`${url}/ready`)).json()).toMatchObject({
+      status: 503,
+      detail: 'n1 waits for an overdue write to its disk.',
+    });
+    expect((await command.end('SIGTERM')).note).toContain('n1 kills its process, because a write to its disk hangs.');
   });
 
   it('serves and stops if its log is not read', async () => {
