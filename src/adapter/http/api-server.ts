@@ -1,6 +1,6 @@
 import { createServer, IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import type { AddressInfo, Socket } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Server as SecureServer } from 'node:tls';
@@ -13,7 +13,21 @@ import type { Supervision } from '../supervisor/supervised-process.ts';
 import { PEER_PATH } from '../transport/handshake.ts';
 import { addBackupRoute, addClusterRoutes, addSupervisionRoutes } from './cluster-routes.ts';
 import { addEventStream } from './event-stream.ts';
-import { addGuards, checkCaller, checkHost, checkOrigin, logFailure, passesGuards, toProblem } from './guards.ts';
+import {
+  addGuards,
+  checkCaller,
+  checkHeaderCount,
+  checkHost,
+  checkOrigin,
+  discardUnusedBody,
+  discardUnusedQuery,
+  isChunked,
+  logFailure,
+  MAX_HEADERS,
+  passesGuards,
+  resolveTarget,
+  toProblem,
+} from './guards.ts';
 import { addKvRoutes, createPutHandlers, KEY_ROUTE } from './kv-routes.ts';
 import {
   ConnectionLimiter,
@@ -23,8 +37,10 @@ import {
   type Listeners,
   MIN_COUNTED_BYTES,
   openListeners,
+  OpenResponses,
   readBody,
   socketSettings,
+  stopReading,
   UnreadResponses,
 } from './listeners.ts';
 import { buildOpenApi } from './openapi.ts';
@@ -39,7 +55,7 @@ import {
   tooManyConnections,
 } from './problem.ts';
 import type { ServedNode } from './served-node.ts';
-import { RequestScheduler, tcpSocketOf } from './throttle.ts';
+import { RequestScheduler } from './throttle.ts';
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 
 /**
@@ -185,21 +201,6 @@ export class ApiServer {
  */
 const MAX_PIPELINED_REQUESTS = 16;
 
-/** Each header takes memory, however short it is. Node.js silently drops those beyond its limit, so such a request is refused. */
-const MAX_HEADERS = 100;
-
-function checkHeaderCount({ rawHeaders }: IncomingMessage): Problem | undefined {
-  if (rawHeaders.length <= 2 * MAX_HEADERS) return undefined;
-  return new Problem('headers-too-large', `The request has more than ${MAX_HEADERS} headers.`);
-}
-
-/** No public route reads a query. The router would parse it before any check, which can take far more memory than its text. */
-function discardUnusedQuery(request: IncomingMessage, config: ClusterConfig): void {
-  const { url = '' } = request;
-  const start = url.search(/[?#]/);
-  if (start >= 0 && checkCaller(request, config) !== undefined) request.url = url.slice(0, start);
-}
-
 const hasPostQuantumGroup = process.versions.openssl.localeCompare('3.5', 'en', { numeric: true }) >= 0;
 
 const tlsProtocol = {
@@ -339,83 +340,6 @@ function createApp(
     readBody(payload, bodyBytes, (body) => (body === undefined ? refuse() : done(null, body)));
   });
   return app;
-}
-
-/** The scheme, host and port of a target that is a whole URL, and the first slash of its path. */
-const ABSOLUTE_TARGET = /^https?:\/\/([\w.:[\]-]{1,260})(?:\/|(?=\?|$))/i;
-
-/**
- * Splits a target that is a whole URL into a path and a Host header (RFC 9112, 3.2.2). Otherwise the router would give a stranger's text
- * to the URL parser. Returns a problem if the target is invalid, or if the Host header is missing.
- */
-function resolveTarget(request: IncomingMessage): Problem | undefined {
-  const { url = '', headers, httpVersion } = request;
-  if (headers.host === undefined && httpVersion === '1.1') {
-    return new Problem('bad-request', 'The request has no Host header.');
-  }
-  if (url.startsWith('/') || url === '*') return undefined;
-  const match = ABSOLUTE_TARGET.exec(url);
-  if (match === null) return new Problem('bad-request', 'The target of the request is invalid. Send only the path.');
-  headers.host = match[1];
-  request.url = `/${url.slice(match[0].length)}`;
-  return undefined;
-}
-
-/**
- * With TLS, a response finishes a turn or two of the event loop after it is sent, so the next request can arrive earlier. That request
- * waits at most this many turns, because TLS may still hold data that the client never reads.
- */
-const MAX_FINISH_TURNS = 8;
-
-/** The responses in progress on each connection. */
-class OpenResponses {
-  /** The oldest first. */
-  readonly #responses = new WeakMap<Duplex, ServerResponse[]>();
-
-  count(socket: Duplex): number {
-    return this.#responses.get(socket)?.length ?? 0;
-  }
-
-  add(socket: Duplex, response: ServerResponse): void {
-    const responses = this.#responses.get(socket) ?? [];
-    if (responses.push(response) === 1) this.#responses.set(socket, responses);
-    response.once('close', () => responses.splice(responses.indexOf(response), 1));
-  }
-
-  /** Returns true if the only response in progress is sent. Then it calls `onFinish` after that response, or ends the connection. */
-  allowBriefWait(socket: Socket, onFinish?: () => void): boolean {
-    const [response, next] = this.#responses.get(socket) ?? [];
-    if (response?.writableEnded !== true || next !== undefined || tcpSocketOf(socket).writableLength > 0) return false;
-    if (onFinish !== undefined) response.once('close', onFinish);
-    closeUnlessFinished(socket, response, MAX_FINISH_TURNS);
-    return true;
-  }
-}
-
-function closeUnlessFinished(socket: Duplex, response: ServerResponse, turns: number): void {
-  if (response.destroyed) return;
-  if (turns === 0) stopReading(socket);
-  else setImmediate(() => closeUnlessFinished(socket, response, turns - 1));
-}
-
-/** Ends a connection, and parses no more of what has arrived on it. Node.js has no public method for the second part. */
-function stopReading(socket: Duplex): void {
-  const parser: unknown = Reflect.get(socket, 'parser');
-  // For llhttp, -1 is an error.
-  if (typeof parser === 'object' && parser !== null) Reflect.set(parser, 'onIncoming', () => -1);
-  socket.destroy();
-}
-
-function isChunked({ headers }: IncomingMessage): boolean {
-  return headers['transfer-encoding'] !== undefined;
-}
-
-/** No route reads the body of a stranger or of a GET request. Chunks take time even if they are discarded, so their connection ends. */
-function discardUnusedBody(request: IncomingMessage, response: ServerResponse, config: ClusterConfig): void {
-  if (!isChunked(request) && request.headers['content-length'] === undefined) return;
-  if (request.method !== 'GET' && checkCaller(request, config) === undefined) return;
-  request.resume();
-  if (isChunked(request)) response.setHeader('connection', 'close');
 }
 
 /**

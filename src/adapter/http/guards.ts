@@ -1,5 +1,5 @@
 import type { FastifyBaseLogger, FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type ClusterConfig, isLoopback, splitHostPort } from '../config/cluster-config.ts';
 import { matchesToken } from '../config/read-config.ts';
 import type { ConnectionLimiter } from './listeners.ts';
@@ -173,4 +173,51 @@ function isOwnHost(host: string | undefined, { nodes }: AccessRules): boolean {
 function parseHost(header: string | undefined): string | undefined {
   if (header === undefined) return undefined;
   return (splitHostPort(header) ?? splitHostPort(`${header}:80`))?.host;
+}
+
+/** Each header takes memory, however short it is. Node.js silently drops those beyond its limit, so such a request is refused. */
+export const MAX_HEADERS = 100;
+
+export function checkHeaderCount({ rawHeaders }: IncomingMessage): Problem | undefined {
+  if (rawHeaders.length <= 2 * MAX_HEADERS) return undefined;
+  return new Problem('headers-too-large', `The request has more than ${MAX_HEADERS} headers.`);
+}
+
+/** No public route reads a query. The router would parse it before any check, which can take far more memory than its text. */
+export function discardUnusedQuery(request: IncomingMessage, rules: AccessRules): void {
+  const { url = '' } = request;
+  const start = url.search(/[?#]/);
+  if (start >= 0 && checkCaller(request, rules) !== undefined) request.url = url.slice(0, start);
+}
+
+/** The scheme, host and port of a target that is a whole URL, and the first slash of its path. */
+const ABSOLUTE_TARGET = /^https?:\/\/([\w.:[\]-]{1,260})(?:\/|(?=\?|$))/i;
+
+/**
+ * Splits a target that is a whole URL into a path and a Host header (RFC 9112, 3.2.2). Otherwise the router would give a stranger's text
+ * to the URL parser. Returns a problem if the target is invalid, or if the Host header is missing.
+ */
+export function resolveTarget(request: IncomingMessage): Problem | undefined {
+  const { url = '', headers, httpVersion } = request;
+  if (headers.host === undefined && httpVersion === '1.1') {
+    return new Problem('bad-request', 'The request has no Host header.');
+  }
+  if (url.startsWith('/') || url === '*') return undefined;
+  const match = ABSOLUTE_TARGET.exec(url);
+  if (match === null) return new Problem('bad-request', 'The target of the request is invalid. Send only the path.');
+  headers.host = match[1];
+  request.url = `/${url.slice(match[0].length)}`;
+  return undefined;
+}
+
+export function isChunked({ headers }: IncomingMessage): boolean {
+  return headers['transfer-encoding'] !== undefined;
+}
+
+/** No route reads the body of a stranger or of a GET request. Chunks take time even if they are discarded, so their connection ends. */
+export function discardUnusedBody(request: IncomingMessage, response: ServerResponse, rules: AccessRules): void {
+  if (!isChunked(request) && request.headers['content-length'] === undefined) return;
+  if (request.method !== 'GET' && checkCaller(request, rules) === undefined) return;
+  request.resume();
+  if (isChunked(request)) response.setHeader('connection', 'close');
 }

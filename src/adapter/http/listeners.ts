@@ -7,7 +7,7 @@ import {
   STATUS_CODES,
 } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Readable } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
 import { Server as SecureServer } from 'node:tls';
 import { TransientMap } from '../../kv/clerk-request.ts';
 import type { HostPort } from '../config/cluster-config.ts';
@@ -380,4 +380,49 @@ export function readBody(request: Readable, maxBytes: number, onEnd: (body: Buff
     length = end;
   };
   request.on('data', add).on('end', finish);
+}
+
+/**
+ * With TLS, a response finishes a turn or two of the event loop after it is sent, so the next request can arrive earlier. That request
+ * waits at most this many turns, because TLS may still hold data that the client never reads.
+ */
+const MAX_FINISH_TURNS = 8;
+
+/** The responses in progress on each connection. */
+export class OpenResponses {
+  /** The oldest first. */
+  readonly #responses = new WeakMap<Duplex, ServerResponse[]>();
+
+  count(socket: Duplex): number {
+    return this.#responses.get(socket)?.length ?? 0;
+  }
+
+  add(socket: Duplex, response: ServerResponse): void {
+    const responses = this.#responses.get(socket) ?? [];
+    if (responses.push(response) === 1) this.#responses.set(socket, responses);
+    response.once('close', () => responses.splice(responses.indexOf(response), 1));
+  }
+
+  /** Returns true if the only response in progress is sent. Then it calls `onFinish` after that response, or ends the connection. */
+  allowBriefWait(socket: Socket, onFinish?: () => void): boolean {
+    const [response, next] = this.#responses.get(socket) ?? [];
+    if (response?.writableEnded !== true || next !== undefined || tcpSocketOf(socket).writableLength > 0) return false;
+    if (onFinish !== undefined) response.once('close', onFinish);
+    closeUnlessFinished(socket, response, MAX_FINISH_TURNS);
+    return true;
+  }
+}
+
+function closeUnlessFinished(socket: Duplex, response: ServerResponse, turns: number): void {
+  if (response.destroyed) return;
+  if (turns === 0) stopReading(socket);
+  else setImmediate(() => closeUnlessFinished(socket, response, turns - 1));
+}
+
+/** Ends a connection, and parses no more of what has arrived on it. Node.js has no public method for the second part. */
+export function stopReading(socket: Duplex): void {
+  const parser: unknown = Reflect.get(socket, 'parser');
+  // For llhttp, -1 is an error.
+  if (typeof parser === 'object' && parser !== null) Reflect.set(parser, 'onIncoming', () => -1);
+  socket.destroy();
 }
