@@ -19,11 +19,13 @@ import {
   checkHeaderCount,
   checkHost,
   checkOrigin,
+  checkTargetLength,
   discardUnusedBody,
   discardUnusedQuery,
   isChunked,
   logFailure,
   MAX_HEADERS,
+  MAX_TARGET_BYTES,
   passesGuards,
   resolveTarget,
   toProblem,
@@ -259,7 +261,7 @@ function createApp(
     // A logger for each request takes longer than the request itself needs for its headers.
     childLoggerFactory: () => logger,
     // Longer than any valid key, so that the route itself reports keys that are too long.
-    routerOptions: { maxParamLength: 16_384 },
+    routerOptions: { maxParamLength: MAX_TARGET_BYTES },
     forceCloseConnections: true,
     requestIdHeader: false,
     serverFactory: (handler): Server => {
@@ -274,7 +276,7 @@ function createApp(
         if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !canWait())) return stopReading(socket);
         responses.add(socket, response);
         const answer = (): void => {
-          const invalid = checkHeaderCount(request) ?? resolveTarget(request);
+          const invalid = checkHeaderCount(request) ?? resolveTarget(request) ?? checkTargetLength(request);
           if (invalid !== undefined) {
             response.setHeader('connection', 'close');
             return respondWithProblem(response, invalid);

@@ -1,5 +1,6 @@
 import type { FastifyBaseLogger, FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { MAX_KEY_BYTES } from '../../kv/command.ts';
 import { type ClusterConfig, isLoopback, splitHostPort } from '../config/cluster-config.ts';
 import { matchesToken } from '../config/read-config.ts';
 import type { ConnectionLimiter } from './listeners.ts';
@@ -183,7 +184,19 @@ export function checkHeaderCount({ rawHeaders }: IncomingMessage): Problem | und
   return new Problem('headers-too-large', `The request has more than ${MAX_HEADERS} headers.`);
 }
 
-/** No public route reads a query. The router would parse it before any check, which can take far more memory than its text. */
+/**
+ * The router decodes a target before any check, which can take 30 times the memory of its text. The longest valid target is a listing
+ * with two percent-encoded keys, of about 1,600 bytes.
+ */
+export const MAX_TARGET_BYTES = 2_048;
+
+export function checkTargetLength({ url = '' }: IncomingMessage): Problem | undefined {
+  if (url.length <= MAX_TARGET_BYTES) return undefined;
+  const limits = `The path and the query may have at most ${MAX_TARGET_BYTES} bytes, and a key at most ${MAX_KEY_BYTES} bytes.`;
+  return new Problem('too-large', `The target of the request is ${url.length} bytes long. ${limits}`);
+}
+
+/** No public route reads a query. Even within {@link MAX_TARGET_BYTES}, a parsed query can take twice the memory of a path. */
 export function discardUnusedQuery(request: IncomingMessage, rules: AccessRules): void {
   const { url = '' } = request;
   const start = url.search(/[?#]/);

@@ -305,7 +305,7 @@ describe('A node', () => {
     const node = await startServer();
     const measureAfterWrites = async (prefix: string): Promise<number> => {
       for (let at = 0; at < 400; at++) {
-        const url = `${node.url}/kv/${prefix}-key-number-${at}?${'q'.repeat(15_000)}`;
+        const url = `${node.url}/kv/${prefix}-key-number-${at}?${'q'.repeat(2_000)}`;
         await new Promise((resolve) => {
           request(url, { method: 'PUT' }, (response) => response.resume().on('end', resolve)).end();
         });
@@ -314,7 +314,8 @@ describe('A node', () => {
       return process.memoryUsage().heapUsed;
     };
     const before = await measureAfterWrites('first');
-    expect((await measureAfterWrites('second')) - before).toBeLessThan(400 * 10_000);
+    // A write takes about 1,600 bytes without its request.
+    expect((await measureAfterWrites('second')) - before).toBeLessThan(400 * 3_000);
     await node.close();
   });
 });

@@ -54,23 +54,42 @@ describe('A node', () => {
 
   it('parses the long requests of several strangers in different turns, and answers a short one before them', async () => {
     const sockets = Array.from({ length: 13 }, () => connect(node.port, '127.0.0.1'));
-    const ask = (formatPath: (at: number) => string): Promise<unknown> => {
-      for (const [at, socket] of sockets.entries()) socket.write(formatHead(`HEAD ${formatPath(at)}`));
+    const ask = (isLong: (at: number) => boolean): Promise<unknown> => {
+      for (const [at, socket] of sockets.entries()) {
+        socket.write(isLong(at) ? formatHead('HEAD /ready', `X: ${'x'.repeat(15_000)}`) : formatHead('HEAD /health'));
+      }
       return Promise.all(sockets.map((socket) => once(socket, 'data')));
     };
     // The first round opens the connections, so that the other requests arrive together.
-    await ask(() => '/health');
+    await ask(() => false);
     const steps: string[] = [];
     const onRequest = (message: unknown): void => {
-      steps.push((message as { request: { url: string } }).request.url.slice(0, 7));
+      steps.push((message as { request: { url: string } }).request.url);
       setImmediate(() => steps.push('turn'));
     };
     subscribe('http.server.request.start', onRequest);
-    await ask((at) => (at === 12 ? '/health' : `/ready?${'x'.repeat(15_000)}`));
+    await ask((at) => at < 12);
     unsubscribe('http.server.request.start', onRequest);
     for (const socket of sockets) socket.destroy();
-    expect(steps.indexOf('turn')).toBeLessThan(steps.lastIndexOf('/ready?'));
-    expect(steps.indexOf('/health')).toBeLessThan(steps.lastIndexOf('/ready?'));
+    expect(steps.indexOf('turn')).toBeLessThan(steps.lastIndexOf('/ready'));
+    expect(steps.indexOf('/health')).toBeLessThan(steps.lastIndexOf('/ready'));
+  });
+
+  it.each([
+    ['the path of a stranger', '/kv/', 'Accept: */*', 401],
+    ['the query of a client', '/health?', AUTHORIZED, 200],
+  ])('refuses %s if the target has more than 2,048 bytes', async (_name, start, field, status) => {
+    const ask = (bytes: number): Promise<string> =>
+      send(formatHead(`GET ${start.padEnd(bytes, 'x')}`, field, 'Connection: close'));
+    expect(await ask(2_048)).toContain(`HTTP/1.1 ${status}`);
+    expect(await ask(2_049)).toContain('HTTP/1.1 413');
+  });
+
+  it('accepts the longest key, prefix and after if each byte is percent-encoded', async () => {
+    const key = '%6B'.repeat(256);
+    const request = { method: 'POST', headers, body: '{"expected":null,"value":"v"}' };
+    expect((await fetch(`${node.url}/kv/${key}/compare-and-set`, request)).status).toBe(204);
+    expect((await fetch(`${node.url}/kv?prefix=${key}&after=${key}&limit=10000`, { headers })).status).toBe(200);
   });
 
   it('accepts chunked bodies with the token, up to the limit', async () => {
