@@ -10,7 +10,7 @@ import { type AsyncClient, localClient } from '../client/async-client.ts';
 import { HttpClient, type HttpRequest, NoResponseError } from '../client/http-client.ts';
 import { type ClusterConfig, formatHostPort } from '../config/cluster-config.ts';
 import { buildConfig, checkExposure, readTlsFiles, type TlsCredentials } from '../config/read-config.ts';
-import { KeyLister } from '../node/key-lister.ts';
+import { KeyLister, LISTER_BUSY_MESSAGE } from '../node/key-lister.ts';
 import { explainFailure } from '../node/node-status.ts';
 import { copyText } from '../node/text-size.ts';
 import { NodeServer } from '../serve/node-server.ts';
@@ -267,7 +267,7 @@ export class RaftStore {
   /**
    * Lists keys in the order of their UTF-16 code units: those that start with `prefix` and come after `after`, at most `limit`. Default:
    * all keys. The list is linearizable. Each call visits all keys, over several turns of the event loop. Set a limit if there are very many
-   * keys, because sorting them blocks the node.
+   * keys, because sorting them blocks the node. Rejects with `WHITEWATER_UNAVAILABLE` if earlier calls delay it for more than 5 s.
    */
   async keys(
     range: { readonly prefix?: string; readonly after?: string; readonly limit?: number } = {},
@@ -283,7 +283,9 @@ export class RaftStore {
     if (!(limit >= 1)) throw invalidArgument(`The limit must be a number from 1, but is ${describeValue(limit)}.`);
     // This node answers the read when its own store is recent enough, so the list is too.
     await this.#submit({ type: 'get', key: '-', mode: 'follower' });
-    return this.#lister.list({ prefix, after, limit: Math.floor(limit) });
+    const keys = await this.#lister.list({ prefix, after, limit: Math.floor(limit) });
+    if (keys === undefined) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', LISTER_BUSY_MESSAGE);
+    return keys;
   }
 
   /** Appends to the value of the key. Returns the new value. */

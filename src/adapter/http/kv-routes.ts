@@ -16,7 +16,7 @@ import { requireMember, type ServedNode } from './served-node.ts';
 import type { RequestScheduler } from './throttle.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { HttpClient, NoResponseError } from '../client/http-client.ts';
-import { KeyLister } from '../node/key-lister.ts';
+import { KeyLister, LISTER_BUSY_MESSAGE } from '../node/key-lister.ts';
 import { explainFailure } from '../node/node-status.ts';
 import { copyText } from '../node/text-size.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
@@ -110,6 +110,7 @@ export function addKvRoutes(
     }));
     if (result === undefined) return reply;
     const keys = await lister.list({ prefix, after, limit: limit + 1 }, () => reply.raw.destroyed);
+    if (keys === undefined) throw new Problem('not-executed', LISTER_BUSY_MESSAGE);
     return { keys: keys.slice(0, limit), more: keys.length > limit };
   });
   app.get<KeyRoute>(KEY_ROUTE, async (request, reply) => {

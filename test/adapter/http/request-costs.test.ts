@@ -12,6 +12,7 @@ import { writeBackup } from '../../../src/adapter/http/cluster-routes.ts';
 import { ConnectionLimiter, readBody } from '../../../src/adapter/http/listeners.ts';
 import { respondAndClose } from '../../../src/adapter/http/problem.ts';
 import { TurnQueue } from '../../../src/adapter/http/throttle.ts';
+import { KeyLister } from '../../../src/adapter/node/key-lister.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
 const token = 't'.repeat(24);
@@ -144,22 +145,10 @@ describe('A node', () => {
     expect(node.logged()).toContain('A bug.');
   });
 
-  it('lists keys for one request in each turn of the event loop', async () => {
-    const steps: string[] = [];
-    vi.spyOn(node.server.node.store, 'keys').mockImplementation(() => {
-      steps.push('list');
-      setImmediate(() => steps.push('turn'));
-      return ['a'];
-    });
-    const sockets = Array.from({ length: 4 }, () => connect(node.port, '127.0.0.1'));
-    // The first round opens the connections, so that the listings arrive together.
-    for (const line of ['HEAD /health', 'GET /kv']) {
-      for (const socket of sockets) socket.write(formatHead(line, AUTHORIZED));
-      await Promise.all(sockets.map((socket) => once(socket, 'data')));
-    }
-    for (const socket of sockets) socket.destroy();
-    expect(steps.indexOf('turn')).toBeGreaterThan(0);
-    expect(steps.indexOf('turn')).toBeLessThan(steps.lastIndexOf('list'));
+  it('answers a listing that has waited for too long with 503', async () => {
+    vi.spyOn(KeyLister.prototype, 'list').mockResolvedValue(undefined);
+    const response = await fetch(`${node.url}/kv`, { headers });
+    expect(await response.json()).toMatchObject({ status: 503, outcome: 'not-executed' });
   });
 
   it('reads the large frames of several clients in different turns of the event loop', async () => {

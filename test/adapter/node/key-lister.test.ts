@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { KeyLister, SLICE_KEYS } from '../../../src/adapter/node/key-lister.ts';
 
 const count = 3 * SLICE_KEYS;
@@ -8,6 +8,10 @@ const orders = {
   descending: [...ascending].reverse(),
   mixed: ascending.map((_, at) => ascending[(at * 7_919) % count] ?? ''),
 };
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
 
 describe('A key lister', () => {
   it.each(Object.entries(orders))(
@@ -20,7 +24,12 @@ describe('A key lister', () => {
     },
   );
 
-  it('visits one slice of keys in each turn, however many lists are requested', async () => {
+  it.each([
+    ['one slice in each turn if slices are slow', 10, 6],
+    ['all slices of one list in each turn if slices are fast', 0, 2],
+  ])('visits %s', async (_, sliceMs, expectedTurns) => {
+    let nowMs = 0;
+    vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += sliceMs));
     const lister = new KeyLister({ store: { keys: () => ascending } });
     let turns = 0;
     const countTurn = (): void => {
@@ -30,7 +39,26 @@ describe('A key lister', () => {
     let immediate = setImmediate(countTurn);
     await Promise.all([lister.list({ limit: 1 }), lister.list({ limit: 1 })]);
     clearImmediate(immediate);
-    expect(turns).toBe(6);
+    expect(turns).toBe(expectedTurns);
+  });
+
+  it('copies the keys once for all waiting lists, and again for a list that is requested later', async () => {
+    const keys = vi.fn<() => readonly string[]>().mockReturnValueOnce(['a', 'b']).mockReturnValue(['c']);
+    const lister = new KeyLister({ store: { keys } });
+    const lists = [lister.list({ limit: 1 }), lister.list({ after: 'a' }), lister.list({})];
+    await lists[0];
+    expect(await Promise.all([...lists, lister.list({})])).toEqual([['a'], ['b'], ['a', 'b'], ['c']]);
+  });
+
+  it('finishes a list that has started, and refuses one that has waited for too long', async () => {
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+    const keys = (): readonly string[] => {
+      clock.mockReturnValue(60_000);
+      return ['a'];
+    };
+    const lister = new KeyLister({ store: { keys } });
+    expect(await Promise.all([lister.list({}), lister.list({})])).toEqual([['a'], undefined]);
+    expect(await lister.list({})).toEqual(['a']);
   });
 
   it('does not read the store for a caller that has gone', async () => {
