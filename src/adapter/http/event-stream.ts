@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { describe } from '../../timeline/describe.ts';
 import type { TimelineEvent } from '../../timeline/event.ts';
 import { isNoise } from '../../timeline/step.ts';
-import { eventText } from '../../cluster/remote/event-feed.ts';
+import { cacheForTurn, eventText } from '../../cluster/remote/event-feed.ts';
 import { Problem } from './problem.ts';
 import type { ServedNode } from './served-node.ts';
 import { TurnQueue } from './throttle.ts';
@@ -65,6 +65,11 @@ export function addEventStream(app: FastifyInstance, node: ServedNode): void {
     for (const stream of streams) stream.end();
   });
 }
+
+const formatInWords = cacheForTurn((event) => {
+  const { text, why: reason, section, kind } = describe(event);
+  return JSON.stringify({ atUs: event.atUs, node: event.actor, type: event.event.type, kind, text, reason, section });
+});
 
 /** The response to one client. It leaves events out instead of buffering without limit, and reports how many. It buffers bytes, which are outside the heap. */
 class EventStream {
@@ -132,28 +137,14 @@ class EventStream {
   }
 
   #formatEvent(event: TimelineEvent): string {
-    if (this.#query.words === undefined) return this.#frame(eventText(event));
-    const { text, why: reason, section, kind } = describe(event);
-    return this.#formatLine({
-      atUs: event.atUs,
-      node: event.actor,
-      type: event.event.type,
-      kind,
-      text,
-      reason,
-      section,
-    });
+    return this.#frame(this.#query.words === undefined ? eventText(event) : formatInWords(event));
   }
 
   /** Reports the events that were left out since the last report. */
   #formatDropped(): string {
     const dropped = this.#dropped;
     this.#dropped = 0;
-    return this.#formatLine({ dropped });
-  }
-
-  #formatLine(line: unknown): string {
-    return this.#frame(JSON.stringify(line));
+    return this.#frame(JSON.stringify({ dropped }));
   }
 
   #frame(json: string): string {

@@ -84,17 +84,21 @@ export class EventFeed {
   }
 }
 
-const texts = new Map<TimelineEvent, string>();
-
-/** The JSON text of an event. All pages and streams of a node get the same events in the same turn, so each text is made once. */
-export function eventText(event: TimelineEvent): string {
-  const known = texts.get(event);
-  if (known !== undefined) return known;
-  if (texts.size === 0) queueMicrotask(() => texts.clear());
-  const text = JSON.stringify(event);
-  texts.set(event, text);
-  return text;
+/** All pages and streams of a node get the same events in the same turn, so the returned function formats each event once. */
+export function cacheForTurn(format: (event: TimelineEvent) => string): (event: TimelineEvent) => string {
+  const texts = new Map<TimelineEvent, string>();
+  return (event) => {
+    const known = texts.get(event);
+    if (known !== undefined) return known;
+    const text = format(event);
+    if (texts.size === 0) queueMicrotask(() => texts.clear());
+    texts.set(event, text);
+    return text;
+  };
 }
+
+/** The JSON text of an event. */
+export const eventText = /* @__PURE__ */ cacheForTurn((event) => JSON.stringify(event));
 
 /** Milliseconds. */
 const WINDOW_MS = 250;

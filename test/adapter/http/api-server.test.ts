@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import * as descriptions from '../../../src/timeline/describe.ts';
 import { eventually } from '../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -98,6 +99,21 @@ function openStream(path: string, headers = {}): Promise<IncomingMessage> {
 }
 
 describe('GET /events', () => {
+  it('describes an event once for all streams', async () => {
+    const streams = [
+      await openStream('/events?words'),
+      await openStream('/events?words', { accept: 'text/event-stream' }),
+    ];
+    const describeEvent = vi.spyOn(descriptions, 'describe');
+    await fetch(`${node.url}/kv/described`, { method: 'PUT', body: '1' });
+    await Promise.all(streams.map((stream) => once(stream, 'data')));
+    const events = describeEvent.mock.calls.map(([event]) => event);
+    describeEvent.mockRestore();
+    for (const stream of streams) stream.destroy();
+    expect(events).not.toHaveLength(0);
+    expect(events).toHaveLength(new Set(events).size);
+  });
+
   it('streams new events as lines of JSON and as server-sent events', async () => {
     const streams = [await openStream('/events?quiet'), await openStream('/events', { accept: 'text/event-stream' })];
     const texts = ['', ''];
