@@ -25,8 +25,8 @@ interface PendingRequest {
 /** The requests of a node's local clients that wait for a reply. */
 export class PendingClientRequests {
   readonly #pending = new TransientMap<string, PendingRequest>();
-  /** The number of requests of each requester. */
-  readonly #counts = new TransientMap<string, number>();
+  /** The request ids of each requester, the oldest first. */
+  readonly #idsByRequester = new TransientMap<string, TransientMap<string, true>>();
   #replies: (() => void)[] = [];
 
   get size(): number {
@@ -38,7 +38,9 @@ export class PendingClientRequests {
     this.#delete(requestId);
     if (this.#pending.size >= MAX_PENDING_CLIENT_REQUESTS) this.#evict();
     this.#pending.set(requestId, { onReply, requester, isRead });
-    this.#counts.set(requester, (this.#counts.get(requester) ?? 0) + 1);
+    const ids = this.#idsByRequester.get(requester) ?? new TransientMap();
+    if (ids.size === 0) this.#idsByRequester.set(requester, ids);
+    ids.set(requestId, true);
     return () => {
       if (this.#pending.get(requestId)?.onReply === onReply) this.#delete(requestId);
     };
@@ -72,16 +74,15 @@ export class PendingClientRequests {
     const request = this.#pending.get(requestId);
     if (request === undefined) return;
     this.#pending.delete(requestId);
-    const others = (this.#counts.get(request.requester) ?? 0) - 1;
-    if (others > 0) this.#counts.set(request.requester, others);
-    else this.#counts.delete(request.requester);
+    const ids = this.#idsByRequester.get(request.requester);
+    ids?.delete(requestId);
+    if (ids?.size === 0) this.#idsByRequester.delete(request.requester);
   }
 
   #evict(): void {
-    const most = Math.max(...this.#counts.values());
-    for (const [requestId, { requester }] of this.#pending) {
-      if (this.#counts.get(requester) === most) return this.#delete(requestId);
-    }
+    const most = [...this.#idsByRequester.values()].reduce((one, other) => (other.size > one.size ? other : one));
+    const [oldest = ''] = most.keys();
+    this.#delete(oldest);
   }
 }
 

@@ -5,6 +5,7 @@ import {
   PendingClientRequests,
   SnapshotWaiters,
 } from '../../../src/adapter/node/pending-requests.ts';
+import { TransientMap } from '../../../src/kv/clerk-request.ts';
 import { type ClientReply, MAX_REQUEST_ID_LENGTH } from '../../../src/kv/client-message.ts';
 
 const replyTo = (requestId: string): ClientReply => ({
@@ -59,6 +60,17 @@ describe('PendingClientRequests', () => {
     for (const number of [0, 1, MAX_PENDING_CLIENT_REQUESTS]) requests.resolve(replyTo(String(number)));
     requests.deliver();
     expect(received).toEqual([1, MAX_PENDING_CLIENT_REQUESTS]);
+  });
+
+  it('evicts a request without a look-up for each request of other requesters', () => {
+    for (let number = 0; number < MAX_PENDING_CLIENT_REQUESTS; number++) {
+      requests.add(String(number), () => undefined, number < 4_000 ? 'early' : 'late');
+    }
+    const get = vi.spyOn(TransientMap.prototype, 'get');
+    requests.add('one more', () => undefined, 'late');
+    const lookUps = get.mock.calls.length;
+    get.mockRestore();
+    expect(lookUps).toBeLessThan(10);
   });
 
   it('evicts only requests of the requester that has the most', () => {
