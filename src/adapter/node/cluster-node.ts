@@ -342,15 +342,21 @@ export class ClusterNode {
   /**
    * Handles a local client's request. A follower forwards commands to the leader; reads are answered as their mode says. The
    * reply comes after a turn, at most once, and may be lost: the client then retries with the same request id. `requester`
-   * separates clients that may use the same ids. Returns a function that drops the reply.
+   * separates clients that may use the same ids. `onEvict` is called if the node drops the request to make room.
+   * Returns a function that drops the reply.
    */
-  request(message: ClientRequest | ClientRead, onReply: ReplyListener, requester = ''): () => void {
+  request(
+    message: ClientRequest | ClientRead,
+    onReply: ReplyListener,
+    requester = '',
+    onEvict?: () => void,
+  ): () => void {
+    const requestId = clusterRequestId(requester, message.requestId);
+    const cancel = this.#clientRequests.add(requestId, onReply, requester, message.type === 'client-read', onEvict);
     // With the name of a node's own client, another one could make all writes through that node look like repeats.
     if (requester !== '' && 'command' in message && message.command.client.startsWith(OWN_CLIENT_PREFIX)) {
-      return () => undefined;
+      return cancel;
     }
-    const requestId = clusterRequestId(requester, message.requestId);
-    const cancel = this.#clientRequests.add(requestId, onReply, requester, message.type === 'client-read');
     if (this.#requestCharacters >= MAX_WAITING_CHARACTERS) {
       this.#clientRequests.resolve({ type: 'client-reply', requestId, outcome: { type: 'busy' } });
       return cancel;

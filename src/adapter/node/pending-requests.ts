@@ -20,6 +20,7 @@ interface PendingRequest {
   readonly onReply: ReplyListener;
   readonly requester: string;
   readonly isRead: boolean;
+  readonly onEvict: (() => void) | undefined;
 }
 
 /** The requests of a node's local clients that wait for a reply. */
@@ -34,10 +35,10 @@ export class PendingClientRequests {
   }
 
   /** A second request with the same id replaces the first. Returns a function that cancels this one. */
-  add(requestId: string, onReply: ReplyListener, requester = '', isRead = false): () => void {
+  add(requestId: string, onReply: ReplyListener, requester = '', isRead = false, onEvict?: () => void): () => void {
     this.#delete(requestId);
     if (this.#pending.size >= MAX_PENDING_CLIENT_REQUESTS) this.#evict();
-    this.#pending.set(requestId, { onReply, requester, isRead });
+    this.#pending.set(requestId, { onReply, requester, isRead, onEvict });
     const ids = this.#idsByRequester.get(requester) ?? new TransientMap();
     if (ids.size === 0) this.#idsByRequester.set(requester, ids);
     ids.set(requestId, true);
@@ -82,6 +83,7 @@ export class PendingClientRequests {
   #evict(): void {
     const most = [...this.#idsByRequester.values()].reduce((one, other) => (other.size > one.size ? other : one));
     const [oldest = ''] = most.keys();
+    this.#pending.get(oldest)?.onEvict?.();
     this.#delete(oldest);
   }
 }

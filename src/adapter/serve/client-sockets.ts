@@ -12,6 +12,8 @@ import { estimateMessageBytes } from '../transport/peer-link.ts';
 
 /** The most pending requests of one connection. One more is answered with `busy`. */
 const MAX_PENDING_REQUESTS = 4_096;
+/** After this time a request gives its place to a new one. Some get no reply, such as those that a client repeats on another node. */
+const MAX_PENDING_MS = 60_000;
 /** A client with more unread bytes is not read from until it has read some. */
 const HIGH_WATER_BYTES = 1_048_576;
 /** A client with more unread bytes is disconnected. They are replies to its earlier requests. */
@@ -49,22 +51,34 @@ export class ClientSockets {
 
   #serve(socket: WebSocket): void {
     socket.binaryType = 'nodebuffer';
-    /** A function for each pending request that cancels it. */
-    const pending = new Map<string, () => void>();
+    /** By request id, the oldest first. */
+    const pending = new Map<string, { readonly cancel: () => void; readonly sinceMs: number }>();
+    const dropExpired = (): void => {
+      for (const [requestId, { cancel, sinceMs }] of pending) {
+        if (pending.size < MAX_PENDING_REQUESTS || performance.now() - sinceMs < MAX_PENDING_MS) return;
+        cancel();
+        pending.delete(requestId);
+      }
+    };
     const requester = crypto.randomUUID().slice(0, 13);
     const frames = new ClientFrames((frame) => this.#send(socket, frame, updateReading));
     const handle = (message: ClientRequest | ClientRead): void => {
       const { requestId } = message;
       const reply = { type: 'client-reply', requestId } as const;
-      if (pending.size >= MAX_PENDING_REQUESTS && !pending.has(requestId)) {
+      const forget = (): void => void pending.delete(requestId);
+      // A retry replaces the earlier attempt.
+      forget();
+      if (pending.size >= MAX_PENDING_REQUESTS) dropExpired();
+      if (pending.size >= MAX_PENDING_REQUESTS) {
         frames.add({ ...reply, outcome: { type: 'busy' } });
         return;
       }
       const onReply = (outcome: ClientReply['outcome'], answeredBy: NodeId | undefined): void => {
-        pending.delete(requestId);
+        forget();
         frames.add({ ...reply, outcome, ...(answeredBy && { answeredBy }) });
       };
-      pending.set(requestId, this.#node.request(message, onReply, requester));
+      const cancel = this.#node.request(message, onReply, requester, forget);
+      pending.set(requestId, { cancel, sinceMs: performance.now() });
     };
     const onFrame = (data: Buffer, isBinary: boolean): void => {
       const messages = isBinary ? decodeClientFrame(data) : { problem: 'the frame is text' };
@@ -74,7 +88,7 @@ export class ClientSockets {
     const updateReading = readFrames(socket, onFrame, () => socket.bufferedAmount > HIGH_WATER_BYTES);
     socket.on('error', () => socket.terminate());
     socket.on('close', () => {
-      for (const cancel of pending.values()) cancel();
+      for (const { cancel } of pending.values()) cancel();
       pending.clear();
     });
   }
