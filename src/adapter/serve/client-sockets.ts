@@ -6,6 +6,7 @@ import { type AccessRules, checkCaller } from '../http/guards.ts';
 import { readFrames } from '../http/throttle.ts';
 import { refuseMalformedUpgrades, refuseUpgrade, webSocketSettings } from '../http/problem.ts';
 import type { ClusterNode } from '../node/cluster-node.ts';
+import { DATA_HEAP_BYTES } from '../node/memory-limits.ts';
 import { parseLinkMessage } from '../../host/link-message.ts';
 import { packr } from '../transport/frame.ts';
 import { estimateMessageBytes } from '../transport/peer-link.ts';
@@ -19,7 +20,7 @@ const HIGH_WATER_BYTES = 1_048_576;
 /** A client with more unread bytes is disconnected. They are replies to its earlier requests. */
 const MAX_UNREAD_BYTES = 64 * 1_048_576;
 /** If all clients together have more unread bytes, the next client above the high-water mark is disconnected. */
-const MAX_TOTAL_UNREAD_BYTES = 4 * MAX_UNREAD_BYTES;
+const MAX_TOTAL_UNREAD_BYTES = Math.min(4 * MAX_UNREAD_BYTES, DATA_HEAP_BYTES / 4);
 
 /** WebSocket close code for an invalid frame (RFC 6455, 7.4.1). */
 const POLICY_VIOLATION = 1008;

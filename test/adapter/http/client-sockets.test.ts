@@ -6,6 +6,11 @@ import { ClientFrames, decodeClientFrame } from '../../../src/adapter/serve/clie
 import type { LogCommand } from '../../../src/kv/command.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
+vi.mock(import('../../../src/adapter/node/memory-limits.ts'), async (importOriginal) => ({
+  ...(await importOriginal()),
+  DATA_HEAP_BYTES: 64 * 1_048_576,
+}));
+
 const MAX_PENDING_REQUESTS = 4_096;
 /** A node does not answer these commands. */
 const opening: LogCommand = { type: 'open-session', client: 'c' };
@@ -55,6 +60,17 @@ describe('A connection on /client', () => {
       node.server.node.request(message, () => undefined, `other ${at % 10}`);
     }
     expect(await read()).toMatchObject([{ outcome: { type: 'read' } }]);
+  });
+
+  it('ends if the unread replies of all clients exceed a quarter of the heap for data', async () => {
+    // The node reads the request while nothing is unread.
+    const unread = vi.spyOn(WebSocket.prototype, 'bufferedAmount', 'get');
+    const request = node.server.node.request.bind(node.server.node);
+    vi.spyOn(node.server.node, 'request').mockImplementation((...parameters) => {
+      unread.mockReturnValue(17 * 1_048_576);
+      return request(...parameters);
+    });
+    expect(await Promise.race([read(), once(socket, 'close')])).toContain(1_006);
   });
 
   it('gives the place of a request that has had no reply for a minute to a new one', async () => {
