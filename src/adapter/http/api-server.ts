@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Server as SecureServer } from 'node:tls';
 import { fastify, type FastifyBaseLogger, type FastifyInstance, LogController } from 'fastify';
 import { ATTACH_PATH } from '../../cluster/remote/attach-protocol.ts';
+import { MAX_VALUE_BYTES } from '../../kv/command.ts';
 import { type AsyncClient, localClient } from '../client/async-client.ts';
 import { type ClusterConfig, requestsCertificates } from '../config/cluster-config.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
@@ -30,7 +31,7 @@ import {
   resolveTarget,
   toProblem,
 } from './guards.ts';
-import { addKvRoutes, createPutHandlers, KEY_ROUTE } from './kv-routes.ts';
+import { addKvRoutes, createPutHandlers, hasValueBody, KEY_ROUTE, valueTooLong } from './kv-routes.ts';
 import {
   ConnectionLimiter,
   DirectConnections,
@@ -237,7 +238,7 @@ function createApp(
   answerDirectly: DirectHandler,
 ): FastifyInstance {
   const { tls, logger } = options;
-  const { requestMs, bodyBytes } = options.config.limits;
+  const { requestMs } = options.config.limits;
   const settings = {
     IncomingMessage: IncomingRequest,
     headersTimeout: requestMs,
@@ -333,15 +334,25 @@ function createApp(
     if (Buffer.isBuffer(body)) unread.add(reply.raw, body.length);
     done(null, body);
   });
+  addBodyParser(app, options.config.limits.bodyBytes);
+  return app;
+}
+
+/** Routes get each body as bytes, whatever its content type. */
+function addBodyParser(app: FastifyInstance, bodyBytes: number): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', (request, payload, done) => {
     // These requests pass the guards without a token.
     if (request.is404 || request.method === 'OPTIONS') return done(null);
-    const refuse = (): void => done(toProblem({ statusCode: 413, code: '' }));
-    if (Number(request.headers['content-length']) > bodyBytes) return refuse();
-    readBody(payload, bodyBytes, (body) => (body === undefined ? refuse() : done(null, body)));
+    const length = Number(request.headers['content-length']);
+    const isValueLimit = hasValueBody(request) && MAX_VALUE_BYTES <= bodyBytes;
+    const maxBytes = isValueLimit ? MAX_VALUE_BYTES : bodyBytes;
+    const refuse = (): void => done(isValueLimit ? valueTooLong(length) : toProblem({ statusCode: 413, code: '' }));
+    if (length > bodyBytes) refuse();
+    // A refusal closes the connection, and a client that still sends might not get it.
+    else if (length > maxBytes) payload.on('end', refuse).resume();
+    else readBody(payload, maxBytes, (body) => (body === undefined ? refuse() : done(null, body)));
   });
-  return app;
 }
 
 /**

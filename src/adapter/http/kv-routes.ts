@@ -143,6 +143,17 @@ export function addKvRoutes(
   );
 }
 
+/** Returns true if the route takes the whole body as a value. */
+export function hasValueBody({ routeOptions: { url } }: FastifyRequest): boolean {
+  return url === KEY_ROUTE || url === `${KEY_ROUTE}/append`;
+}
+
+/** `sizeBytes` is NaN if the request does not declare its length. */
+export function valueTooLong(sizeBytes: number): Problem {
+  const size = Number.isNaN(sizeBytes) ? 'too long' : `${sizeBytes} bytes long`;
+  return new Problem('too-large', `The value is ${size}; a value may have at most ${MAX_VALUE_BYTES} bytes.`);
+}
+
 /** The path of a key that needs no decoding. */
 const PLAIN_PATH = new RegExp(`^/kv/([\\w.~-]{1,${MAX_KEY_BYTES}})$`);
 

@@ -93,10 +93,22 @@ describe('A node', () => {
     expect((await fetch(`${node.url}/kv?prefix=${key}&after=${key}&limit=10000`, { headers })).status).toBe(200);
   });
 
+  it.each(['PUT /kv/x', 'POST /kv/x/append'])('keeps no more of the body of %s than a value may have', async (line) => {
+    const decode = vi.spyOn(TextDecoder.prototype, 'decode');
+    const body = 'x'.repeat(65_537);
+    const head = (field: string): string => formatHead(line, AUTHORIZED, field, 'Connection: close');
+    expect(await send(head('Content-Length: 65537') + body)).toContain(
+      'The value is 65537 bytes long; a value may have at most 65536 bytes.',
+    );
+    expect(decode.mock.calls.filter(([bytes]) => bytes?.byteLength === body.length)).toHaveLength(0);
+    expect(await send(`${head(CHUNKED)}10001\r\n${body}`)).toContain('a value may have at most 65536 bytes.');
+  });
+
   it('accepts chunked bodies with the token, up to the limit', async () => {
     const head = formatHead('PUT /kv/x', AUTHORIZED, CHUNKED, 'Connection: close');
     expect(await send(`${head}1\r\na\r\n2\r\nbc\r\n5\r\ndefgh\r\n0\r\n\r\n`)).toContain('HTTP/1.1 204');
-    expect(await send(`${head}${(70_001).toString(16)}\r\n${'x'.repeat(70_001)}`)).toContain('The body is too large');
+    const long = `${formatHead('POST /kv/x/compare-and-set', AUTHORIZED, CHUNKED)}${(70_001).toString(16)}\r\n`;
+    expect(await send(long + 'x'.repeat(70_001))).toContain('The body is too large');
     expect(await (await fetch(`${node.url}/kv/x`, { headers })).text()).toBe('abcdefgh');
   });
 
