@@ -51,6 +51,8 @@ async function buildChunks(input) {
     configFile: false,
     logLevel: 'error',
     plugins: [keepByteOrderMarks()],
+    // The native decoder of msgpackr returns slices of a longer text, so each stored key would keep kilobytes in memory.
+    define: { 'process.env.MSGPACKR_NATIVE_ACCELERATION_DISABLED': JSON.stringify('true') },
     ssr: { noExternal: true, external, target: 'node' },
     build: {
       ssr: true,
