@@ -84,7 +84,13 @@ export type DriverInput =
       Input,
       {
         readonly type:
-          'create-cluster' | 'timer' | 'time-out-now' | 'set-timing' | 'transfer-leadership' | 'change-membership';
+          | 'partial-message'
+          | 'create-cluster'
+          | 'timer'
+          | 'time-out-now'
+          | 'set-timing'
+          | 'transfer-leadership'
+          | 'change-membership';
       }
     >;
 

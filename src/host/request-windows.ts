@@ -3,7 +3,7 @@ import type { ClientReply, ClientRequest } from '../kv/client-message.ts';
 import type { LogCommand } from '../kv/command.ts';
 import { commandBytes } from '../kv/limits.ts';
 import type { KvStateMachine } from '../kv/state-machine.ts';
-import { AdaptiveWindow } from '../raft/adaptive-window.ts';
+import { AdaptiveWindow, MIN_WINDOW_BYTES } from '../raft/adaptive-window.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
 import type { RaftNode } from '../raft/raft-node.ts';
 
@@ -13,6 +13,8 @@ const LOST_AFTER_US = 2_500_000;
 export const MAX_SHORT_CHARACTERS = 4_096;
 /** All nodes apply waiting commands in one step, and this node then encodes their results. So long results have a fixed limit too. */
 export const MAX_RESULT_BYTES = 2_097_152;
+/** The windows for long values start small. Otherwise requests on a slow link would reach their deadline after they were accepted. */
+const MIN_LONG_BYTES = 49_152;
 /**
  * While at most this many bytes are unanswered, a retry is forwarded again, because the first attempt may be lost. With more, the answer is probably
  * just late, and copies would keep the link full.
@@ -40,9 +42,9 @@ export class RequestWindows {
 
   constructor(node: WindowOwner, halfLifeUs: number) {
     this.#node = node;
-    this.#short = new RequestWindow(halfLifeUs, Infinity);
-    this.#long = new RequestWindow(halfLifeUs, Infinity);
-    this.#longResults = new RequestWindow(halfLifeUs, MAX_RESULT_BYTES);
+    this.#short = new RequestWindow(halfLifeUs, MIN_WINDOW_BYTES, Infinity);
+    this.#long = new RequestWindow(halfLifeUs, MIN_LONG_BYTES, Infinity);
+    this.#longResults = new RequestWindow(halfLifeUs, MIN_LONG_BYTES, MAX_RESULT_BYTES);
   }
 
   reserveForwarding(nowUs: number, request: ClientRequest): ForwardingDecision {
@@ -96,6 +98,7 @@ function countValueCharacters(command: LogCommand): number {
 
 class RequestWindow {
   readonly #halfLifeUs: number;
+  readonly #minBytes: number;
   readonly #maxBytes: number;
   readonly #window = new AdaptiveWindow();
   /** By request id, the oldest first. */
@@ -106,7 +109,8 @@ class RequestWindow {
   #bytes = 0;
   #term = 0;
 
-  constructor(halfLifeUs: number, maxBytes: number) {
+  constructor(halfLifeUs: number, minBytes: number, maxBytes: number) {
+    this.#minBytes = minBytes;
     this.#halfLifeUs = halfLifeUs;
     this.#maxBytes = maxBytes;
   }
@@ -118,7 +122,7 @@ class RequestWindow {
   reserve(nowUs: number, term: number, requestId: string, measure: () => number): ForwardingDecision {
     if (term !== this.#term) this.clear();
     this.#term = term;
-    const maxBytes = Math.min(this.#maxBytes, this.#window.sizeBytes(nowUs, this.#halfLifeUs));
+    const maxBytes = Math.min(this.#maxBytes, this.#window.sizeBytes(nowUs, this.#halfLifeUs, this.#minBytes));
     if (this.#bytes >= maxBytes || this.#inFlight.has(requestId)) {
       this.#forgetSentBefore(nowUs - LOST_AFTER_US);
     }

@@ -14,8 +14,8 @@ export class AdaptiveWindow {
     this.atUs = nowUs;
   }
 
-  sizeBytes(nowUs: number, halfLifeUs: number): number {
-    return MIN_WINDOW_BYTES + Math.floor(this.recentBytes(nowUs, halfLifeUs));
+  sizeBytes(nowUs: number, halfLifeUs: number, minBytes = MIN_WINDOW_BYTES): number {
+    return minBytes + Math.floor(this.recentBytes(nowUs, halfLifeUs));
   }
 
   private recentBytes(nowUs: number, halfLifeUs: number): number {

@@ -18,6 +18,8 @@ import type { RaftTiming } from './config.ts';
 export type Input =
   /** A message arrived. `disk` is the sender's. The node ignores malformed messages, with an event. */
   | { readonly type: 'message'; readonly from: NodeId; readonly disk?: DiskId | undefined; readonly message: Message }
+  /** A part of a long message arrived. It counts as contact, because heartbeats and their answers wait behind it. */
+  | { readonly type: 'partial-message'; readonly from: NodeId; readonly disk?: DiskId | undefined }
   /** The cluster was created with this configuration. Does nothing on a node that has a configuration. */
   | { readonly type: 'create-cluster'; readonly configuration: Configuration }
   /** The node's `deadlineUs` has passed. If it has not, the input does nothing. */

@@ -34,7 +34,7 @@ import {
 } from './reads.ts';
 import { defaultRules, type Rules } from './rules.ts';
 import type { LeaseState, Progress, ReceivedSnapshot, Transfer } from './state.ts';
-import { becomeFollower, checkQuorum } from './step-down.ts';
+import { becomeFollower, checkQuorum, handlePartialMessage } from './step-down.ts';
 import { checkTransfer, handleTransferLeadership, transferAfterRemoval } from './transfer.ts';
 import { assertUnreachable, type Configuration, type DiskId, type NodeId, type Role, type Snapshot } from './types.ts';
 
@@ -231,6 +231,9 @@ function handleInput(core: RaftCore, input: Input): void {
   switch (input.type) {
     case 'message':
       handleMessage(core, input.from, input.disk, input.message);
+      break;
+    case 'partial-message':
+      handlePartialMessage(core, input.from, input.disk);
       break;
     case 'create-cluster':
       core.initialize(input.configuration);

@@ -2,7 +2,7 @@ import type { RaftCore } from './core.ts';
 import { quorumIndex } from './quorum.ts';
 import type { RuleId } from './rule-catalog.ts';
 import type { Peer } from './state.ts';
-import type { NodeId, ReadRefusal } from './types.ts';
+import type { DiskId, NodeId, ReadRefusal } from './types.ts';
 
 /** Adopts the higher term of a message (§5.1). The node becomes a follower without a vote or a leader in that term. */
 export function advanceTerm(core: RaftCore, term: number, from: NodeId): void {
@@ -40,6 +40,17 @@ export function becomeFollower(core: RaftCore, leader: NodeId | undefined, rule:
 export function hasRecentLeaderContact(core: RaftCore): boolean {
   const lastContactUs = core.role === 'leader' ? majorityContactUs(core) : core.leaderContactUs;
   return core.rules.hasRecentContact(core.nowUs, lastContactUs, core.config.electionTimeoutMinUs);
+}
+
+/** Postpones an election, or the step-down of a leader. It confirms no read and renews no lease, so safety does not depend on it. */
+export function handlePartialMessage(core: RaftCore, from: NodeId, disk: DiskId | undefined): void {
+  if (core.role === 'leader') {
+    const peer = core.findPeer(from);
+    if (peer !== undefined && core.rules.isDiskOfMember(peer.disk, disk)) peer.lastContactUs = core.nowUs;
+  } else if (core.role === 'follower' && from === core.leader) {
+    core.leaderContactUs = core.nowUs;
+    core.resetElectionTimer();
+  }
 }
 
 /** A leader steps down if no majority has answered it for the maximum election timeout (thesis 6.2). */

@@ -310,7 +310,7 @@ it.each<Operation>([append, { type: 'get', key: 'x' }, { type: 'compare-and-set'
     const { driver } = createDriver({ raft });
     elect(driver);
     propose(driver, 1, [{ type: 'set', key: 'x', value: 'v'.repeat(60_000) }]);
-    const accepted = ['x', 'x', 'x', 'x', 'x', 'x', 'short'].map((key, round) => {
+    const accepted = [...Array<string>(7).fill('x'), 'short'].map((key, round) => {
       commitAll(driver);
       const before = driver.core.lastIndex;
       propose(
@@ -545,7 +545,7 @@ it('a follower with adaptive windows forwards only as much as the leader answers
     );
     return forwarded;
   };
-  expect([countForwarded(5, 1), countForwarded(5, 11)]).toEqual([5, 0]);
+  expect([countForwarded(5, 1), countForwarded(5, 11)]).toEqual([1, 0]);
   sent.length = 0;
   // A retry waits for the answer to the first attempt.
   receive(5, 'c1', { ...write(1), command: { client: 'c1', sequence: 1, firstUnanswered: 1, operation } });
@@ -562,11 +562,11 @@ it('a follower with adaptive windows forwards only as much as the leader answers
   expect(sent).toEqual([]);
   const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
   receive(5, 'n2', { type: 'client-reply', requestId: 'c1 1', forwardedFor: 'c1', outcome });
-  expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 5]);
+  expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 1]);
   driver.handleLostConnection('n3');
   expect(countForwarded(60_000_000, 41)).toBe(0);
   driver.handleLostConnection('n2');
-  expect(countForwarded(60_000_000, 31)).toBe(5);
+  expect(countForwarded(60_000_000, 31)).toBe(1);
 });
 
 it('a leader with adaptive windows leaves room for forwarded and small requests while its own clients write large values', () => {
@@ -590,14 +590,14 @@ it('a leader with adaptive windows leaves room for forwarded and small requests 
   };
   const manyFrom = (first: number): readonly ClientRequest[] =>
     Array.from({ length: 30 }, (_, at) => large(first + at));
-  expect(countAccepted('c1', manyFrom(1))).toBe(5);
+  expect(countAccepted('c1', manyFrom(1))).toBe(1);
   expect(countAccepted('c1', [write(31)])).toBe(1);
   expect(countAccepted('n2', [{ ...large(32), forwardedFor: 'c1' }])).toBe(1);
   const place = { matchIndex: driver.core.lastIndex, prevLogIndex: 0, conflictIndex: 0, conflictTerm: undefined };
   driver.handle(5, [
     { type: 'received', from: 'n2', message: { type: 'append-entries-reply', term: 1, success: true, ...place } },
   ]);
-  expect(countAccepted('c1', manyFrom(33))).toBe(10);
+  expect(countAccepted('c1', manyFrom(33))).toBe(2);
   const swap = { type: 'compare-and-set', key: 'y', expected: operation.value, value: '' } as const;
   const command = { client: 'c1', sequence: 70, firstUnanswered: 1, operation: swap };
   expect(countAccepted('c1', [{ ...write(70), command }])).toBe(0);

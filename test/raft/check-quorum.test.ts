@@ -81,3 +81,34 @@ describe('thesis 6.2: a leader that checks its quorum', () => {
     expect([plain.node.role, one.node.role]).toEqual(['leader', 'leader']);
   });
 });
+
+describe('a part of a long message', () => {
+  test.each([
+    { senders: ['n2', 'n3'], role: 'leader' },
+    { senders: ['n2', 'n9'], role: 'follower' },
+  ])('from $senders leaves a leader without answers a $role', ({ senders, role }) => {
+    const { one } = leader();
+    for (let beat = 0; beat < 40 && one.node.role === 'leader'; beat++) {
+      one.timeOut().turn(...senders.map((from) => ({ type: 'partial-message', from }) as const));
+    }
+    expect(one.node.role).toBe(role);
+  });
+
+  test.each([
+    { from: 'n2', isPostponed: true },
+    { from: 'n3', isPostponed: false },
+  ])('from $from postpones the election of a follower of n2: $isPostponed', ({ from, isPostponed }) => {
+    const place = { prevLogIndex: 0, prevLogTerm: 0 };
+    const one = new OneNode().receive('n2', {
+      type: 'append-entries',
+      term: 1,
+      ...place,
+      entries: [],
+      leaderCommit: 0,
+    });
+    const { deadlineUs } = one.node;
+    one.nowUs = deadlineUs - 1;
+    one.turn({ type: 'partial-message', from });
+    expect(one.node.deadlineUs > deadlineUs).toBe(isPostponed);
+  });
+});

@@ -42,6 +42,7 @@ import {
 import {
   clusterRequestId,
   type CommandResult,
+  omitUnusedValue,
   OWN_CLIENT_PREFIX,
   PendingClientRequests,
   type ReplyListener,
@@ -190,6 +191,7 @@ export class ClusterNode {
         // The leader may have refused to take in the peer because another change was in progress.
         if (!this.#admission.isAdmitted(peer)) this.#admission.review();
       },
+      onPartialFrame: (peer) => this.#eventLoop.push({ type: 'partial-message', from: peer.id, disk: peer.disk }),
       onMessage: ({ messageId, from, message }, sender) => {
         this.#lag.recordMessage(message, this.core.lastApplied, performance.now());
         this.#eventLoop.push({ type: 'received', from, disk: sender, message }, messageId);
@@ -551,7 +553,7 @@ export class ClusterNode {
   }
 
   #send(envelope: NodeEnvelope): ReturnType<Transport['send']> | undefined {
-    if (isNodeName(envelope.to)) return this.transport.send(envelope);
+    if (isNodeName(envelope.to)) return this.transport.send(omitUnusedValue(envelope, this.core.log));
     if (envelope.message.type === 'client-reply') this.#clientRequests.resolve(envelope.message);
     return undefined;
   }

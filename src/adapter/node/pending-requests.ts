@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto';
+import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import { TransientMap } from '../../kv/clerk-request.ts';
 import { type ClientReply, MAX_REQUEST_ID_LENGTH } from '../../kv/client-message.ts';
+import { parseCommand } from '../../kv/limits.ts';
+import type { ReadonlyLog } from '../../raft/log.ts';
 import type { MissingMajority } from '../../raft/membership-change.ts';
 import type { SnapshotRefusal, TransferRefusal } from '../../raft/event.ts';
 import { assertUnreachable, type NodeId } from '../../raft/types.ts';
@@ -94,6 +97,18 @@ export function clusterRequestId(requester: string, requestId: string): string {
   const id = `${requester}.${requestId}`;
   if (id.length <= MAX_REQUEST_ID_LENGTH) return id;
   return `${requester}.${createHash('sha256').update(requestId).digest('base64url')}`;
+}
+
+/** The own clients of nodes do not read the value that they have written. In a reply, it would take a third of the leader's bandwidth. */
+export function omitUnusedValue(envelope: NodeEnvelope, log: Pick<ReadonlyLog, 'entryAt'>): NodeEnvelope {
+  const { message } = envelope;
+  if (message.type !== 'client-reply' || message.outcome.type !== 'applied') return envelope;
+  const { outcome } = message;
+  const entry = outcome.result.type === 'ok' ? log.entryAt(outcome.index) : undefined;
+  const command = entry?.type === 'command' ? parseCommand(entry.command) : undefined;
+  const isWritten = command?.operation.type === 'set' || command?.operation.type === 'compare-and-set';
+  if (!isWritten || !command.client.startsWith(OWN_CLIENT_PREFIX)) return envelope;
+  return { ...envelope, message: { ...message, outcome: { ...outcome, result: { type: 'ok', value: undefined } } } };
 }
 
 /** Whether a leader has started a command. An accepted command is in its log, or continues without further requests. */

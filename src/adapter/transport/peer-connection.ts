@@ -24,6 +24,8 @@ export interface Traffic {
 
 interface ConnectionPorts {
   readonly onFrame: (frame: Frame) => void;
+  /** Bytes have arrived that complete no frame. */
+  readonly onPartialFrame: () => void;
   /** The number of the last write on the peer's disk. */
   readonly onLastWrite: (lastWrite: number) => void;
   /** Called when a frame has left the process. */
@@ -37,7 +39,7 @@ export interface ConnectionEnds {
   /** Which of the two nodes dialled. */
   readonly dialer: NodeId;
   /** The connection below the WebSocket. */
-  readonly stream: Pick<Socket, 'remoteAddress' | 'bytesRead'>;
+  readonly stream: Pick<Socket, 'remoteAddress' | 'bytesRead' | 'on'>;
 }
 
 /** Closes the connection, and ends it if the peer does not answer in time. */
@@ -58,6 +60,8 @@ export class PeerConnection {
   #isDiskLow = false;
   #roundTripMs: number | undefined;
   #received: Traffic = { frames: 0, bytes: 0 };
+  /** A frame, ping or pong has ended in the latest bytes. */
+  #hasWholeFrame = false;
   #isRejected = false;
   #problem: string | undefined;
 
@@ -66,6 +70,12 @@ export class PeerConnection {
     this.ends = ends;
     this.#ports = ports;
     socket.binaryType = 'nodebuffer';
+    // The WebSocket has its listener already, so it parses the bytes first.
+    ends.stream.on('data', () => {
+      if (!this.#hasWholeFrame && !this.#isRejected) ports.onPartialFrame();
+      this.#hasWholeFrame = false;
+    });
+    for (const event of ['message', 'ping', 'pong']) socket.on(event, () => (this.#hasWholeFrame = true));
     socket.on('message', this.#onMessage);
     socket.on('pong', this.#onPong);
     socket.on('ping', (data: Buffer) => {

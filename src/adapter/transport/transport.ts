@@ -70,6 +70,8 @@ export interface TransportOptions {
   /** A peer has connected or disconnected. */
   readonly onConnectionChanged: (peer: NodeId) => void;
   readonly onLastWrite: (peer: PeerIdentity, lastWrite: number) => void;
+  /** A part of a frame has arrived from an admitted peer. */
+  readonly onPartialFrame: (peer: PeerIdentity) => void;
   /** Receives the messages for this node, with the disk of the sender. */
   readonly onMessage: (envelope: NodeEnvelope, disk: DiskId | undefined) => void;
 }
@@ -416,6 +418,9 @@ export class Transport {
     if (isSameStart && numberOf(previous.ends.dialer) > numberOf(dialer)) return socket.terminate();
     const connection = new PeerConnection(socket, ends, {
       onFrame: (frame) => this.#handleFrame(peer.id, frame),
+      onPartialFrame: () => {
+        if (link.isAdmitted) this.#options.onPartialFrame(peer);
+      },
       onLastWrite: (lastWrite) => this.#options.onLastWrite(peer, lastWrite),
       onSent: () => link.flush(),
       onClosed: (problem) => this.#disconnect(link, connection, problem),

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterNode } from '../../../src/adapter/node/cluster-node.ts';
 import { NodeDisk } from '../../../src/adapter/node/node-disk.ts';
 import { MAX_TURN_INPUTS } from '../../../src/host/node-event-loop.ts';
-import { MAX_PENDING_CLIENT_REQUESTS } from '../../../src/adapter/node/pending-requests.ts';
+import { MAX_PENDING_CLIENT_REQUESTS, OWN_CLIENT_PREFIX } from '../../../src/adapter/node/pending-requests.ts';
 import { StorageError } from '../../../src/host/ports.ts';
 import type { ClientReply, ClientRequest } from '../../../src/kv/client-message.ts';
 import type { TimelineEvent } from '../../../src/timeline/event.ts';
@@ -141,6 +141,18 @@ describe('Three nodes', () => {
     await eventually('three stores that hold it', () =>
       [...cluster.nodes.values()].every(({ store }) => store.size === 3) ? true : undefined,
     );
+  });
+
+  it('send no written value back to the own client of a follower, but the result of its append', async () => {
+    cluster = new ListeningNodes(three, { config: patient });
+    await start();
+    const submit = (type: 'set' | 'append', sequence: number): Promise<ClientReply['outcome']> => {
+      const operation = { type, key: 'x', value: 'v' };
+      const command = { client: `${OWN_CLIENT_PREFIX}n2`, sequence, firstUnanswered: 1, operation };
+      return request(findFollower(), { type: 'client-request', requestId: type, command });
+    };
+    expect(await submit('set', 1)).toMatchObject({ result: { type: 'ok', value: undefined } });
+    expect(await submit('append', 2)).toMatchObject({ result: { type: 'ok', value: 'vv' } });
   });
 
   it('commit no write before their slow disks have it', async () => {

@@ -46,6 +46,7 @@ export async function listen(id: NodeId, options: Partial<TransportOptions> = {}
     onAdmission: () => undefined,
     onConnectionChanged: () => undefined,
     onLastWrite: () => undefined,
+    onPartialFrame: () => undefined,
     onMessage: (envelope) => received.push(envelope),
     ...options,
   });

@@ -1,7 +1,7 @@
 import type { NodeEnvelope } from '../../../src/host/node-event-loop.ts';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { encodeFrame } from '../../../src/adapter/transport/frame.ts';
 import { acceptHeaders, dialHeaders, PEER_PATH } from '../../../src/adapter/transport/handshake.ts';
@@ -151,4 +151,18 @@ describe('A message that its own queue drops', () => {
     // Chunks are dropped first, and this is the only one.
     expect(n1.transport.send({ ...createMessage('n1', 'n2', 2), message: chunk })).toBe('lost');
   });
+});
+
+it('A node reports the parts of a long frame, but neither whole frames nor pings', async () => {
+  const onPartialFrame = vi.fn<() => void>();
+  const n2 = await listen('n2', { onPartialFrame });
+  open.push(n2);
+  const socket = await connect(n2, 'n1');
+  socket.send(frameOf(createMessage('n1', 'n2', 1)));
+  await expect.poll(() => n2.received).toHaveLength(1);
+  socket.ping();
+  await once(socket, 'pong');
+  expect(onPartialFrame).not.toHaveBeenCalled();
+  socket.send(new Uint8Array(10), { fin: false });
+  await expect.poll(() => onPartialFrame).toHaveBeenCalledWith(expect.objectContaining({ id: 'n1' }));
 });
