@@ -59,7 +59,8 @@ export class ProposalTracker {
     const { requestId, forwardedFor, command } = request;
     const isAppend = 'operation' in command && command.operation.type === 'append';
     const requester = { requestId, from, forwardedFor, commandKey: commandKeyOf(request), isAppend };
-    if (this.#pending.isRepeat(requester)) return undefined;
+    // A window of another node would wait for its answer until the request counts as lost.
+    if (this.#pending.isRepeat(requester, this.#ports.windows !== undefined)) return undefined;
     const proposed = this.#ports.commandOf(nowUs, request);
     const full = this.#ports.refuseWithoutSpace(proposed);
     if (full !== undefined) {
@@ -113,8 +114,12 @@ export class ProposalTracker {
   applied(nowUs: number, { index, term }: Entry, result: OperationResult | undefined): void {
     const pending = this.#pending.take(index);
     if (pending === undefined) return;
-    if (pending.term === term && result !== undefined) this.#reply(nowUs, pending, { type: 'applied', index, result });
-    else this.#reply(nowUs, pending, { type: 'leadership-lost', leader: this.#ports.leader() });
+    const outcome: ClientReply['outcome'] =
+      pending.term === term && result !== undefined
+        ? { type: 'applied', index, result }
+        : { type: 'leadership-lost', leader: this.#ports.leader() };
+    this.#reply(nowUs, pending, outcome);
+    for (const requester of pending.others ?? []) this.#reply(nowUs, requester, outcome);
   }
 
   /** Answers all waiting requests: a former leader does not know whether their entries will be committed. */
@@ -157,6 +162,8 @@ export interface Requester {
 /** A proposal in the leader's log whose client waits. */
 export interface PendingProposal extends Requester {
   readonly term: number;
+  /** The requesters that sent the same command earlier, one for each other sender. */
+  readonly others?: readonly Requester[];
 }
 
 /** The proposals that wait to be applied. `maxUncommittedEntries` bounds how many of them are accepted before a commit. */
@@ -182,13 +189,15 @@ export class PendingProposals {
 
   /**
    * Returns true if the command waits here already. A retry needs no second entry. The answer goes to the latest requester,
-   * because the earlier one may be gone.
+   * because the earlier one may be gone. With `answersOthers`, other senders get it too.
    */
-  isRepeat(requester: Requester): boolean {
+  isRepeat(requester: Requester, answersOthers = false): boolean {
     const index = this.#indexes.get(requester.commandKey);
     const pending = index === undefined ? undefined : this.#byIndex.get(index);
     if (index === undefined || pending === undefined) return false;
-    this.#byIndex.set(index, { ...requester, term: pending.term, isAppend: pending.isAppend });
+    const { term, others: earlier = [], ...latest } = pending;
+    const others = [...earlier, latest].filter(({ from }) => from !== requester.from);
+    this.#byIndex.set(index, { ...requester, term, isAppend: latest.isAppend, ...(answersOthers && { others }) });
     return true;
   }
 

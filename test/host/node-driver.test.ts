@@ -602,3 +602,15 @@ it('a leader with adaptive windows leaves room for forwarded and small requests 
   const command = { client: 'c1', sequence: 70, firstUnanswered: 1, operation: swap };
   expect(countAccepted('c1', [{ ...write(70), command }])).toBe(0);
 });
+
+it('a leader with adaptive windows answers each node that has forwarded the same command, once', () => {
+  const raft = { ...raftConfigOf('n1', { ...defaultRunConfig, nodes: 3 }), adaptiveWindows: true };
+  const { driver, sent } = createDriver({ raft });
+  elect(driver);
+  for (const from of ['n2', 'n3', 'n2', 'n3']) {
+    driver.handle(5, [{ type: 'received', from, message: { ...write(1), forwardedFor: 'c1' } }]);
+  }
+  driver.written(5);
+  commitAll(driver);
+  expect(sent.flatMap(({ to, message }) => (message.type === 'client-reply' ? [to] : []))).toEqual(['n3', 'n2']);
+});
