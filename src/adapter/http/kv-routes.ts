@@ -71,7 +71,7 @@ export function addKvRoutes(
     reply: FastifyReply,
     createOperation: (options: RequestOptions) => Operation,
   ): Promise<Result | undefined> => {
-    await scheduler.waitToDecode(request.body instanceof Uint8Array ? request.body.length : 0);
+    await scheduler.waitToStart(request.socket, request.body instanceof Uint8Array ? request.body.length : 0);
     requireMember(node);
     const options = readRequestOptions(request.headers);
     const operation = createOperation(options);
@@ -188,12 +188,12 @@ export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
   const { node, client, scheduler, admit, release, onFailure, onAnswered } = options;
   const maxBytes = Math.min(options.maxBodyBytes, MAX_VALUE_BYTES);
   /** Returns the index of the write, or why it failed. */
-  const put = async (key: string, body: Uint8Array): Promise<number | Problem> => {
+  const put = async (socket: Caller['socket'], key: string, body: Uint8Array): Promise<number | Problem> => {
     const startedMs = performance.now();
-    const turn = scheduler.waitToDecode(body.length);
-    if (turn !== undefined) await turn;
     let answer: number | Problem;
     try {
+      const turn = scheduler.waitToStart(socket, body.length);
+      if (turn !== undefined) await turn;
       answer = resultOf(
         await client.submit({ type: 'set', key: copyText(key), value: parseTextBody(body) }),
         node,
@@ -221,7 +221,7 @@ export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
       response.on('close', () => release(request));
       readBody(request, maxBytes, (body) => {
         if (body === undefined) return void response.destroy();
-        void put(key, body).then((answer) => {
+        void put(request.socket, key, body).then((answer) => {
           if (typeof answer !== 'number') return respondWithProblem(response, answer);
           response.writeHead(204, [...defaultHeaderList, INDEX_HEADER, String(answer)]).end();
         });
@@ -231,7 +231,7 @@ export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
     handleWhole: (request) => {
       const key = take(request);
       if (key === undefined) return undefined;
-      return put(key, request.body).then((answer) => {
+      return put(request.socket, key, request.body).then((answer) => {
         release(request);
         return typeof answer === 'number'
           ? formatResponse(204, { [INDEX_HEADER]: String(answer) })

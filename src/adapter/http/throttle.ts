@@ -65,7 +65,7 @@ export class TurnQueue {
         return 1;
       }),
     );
-    if (response.destroyed) throw new Problem('not-executed', 'The connection was closed.');
+    if (response.destroyed) throw connectionClosed();
   }
 
   #runWaiting(): void {
@@ -101,6 +101,10 @@ export class TurnQueue {
     this.#isNextTurnPlanned = false;
     this.#runWaiting();
   }
+}
+
+function connectionClosed(): Problem {
+  return new Problem('not-executed', 'The connection was closed.');
 }
 
 /** The frames of all clients and pages that one turn reads have about this size. An empty frame takes time too. */
@@ -209,8 +213,13 @@ const MAX_HOLD_MS = 300;
 export const MAX_HOLD_CONNECTIONS = 256;
 /** Shorter turns accept connections fast enough, milliseconds. */
 const SLOW_TURN_MS = 2;
-/** If fewer requests started per turn, something else makes the turns slow, such as the TLS handshakes of strangers. */
-export const MIN_TURN_REQUESTS = 16;
+/**
+ * With fewer steps per turn, something else makes the turns slow, such as the TLS handshakes of strangers. The arrival of a request is a
+ * step, and so is each attempt.
+ */
+export const MIN_TURN_STEPS = 32;
+/** This many bytes of a body take about as long as a step. */
+const BYTES_PER_STEP = 2_048;
 /** The long bodies that one turn decodes have about this size. */
 export const DECODED_TURN_BYTES = 1_048_576;
 
@@ -229,14 +238,14 @@ export class RequestScheduler {
   /** When the backlog began, or when requests were last held or released. */
   #sinceMs = 0;
   #connectionsSince = 0;
-  #requestsSince = 0;
+  #stepsSince = 0;
 
   /** Call it for each new connection. */
   countConnection(): void {
     this.#hasAccepted = true;
     this.#connectionsSince += 1;
     if (this.#isWatching) return;
-    this.#requestsSince = 0;
+    this.#stepsSince = 0;
     this.#isWatching = true;
     this.#sinceMs = performance.now();
     setImmediate(() => this.#endTurn(this.#sinceMs));
@@ -244,28 +253,31 @@ export class RequestScheduler {
 
   /** Passes a request or its retry to the node now, or when the waiting connections are accepted. */
   runAttempt(attempt: () => void): void {
-    this.#requestsSince += 1;
+    this.#stepsSince += 1;
     if (this.#held === undefined) attempt();
     else this.#held.push(attempt);
   }
 
   /**
-   * Returns undefined if the body may be decoded now. Long ones take turns, because each can take half a millisecond. They wait as bytes,
-   * which are outside the heap.
+   * Returns undefined if the request may start now. Long bodies take turns, because decoding one can take half a millisecond. They wait as
+   * bytes, which are outside the heap. Rejects with a Problem if the client has gone by then.
    */
-  waitToDecode(bodyBytes: number): Promise<void> | undefined {
-    if (bodyBytes <= MAX_SHORT_CHARACTERS) return undefined;
-    this.#requestsSince += bodyBytes / MAX_SHORT_CHARACTERS;
-    return new Promise((resolve) => {
-      const decode = (): number => {
-        if (this.#held !== undefined) {
-          this.#held.push(() => this.#longBodies.run(decode));
-          return 0;
+  waitToStart(socket: Pick<Socket, 'destroyed'>, bodyBytes: number): Promise<void> | undefined {
+    this.#stepsSince += 1 + Math.floor(bodyBytes / BYTES_PER_STEP);
+    const isLong = bodyBytes > MAX_SHORT_CHARACTERS;
+    if (!isLong && this.#held === undefined) return undefined;
+    return new Promise((resolve, reject) => {
+      const start = (): number => {
+        if (socket.destroyed) reject(connectionClosed());
+        else if (this.#held !== undefined) this.#held.push(enqueue);
+        else {
+          resolve();
+          return bodyBytes / DECODED_TURN_BYTES;
         }
-        resolve();
-        return bodyBytes / DECODED_TURN_BYTES;
+        return 0;
       };
-      this.#longBodies.run(decode);
+      const enqueue = (): void => void (isLong ? this.#longBodies.run(start) : start());
+      enqueue();
     });
   }
 
@@ -281,13 +293,12 @@ export class RequestScheduler {
         ? elapsedMs >= BACKLOG_MS
         : elapsedMs >= MAX_HOLD_MS || this.#connectionsSince >= MAX_HOLD_CONNECTIONS;
     if (this.#isWatching && !isDue) return;
-    const isBusy =
-      nowMs - startedMs >= SLOW_TURN_MS && this.#requestsSince >= MIN_TURN_REQUESTS * this.#connectionsSince;
+    const isBusy = nowMs - startedMs >= SLOW_TURN_MS && this.#stepsSince >= MIN_TURN_STEPS * this.#connectionsSince;
     const shouldHold = this.#isWatching && held === undefined && isBusy;
     this.#held = shouldHold ? [] : undefined;
     this.#sinceMs = nowMs;
     this.#connectionsSince = 0;
-    this.#requestsSince = 0;
+    this.#stepsSince = 0;
     for (const start of held ?? []) start();
   }
 }

@@ -3,11 +3,12 @@ import {
   DECODED_TURN_BYTES,
   MAX_HOLD_CONNECTIONS,
   MAX_SKIPPED_TURNS,
-  MIN_TURN_REQUESTS,
+  MIN_TURN_STEPS,
   RequestScheduler,
   TurnQueue,
 } from '../../../src/adapter/http/throttle.ts';
 
+const open = { destroyed: false };
 let nowMs = 0;
 beforeEach(() => void vi.spyOn(performance, 'now').mockImplementation(() => nowMs));
 afterEach(() => void vi.restoreAllMocks());
@@ -15,7 +16,7 @@ afterEach(() => void vi.restoreAllMocks());
 /** Lets each turn accept a connection and start requests. Returns the number of turns whose requests are held, after each turn and after one without a connection. */
 async function countHeld(
   turnsMs: readonly number[],
-  requests = MIN_TURN_REQUESTS,
+  requests = MIN_TURN_STEPS / 2,
   bodyBytes = 0,
 ): Promise<readonly number[]> {
   const scheduler = new RequestScheduler();
@@ -26,9 +27,7 @@ async function countHeld(
     scheduler.countConnection();
     held += requests;
     for (let count = 0; count < requests; count++) {
-      const turn = scheduler.waitToDecode(bodyBytes);
-      if (turn === undefined) scheduler.runAttempt(start);
-      else void turn.then(start);
+      void Promise.resolve(scheduler.waitToStart(open, bodyBytes)).then(() => scheduler.runAttempt(start));
     }
     nowMs += turnMs;
     await new Promise(setImmediate);
@@ -57,12 +56,34 @@ it('a few long requests wait like many short ones', async () => {
 it('long bodies start over several turns, and short ones do not wait for them', async () => {
   const scheduler = new RequestScheduler();
   const start = vi.fn<() => void>();
-  for (let count = 0; count < 20; count++) void scheduler.waitToDecode(DECODED_TURN_BYTES / 16)?.then(start);
-  expect(scheduler.waitToDecode(100)).toBeUndefined();
+  for (let count = 0; count < 20; count++) void scheduler.waitToStart(open, DECODED_TURN_BYTES / 16)?.then(start);
+  expect(scheduler.waitToStart(open, 100)).toBeUndefined();
   await Promise.resolve();
   expect(start).toHaveBeenCalledTimes(16);
   await new Promise(setImmediate);
   expect(start).toHaveBeenCalledTimes(20);
+});
+
+it('a waiting body whose client has gone uses no part of a turn', async () => {
+  const scheduler = new RequestScheduler();
+  const leaving = { destroyed: false };
+  const waits = [open, leaving, leaving, open].map((socket) => scheduler.waitToStart(socket, DECODED_TURN_BYTES));
+  const onSettled = vi.fn<(statuses: string[]) => void>();
+  void Promise.allSettled(waits.filter((wait) => wait !== undefined)).then((all) =>
+    onSettled(all.map(({ status }) => status)),
+  );
+  leaving.destroyed = true;
+  await new Promise(setImmediate);
+  expect(onSettled).toHaveBeenCalledWith(['fulfilled', 'rejected', 'rejected', 'fulfilled']);
+});
+
+it('requests that make no attempt, such as refused ones, wait too', async () => {
+  const scheduler = new RequestScheduler();
+  scheduler.countConnection();
+  for (let count = 0; count < MIN_TURN_STEPS; count++) void scheduler.waitToStart(open, 0);
+  nowMs += 100;
+  await new Promise(setImmediate);
+  await expect(scheduler.waitToStart(open, 0)).resolves.toBeUndefined();
 });
 
 it('a flood of connections holds requests only for a limited time and number of connections', async () => {
