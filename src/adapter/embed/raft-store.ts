@@ -140,10 +140,13 @@ const configurationSchema = v.object({
 });
 const logLineSchema = v.object({ msg: v.fallback(v.string(), 'The node logged an error without a message.') });
 
-/** How often a node that joins or leaves checks for a connection, or repeats its request, milliseconds. */
+/** How often a node that joins or leaves checks for a connection, milliseconds. */
 const PEER_POLL_MS = 20;
 
-/** The refusals that end when the leader has finished what is in progress. */
+/** How long it waits after a temporary refusal, milliseconds. */
+const RETRY_MS = 100;
+
+/** The refusals that end when the change or election in progress ends. */
 const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
   'not-leader',
   'transferring',
@@ -449,7 +452,7 @@ export class RaftStore {
       if (status === 504) throw new RaftStoreError('WHITEWATER_TIMEOUT', message);
       if (status !== 503 && !temporaryRefusals.has(reason)) throw new RaftStoreError('WHITEWATER_REFUSED', message);
       if (performance.now() >= deadlineMs) throw new RaftStoreError('WHITEWATER_UNAVAILABLE', message);
-      await delay(PEER_POLL_MS);
+      await delay(RETRY_MS);
     }
   }
 
