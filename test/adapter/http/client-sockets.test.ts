@@ -6,11 +6,6 @@ import { ClientFrames, decodeClientFrame } from '../../../src/adapter/serve/clie
 import type { LogCommand } from '../../../src/kv/command.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
-vi.mock(import('../../../src/adapter/node/memory-limits.ts'), async (importOriginal) => ({
-  ...(await importOriginal()),
-  DATA_HEAP_BYTES: 64 * 1_048_576,
-}));
-
 const MAX_PENDING_REQUESTS = 4_096;
 /** A node does not answer these commands. */
 const opening: LogCommand = { type: 'open-session', client: 'c' };
@@ -62,12 +57,14 @@ describe('A connection on /client', () => {
     expect(await read()).toMatchObject([{ outcome: { type: 'read' } }]);
   });
 
-  it('ends if the unread replies of all clients exceed a quarter of the heap for data', async () => {
+  it('ends if the unread replies of all clients exceed their limit, although its own do not', async () => {
+    const others = Array.from({ length: 4 }, () => new WebSocket(socket.url));
+    await Promise.all(others.map((other) => once(other, 'open')));
     // The node reads the request while nothing is unread.
     const unread = vi.spyOn(WebSocket.prototype, 'bufferedAmount', 'get');
     const request = node.server.node.request.bind(node.server.node);
     vi.spyOn(node.server.node, 'request').mockImplementation((...parameters) => {
-      unread.mockReturnValue(17 * 1_048_576);
+      unread.mockReturnValue(60 * 1_048_576);
       return request(...parameters);
     });
     expect(await Promise.race([read(), once(socket, 'close')])).toContain(1_006);
