@@ -379,6 +379,7 @@ class PreOpenBackup {
   static async create(folder: string): Promise<PreOpenBackup> {
     const backup = new PreOpenBackup(folder);
     try {
+      await finishRestore(folder);
       const names = await readdir(join(folder, DATABASE));
       const path = join(folder, BACKUP + backup.#id);
       await mkdir(path);
@@ -417,6 +418,14 @@ class PreOpenBackup {
   async #remove(name: string): Promise<void> {
     await rm(join(this.#folder, name), { recursive: true, force: true }).catch(() => undefined);
   }
+}
+
+/** A crash between the two steps of {@link PreOpenBackup.restore} leaves the folder without a database. */
+async function finishRestore(folder: string): Promise<void> {
+  const names = await readdir(folder);
+  if (names.includes(DATABASE)) return;
+  const backup = names.find((name) => name.startsWith(BACKUP) && names.includes(name.replace(BACKUP, REPLACED)));
+  if (backup !== undefined) await rename(join(folder, backup), join(folder, DATABASE));
 }
 
 /** How often a node checks its space, milliseconds. It also does so after it has written this many characters. */

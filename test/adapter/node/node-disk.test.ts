@@ -154,6 +154,16 @@ describe('The disk of a node', () => {
     await disk.close();
   });
 
+  it('opens with all entries if a crash has interrupted the return of its backup', async () => {
+    const folder = join(root, 'n2');
+    await writeEntries(folder, 'n2');
+    await cp(join(folder, 'disk'), join(folder, 'as-found-0'), { recursive: true });
+    await rename(join(folder, 'disk'), join(folder, 'as-opened-0'));
+    const disk = await NodeDisk.open(folder, owner);
+    expect(disk.recovered.entries).toHaveLength(20);
+    await disk.close();
+  });
+
   it('is refused if it belongs to another cluster', async () => {
     await writeEntries(root, 'n2');
     await expect(NodeDisk.open(root, { ...owner, cluster: 'theirs' })).rejects.toMatchObject({ reason: 'foreign' });
