@@ -93,6 +93,7 @@ export class JournaledDatabase implements RecordDatabase {
   #bytesSinceCompaction = 0;
   /** Never rejects. */
   #compaction: Promise<void> | undefined;
+  #lastBatch = Promise.resolve();
   #failure: { readonly error: unknown } | undefined;
 
   constructor(database: ClassicLevel<string, Uint8Array>, folder: string, options: JournalOptions = {}) {
@@ -158,9 +159,23 @@ export class JournaledDatabase implements RecordDatabase {
   batch(operations: readonly RecordOperation[], options: WriteOptions): Promise<void> {
     if (options.isUnordered !== true) return this.#append(operations, options);
     for (const operation of operations) {
-      if (operation.type === 'put') this.#bytesSinceCompaction += operation.value.length;
+      // Only the pieces of an interrupted snapshot are deleted this way, and they can be large.
+      this.#bytesSinceCompaction += operation.type === 'put' ? operation.value.length : COMPACT_AFTER_BYTES;
+      if (operation.type === 'del') this.#lastDeleted.set(operation.key.charAt(0), operation.key);
     }
-    return this.#database.batch([...operations], SYNCED);
+    return this.#writeBatch(() => this.#database.batch([...operations], SYNCED));
+  }
+
+  /**
+   * Writes one batch after the other, and none after a failure. LevelDB would append further ones behind the torn record in its log, where
+   * the next start cannot read them (findings/classic-level-loses-writes-after-a-failed-one.sh).
+   */
+  #writeBatch(write: () => Promise<void>): Promise<void> {
+    this.#lastBatch = this.#lastBatch.then(write).catch((error: unknown) => {
+      this.#failure ??= { error };
+      throw error;
+    });
+    return this.#lastBatch;
   }
 
   async #append(operations: readonly RecordOperation[], options: WriteOptions): Promise<void> {
@@ -206,7 +221,7 @@ export class JournaledDatabase implements RecordDatabase {
         }
       }
       if (isLast) batch.put(NUMBER_KEY, encodeRecord(number, NUMBER_VERSION));
-      await batch.write(SYNCED);
+      await this.#writeBatch(() => batch.write(SYNCED));
     }
   }
 
@@ -217,7 +232,7 @@ export class JournaledDatabase implements RecordDatabase {
       if (keys.length === 0) return;
       const batch = this.#database.batch();
       for (const key of keys) this.#addTo(batch, { type: 'del', key });
-      await batch.write(SYNCED);
+      await this.#writeBatch(() => batch.write(SYNCED));
       after = keys.at(-1) ?? lastKey;
     }
   }

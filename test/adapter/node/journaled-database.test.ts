@@ -319,3 +319,30 @@ it('a write that needs space frees that of deleted records at once', async () =>
   await database.close();
   expect(await measureFolder(path)).toBeLessThan(value.length);
 });
+
+it('the database gets no batch after a failed one, and the next start applies the journal', async () => {
+  const level = new ClassicLevel<string, Uint8Array>(folder, { valueEncoding: 'view' });
+  const database = new JournaledDatabase(level, folder);
+  await database.open();
+  await writeNumbers(database, 1, 2);
+  const batch = vi.spyOn(level, 'batch').mockRejectedValueOnce(new Error('No space left on device'));
+  const piece = [{ type: 'put', key: 'piece', value: text('1') }] as const;
+  const pieces = await Promise.allSettled([0, 1].map(() => database.batch(piece, { isUnordered: true })));
+  await database.close();
+  expect(pieces.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
+  expect(batch).toHaveBeenCalledOnce();
+  const reopened = await openIn(folder);
+  expect(await contentOf(reopened)).toEqual(['key 2', 'last = 2']);
+  await reopened.close();
+});
+
+it('the space of an interrupted snapshot is freed after the next write', async () => {
+  const level = new ClassicLevel<string, Uint8Array>(folder, { valueEncoding: 'view' });
+  const compactRange = vi.spyOn(level, 'compactRange');
+  const database = new JournaledDatabase(level, folder);
+  await database.open();
+  await database.batch([{ type: 'del', key: 'snapshot/1' }], { isUnordered: true });
+  await writeNumbers(database, 1, 1);
+  await database.close();
+  expect(compactRange).toHaveBeenCalledWith('s', 'snapshot/1');
+});
