@@ -9,12 +9,14 @@ import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { ServedNode } from '../http/served-node.ts';
 import { MAX_WAITING_CHARACTERS } from '../node/memory-limits.ts';
 import { OWN_CLIENT_PREFIX } from '../node/pending-requests.ts';
-import { countOperationCharacters } from '../node/text-size.ts';
+import { countOperationCharacters, countResultCharacters } from '../node/text-size.ts';
 
 type RequestKind = 'log' | 'read' | 'stale';
 
 interface PendingRequest {
   readonly isRead: boolean;
+  /** The session keeps no value for a `set`, and nothing for a read outside the log. */
+  readonly keepsResult: boolean;
   readonly clerk: RealTimeClerk;
   /** The node that got the request last. */
   sentTo: NodeId | undefined;
@@ -35,6 +37,9 @@ const closedUnknown: RequestOutcome = {
 /** The clients for HTTP and for RaftStore together stay within the limit of their node, because new reads would overtake refused ones. */
 const MAX_READS_IN_FLIGHT = MAX_WAITING_READS / 2;
 
+/** A client whose results since it was last idle have more characters lets the store drop them. */
+export const MAX_KEPT_CHARACTERS = 262_144;
+
 const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
 
 interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send'> {
@@ -51,6 +56,7 @@ export class AsyncClient {
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
   #pendingCharacters = 0;
+  #keptCharacters = 0;
   #callerCount = 0;
   #refusal: string | undefined;
   #endIdleWait = (): void => undefined;
@@ -73,6 +79,10 @@ export class AsyncClient {
         this.#pending.delete(event.requestId);
         this.#pendingCharacters -= request?.characters ?? 0;
         if (request !== undefined) this.#answer(request, event.outcome);
+        if (request?.keepsResult === true && event.outcome.type === 'committed') {
+          this.#keptCharacters += countResultCharacters(event.outcome.result);
+        }
+        this.#releaseResults();
       },
     };
     const maxReads = Math.min(options.maxInFlight ?? DEFAULT_MAX_IN_FLIGHT, MAX_READS_IN_FLIGHT);
@@ -115,6 +125,7 @@ export class AsyncClient {
       const clerk = this.#clerks[kind];
       this.#pending.set(requestId, {
         isRead: operation.type === 'get',
+        keepsResult: kind === 'log' && operation.type !== 'set',
         clerk,
         sentTo: undefined,
         characters,
@@ -160,6 +171,20 @@ export class AsyncClient {
     for (const resolve of resolvers) resolve(outcome);
     resolvers.length = 0;
     if (this.#callerCount === 0) this.#endIdleWait();
+  }
+
+  /**
+   * The store keeps the results of concurrent commands until a later command confirms them. They count towards the quota, which could
+   * refuse that very command. So a read confirms them when the client becomes idle.
+   */
+  #releaseResults(): void {
+    const clerk = this.#clerks.log;
+    if (clerk.pendingCount > 0) return;
+    const isDue = this.#keptCharacters > MAX_KEPT_CHARACTERS;
+    this.#keptCharacters = 0;
+    if (!isDue) return;
+    this.#requestCount += 1;
+    clerk.submit(`${this.#name}-${this.#requestCount}`, { type: 'get', key: ' ', mode: 'log' });
   }
 
   /** A read with `notBefore: 'seen'` needs the clerk of the writes, because that one knows their indexes. */

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { AsyncClient, localClient } from '../../../src/adapter/client/async-client.ts';
+import { AsyncClient, localClient, MAX_KEPT_CHARACTERS } from '../../../src/adapter/client/async-client.ts';
 import { buildConfig } from '../../../src/adapter/config/read-config.ts';
 import { MAX_WAITING_READS } from '../../../src/host/request-tracker.ts';
 import type { ClientRead, ClientRequest } from '../../../src/kv/client-message.ts';
@@ -58,6 +58,27 @@ it('A client sends at most half as many reads at once as a node accepts', () => 
   }
   expect(send).toHaveBeenCalledTimes(MAX_WAITING_READS / 2);
 });
+
+it.each([
+  { type: 'append', commands: 3 },
+  { type: 'set', commands: 2 },
+] as const)(
+  'A client that has got long results of two concurrent $type operations sends $commands commands',
+  ({ type, commands }) => {
+    const sent: (ClientRequest | ClientRead)[] = [];
+    const client = new AsyncClient({ ...patient, send: (_to, message) => sent.push(message) });
+    onTestFinished(() => client.close());
+    for (const key of ['a', 'b']) void client.submit({ type, key, value: '.' });
+    const outcome = {
+      type: 'applied',
+      index: 1,
+      result: { type: 'ok', value: 'v'.repeat(MAX_KEPT_CHARACTERS) },
+    } as const;
+    for (const { requestId } of sent) client.handleReply('n1', { type: 'client-reply', requestId, outcome });
+    expect(sent).toHaveLength(commands);
+    expect(sent.slice(2)).toMatchObject(sent.slice(2).map(() => ({ command: { sequence: 3, firstUnanswered: 3 } })));
+  },
+);
 
 describe('A request that the client has sent more than once', () => {
   it('ends as unknown if it is a write and as failed if it is a read, although nodes refuse it', async () => {
