@@ -427,7 +427,10 @@ export class AttachServer {
   });
   readonly #pages = new Set<AttachedPage>();
   /** Pages that have not proved the token yet, the oldest first. Any stranger can open one. */
-  readonly #newPages = new Map<AttachedPage, WebSocket>();
+  readonly #newPages = new Map<
+    AttachedPage,
+    { readonly connection: WebSocket; readonly address: string | undefined }
+  >();
 
   constructor(options: AttachOptions) {
     this.#options = options;
@@ -465,12 +468,8 @@ export class AttachServer {
         return true;
       };
       const page = new AttachedPage(opened, this.#options, this.#pages, admit);
-      for (const [oldest, connection] of this.#newPages) {
-        if (this.#newPages.size < MAX_PAGES) break;
-        this.#newPages.delete(oldest);
-        connection.terminate();
-      }
-      this.#newPages.set(page, opened);
+      if (this.#newPages.size >= MAX_PAGES) this.#dropNewPage();
+      this.#newPages.set(page, { connection: opened, address: request.socket.remoteAddress });
       opened.on('close', () => {
         this.#newPages.delete(page);
         this.#pages.delete(page);
@@ -484,6 +483,18 @@ export class AttachServer {
     this.#pages.clear();
     for (const page of pages) page.close();
     this.#server.close();
+  }
+
+  /** Drops the oldest new page of the address with the most, so that a stranger cannot keep distant pages from attaching. */
+  #dropNewPage(): void {
+    const counts = new Map<string | undefined, number>();
+    for (const { address } of this.#newPages.values()) counts.set(address, (counts.get(address) ?? 0) + 1);
+    const most = Math.max(...counts.values());
+    for (const [page, { connection, address }] of this.#newPages) {
+      if (counts.get(address) !== most) continue;
+      this.#newPages.delete(page);
+      return connection.terminate();
+    }
   }
 }
 

@@ -28,6 +28,8 @@ export class EventFeed {
   #events: string[] = [];
   #waitingLength = 0;
   #dropped = 0;
+  /** The unread bytes that may belong to the last state report. If they kept events out, each large report would cause the next. */
+  #reportBytes = 0;
   #batchTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(ports: FeedPorts) {
@@ -42,11 +44,12 @@ export class EventFeed {
   /** Sends the waiting events, then a state report. If the page has too many unread bytes, it gets the report when it has read them. */
   sendStateReport(): void {
     this.flush();
-    if (!this.#hasRoom()) return this.#budget.exceed();
+    if (this.#ports.unreadBytes() > this.#ports.maxUnreadBytes()) return this.#budget.exceed();
     const dropped = this.#dropped;
     this.#dropped = 0;
     this.#budget.reset();
     this.#ports.send([JSON.stringify(this.#ports.reportState())], dropped);
+    this.#reportBytes = this.#ports.unreadBytes();
   }
 
   add(events: readonly TimelineEvent[]): void {
@@ -80,7 +83,9 @@ export class EventFeed {
   }
 
   #hasRoom(): boolean {
-    return this.#waitingLength + this.#ports.unreadBytes() <= this.#ports.maxUnreadBytes();
+    const unreadBytes = this.#ports.unreadBytes();
+    this.#reportBytes = Math.min(this.#reportBytes, unreadBytes);
+    return this.#waitingLength + unreadBytes - this.#reportBytes <= this.#ports.maxUnreadBytes();
   }
 }
 

@@ -18,8 +18,10 @@ afterEach(async () => {
   await nodes.end();
 });
 
-async function open(): Promise<{ readonly socket: WebSocket; readonly closeCode: Promise<number> }> {
-  const socket = new WebSocket(`${nodes.addressOf('n1')}${ATTACH_PATH}`);
+async function open(
+  localAddress = '127.0.0.1',
+): Promise<{ readonly socket: WebSocket; readonly closeCode: Promise<number> }> {
+  const socket = new WebSocket(`${nodes.addressOf('n1')}${ATTACH_PATH}`, { localAddress });
   const closeCode = new Promise<number>((resolve) => socket.on('close', resolve));
   await once(socket, 'open');
   return { socket, closeCode };
@@ -41,9 +43,21 @@ describe('A node', () => {
 
   it('drops the oldest unattached connection for each one beyond the limit', async () => {
     const oldest = [await open(), await open()];
-    await Promise.all(Array.from({ length: MAX_PAGES }, open));
+    await Promise.all(Array.from({ length: MAX_PAGES }, () => open()));
     for (const { closeCode } of oldest) expect(await closeCode).toBe(1006);
   });
+
+  it.runIf(process.platform === 'linux')(
+    'keeps an unattached connection while another address has more of them',
+    async () => {
+      const distant = await open('127.0.0.2');
+      const near = await open();
+      await Promise.all(Array.from({ length: MAX_PAGES - 1 }, () => open()));
+      expect(await Promise.race([distant.closeCode.then(() => 'distant'), near.closeCode.then(() => 'near')])).toBe(
+        'near',
+      );
+    },
+  );
 
   it('refuses a frame of more than 256 fragments', async () => {
     const { socket, closeCode } = await attach();

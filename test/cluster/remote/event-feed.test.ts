@@ -11,16 +11,19 @@ const MAX_UNREAD_BYTES = 1_000_000;
 describe('An event feed', () => {
   const sent: { readonly events: number; readonly dropped: number; readonly first: string | undefined }[] = [];
   let unreadBytes = 0;
+  let reportBytes = 0;
   let feed: EventFeed;
 
   beforeEach(() => {
     vi.useFakeTimers();
     sent.length = 0;
     unreadBytes = 0;
+    reportBytes = 0;
     feed = new EventFeed({
       send: (events, dropped) => {
         const { event } = JSON.parse(events[0] ?? '') as TimelineEvent;
         sent.push({ events: events.length, dropped, first: event.type });
+        if (event.type === 'halted') unreadBytes += reportBytes;
       },
       reportState: () => stateReport,
       unreadBytes: () => unreadBytes,
@@ -31,6 +34,16 @@ describe('An event feed', () => {
   afterEach(() => {
     feed.close();
     vi.useRealTimers();
+  });
+
+  it('sends events behind a large state report, instead of another report', () => {
+    reportBytes = 2 * MAX_UNREAD_BYTES;
+    feed.sendStateReport();
+    feed.add(someEvents(1));
+    vi.advanceTimersByTime(300);
+    unreadBytes = 0;
+    vi.advanceTimersByTime(300);
+    expect(sent.map(({ first }) => first)).toEqual(['halted', 'halted', 'timer-set']);
   });
 
   it('batches events', () => {
