@@ -63,6 +63,10 @@ export type MembershipRefusal =
   | 'learner-behind'
   /** After the change, the voters that answer would not be a majority. {@link silentVoters} names the others. */
   | 'no-majority-answers'
+  /** After the change, a majority would need a voter that is still receiving a snapshot. */
+  | 'voter-behind'
+  /** A new voter is not connected, so the configuration could not name its disk. Only the host can tell. */
+  | 'not-connected'
   /** The node belongs to another cluster. Only the host can tell. */
   | 'other-cluster'
   /** Node names are empty, repeated or too many. */
@@ -82,6 +86,15 @@ export interface MissingMajority {
   readonly silent: readonly NodeId[];
 }
 
+interface PeerStatus {
+  readonly matchIndex: number;
+  /** How long ago it answered. */
+  readonly silentUs: number;
+  /** It lacks only recent entries. */
+  readonly isKeepingUp?: boolean;
+  readonly needsSnapshot?: boolean;
+}
+
 /** The state of a node on which a membership change depends. */
 export interface MembershipStatus {
   /** The node itself. */
@@ -95,10 +108,8 @@ export interface MembershipStatus {
   readonly commitIndex: number;
   /** The term of the entry at `commitIndex`, undefined if unknown. */
   readonly commitTerm: number | undefined;
-  /** How far a peer's log matches, how long ago it answered, and whether it lacks only recent entries. Undefined for a node that is not a peer. */
-  readonly peer: (
-    id: NodeId,
-  ) => { readonly matchIndex: number; readonly silentUs: number; readonly isKeepingUp?: boolean } | undefined;
+  /** Undefined for a node that is not a peer. */
+  readonly peer: (id: NodeId) => PeerStatus | undefined;
   readonly timeoutUs: number;
   /** Whether the node refuses changes after which the voters that answer would not be a majority. */
   readonly keepsMajority: boolean;
@@ -128,11 +139,11 @@ export function planMembershipChange(
     );
   });
   if (!isReady) return 'learner-behind';
-  return change.force === true ||
-    !status.keepsMajority ||
-    rules.hasAnsweringMajority(next, silentVoters(status, next, change))
-    ? next
-    : 'no-majority-answers';
+  if (change.force === true || !status.keepsMajority) return next;
+  const silent = silentVoters(status, next, change);
+  if (!rules.hasAnsweringMajority(next, silent)) return 'no-majority-answers';
+  const behind = membersOf(next).filter((id) => peer(id)?.needsSnapshot === true);
+  return rules.hasAnsweringMajority(next, [...silent, ...behind]) ? next : 'voter-behind';
 }
 
 /**

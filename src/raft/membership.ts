@@ -69,7 +69,8 @@ function statusOf(core: RaftCore): MembershipStatus {
       const peer = core.findPeer(id);
       if (peer === undefined) return undefined;
       const isKeepingUp = nowUs - peer.caughtUpToUs < config.electionTimeoutMaxUs;
-      return { matchIndex: peer.matchIndex, silentUs: nowUs - peer.lastContactUs, isKeepingUp };
+      const needsSnapshot = config.catchUpRounds === true && peer.state === 'snapshot';
+      return { matchIndex: peer.matchIndex, silentUs: nowUs - peer.lastContactUs, isKeepingUp, needsSnapshot };
     },
     timeoutUs: config.electionTimeoutMaxUs,
     keepsMajority: config.keepsMajority === true,

@@ -66,6 +66,8 @@ export function describeMembershipRefusal(
       : 'the voters that answer would not be a majority after it',
     'no-voters-left': 'no voter would be left',
     'learner-behind': `${isSet ? 'a learner among them' : subject} lacks committed entries or does not answer`,
+    'voter-behind': 'a majority would need a voter that is still receiving a snapshot; wait until it has caught up',
+    'not-connected': `${isSet ? 'a new voter' : subject} is not connected; start it with whitewater serve --join first`,
     'other-cluster': `${subject} belongs to another cluster; start it with an empty data folder first`,
     'not-understood': 'a name is empty or appears twice, or there are too many',
   };

@@ -141,6 +141,7 @@ const raft = {
       'nothing-changes',
       'no-voters-left',
       'learner-behind',
+      'voter-behind',
       'no-majority-answers',
       'not-understood',
     ]),

@@ -218,3 +218,14 @@ describe('§7: a leader that has compacted entries which a follower needs', () =
     expect(one.node.progress('n3')?.sending).toBeUndefined();
   });
 });
+
+test('a leader refuses a removal after which the majority needs a voter that is receiving a snapshot', () => {
+  const one = leader({ catchUpRounds: true, keepsMajority: true }).receive('n3', success(1, 1));
+  one
+    .propose(4)
+    .flush()
+    .receive('n3', refusal(1, 4, 2));
+  expect(one.node.progress('n3')).toMatchObject({ state: 'snapshot', matchIndex: 1 });
+  expect(one.change({ type: 'remove', node: 'n2' }).only('membership-refused').reason).toBe('voter-behind');
+  expect(one.change({ type: 'remove', node: 'n3' }).node.configuration.voters).toEqual(['n1', 'n2']);
+});

@@ -133,6 +133,7 @@ group('describe', () => {
       'n3 does not promote n4: n4 has that role already',
       'n3 does not promote n4: no voter would be left',
       'n3 does not promote n4: n4 lacks committed entries or does not answer',
+      'n3 does not promote n4: a majority would need a voter that is still receiving a snapshot; wait until it has caught up',
       'n3 does not promote n4: the voters that answer would not be a majority after it',
       'n3 does not promote n4: a name is empty or appears twice, or there are too many',
     ]);

@@ -357,6 +357,7 @@ const membershipRefusals = [
   'nothing-changes',
   'no-voters-left',
   'learner-behind',
+  'voter-behind',
   'no-majority-answers',
   'not-understood',
 ] as const;

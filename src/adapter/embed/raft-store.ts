@@ -153,6 +153,7 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
   'change-pending',
   'nothing-committed',
   'in-joint',
+  'voter-behind',
 ]);
 
 /**

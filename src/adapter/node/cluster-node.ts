@@ -465,7 +465,10 @@ export class ClusterNode {
       const others = nodesIn(change).filter((node) => node !== this.id);
       const isForeign = await Promise.all(others.map((node) => this.transport.contact(node)));
       if (isForeign.includes(true)) return { type: 'refused', reason: 'other-cluster', leader: this.id };
-      await this.#waitForNewNodes(change);
+      const absent = await this.#waitForNewNodes(change);
+      // The leader names the disk of a learner when it connects. An unnamed voter could pass for one that has lost its disk.
+      const votesAtOnce = change.type === 'set-voters' || (change.type === 'add-voter' && change.force === true);
+      if (votesAtOnce && absent.length > 0) return { type: 'refused', reason: 'not-connected', leader: this.id };
     }
     // The names of disks enter the log, so they come from handshakes only, never from the caller.
     const { disks: _disks, ...wanted } = change;
@@ -609,14 +612,14 @@ export class ClusterNode {
     }
   }
 
-  /** A new node has often just been started, and will announce its address. Its disk gets into the configuration only if the node is connected. */
-  async #waitForNewNodes(change: MembershipChange): Promise<void> {
+  /** A new node has often just been started, and will announce its address. Returns the new nodes that have not connected in time. */
+  async #waitForNewNodes(change: MembershipChange): Promise<readonly NodeId[]> {
     const members = membersOf(this.core.configuration);
-    const added = nodesIn(change).filter((id) => !members.includes(id));
+    const findAbsent = (): readonly NodeId[] =>
+      nodesIn(change).filter((id) => !members.includes(id) && this.transport.findNode(id) === undefined);
     const untilMs = performance.now() + MAX_CONNECT_MS;
-    while (added.some((id) => this.transport.findNode(id) === undefined) && performance.now() < untilMs) {
-      await delay(CONNECT_POLL_MS);
-    }
+    while (findAbsent().length > 0 && performance.now() < untilMs) await delay(CONNECT_POLL_MS);
+    return findAbsent();
   }
 
   /** A node stops when its disk is full. So the leader refuses writes while no majority has space for them. */

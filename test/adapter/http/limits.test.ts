@@ -16,6 +16,7 @@ import { type RunningServer, startServer } from './running-server.ts';
 async function startStuckServer(more: string): Promise<RunningServer> {
   const node = await startServer(`members: [n1]\ncheckQuorum: false\n${more}`);
   expect((await fetch(`${node.url}/kv/k`, { method: 'PUT', body: 'v' })).status).toBe(204);
+  vi.spyOn(node.server.node.transport, 'findNode').mockReturnValue({ diskId: 'absent' });
   const added = await node.server.node.changeMembership({ type: 'add-voter', node: 'n2', force: true });
   expect(added).toEqual({ type: 'accepted' });
   return node;

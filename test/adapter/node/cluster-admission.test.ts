@@ -351,16 +351,13 @@ describe('A follower that has missed the addition of a node', () => {
 });
 
 describe('A former member that is added again while it is down', () => {
-  it.each([
-    { type: 'add-voter', node: 'n3' },
-    { type: 'set-voters', voters: three, autoLeave: true },
-  ] as const)('counts as a voter once it runs, after $type', async (change) => {
+  it('counts as a voter once it runs', async () => {
     await startAll();
     await writeAll('x');
     await changeMembers({ type: 'remove', node: 'n3' });
     await cluster.stop('n3');
     await writeAll('y');
-    await changeMembers(change);
+    await changeMembers({ type: 'add-voter', node: 'n3' });
     const n3 = await cluster.start('n3');
     await eventually('its disk is that of a voter', () => {
       const { voters, disks } = n3.core.configuration;

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parseHostPort } from '../../../src/adapter/config/cluster-config.ts';
+import type { MembershipChange } from '../../../src/raft/membership-change.ts';
 import { MAX_MEMBERS } from '../../../src/raft/types.ts';
 import { type RunningServer, startServer } from '../http/running-server.ts';
 
@@ -22,6 +23,13 @@ describe('A membership change', () => {
     const result = await node.changeMembership({ type: 'add-learner', node: 'n9', disks: { n9: 'invented' } });
     expect(result).toEqual({ type: 'accepted' });
     expect(JSON.stringify(node.core.configuration)).not.toContain('invented');
+  });
+
+  it.each<MembershipChange>([
+    { type: 'add-voter', node: 'n8', force: true },
+    { type: 'set-voters', voters: ['n1', 'n8'], autoLeave: true, force: true },
+  ])('of the type $type cannot make an unconnected node a voter at once', async (change) => {
+    expect(await running.server.node.changeMembership(change)).toMatchObject({ reason: 'not-connected' });
   });
 
   it('with too many voters is refused before any of them is contacted', async () => {
