@@ -139,9 +139,7 @@ export class NodeDriver {
       commandOf: (atUs, { command }) => {
         if (options.store.sessionExpiryUs !== undefined) return withTime(command, ports.reading(atUs));
         if (options.writesTime !== true) return command;
-        const logTimeUs = this.#logTimeUs(atUs);
-        const timed = withTime(command, logTimeUs);
-        return this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true, ...timed } : timed;
+        return this.#addMemoryDecisions(command, this.#logTimeUs(atUs), options);
       },
       refuseWithoutSpace: (command) => this.#deferFull(this.#refuseWithoutSpace(command, options)),
       windows: this.#windows,
@@ -308,6 +306,16 @@ export class NodeDriver {
     return readingUs - this.#clockLead.us;
   }
 
+  /** Adds the time, and what the store does to save memory. Only the leader's quota counts, so the entry tells all replicas. */
+  #addMemoryDecisions(command: LogCommand, logTimeUs: number, { quotaBytes = Infinity }: DriverOptions): LogCommand {
+    const timed = withTime(command, logTimeUs);
+    const decided = this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true as const, ...timed } : timed;
+    const { bytes, sessionBytes } = this.#machine;
+    const isTight = bytes > quotaBytes * TIGHT_QUOTA_SHARE && sessionBytes > MAX_TIGHT_SESSION_BYTES;
+    const canHaveLongResult = 'operation' in decided && decided.operation.type !== 'set';
+    return isTight && canHaveLongResult ? { dropsLongResult: true, ...decided } : decided;
+  }
+
   /** The leader decides before the entry exists, so that all replicas apply the same. Reads, deletes and retries still work. */
   #refuseWithoutSpace(command: LogCommand, options: DriverOptions): FullOutcome | undefined {
     const { quotaBytes = Infinity, maxPendingAppends = Infinity } = options;
@@ -468,6 +476,10 @@ export const MAX_KEYS = 4_000_000;
 
 /** Beyond the quota, client sessions may use this share of it before the leader refuses commands that enlarge them. */
 const MAX_SESSION_SHARE = 0.25;
+
+/** Beyond this share of the quota and this size of all sessions, those keep no long results. A burst of them would fill the quota. */
+const TIGHT_QUOTA_SHARE = 0.8;
+const MAX_TIGHT_SESSION_BYTES = 524_288;
 
 /** On nearly full disks, the leader appends only this much of reads, repeats and deletes of absent keys. */
 const MAX_BYTES_ON_FULL_DISKS = 1_048_576;

@@ -99,8 +99,8 @@ export class Sessions {
     return this.bytes > MAX_UNUSED_BYTES && this.hasExpired(atUs, true);
   }
 
-  shouldKeep(result: OperationResult): boolean {
-    return this.bytes <= SESSIONS_SOFT_LIMIT_BYTES || bytesOf(result) < LONG_RESULT_BYTES;
+  shouldKeep(result: OperationResult, dropsLong = false): boolean {
+    return (this.bytes <= SESSIONS_SOFT_LIMIT_BYTES && !dropsLong) || bytesOf(result) < LONG_RESULT_BYTES;
   }
 
   #isExpired({ lastUsedUs }: Session, atUs: number, evicts: boolean): boolean {

@@ -352,6 +352,18 @@ it('reads of long values get the current value over several turns, once each, an
   );
 });
 
+it('the unconfirmed results of a client do not fill the quota, and its repeated append is still applied once', () => {
+  const { driver } = createDriver({ quotaBytes: 2_000_000, writesTime: true });
+  elect(driver);
+  propose(driver, 1, [{ type: 'set', key: 'x', value: 'v'.repeat(60_000) }]);
+  for (const sequence of [...Array.from({ length: 100 }, (_, at) => 2 + at), 101]) {
+    propose(driver, sequence, [append]);
+    commitAll(driver);
+  }
+  expect(driver.store.get('x')).toHaveLength(60_100);
+  expect(driver.store.bytes).toBeLessThan(1_800_000);
+});
+
 it('short appends to a long value lead to a snapshot as soon as writes of the whole value do', () => {
   const { driver } = createDriver({ snapshot: { everyBytes: 10_000, keepEntries: 0 } });
   elect(driver);
@@ -361,7 +373,7 @@ it('short appends to a long value lead to a snapshot as soon as writes of the wh
 });
 
 it('a few unused clients with long results do not fill the quota for good, also after the log is read from a disk', () => {
-  const { driver } = createDriver({ writesTime: true, quotaBytes: 5_000_000 });
+  const { driver } = createDriver({ writesTime: true, quotaBytes: 6_000_000 });
   const commit = (client: string, nowUs: number, operation: Operation): void => {
     const command = { client, sequence: 1, firstUnanswered: 1, operation };
     driver.handle(nowUs, [{ type: 'received', from: 'c1', message: { ...write(1), command } }]);
@@ -371,15 +383,18 @@ it('a few unused clients with long results do not fill the quota for good, also 
   elect(driver);
   commit('first', 5, { type: 'set', key: 'x', value: 'v'.repeat(60_000) });
   for (let count = 0; count < 100; count += 1) commit(`client${count}`, 10, append);
+  for (let count = 0; count < 30; count += 1) {
+    commit(`writer${count}`, 10, { type: 'set', key: `k${count}`, value: 'v'.repeat(60_000) });
+  }
   commit('early', SESSION_RETENTION_US - 1, { type: 'set', key: 'early', value: '' });
   for (const key of ['busy', 'late']) commit('late', SESSION_RETENTION_US + 10, { type: 'set', key, value: '' });
-  expect([...driver.store.keys()].sort()).toEqual(['late', 'x']);
+  expect(driver.store.keys().filter((key) => !key.startsWith('k'))).toEqual(['x', 'late']);
   const replica = new KvStateMachine();
   for (const entry of driver.core.log.slice(1, driver.core.lastIndex)) {
     const decoded = decodeEntry(encodeEntry(entry));
     if (decoded.type === 'ok') replica.apply(decoded.value);
   }
-  expect(replica.bytes).toBeLessThan(5_000_000);
+  expect(replica.bytes).toBeLessThan(6_000_000);
   expect(replica.save()).toEqual(driver.store.save());
 });
 
