@@ -130,6 +130,23 @@ describe('A node', () => {
     await node.close();
   });
 
+  it('lets no more requests of clients that have gone wait than it has connections', async () => {
+    const node = await startStuckServer('limits: { waiting: 5, connections: 3 }\nclient: { deadlineMs: 600000 }\n');
+    // Five are in flight, and three are queued.
+    for (let count = 1; count <= 8; count++) {
+      const leaving = request(`${node.url}/kv/k`, { method: 'PUT', agent: false }).on('error', () => undefined);
+      leaving.end('x');
+      await eventually('it waits', async () => {
+        const metrics = await (await fetch(`${node.url}/metrics`)).text();
+        return metrics.includes(`whitewater_waiting_requests{node="n1"} ${count}`) || undefined;
+      });
+      leaving.destroy();
+    }
+    const refused = await fetch(`${node.url}/kv/k`, { method: 'PUT', body: 'x' });
+    expect(await refused.text()).toContain('5 are in flight and 3 are queued');
+    await node.close();
+  });
+
   it('answers busy to the requests of one WebSocket beyond the limit', async () => {
     const node = await startStuckServer('');
     const socket = new WebSocket(`ws://127.0.0.1:${node.port}/client`);

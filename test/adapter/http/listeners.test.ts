@@ -106,6 +106,14 @@ it.each([
   expect(await eventually('the response', () => /^HTTP\/1\.1 (\d{3})/.exec(received())?.[1])).toBe(status);
 });
 
+it('A node refuses an upgrade request with too many headers', async () => {
+  const node = await startServer();
+  onTestFinished(() => node.close());
+  const upgrade = 'GET /client HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n';
+  const { received } = sendText(node.port, `${upgrade}${'a: 1\r\n'.repeat(100)}\r\n`);
+  expect(await eventually('the response', () => /^HTTP\/1\.1 (\d{3})/.exec(received())?.[1])).toBe('431');
+});
+
 it('A node gives its router only the queries of callers with the token', async () => {
   const node = await startServer('token: a-token-of-the-tests');
   const urls: (string | undefined)[] = [];
