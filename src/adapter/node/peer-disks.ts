@@ -93,13 +93,14 @@ export class PeerDisks {
   }
 
   /** Returns an error message if the peer has an older copy of its disk. */
-  objectTo({ id, disk, lastWrite, writeGaps = [], incarnation }: DiskState): string | undefined {
+  objectTo(peer: DiskState): string | undefined {
+    const { id, disk, lastWrite, incarnation } = peer;
     const known = this.#known.get(id);
     this.#outdated.delete(id);
     // If two nodes dial each other at the same time, one request can arrive after news of later writes.
     if (incarnation !== undefined && this.#incarnations.get(id)?.includes(incarnation)) return undefined;
     if (known === undefined || known.disk !== disk) return undefined;
-    const hasWrittenSince = isInGap(known.lastWrite, writeGaps);
+    const hasWrittenSince = this.knowsWriteInGap(peer);
     if (lastWrite >= known.lastWrite && !hasWrittenSince) return undefined;
     const advice = hasWrittenSince
       ? 'It has run with that copy, so the replicas may differ. Stop all nodes, and compare their disks with whitewater recover.'
@@ -107,6 +108,12 @@ export class PeerDisks {
     const problem = `${id} came back with an older copy of its disk and has forgotten what it promised since, so it neither votes nor counts. ${advice}`;
     this.#outdated.set(id, problem);
     return problem;
+  }
+
+  /** Returns true if the peer has written to an older copy of its disk. */
+  knowsWriteInGap({ id, disk, writeGaps = [] }: DiskState): boolean {
+    const known = this.#known.get(id);
+    return known !== undefined && known.disk === disk && isInGap(known.lastWrite, writeGaps);
   }
 
   /** The last objection to the peer. */

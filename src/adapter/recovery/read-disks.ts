@@ -201,7 +201,12 @@ export function selectDisks(found: readonly FoundDisk[], from: string | undefine
   const firstMembers = created && configurationOf(created.members, created.disks);
   return {
     identity: first.identity,
-    disks: own.map((disk) => ({ ...disk, firstMembers, damage: disk.damage ?? describeOlderCopy(disk, own) })),
+    disks: own.map((disk) => ({
+      ...disk,
+      firstMembers,
+      damage: disk.damage ?? describeOlderCopy(disk, own),
+      hasRunAsCopy: hasRunAsCopy(disk, own),
+    })),
     others: found
       .filter((disk) => !own.includes(disk))
       .map(({ folder, identity }) => ({ folder, reason: `It belongs to another cluster: ${nameOf(identity)}.` })),
@@ -231,6 +236,16 @@ function describeOlderCopy(found: FoundDisk, all: readonly FoundDisk[]): string 
   if (newer !== undefined) return `It is an older copy of ${newer.folder}.`;
   const peer = all.find(({ node, peers }) => node !== found.node && peers.objectTo(writes) !== undefined);
   return peer && `It is an older copy of the disk, because ${peer.node} knows of later writes.`;
+}
+
+/** Returns true if another folder knows of a write of this disk that lies between two of its own. */
+function hasRunAsCopy(found: FoundDisk, all: readonly FoundDisk[]): boolean {
+  const writes = writesOf(found);
+  return all.some((one) =>
+    one.node === found.node
+      ? one.disk === found.disk && isInGap(one.state.atUs, writes.writeGaps)
+      : one.peers.knowsWriteInGap(writes),
+  );
 }
 
 function writesOf({ node, disk, state, peers }: FoundDisk): DiskState & { readonly writeGaps: readonly WriteGap[] } {

@@ -87,6 +87,11 @@ function describeBranch({ compared }: Choice, best: ComparedDisk): readonly stri
 function describeCompleteness({ disks, missingVoters, isComplete, conflict }: Comparison): string {
   if (conflict !== undefined) {
     const [one, other] = conflict.map(({ folder }) => folder);
+    const copy = disks.find(({ disk }) => disk.hasRunAsCopy === true)?.disk.node;
+    if (copy !== undefined) {
+      const problem = `But ${copy} has run with an older copy of its disk, so ${one} and ${other} may each hold acknowledged writes that the other lacks.`;
+      return `${problem} Do not start the nodes again. Choose one folder with --from.`;
+    }
     return `But ${one} and ${other} hold different committed entries, so a disk was emptied or replaced. Choose one with --from.`;
   }
   if (missingVoters === undefined) {

@@ -183,6 +183,31 @@ describe('whitewater recover', () => {
     expect(await recover(folderOf('n1'), older)).toContain(`It is an older copy of ${folderOf('n1')}.`);
   });
 
+  it('keeps both branches of the log if a node has elected a leader with an older copy of its disk', async () => {
+    await startAll();
+    await write('x');
+    for (const id of three) await waitForCopy(id);
+    for (const id of ['n2', 'n3']) await cluster.stop(id);
+    const copy = join(cluster.folder, 'copy');
+    await cp(folderOf('n3'), copy, { recursive: true });
+    await cluster.start('n3');
+    await write('y');
+    // A handshake tells n1 the last write of n3.
+    await cluster.stop('n3');
+    await cluster.start('n3');
+    await eventually('n1 is connected to n3', () => cluster.nodes.get('n1')?.transport.findNode('n3'));
+    await stopAll();
+    await rm(folderOf('n3'), { recursive: true });
+    await rename(copy, folderOf('n3'));
+    for (const id of ['n2', 'n3']) await cluster.start(id);
+    await write('z');
+    await stopAll();
+    const report = await recover(...three.map(folderOf));
+    expect(report).toMatch(/n3 has run with an older copy.* Do not start the nodes again/);
+    expect(report).toMatch(/n2 lacks .*1 key: y/);
+    expect(report).not.toContain('never committed');
+  });
+
   it('does not take a disk for an older copy of its own copy that has run later', async () => {
     await startAll();
     await write('x');
