@@ -231,7 +231,8 @@ export class NodeDriver {
 
   /** The connection to the peer has ended or was replaced, so messages on it may be lost. */
   handleLostConnection(peer: NodeId): void {
-    if (peer === this.#core.leader) this.#windows?.clear();
+    // A pre-vote during the outage has made the node forget its leader.
+    if (peer === (this.#core.leader ?? peer)) this.#windows?.clear();
   }
 
   /** Stops the node after a disk error. Nothing is retried or repaired (fail-stop). */

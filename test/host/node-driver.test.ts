@@ -535,7 +535,7 @@ it('a leader refuses only new keys while its store has the most keys', () => {
 });
 
 it('a follower with adaptive windows forwards only as much as the leader answers, and forgets lost requests', () => {
-  const raft = { ...raftConfigOf('n1', { ...defaultRunConfig, nodes: 3 }), adaptiveWindows: true };
+  const raft = { ...raftConfigOf('n1', { ...defaultRunConfig, nodes: 3, preVote: true }), adaptiveWindows: true };
   const { driver, sent } = createDriver({ raft, forwarding: true });
   const receive = (nowUs: number, from: ActorId, message: LinkMessage): void =>
     driver.handle(nowUs, [{ type: 'received', from, message }]);
@@ -580,6 +580,9 @@ it('a follower with adaptive windows forwards only as much as the leader answers
   expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 1]);
   driver.handleLostConnection('n3');
   expect(countForwarded(60_000_000, 41)).toBe(0);
+  driver.handleLostConnection('n2');
+  expect(countForwarded(60_000_000, 31)).toBe(1);
+  driver.handle(60_000_000, [{ type: 'time-out-now' }]);
   driver.handleLostConnection('n2');
   expect(countForwarded(60_000_000, 31)).toBe(1);
 });
