@@ -1,5 +1,6 @@
 import { RealTimeClerk, type RealTimeClerkOptions } from '../../cluster/remote/real-time-clerk.ts';
 import { MAX_WAITING_READS } from '../../host/request-tracker.ts';
+import { MAX_SHORT_CHARACTERS } from '../../host/request-windows.ts';
 import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/clerk.ts';
 import { type OwnNumber, TransientMap } from '../../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../kv/client-message.ts';
@@ -11,7 +12,7 @@ import { MAX_WAITING_CHARACTERS } from '../node/memory-limits.ts';
 import { OWN_CLIENT_PREFIX } from '../node/pending-requests.ts';
 import { countOperationCharacters, countResultCharacters } from '../node/text-size.ts';
 
-type RequestKind = 'log' | 'read' | 'stale';
+type RequestKind = 'log' | 'bulk' | 'read' | 'stale';
 
 interface PendingRequest {
   readonly isRead: boolean;
@@ -40,6 +41,9 @@ const MAX_READS_IN_FLIGHT = MAX_WAITING_READS / 2;
 /** A client whose results since it was last idle have more characters lets the store drop them. */
 export const MAX_KEPT_CHARACTERS = 262_144;
 
+/** Short requests have more room, so that a bulk load cannot keep them out. */
+const SHORT_REQUEST_FACTOR = 1.25;
+
 const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
 
 interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send'> {
@@ -50,13 +54,16 @@ interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEve
 /** A clerk in real time whose requests are promises. */
 export class AsyncClient {
   readonly #name: string;
-  /** Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. */
+  /**
+   * Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. Long writes
+   * and appends have their own session too, because one that a node keeps refusing would block the window of a session.
+   */
   readonly #clerks: Readonly<Record<RequestKind, RealTimeClerk>>;
   readonly #readMode: ClientReadMode;
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
   #pendingCharacters = 0;
-  #keptCharacters = 0;
+  readonly #keptCharacters = new Map<RealTimeClerk, number>();
   #callerCount = 0;
   #refusal: string | undefined;
   #endIdleWait = (): void => undefined;
@@ -80,7 +87,8 @@ export class AsyncClient {
         this.#pendingCharacters -= request?.characters ?? 0;
         if (request !== undefined) this.#answer(request, event.outcome);
         if (request?.keepsResult === true && event.outcome.type === 'committed') {
-          this.#keptCharacters += countResultCharacters(event.outcome.result);
+          const earlier = this.#keptCharacters.get(request.clerk) ?? 0;
+          this.#keptCharacters.set(request.clerk, earlier + countResultCharacters(event.outcome.result));
         }
         this.#releaseResults();
       },
@@ -88,6 +96,7 @@ export class AsyncClient {
     const maxReads = Math.min(options.maxInFlight ?? DEFAULT_MAX_IN_FLIGHT, MAX_READS_IN_FLIGHT);
     this.#clerks = {
       log: new RealTimeClerk(clerkOptions),
+      bulk: new RealTimeClerk({ ...clerkOptions, client: `${options.client}+` }),
       read: new RealTimeClerk({ ...clerkOptions, maxInFlight: maxReads }),
       stale: new RealTimeClerk(clerkOptions),
     };
@@ -97,17 +106,16 @@ export class AsyncClient {
     return this.#pending.size;
   }
 
-  /** Never rejects. A repeated own number shares the outcome of the pending request. */
+  /** Never rejects. A repeated own number shares the outcome of the pending request. `notBefore` must be a number. */
   submit(operation: Operation, ownNumber?: OwnNumber): Promise<RequestOutcome> {
-    this.#requestCount += 1;
     // The id of an own number is the same in all clients. Other ids must be unique, hence the two separators.
-    const requestId =
-      ownNumber === undefined ? `${this.#name}-${this.#requestCount}` : `${ownNumber.client}#${ownNumber.sequence}`;
+    const requestId = ownNumber === undefined ? this.#createRequestId() : `${ownNumber.client}#${ownNumber.sequence}`;
     return new Promise((resolve) => {
       const pending = this.#pending.get(requestId);
       const characters = countOperationCharacters(operation);
-      const kind = this.#classify(operation);
-      const isFull = kind !== 'stale' && this.#pendingCharacters >= MAX_WAITING_CHARACTERS;
+      const kind = this.#classify(operation, characters);
+      const maxCharacters = MAX_WAITING_CHARACTERS * (characters > MAX_SHORT_CHARACTERS ? 1 : SHORT_REQUEST_FACTOR);
+      const isFull = kind !== 'stale' && this.#pendingCharacters >= maxCharacters;
       const refusal = this.#refusal ?? (isFull ? TOO_MUCH_DATA : undefined);
       if (refusal !== undefined) {
         // The request that this one repeats may still be applied.
@@ -125,7 +133,7 @@ export class AsyncClient {
       const clerk = this.#clerks[kind];
       this.#pending.set(requestId, {
         isRead: operation.type === 'get',
-        keepsResult: kind === 'log' && operation.type !== 'set',
+        keepsResult: (kind === 'log' || kind === 'bulk') && operation.type !== 'set',
         clerk,
         sentTo: undefined,
         characters,
@@ -178,18 +186,25 @@ export class AsyncClient {
    * refuse that very command. So a read confirms them when the client becomes idle.
    */
   #releaseResults(): void {
-    const clerk = this.#clerks.log;
-    if (clerk.pendingCount > 0) return;
-    const isDue = this.#keptCharacters > MAX_KEPT_CHARACTERS;
-    this.#keptCharacters = 0;
-    if (!isDue) return;
-    this.#requestCount += 1;
-    clerk.submit(`${this.#name}-${this.#requestCount}`, { type: 'get', key: ' ', mode: 'log' });
+    for (const [clerk, characters] of this.#keptCharacters) {
+      if (characters === 0 || clerk.pendingCount > 0) continue;
+      this.#keptCharacters.set(clerk, 0);
+      if (characters <= MAX_KEPT_CHARACTERS) continue;
+      const requestId = this.#createRequestId();
+      const request = { isRead: true, keepsResult: false, clerk, sentTo: undefined, characters: 0, resolvers: [] };
+      this.#pending.set(requestId, request);
+      clerk.submit(requestId, { type: 'get', key: ' ', mode: 'log' });
+    }
   }
 
-  /** A read with `notBefore: 'seen'` needs the clerk of the writes, because that one knows their indexes. */
-  #classify(operation: Operation): RequestKind {
-    if (operation.type !== 'get' || operation.notBefore === 'seen') return 'log';
+  #createRequestId(): string {
+    this.#requestCount += 1;
+    return `${this.#name}-${this.#requestCount}`;
+  }
+
+  #classify(operation: Operation, characters: number): RequestKind {
+    if (operation.type === 'append' || characters > MAX_SHORT_CHARACTERS) return 'bulk';
+    if (operation.type !== 'get') return 'log';
     const mode = operation.mode ?? this.#readMode;
     return mode === 'log' || mode === 'stale' ? mode : 'read';
   }

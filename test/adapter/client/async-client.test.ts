@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AsyncClient, localClient, MAX_KEPT_CHARACTERS } from '../../../src/adapter/client/async-client.ts';
 import { buildConfig } from '../../../src/adapter/config/read-config.ts';
+import { MAX_WAITING_CHARACTERS } from '../../../src/adapter/node/memory-limits.ts';
 import { MAX_WAITING_READS } from '../../../src/host/request-tracker.ts';
 import type { ClientRead, ClientRequest } from '../../../src/kv/client-message.ts';
 import { SESSION_WINDOW } from '../../../src/kv/limits.ts';
@@ -79,6 +80,25 @@ it.each([
     expect(sent.slice(2)).toMatchObject(sent.slice(2).map(() => ({ command: { sequence: 3, firstUnanswered: 3 } })));
   },
 );
+
+it('A client completes short writes while long ones fill its room and get no answer', async () => {
+  const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
+  const client: AsyncClient = new AsyncClient({
+    ...patient,
+    maxQueued: Infinity,
+    send: (to, message) => {
+      if (!('command' in message && 'operation' in message.command) || message.command.operation.key === 'long') return;
+      queueMicrotask(() => client.handleReply(to, { type: 'client-reply', requestId: message.requestId, outcome }));
+    },
+  });
+  onTestFinished(() => client.close());
+  const long = { type: 'set', key: 'long', value: 'v'.repeat(60_000) } as const;
+  for (let characters = 0; characters < MAX_WAITING_CHARACTERS; characters += 60_000) void client.submit(long);
+  expect(await client.submit(long)).toMatchObject({ type: 'failed' });
+  for (let count = 0; count <= SESSION_WINDOW; count++) {
+    expect(await client.submit({ type: 'set', key: 'short', value: '' })).toMatchObject({ type: 'committed' });
+  }
+});
 
 describe('A request that the client has sent more than once', () => {
   it('ends as unknown if it is a write and as failed if it is a read, although nodes refuse it', async () => {
