@@ -156,7 +156,7 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   tls: 'PEM files: `{ cert, key, ca }`. `{id}` in a path stands for the node’s id.',
   origins: 'Origins of other websites that may send requests. `*` allows all, if there is a token.',
   limits:
-    'Limits of a node: largest request body, client connections, time to send a request or to continue reading a backup, waiting requests.',
+    'Limits of a node: largest request body, client connections, time to send a request or to continue reading a backup, waiting requests (over HTTP at most `connections`).',
   faults: 'Allows the playground and the shell to cut and slow links, and tabs to be members.',
   electionTimeoutMs: 'How long a node waits for a leader before it starts an election. Drawn at random from the range.',
   heartbeatMs: 'The interval of the leader’s heartbeats. It must be below `electionTimeoutMs.min`.',

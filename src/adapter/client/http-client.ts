@@ -175,12 +175,18 @@ export class HttpClient {
 
   /**
    * Calls `onLine` for each line of a response that continues. `ended` resolves when the response ends. It rejects with a
-   * {@link NoResponseError} if there is none, or with the error that `onLine` throws.
+   * {@link NoResponseError} if there is none, or with the error that `onLine` throws. With `idleMs`, it also rejects after that long without data.
    */
-  follow(url: string, path: string, onLine: (line: string) => void): { readonly ended: Promise<void>; stop(): void } {
+  follow(
+    url: string,
+    path: string,
+    onLine: (line: string) => void,
+    idleMs = 0,
+  ): { readonly ended: Promise<void>; stop(): void } {
     const sent = this.#open(url, path, { headers: this.#authorizationFor(url) });
     watchConnecting(sent, CONNECT_TIMEOUT_MS);
     const ended = new Promise<void>((resolve, reject) => {
+      if (idleMs > 0) sent.setTimeout(idleMs, () => sent.destroy(new Error(`timeout after ${idleMs} ms`)));
       sent.on('error', (error) => reject(new NoResponseError(describeFailure(url, error), true)));
       sent.on('response', (response) => {
         if (response.statusCode !== 200) {

@@ -49,7 +49,7 @@ export function addConnectionOptions(command: Command, json: string, notes = '')
         '--token-file <file>',
         'file that contains the token (default: WHITEWATER_TOKEN, or that of a whitewater cluster of this user)',
       )
-      .option('--ca <file>', 'CA certificate (PEM)')
+      .option('--ca <file>', 'CA certificate (PEM); addresses without a scheme then use https')
       .option('--cert <file>', 'client certificate (PEM), instead of a token')
       .option('--key <file>', 'private key of the client certificate (PEM)')
       .addHelpText(
@@ -59,14 +59,16 @@ export function addConnectionOptions(command: Command, json: string, notes = '')
   );
 }
 
-export function parseUrls({ url }: ConnectionFlags): readonly string[] {
+/** An address without a scheme uses TLS if the flags name certificates. */
+export function parseUrls({ url, ca, cert }: ConnectionFlags): readonly string[] {
   const text = url ?? process.env['WHITEWATER_URL'];
   if (text === undefined) return [...new Set([DEFAULT_URL, ...findLocalNodes(DEFAULT_PORT)])];
+  const scheme = (ca ?? cert) === undefined ? 'http' : 'https';
   return text
     .split(',')
     .map((one) => one.trim())
     .filter((one) => one !== '')
-    .map((one) => (one.includes('://') ? one : `http://${one}`));
+    .map((one) => (one.includes('://') ? one : `${scheme}://${one}`));
 }
 
 /** The URLs of a member, with the scheme of the URLs in `flags`. */

@@ -23,6 +23,9 @@ import {
   withMember,
 } from './connection.ts';
 
+/** A node that sends no events for this long counts as frozen, milliseconds. */
+const EVENTS_IDLE_MS = 10_000;
+
 const help = `
 Writes a folder for each node, and log.html with the recent events of all nodes as one table. The folder of a node contains:
   logs.txt      its log, one entry per line: operation and term, such as SET name1 Sam 0
@@ -99,11 +102,12 @@ async function fetchDump(client: HttpClient, node: NodeId, onProgress: OnProgres
   const status = await fetchStatus(client);
   const entries = await fetchLog(client, status, onProgress);
   const events: TimelineEvent[] = [];
-  const recent = client.follow(client.url, '/events?recent&end', (line) => {
+  const addEvent = (line: string): void => {
     const event = parseBody(v.union([sentEventSchema, droppedSchema]), line);
     // The node leaves out its oldest events if there are too many for one response.
     if (!('dropped' in event)) events.push(event);
-  });
+  };
+  const recent = client.follow(client.url, '/events?recent&end', addEvent, EVENTS_IDLE_MS);
   await recent.ended.catch((error: unknown) => {
     if (error instanceof NoResponseError) throw new CommandError(error.message, EXIT.unavailable);
     throw error;

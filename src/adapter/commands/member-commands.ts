@@ -53,7 +53,7 @@ the log again, and gets its vote back once it has caught up. The others serve cl
 /** Help on `--force`, for every command that changes the members. */
 const forceHelp = `
 A change is refused if the voters that answer would not be a majority after it. --force makes it anyway. The cluster then accepts
-no write and no other change until a majority answers, so you cannot take the change back. A new voter votes at once.
+no write and no other change until a majority answers, so you cannot take the change back. A new voter votes at once, so it must be connected.
 `;
 const removeHelp = `
 The process of the node keeps running. Stop it after the removal.
@@ -171,7 +171,14 @@ async function printJoined(
   let lastConnectedMs = performance.now();
   let members = accepted;
   for (;;) {
-    members = (await fetchMembersFromLeader(flags, members)) ?? (await fetchMembers(client));
+    const latest = (await fetchMembersFromLeader(flags, members)) ?? (await undefinedIfFailed(fetchMembers(client)));
+    if (latest === undefined) {
+      throw new CommandError(
+        `The leader accepted the change, but no node reports the progress of ${node}.`,
+        EXIT.unknown,
+      );
+    }
+    members = latest;
     const member = members.members.find((one) => one.node === node);
     if (member === undefined) throw new CommandError(`${node} was removed meanwhile.`, EXIT.no);
     const leader = findLeader(members);
@@ -181,7 +188,9 @@ async function printJoined(
     const isJoining = member.role === 'joining';
     if (!isJoining || performance.now() > lastConnectedMs + MAX_DISCONNECTED_MS) {
       terminal.progress('');
-      const later = `${node} does not answer. It becomes a voter once it runs and has caught up.`;
+      const problem =
+        state === undefined ? `The leader does not report the progress of ${node}` : `${node} does not answer`;
+      const later = `${problem}. It becomes a voter once it runs and has caught up.`;
       printResult(terminal, flags, members, `${isJoining ? later : `${node} is a ${member.role} now.`}\n`);
       return;
     }

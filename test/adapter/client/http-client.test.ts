@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage, type RequestListener, type Server }
 import { type AddressInfo, connect } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
+import { parseUrls } from '../../../src/adapter/commands/connection.ts';
 import { Problem, problemUri } from '../../../src/adapter/http/problem.ts';
 import { runInProcess } from '../commands/run-in-process.ts';
 
@@ -222,4 +223,19 @@ describe('The command line with several addresses', () => {
     };
     expect(await run(['export-keys'], [200, breakOff], [200, accept])).toEqual({ code: 5, asked: [0] });
   });
+});
+
+it('A client gives up a stream that stays silent for its idle time', async () => {
+  const url = await startServer((_request, response) => response.flushHeaders());
+  const client = new HttpClient({ urls: [url] });
+  cleanups.push(() => client.close());
+  await expect(client.follow(url, '/events', () => undefined, 10).ended).rejects.toThrow(url);
+});
+
+it('An address without a scheme uses TLS if a certificate is given', () => {
+  expect([{}, { ca: 'ca.pem' }, { cert: 'client.pem' }].map((flags) => parseUrls({ ...flags, url: 'a:1' }))).toEqual([
+    ['http://a:1'],
+    ['https://a:1'],
+    ['https://a:1'],
+  ]);
 });

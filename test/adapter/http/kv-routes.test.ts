@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 
@@ -202,6 +202,7 @@ describe('A request that cannot be committed', () => {
       await eventually('a write is committed before its short deadline', async () =>
         (await fetch(`${alone.url}/kv/k`, { method: 'PUT', body: 'v' })).status === 204 ? true : undefined,
       );
+      vi.spyOn(alone.server.node.transport, 'findNode').mockReturnValue({ diskId: 'absent' });
       const added = await fetch(`${alone.url}/members?force=true`, {
         method: 'POST',
         body: JSON.stringify({ node: 'n2' }),
