@@ -20,6 +20,8 @@ export const MAX_TURN_INPUTS = 4_096;
 export const MAX_APPLIED_PER_TURN = 10_000;
 /** How long an idle leader waits for entries that can carry the commit index, microseconds. */
 const COMMIT_DELAY_US = 2_000;
+/** While writes wait for a snapshot, a turn encodes it for this long instead of for one slice, microseconds. */
+const URGENT_SNAPSHOT_US = 10_000;
 /** The longest delay that `setTimeout` takes, milliseconds. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
@@ -258,8 +260,15 @@ export class NodeEventLoop {
       this.#isWritten = false;
       driver.written(nowUs);
     }
-    if (driver.snapshotDueUs <= nowUs) driver.continueSnapshot(nowUs);
+    if (driver.snapshotDueUs <= nowUs) this.#continueSnapshot(nowUs);
     if (!this.#hasFailed()) driver.answerLongReads(nowUs);
+  }
+
+  #continueSnapshot(nowUs: number): void {
+    const { driver } = this;
+    const untilUs = this.#options.nowUs() + URGENT_SNAPSHOT_US;
+    do driver.continueSnapshot(nowUs);
+    while (driver.isSnapshotBehind && driver.snapshotDueUs < Infinity && this.#options.nowUs() < untilUs);
   }
 
   #hasFailed(): boolean {

@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { SLICE_US } from '../../src/host/node-driver.ts';
 import { type EventLoopOptions, MAX_APPLIED_PER_TURN, NodeEventLoop } from '../../src/host/node-event-loop.ts';
 import { READ_CHARACTERS_PER_TURN } from '../../src/host/request-tracker.ts';
 import { MAX_REPORT_KEYS } from '../../src/host/state-report.ts';
@@ -64,6 +65,29 @@ it('a real node starts no snapshot while it stages one', () => {
   const { driver } = createLoop({ storage: { write: () => Promise.resolve(), stageSnapshot } });
   driver.takeSnapshot(0);
   driver.takeSnapshot(0);
+  expect(stageSnapshot).toHaveBeenCalledOnce();
+});
+
+it('a real node encodes several slices of its snapshot in one turn while the snapshot is behind its log', async () => {
+  const entries = Array.from({ length: 101 }, (_, at) => {
+    const operation = { type: 'set', key: `k${at}`, value: 'v'.repeat(60_000) } as const;
+    const command = { client: 'c1', sequence: at + 1, firstUnanswered: at + 1, operation };
+    return { type: 'command', index: at + 1, term: 1, command } as const;
+  });
+  let nowUs = 0;
+  const stageSnapshot = vi.fn<() => Promise<void>>(() => Promise.resolve());
+  const loop = createLoop({
+    config: { ...defaultRunConfig, snapshot: { everyBytes: 1, keepEntries: 0 } },
+    recovered: { term: 1, votedFor: undefined, entries, atUs: 0 },
+    storage: { write: () => Promise.resolve(), stageSnapshot },
+    nowUs: () => nowUs,
+  });
+  const heartbeat = { type: 'append-entries', term: 1, prevLogIndex: 101, prevLogTerm: 1, entries: [] } as const;
+  for (const leaderCommit of [100, 101]) {
+    expect(stageSnapshot).not.toHaveBeenCalled();
+    nowUs += SLICE_US;
+    await loop.command({ type: 'received', from: 'n2', message: { ...heartbeat, leaderCommit } });
+  }
   expect(stageSnapshot).toHaveBeenCalledOnce();
 });
 
