@@ -26,7 +26,7 @@ type ForwardingDecision = 'forward' | 'in-flight' | 'busy';
 
 interface WindowOwner {
   readonly core: Pick<RaftNode, 'role' | 'term'>;
-  readonly store: Pick<KvStateMachine, 'get'>;
+  readonly store: Pick<KvStateMachine, 'get' | 'lastApplied'>;
 }
 
 /**
@@ -62,9 +62,10 @@ export class RequestWindows {
   }
 
   release(nowUs: number, reply: ClientReply): void {
-    this.#short.release(nowUs, reply);
-    this.#long.release(nowUs, reply);
-    this.#longResults.release(nowUs, reply);
+    this.#short.release(nowUs, reply, Infinity);
+    // The other nodes could commit the long writes of this node's clients faster than it applies them, and leave it far behind.
+    this.#long.release(nowUs, reply, this.#node.store.lastApplied);
+    this.#longResults.release(nowUs, reply, Infinity);
   }
 
   clear(): void {
@@ -79,6 +80,7 @@ export class RequestWindows {
   #reserve(nowUs: number, { requestId, command }: ClientRequest, window: RequestWindow): ForwardingDecision {
     const measure = (): number =>
       ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), this.#countResultCharacters(command));
+    window.releaseApplied(nowUs, this.#node.store.lastApplied);
     return window.reserve(nowUs, this.#node.core.term, requestId, measure);
   }
 
@@ -106,6 +108,8 @@ class RequestWindow {
     string,
     { readonly requestId: string; readonly bytes: number; readonly sentUs: number }
   >();
+  /** Answered requests that count until this node has applied them, in the order of the log. */
+  #unapplied: { readonly index: number; readonly bytes: number; readonly answeredUs: number }[] = [];
   #bytes = 0;
   #term = 0;
 
@@ -134,15 +138,29 @@ class RequestWindow {
     return 'forward';
   }
 
-  /** Only applied requests enlarge the window, because refused ones come again. */
-  release(nowUs: number, { requestId, outcome }: ClientReply): void {
+  /** Only applied requests enlarge the window, because refused ones come again. Those after `lastApplied` still count. */
+  release(nowUs: number, { requestId, outcome }: ClientReply, lastApplied: number): void {
     if (this.#bytes === 0) return;
     const bytes = this.#remove(requestId);
-    if (outcome.type === 'applied') this.#window.acknowledge(bytes, nowUs, this.#halfLifeUs);
+    if (outcome.type !== 'applied' || bytes === 0) return;
+    if (outcome.index <= lastApplied) return this.#window.acknowledge(bytes, nowUs, this.#halfLifeUs);
+    this.#unapplied.push({ index: outcome.index, bytes, answeredUs: nowUs });
+    this.#bytes += bytes;
+  }
+
+  releaseApplied(nowUs: number, lastApplied: number): void {
+    for (let first = this.#unapplied[0]; first !== undefined; first = this.#unapplied[0]) {
+      if (first.index <= lastApplied) this.#window.acknowledge(first.bytes, first.answeredUs, this.#halfLifeUs);
+      else if (nowUs - first.answeredUs < LOST_AFTER_US) return;
+      this.#unapplied.shift();
+      this.#bytes -= first.bytes;
+    }
   }
 
   clear(): void {
-    this.#forgetSentBefore(Infinity);
+    this.#inFlight.clear();
+    this.#unapplied = [];
+    this.#bytes = 0;
   }
 
   #forgetSentBefore(untilUs: number): void {

@@ -577,6 +577,10 @@ it('a follower with adaptive windows forwards only as much as the leader answers
   expect(sent).toEqual([]);
   const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
   receive(5, 'n2', { type: 'client-reply', requestId: 'c1 1', forwardedFor: 'c1', outcome });
+  // The write counts until this node has applied it too.
+  expect(countForwarded(5, 21)).toBe(0);
+  const entries = [{ type: 'no-op', index: 1, term: 1 }] as const;
+  receive(5, 'n2', { type: 'append-entries', term: 1, prevLogIndex: 0, prevLogTerm: 0, entries, leaderCommit: 1 });
   expect([countForwarded(5, 21), countForwarded(60_000_000, 31)]).toEqual([2, 1]);
   driver.handleLostConnection('n3');
   expect(countForwarded(60_000_000, 41)).toBe(0);
