@@ -42,8 +42,10 @@ export interface Comparison {
   readonly missingVoters: readonly NodeId[] | undefined;
   /** A majority of the voters' disks is here, so the best log holds every committed entry (§5.4.3). */
   readonly isComplete: boolean;
-  /** Two disks with different entries that were both committed, or may have been. Raft prevents that unless a disk was emptied or replaced by a copy. */
+  /** Two disks with different entries that were both committed. Raft prevents that unless a disk was emptied or replaced by a copy. */
   readonly conflict: readonly [SurvivingDisk, SurvivingDisk] | undefined;
+  /** A node that has run with an older copy of its disk. That breaks leader completeness (§5.4.3), so every entry may have been committed. */
+  readonly forkedBy: NodeId | undefined;
 }
 
 /**
@@ -71,9 +73,8 @@ export function compareLogs(disks: readonly SurvivingDisk[]): Comparison {
   const best = survivors
     .filter(({ committedIndex }) => committedIndex === mostCommitted)
     .reduce((one, other) => (other.isNewerThan(one) ? other : one));
-  // Leader completeness (§5.4.3) then fails, so nothing proves that an entry was never committed.
-  const hasForgetfulVoter = disks.some(({ hasRunAsCopy }) => hasRunAsCopy === true);
-  const found = { ...voters.findVoters(best), ...(hasForgetfulVoter && { isComplete: false }) };
+  const forkedBy = disks.find(({ hasRunAsCopy }) => hasRunAsCopy === true)?.node;
+  const found = { ...voters.findVoters(best), ...(forkedBy !== undefined && { isComplete: false }) };
 
   const compare = (survivor: Survivor): ComparedDisk => {
     const { disk, log, committedIndex } = survivor;
@@ -82,22 +83,22 @@ export function compareLogs(disks: readonly SurvivingDisk[]): Comparison {
       // In a majority, the most up-to-date log has all committed entries (§5.4.3). The others have no more of them.
       return match < other.committedIndex || (other === best && found.isComplete) ? [match] : [];
     });
-    const possibleIndex = hasForgetfulVoter ? log.lastIndex : Math.min(voters.possibleIndex(survivor), ...matches);
+    const possibleIndex = forkedBy === undefined ? Math.min(voters.possibleIndex(survivor), ...matches) : log.lastIndex;
     const usableIndex = Math.max(committedIndex, possibleIndex);
     const last = best.configurations.at(-1);
     const isMember =
       last === undefined || (membersOf(last).includes(disk.node) && last.disks?.[disk.node] === disk.disk);
     return { disk, log, committedIndex, usableIndex, isReplaced: !isMember };
   };
-  const conflict = findConflict(survivors, (one) => (hasForgetfulVoter ? one.log.lastIndex : one.committedIndex));
-  return { disks: survivors.map(compare), best: compare(best), ...found, conflict };
+  return { disks: survivors.map(compare), best: compare(best), ...found, conflict: findConflict(survivors), forkedBy };
 }
 
-/** Finds two logs that differ before the `endOf` both. */
-function findConflict(survivors: readonly Survivor[], endOf: (survivor: Survivor) => number): Comparison['conflict'] {
+function findConflict(survivors: readonly Survivor[]): Comparison['conflict'] {
   for (const one of survivors) {
-    const found = survivors.find((other) => matchIndex(one.log, other.log) < Math.min(endOf(one), endOf(other)));
-    if (found !== undefined) return [one.disk, found.disk];
+    const other = survivors.find(
+      ({ log, committedIndex }) => matchIndex(one.log, log) < Math.min(one.committedIndex, committedIndex),
+    );
+    if (other !== undefined) return [one.disk, other.disk];
   }
   return undefined;
 }

@@ -205,8 +205,8 @@ function chooseDisk({ choices, comparison, leftOut, hasOtherClusters }: Survey, 
   if (running !== undefined) {
     throw new CommandError(`Stop all nodes first. ${running.folder}: ${running.reason}`, EXIT.no);
   }
-  if (from === undefined && (hasOtherClusters || comparison.conflict !== undefined)) {
-    const reason = hasOtherClusters ? 'belong to several clusters' : 'hold two histories';
+  if (from === undefined && (hasOtherClusters || (comparison.conflict ?? comparison.forkedBy) !== undefined)) {
+    const reason = hasOtherClusters ? 'belong to several clusters' : 'may hold two histories';
     throw new CommandError(`The folders ${reason}. Choose one with --from.`, EXIT.no);
   }
   const folders = choices.map(({ compared }) => compared.disk.folder);

@@ -21,7 +21,7 @@ export interface Survey {
 
 /** The survey for `--json`. */
 export function reportOf({ identity, comparison, choices, leftOut }: Survey): Readonly<Record<string, unknown>> {
-  const { missingVoters, isComplete, conflict } = comparison;
+  const { missingVoters, isComplete, conflict, forkedBy } = comparison;
   return {
     cluster: identity.cluster,
     clusterId: identity.clusterId ?? null,
@@ -29,6 +29,7 @@ export function reportOf({ identity, comparison, choices, leftOut }: Survey): Re
     complete: isComplete,
     missingVoters: missingVoters ?? null,
     ...(conflict && { conflict: conflict.map(({ folder }) => folder) }),
+    ...(forkedBy !== undefined && { forkedBy }),
     disks: choices.map(({ compared: { disk, log, committedIndex, usableIndex, isReplaced }, keyCount, ...losses }) => ({
       folder: disk.folder,
       node: disk.node,
@@ -84,14 +85,13 @@ function describeBranch({ compared }: Choice, best: ComparedDisk): readonly stri
   return lines;
 }
 
-function describeCompleteness({ disks, missingVoters, isComplete, conflict }: Comparison): string {
+function describeCompleteness({ disks, missingVoters, isComplete, conflict, forkedBy }: Comparison): string {
+  if (forkedBy !== undefined) {
+    const problem = `But ${forkedBy} has run with an older copy of its disk, so each folder may hold acknowledged writes that the others lack.`;
+    return `${problem} Do not start the nodes again. Choose one folder with --from.`;
+  }
   if (conflict !== undefined) {
     const [one, other] = conflict.map(({ folder }) => folder);
-    const copy = disks.find(({ disk }) => disk.hasRunAsCopy === true)?.disk.node;
-    if (copy !== undefined) {
-      const problem = `But ${copy} has run with an older copy of its disk, so ${one} and ${other} may each hold acknowledged writes that the other lacks.`;
-      return `${problem} Do not start the nodes again. Choose one folder with --from.`;
-    }
     return `But ${one} and ${other} hold different committed entries, so a disk was emptied or replaced. Choose one with --from.`;
   }
   if (missingVoters === undefined) {

@@ -206,6 +206,8 @@ describe('whitewater recover', () => {
     expect(report).toMatch(/n3 has run with an older copy.* Do not start the nodes again/);
     expect(report).toMatch(/n2 lacks .*1 key: y/);
     expect(report).not.toContain('never committed');
+    const refused = await runInProcess(['recover', ...three.map(folderOf), '--into', join(cluster.folder, 'new')]);
+    expect(refused.code).not.toBe(0);
   });
 
   it('does not take a disk for an older copy of its own copy that has run later', async () => {
