@@ -65,7 +65,7 @@ export class RequestWindows {
     this.#short.release(nowUs, reply, Infinity);
     // The other nodes could commit the long writes of this node's clients faster than it applies them, and leave it far behind.
     this.#long.release(nowUs, reply, this.#node.store.lastApplied);
-    this.#longResults.release(nowUs, reply, Infinity);
+    this.#longResults.release(nowUs, reply, this.#node.store.lastApplied);
   }
 
   clear(): void {

@@ -46,9 +46,11 @@ const SHORT_REQUEST_FACTOR = 1.25;
 
 const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
 
-interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send'> {
+interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send' | 'opensSession'> {
   /** Must pass replies, if any come, to {@link AsyncClient.handleReply}. */
   readonly send: (to: NodeId, message: ClientRequest | ClientRead) => void;
+  /** Returns true if a result with the value of the key would be long. Default: false. */
+  readonly hasLongValue?: (key: string) => boolean;
 }
 
 /** A clerk in real time whose requests are promises. */
@@ -60,6 +62,7 @@ export class AsyncClient {
    */
   readonly #clerks: Readonly<Record<RequestKind, RealTimeClerk>>;
   readonly #readMode: ClientReadMode;
+  readonly #hasLongValue: (key: string) => boolean;
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
   #pendingCharacters = 0;
@@ -71,6 +74,7 @@ export class AsyncClient {
   constructor(options: AsyncClientOptions) {
     this.#name = options.client;
     this.#readMode = options.readMode ?? 'log';
+    this.#hasLongValue = options.hasLongValue ?? (() => false);
     const clerkOptions: RealTimeClerkOptions = {
       ...options,
       nowUs: () => performance.now() * 1_000,
@@ -144,7 +148,8 @@ export class AsyncClient {
   }
 
   handleReply(from: NodeId, reply: ClientReply): void {
-    (this.#pending.get(reply.requestId)?.clerk ?? this.#clerks.log).handleReply(from, reply);
+    // After `close`, a reply would make a clerk send queued writes that have ended as not executed.
+    this.#pending.get(reply.requestId)?.clerk.handleReply(from, reply);
   }
 
   /** Answers all waiting callers with `reason`. The clerks keep retrying, so each write may still happen. */
@@ -204,9 +209,10 @@ export class AsyncClient {
 
   #classify(operation: Operation, characters: number): RequestKind {
     if (operation.type === 'append' || characters > MAX_SHORT_CHARACTERS) return 'bulk';
-    if (operation.type !== 'get') return 'log';
-    const mode = operation.mode ?? this.#readMode;
-    return mode === 'log' || mode === 'stale' ? mode : 'read';
+    if (operation.type === 'set' || operation.type === 'delete') return 'log';
+    const mode = operation.type === 'get' ? (operation.mode ?? this.#readMode) : 'log';
+    if (mode === 'log') return this.#hasLongValue(operation.key) ? 'bulk' : 'log';
+    return mode === 'stale' ? mode : 'read';
   }
 }
 
@@ -219,7 +225,7 @@ interface LocalClientOptions {
 
 /** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. */
 export function localClient(
-  node: Pick<ServedNode, 'id' | 'request' | 'core' | 'removal' | 'subscribe'>,
+  node: Pick<ServedNode, 'id' | 'request' | 'core' | 'store' | 'removal' | 'subscribe'>,
   { run, limits }: ClusterConfig,
   { maxQueued = limits.waiting, schedule = (attempt) => attempt() }: LocalClientOptions = {},
 ): AsyncClient {
@@ -240,6 +246,7 @@ export function localClient(
     readMode: run.reads ?? 'follower',
     maxInFlight: limits.waiting,
     maxQueued,
+    hasLongValue: (key) => (node.store.get(key)?.length ?? 0) > MAX_SHORT_CHARACTERS,
     send: (to, message) => {
       const onReply = createReplyListener(to, message.requestId);
       schedule(() => node.request(asAnswerableBy(message, node.core.leader === node.id), onReply));

@@ -161,7 +161,7 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
  * values up to 65,536. Operations that run at the same time can be applied in any order, so await a write before the next one to the same key.
  *
  * Up to 1,024 writes and 500 linearizable reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
- * Reads through the log count as writes here. Appends and writes of more than 4,096 characters have the same limits again.
+ * Reads through the log count as writes here. Appends, and commands on values of more than 4,096 characters, have the same limits again.
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  */
 export class RaftStore {

@@ -24,7 +24,7 @@ export interface ServedNode {
   readonly id: NodeId;
   /** Read-only for the server. */
   readonly core: Pick<RaftNode, 'log' | 'leader'>;
-  readonly store: Pick<KvStateMachine, 'freeze' | 'keys'>;
+  readonly store: Pick<KvStateMachine, 'freeze' | 'get' | 'keys'>;
   /** Why the cluster has to take this node in before it can answer clients, as a sentence. */
   readonly exclusion: string | undefined;
   /** Set if the node knows that it was removed from the cluster, as a sentence. */

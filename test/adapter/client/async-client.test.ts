@@ -5,6 +5,7 @@ import { MAX_WAITING_CHARACTERS } from '../../../src/adapter/node/memory-limits.
 import { MAX_WAITING_READS } from '../../../src/host/request-tracker.ts';
 import type { ClientRead, ClientRequest } from '../../../src/kv/client-message.ts';
 import { SESSION_WINDOW } from '../../../src/kv/limits.ts';
+import { KvStateMachine } from '../../../src/kv/state-machine.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 
 /** Timeouts that never expire during a test. */
@@ -98,6 +99,17 @@ it('A client completes short writes while long ones fill its room and get no ans
   for (let count = 0; count <= SESSION_WINDOW; count++) {
     expect(await client.submit({ type: 'set', key: 'short', value: '' })).toMatchObject({ type: 'committed' });
   }
+});
+
+it('A closed client sends no queued write when a late reply arrives', async () => {
+  const send = vi.fn<(to: NodeId, message: ClientRequest | ClientRead) => void>();
+  const client = new AsyncClient({ ...patient, maxInFlight: 1, send });
+  const outcomes = Promise.all(['a', 'b'].map((key) => client.submit({ type: 'delete', key })));
+  client.close();
+  const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
+  client.handleReply('n1', { type: 'client-reply', requestId: send.mock.calls[0]?.[1].requestId ?? '', outcome });
+  expect(await outcomes).toMatchObject([{ type: 'unknown' }, { type: 'failed' }]);
+  expect(send).toHaveBeenCalledOnce();
 });
 
 describe('A request that the client has sent more than once', () => {
@@ -195,7 +207,7 @@ describe('localClient', () => {
       return () => undefined;
     };
     const client = localClient(
-      { id: 'n1', core, removal: undefined, subscribe: () => () => undefined, request },
+      { id: 'n1', core, store: new KvStateMachine(), removal: undefined, subscribe: () => () => undefined, request },
       read.config,
     );
     // The first read gives no mode, so it uses the mode of the configuration.
