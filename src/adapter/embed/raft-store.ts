@@ -163,6 +163,7 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
  * Up to 1,024 writes and 500 linearizable reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
  * Reads through the log count as writes here. Appends, and commands on values of more than 4,096 characters, have the same limits again.
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
+ * Checking and copying long values takes time too, so start at most about 10 MB of writes in one turn.
  */
 export class RaftStore {
   readonly #server: NodeServer;

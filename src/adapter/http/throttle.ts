@@ -239,6 +239,9 @@ export class RequestScheduler {
   #sinceMs = 0;
   #connectionsSince = 0;
   #stepsSince = 0;
+  /** The connections that have had a request, and how many of them had their first one since then. */
+  readonly #usedSockets = new WeakSet<object>();
+  #firstRequestsSince = 0;
 
   /** Call it for each new connection. */
   countConnection(): void {
@@ -246,6 +249,7 @@ export class RequestScheduler {
     this.#connectionsSince += 1;
     if (this.#isWatching) return;
     this.#stepsSince = 0;
+    this.#firstRequestsSince = 0;
     this.#isWatching = true;
     this.#sinceMs = performance.now();
     setImmediate(() => this.#endTurn(this.#sinceMs));
@@ -264,6 +268,10 @@ export class RequestScheduler {
    */
   waitToStart(socket: Pick<Socket, 'destroyed'>, bodyBytes: number): Promise<void> | undefined {
     this.#stepsSince += 1 + Math.floor(bodyBytes / BYTES_PER_STEP);
+    if (!this.#usedSockets.has(socket)) {
+      this.#usedSockets.add(socket);
+      this.#firstRequestsSince += 1;
+    }
     const isLong = bodyBytes > MAX_SHORT_CHARACTERS;
     if (!isLong && this.#held === undefined) return undefined;
     return new Promise((resolve, reject) => {
@@ -294,11 +302,14 @@ export class RequestScheduler {
         : elapsedMs >= MAX_HOLD_MS || this.#connectionsSince >= MAX_HOLD_CONNECTIONS;
     if (this.#isWatching && !isDue) return;
     const isBusy = nowMs - startedMs >= SLOW_TURN_MS && this.#stepsSince >= MIN_TURN_STEPS * this.#connectionsSince;
-    const shouldHold = this.#isWatching && held === undefined && isBusy;
+    // Clients that time out in the backlog connect again. If each turn executed one of their old requests, the backlog would never end.
+    const isBacklogOfClients = 2 * this.#firstRequestsSince > this.#connectionsSince;
+    const shouldHold = this.#isWatching && held === undefined && (isBusy || isBacklogOfClients);
     this.#held = shouldHold ? [] : undefined;
     this.#sinceMs = nowMs;
     this.#connectionsSince = 0;
     this.#stepsSince = 0;
+    this.#firstRequestsSince = 0;
     for (const start of held ?? []) start();
   }
 }

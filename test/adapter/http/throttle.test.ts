@@ -77,6 +77,18 @@ it('a waiting body whose client has gone uses no part of a turn', async () => {
   expect(onSettled).toHaveBeenCalledWith(['fulfilled', 'rejected', 'rejected', 'fulfilled']);
 });
 
+it('requests wait while each turn accepts a connection with one request', async () => {
+  const scheduler = new RequestScheduler();
+  const waits: boolean[] = [];
+  for (let turn = 0; turn < 101; turn++) {
+    scheduler.countConnection();
+    waits.push(scheduler.waitToStart({ destroyed: false }, 0) !== undefined);
+    nowMs += 1;
+    await new Promise(setImmediate);
+  }
+  expect(waits.indexOf(true)).toBe(100);
+});
+
 it('requests that make no attempt, such as refused ones, wait too', async () => {
   const scheduler = new RequestScheduler();
   scheduler.countConnection();
