@@ -11,6 +11,8 @@ import type { RaftNode } from '../raft/raft-node.ts';
 const LOST_AFTER_US = 2_500_000;
 /** Longer values take much time to copy, to encode and to send. */
 export const MAX_SHORT_CHARACTERS = 4_096;
+/** A follower forwards values up to this length even while it lags, so that locks and deletes work there. */
+const MAX_TINY_CHARACTERS = 512;
 /** All nodes apply waiting commands in one step, and this node then encodes their results. So long results have a fixed limit too. */
 export const MAX_RESULT_BYTES = 2_097_152;
 /** The windows for long values start small. Otherwise requests on a slow link would reach their deadline after they were accepted. */
@@ -31,18 +33,20 @@ interface WindowOwner {
 
 /**
  * Limits the requests of a node's clients that the leader has not answered. Forwarded ones share a link with the Raft messages of both
- * nodes, which would otherwise wait behind them, as would their own retries. Short requests, long requests and requests with long results
+ * nodes, which would otherwise wait behind them, as would their own retries. Tiny, medium and long requests and those with long results
  * have a window each, so that no kind starves another.
  */
 export class RequestWindows {
   readonly #node: WindowOwner;
-  readonly #short: RequestWindow;
+  readonly #tiny: RequestWindow;
+  readonly #medium: RequestWindow;
   readonly #long: RequestWindow;
   readonly #longResults: RequestWindow;
 
   constructor(node: WindowOwner, halfLifeUs: number) {
     this.#node = node;
-    this.#short = new RequestWindow(halfLifeUs, MIN_WINDOW_BYTES, Infinity);
+    this.#tiny = new RequestWindow(halfLifeUs, MIN_WINDOW_BYTES, Infinity);
+    this.#medium = new RequestWindow(halfLifeUs, MIN_WINDOW_BYTES, Infinity);
     this.#long = new RequestWindow(halfLifeUs, MIN_LONG_BYTES, Infinity);
     this.#longResults = new RequestWindow(halfLifeUs, MIN_LONG_BYTES, MAX_RESULT_BYTES);
   }
@@ -58,23 +62,27 @@ export class RequestWindows {
   reserveOnLeader(nowUs: number, request: ClientRequest): boolean {
     if (this.#node.core.role !== 'leader') return true;
     const window = this.#chooseWindow(request.command);
-    return window === this.#short || this.#reserve(nowUs, request, window) !== 'busy';
+    return window === this.#tiny || window === this.#medium || this.#reserve(nowUs, request, window) !== 'busy';
   }
 
   release(nowUs: number, reply: ClientReply): void {
-    this.#short.release(nowUs, reply, Infinity);
-    // The other nodes could commit the long writes of this node's clients faster than it applies them, and leave it far behind.
-    this.#long.release(nowUs, reply, this.#node.store.lastApplied);
-    this.#longResults.release(nowUs, reply, this.#node.store.lastApplied);
+    this.#tiny.release(nowUs, reply, Infinity);
+    // The other nodes could commit the writes of this node's clients faster than it applies them, and leave it far behind.
+    const { lastApplied } = this.#node.store;
+    this.#medium.release(nowUs, reply, lastApplied);
+    this.#long.release(nowUs, reply, lastApplied);
+    this.#longResults.release(nowUs, reply, lastApplied);
   }
 
   clear(): void {
-    for (const window of [this.#short, this.#long, this.#longResults]) window.clear();
+    for (const window of [this.#tiny, this.#medium, this.#long, this.#longResults]) window.clear();
   }
 
   #chooseWindow(command: LogCommand): RequestWindow {
     if (this.#countResultCharacters(command) > MAX_SHORT_CHARACTERS) return this.#longResults;
-    return countValueCharacters(command) > MAX_SHORT_CHARACTERS ? this.#long : this.#short;
+    const characters = countValueCharacters(command);
+    if (characters > MAX_SHORT_CHARACTERS) return this.#long;
+    return characters > MAX_TINY_CHARACTERS ? this.#medium : this.#tiny;
   }
 
   #reserve(nowUs: number, { requestId, command }: ClientRequest, window: RequestWindow): ForwardingDecision {

@@ -636,3 +636,28 @@ it('a leader with adaptive windows answers each node that has forwarded the same
   commitAll(driver);
   expect(sent.flatMap(({ to, message }) => (message.type === 'client-reply' ? [to] : []))).toEqual(['n3', 'n2']);
 });
+
+it.each([
+  { length: 4_000, isLimited: true },
+  { length: 500, isLimited: false },
+])(
+  'a follower that applies nothing stops forwarding values of $length characters: $isLimited',
+  ({ length, isLimited }) => {
+    const raft = { ...raftConfigOf('n1', { ...defaultRunConfig, nodes: 3 }), adaptiveWindows: true };
+    const { driver, sent } = createDriver({ raft, forwarding: true });
+    const receive = (from: ActorId, message: LinkMessage): void =>
+      driver.handle(5, [{ type: 'received', from, message }]);
+    receive('n2', { type: 'append-entries', term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 });
+    const operation = { type: 'set', key: 'x', value: 'v'.repeat(length) } as const;
+    for (let index = 1; index <= 1_000; index++) {
+      const request = {
+        ...write(index),
+        command: { client: 'c1', sequence: index, firstUnanswered: index, operation },
+      };
+      receive('c1', request);
+      const outcome = { type: 'applied', index, result: { type: 'ok', value: undefined } } as const;
+      receive('n2', { type: 'client-reply', requestId: request.requestId, forwardedFor: 'c1', outcome });
+    }
+    expect(sent.filter(({ message }) => message.type === 'client-request').length < 1_000).toBe(isLimited);
+  },
+);

@@ -293,7 +293,10 @@ export class RaftStore {
     return keys;
   }
 
-  /** Appends to the value of the key. Returns the new value. */
+  /**
+   * Appends to the value of the key. Returns the new value. A nearly full store keeps no long value for a retry, so after a change of
+   * leader this can reject with `WHITEWATER_TIMEOUT` although it has appended. Read the key before you repeat it.
+   */
   async append(key: string, value: string): Promise<string> {
     const { result } = await this.#submit({ type: 'append', key, value });
     if (result.type === 'ok' && result.value !== undefined) return result.value;
