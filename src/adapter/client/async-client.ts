@@ -38,7 +38,7 @@ const closedUnknown: RequestOutcome = {
 /** The clients for HTTP and for RaftStore together stay within the limit of their node, because new reads would overtake refused ones. */
 const MAX_READS_IN_FLIGHT = MAX_WAITING_READS / 2;
 
-/** A client whose results since it was last idle have more characters lets the store drop them. */
+/** When a client becomes idle, it lets the store drop its latest results if they have more characters than this. */
 export const MAX_KEPT_CHARACTERS = 262_144;
 
 /** Short requests have more room, so that a bulk load cannot keep them out. */
@@ -57,8 +57,8 @@ interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEve
 export class AsyncClient {
   readonly #name: string;
   /**
-   * Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. Long writes
-   * and appends have their own session too, because one that a node keeps refusing would block the window of a session.
+   * Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. Appends and
+   * commands on long values have their own session too, because one that a node keeps refusing would block the window of a session.
    */
   readonly #clerks: Readonly<Record<RequestKind, RealTimeClerk>>;
   readonly #readMode: ClientReadMode;
