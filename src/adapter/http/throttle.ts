@@ -186,6 +186,8 @@ export class ConnectionThrottle {
       if (waiting !== undefined) this.#reads.defer(pushSlice, address);
       push(slice);
       if (hasEnded && waiting === undefined) push(null);
+      // Otherwise hundreds of new clients would wait for seconds, behind turns that the first ones make slow.
+      if (this.#lifted.has(socket)) return pushSlice();
       return (Math.min(slice.length, SLICE_BYTES) + READ_OVERHEAD_BYTES) / PARSED_TURN_BYTES;
     };
     // After false, the socket reads nothing until the stream asks for more with `_read`.

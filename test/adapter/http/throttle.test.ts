@@ -1,5 +1,7 @@
+import { createServer, Socket } from 'node:net';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import {
+  ConnectionThrottle,
   DECODED_TURN_BYTES,
   MAX_HOLD_CONNECTIONS,
   MAX_SKIPPED_TURNS,
@@ -122,4 +124,26 @@ it.each([
     await new Promise(setImmediate);
   }
   expect(await doneIn).toBe(skipped);
+});
+
+it.each([
+  { isClient: true, isWhole: true },
+  { isClient: false, isWhole: false },
+])('one turn reads all of 100 new connections if they prove who they are: $isClient', ({ isClient, isWhole }) => {
+  const throttle = new ConnectionThrottle();
+  const server = createServer();
+  throttle.watch(server);
+  let readBytes = 0;
+  for (let count = 0; count < 100; count++) {
+    const socket = new Socket();
+    socket.push = (data: Buffer): boolean => {
+      readBytes += data.length;
+      if (isClient) throttle.lift(socket);
+      return true;
+    };
+    server.emit('connection', socket);
+    socket.push(Buffer.alloc(5_000));
+    socket.destroy();
+  }
+  expect(readBytes === 100 * 5_000).toBe(isWhole);
 });
