@@ -311,10 +311,9 @@ export class NodeDriver {
   #addMemoryDecisions(command: LogCommand, logTimeUs: number, { quotaBytes = Infinity }: DriverOptions): LogCommand {
     const timed = withTime(command, logTimeUs);
     const decided = this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true as const, ...timed } : timed;
-    const { bytes, sessionBytes } = this.#machine;
-    const isTight = bytes > quotaBytes * TIGHT_QUOTA_SHARE && sessionBytes > MAX_TIGHT_SESSION_BYTES;
+    const isNearQuota = this.#machine.bytes > quotaBytes * NEAR_QUOTA_SHARE;
     const canHaveLongResult = 'operation' in decided && decided.operation.type !== 'set';
-    return isTight && canHaveLongResult ? { dropsLongResult: true, ...decided } : decided;
+    return isNearQuota && canHaveLongResult ? { isNearQuota: true, ...decided } : decided;
   }
 
   /** The leader decides before the entry exists, so that all replicas apply the same. Reads, deletes and retries still work. */
@@ -478,9 +477,8 @@ export const MAX_KEYS = 4_000_000;
 /** Beyond the quota, client sessions may use this share of it before the leader refuses commands that enlarge them. */
 const MAX_SESSION_SHARE = 0.25;
 
-/** Beyond this share of the quota and this size of all sessions, those keep no long results. A burst of them would fill the quota. */
-const TIGHT_QUOTA_SHARE = 0.8;
-const MAX_TIGHT_SESSION_BYTES = 524_288;
+/** Beyond this share of the quota, commands have {@link KvCommand.isNearQuota}. */
+const NEAR_QUOTA_SHARE = 0.8;
 
 /** On nearly full disks, the leader appends only this much of reads, repeats and deletes of absent keys. */
 const MAX_BYTES_ON_FULL_DISKS = 1_048_576;

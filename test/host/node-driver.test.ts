@@ -364,6 +364,27 @@ it('the unconfirmed results of a client do not fill the quota, and its repeated 
   expect(driver.store.bytes).toBeLessThan(1_800_000);
 });
 
+it('long results that a leader accepts in one turn do not fill a nearly full store', () => {
+  const { driver } = createDriver({ quotaBytes: 6_000_000, writesTime: true });
+  elect(driver);
+  const value = 'v'.repeat(50_000);
+  const keys = ['x', ...Array.from({ length: 95 }, (_, at) => `k${at}`)];
+  propose(
+    driver,
+    1,
+    keys.map((key) => ({ type: 'set', key, value })),
+  );
+  commitAll(driver);
+  propose(
+    driver,
+    100,
+    keys.map(() => append),
+  );
+  commitAll(driver);
+  expect(driver.store.get('x')).toHaveLength(50_096);
+  expect(driver.store.bytes).toBeLessThan(6_000_000);
+});
+
 it('short appends to a long value lead to a snapshot as soon as writes of the whole value do', () => {
   const { driver } = createDriver({ snapshot: { everyBytes: 10_000, keepEntries: 0 } });
   elect(driver);

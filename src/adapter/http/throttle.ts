@@ -242,7 +242,7 @@ export class RequestScheduler {
   #connectionsSince = 0;
   #stepsSince = 0;
   /** The connections that have had a request, and how many of them had their first one since then. */
-  readonly #usedSockets = new WeakSet<object>();
+  readonly #usedSockets = new WeakSet();
   #firstRequestsSince = 0;
 
   /** Call it for each new connection. */

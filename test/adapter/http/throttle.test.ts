@@ -134,7 +134,7 @@ it.each([
   const server = createServer();
   throttle.watch(server);
   let readBytes = 0;
-  for (let count = 0; count < 100; count++) {
+  const connect = (): void => {
     const socket = new Socket();
     socket.push = (data: Buffer): boolean => {
       readBytes += data.length;
@@ -144,6 +144,7 @@ it.each([
     server.emit('connection', socket);
     socket.push(Buffer.alloc(5_000));
     socket.destroy();
-  }
+  };
+  for (let count = 0; count < 100; count++) connect();
   expect(readBytes === 100 * 5_000).toBe(isWhole);
 });
