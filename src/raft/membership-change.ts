@@ -139,11 +139,11 @@ export function planMembershipChange(
     );
   });
   if (!isReady) return 'learner-behind';
-  if (change.force === true || !status.keepsMajority) return next;
-  const silent = silentVoters(status, next, change);
-  if (!rules.hasAnsweringMajority(next, silent)) return 'no-majority-answers';
-  const behind = membersOf(next).filter((id) => peer(id)?.needsSnapshot === true);
-  return rules.hasAnsweringMajority(next, [...silent, ...behind]) ? next : 'voter-behind';
+  return change.force === true ||
+    !status.keepsMajority ||
+    rules.hasAnsweringMajority(next, silentVoters(status, next, change))
+    ? next
+    : 'no-majority-answers';
 }
 
 /**
@@ -198,7 +198,7 @@ export function describeNodes(
 }
 
 /** The voters of a configuration that have not answered this leader within the election timeout. */
-function silentVoters(
+export function silentVoters(
   { id: self, peer, timeoutUs }: Pick<MembershipStatus, 'id' | 'peer' | 'timeoutUs'>,
   { voters, outgoing }: Configuration,
   { reachable = [] }: Pick<MembershipChange, 'reachable'> = {},

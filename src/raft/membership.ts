@@ -5,15 +5,19 @@ import {
   type MembershipRefusal,
   type MembershipStatus,
   planMembershipChange,
+  silentVoters,
 } from './membership-change.ts';
 import { requestHeartbeat } from './replication.ts';
 import type { RuleId } from './rule-catalog.ts';
-import type { Configuration } from './types.ts';
+import type { Rules } from './rules.ts';
+import { type Configuration, membersOf } from './types.ts';
 
 /** The leader starts a membership change by appending the new configuration, which is active at once (thesis 4.1). */
 export function handleChangeMembership(core: RaftCore, change: MembershipChange): void {
   const status = statusOf(core);
-  const next = planMembershipChange(status, change, core.rules);
+  const planned = planMembershipChange(status, change, core.rules);
+  const isBehind = typeof planned !== 'string' && needsVoterBehind(status, planned, change, core.rules);
+  const next = isBehind ? 'voter-behind' : planned;
   if (typeof next === 'string') {
     const missing = findMissingMajority(status, change, next, core.rules);
     const refusal = { type: 'membership-refused', change, reason: next, ...(missing && { missing }) } as const;
@@ -22,6 +26,18 @@ export function handleChangeMembership(core: RaftCore, change: MembershipChange)
     return;
   }
   appendConfiguration(core, next);
+}
+
+/** Returns true if the majority of `next` needs a voter that is still receiving a snapshot. */
+function needsVoterBehind(
+  status: MembershipStatus,
+  next: Configuration,
+  change: MembershipChange,
+  rules: Rules,
+): boolean {
+  const behind = membersOf(next).filter((id) => status.peer(id)?.needsSnapshot === true);
+  if (change.force === true || behind.length === 0) return false;
+  return !rules.hasAnsweringMajority(next, [...silentVoters(status, next, change), ...behind]);
 }
 
 /** The leader leaves a joint configuration as soon as that is committed (§6), unless it must wait for `leave-joint`. */
