@@ -12,7 +12,8 @@ import { HeldMessages, WaitingWrites } from './write-queue.ts';
 import { type Persist, type Recovered, StorageError } from './ports.ts';
 import { type FullOutcome, ProposalTracker, ReadTracker } from './request-tracker.ts';
 import { RequestWindows } from './request-windows.ts';
-import type { KvCommand, LogCommand } from '../kv/command.ts';
+import { QuotaEnforcer } from './quota.ts';
+import type { LogCommand } from '../kv/command.ts';
 import { commandBytes, heapBytes } from '../kv/limits.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
 import type { Timing } from '../timeline/action.ts';
@@ -114,15 +115,12 @@ export class NodeDriver {
 
   readonly #proposals: ProposalTracker;
   readonly #reads: ReadTracker;
+  readonly #quota: QuotaEnforcer;
   /** Undefined without `adaptiveWindows`. */
   readonly #windows: RequestWindows | undefined;
   #failure: { readonly atUs: number; readonly error: StorageError } | undefined;
   /** How far the clock of this leader is ahead of the time in the log, from the first command of its term on. */
   #clockLead = { term: 0, us: 0 };
-  /** A read that this leader proposes in this turn, only to bring its time into the log. */
-  #clockCommand: KvCommand | undefined;
-  /** The size of the commands that free no space since the disks are nearly full. */
-  #bytesOnFullDisks = 0;
 
   /** Runs the first turn of the node. */
   constructor(options: DriverOptions, ports: DriverPorts) {
@@ -132,6 +130,7 @@ export class NodeDriver {
     this.#storeOptions = options.store;
     this.#machine = new KvStateMachine(this.#storeOptions);
     this.#snapshots = new SnapshotMaker(options.snapshot, ports.stageSnapshot === undefined ? 0 : ENTRY_OBJECT_BYTES);
+    this.#quota = new QuotaEnforcer(this, options.quotaBytes, ports.isDiskFull);
     this.#windows = raft.adaptiveWindows === true ? new RequestWindows(this, raft.electionTimeoutMinUs) : undefined;
     this.#proposals = new ProposalTracker(options.forwarding, {
       leader: () => this.#core.leader,
@@ -139,16 +138,16 @@ export class NodeDriver {
       commandOf: (atUs, { command }) => {
         if (options.store.sessionExpiryUs !== undefined) return withTime(command, ports.reading(atUs));
         if (options.writesTime !== true) return command;
-        return this.#addMemoryDecisions(command, this.#logTimeUs(atUs), options);
+        return this.#quota.addSessionLimits(withTime(command, this.#logTimeUs(atUs)));
       },
-      refuseWithoutSpace: (command) => this.#deferFull(this.#refuseWithoutSpace(command, options)),
+      refuseWithoutSpace: (command) => this.#refuseWithoutSpace(command, options.maxPendingAppends),
       windows: this.#windows,
       emit: ports.emit,
       send: ports.send,
     });
     this.#reads = new ReadTracker({
       store: () => this.#machine,
-      defersLongValues: options.defersLongReads,
+      defersLongReads: options.defersLongReads,
       mayAnswer: rules.isReadApplied,
       emit: ports.emit,
       reply: (atUs, client, requestId, outcome) =>
@@ -199,12 +198,12 @@ export class NodeDriver {
   }
 
   get hasLongReads(): boolean {
-    return this.#reads.hasDeferred;
+    return this.#reads.hasLongReads;
   }
 
   /** Answers some of the reads that `defersLongReads` has kept. */
   answerLongReads(nowUs: number): void {
-    this.#reads.answerDeferred(nowUs);
+    this.#reads.answerLongReads(nowUs);
   }
 
   /** Handles all inputs in one turn, which joins their entries into few appends and one disk write. */
@@ -214,8 +213,8 @@ export class NodeDriver {
       const taken = input.type === 'received' ? this.#receive(nowUs, input) : input;
       if (taken !== undefined) forCore.push(taken);
     }
-    if (this.#clockCommand !== undefined) forCore.push({ type: 'propose', proposalId: 0, command: this.#clockCommand });
-    this.#clockCommand = undefined;
+    const command = this.#quota.takeClockCommand();
+    if (command !== undefined) forCore.push({ type: 'propose', proposalId: 0, command });
     if (forCore.length > 0) this.#turn(nowUs, forCore);
   }
 
@@ -307,68 +306,10 @@ export class NodeDriver {
     return readingUs - this.#clockLead.us;
   }
 
-  /** Adds the time, and what the store does to save memory. Only the leader's quota counts, so the entry tells all replicas. */
-  #addMemoryDecisions(command: LogCommand, logTimeUs: number, { quotaBytes = Infinity }: DriverOptions): LogCommand {
-    const timed = withTime(command, logTimeUs);
-    const decided = this.#machine.shouldEvictSessions(logTimeUs) ? { evictsSessions: true as const, ...timed } : timed;
-    const isNearQuota = this.#machine.bytes > quotaBytes * NEAR_QUOTA_SHARE;
-    const canHaveLongResult = 'operation' in decided && decided.operation.type !== 'set';
-    return isNearQuota && canHaveLongResult ? { isNearQuota: true, ...decided } : decided;
-  }
-
-  /** The leader decides before the entry exists, so that all replicas apply the same. Reads, deletes and retries still work. */
-  #refuseWithoutSpace(command: LogCommand, options: DriverOptions): FullOutcome | undefined {
-    const { quotaBytes = Infinity, maxPendingAppends = Infinity } = options;
+  #refuseWithoutSpace(command: LogCommand, maxPendingAppends = Infinity): FullOutcome | undefined {
     if (this.#core.role !== 'leader' || !('operation' in command)) return undefined;
-    if (this.isSnapshotBehind) return { type: 'busy' };
-    const isAppend = command.operation.type === 'append';
-    if (isAppend && this.#proposals.appendCount >= maxPendingAppends) return { type: 'busy' };
-    if (this.#machine.size >= MAX_KEYS && this.#addsKey(command)) return { type: 'full', maxKeys: MAX_KEYS };
-    const isOver = this.#machine.bytes >= quotaBytes;
-    const isDiskFull = this.#ports.isDiskFull?.() === true;
-    if (!isDiskFull) this.#bytesOnFullDisks = 0;
-    if (!isOver && !isDiskFull) return undefined;
-    const isRepeat = this.#machine.hasResultOf(command);
-    const full = { type: 'full', ...(isOver && { quotaBytes }) } as const;
-    if (isRepeat || !this.#enlargesStore(command, quotaBytes)) {
-      if (!isDiskFull || (!isRepeat && this.#freesKey(command))) return undefined;
-      this.#bytesOnFullDisks += commandBytes(command);
-      if (this.#bytesOnFullDisks <= MAX_BYTES_ON_FULL_DISKS) return undefined;
-      return isRepeat ? { type: 'busy' } : full;
-    }
-    if (isDiskFull || !this.#machine.forgetsClientsAt(command)) return full;
-    // If all writes were refused, the time in the log would stand still, and the store would never forget unused clients.
-    const sequence = this.#core.lastIndex + 1;
-    this.#clockCommand = { ...command, ...clockRead, sequence, firstUnanswered: sequence };
-    return { type: 'busy' };
-  }
-
-  /** `full` tells the client that nothing was changed. But an unapplied entry of an earlier term may hold the same command. */
-  #deferFull(outcome: FullOutcome | undefined): FullOutcome | undefined {
-    if (outcome?.type !== 'full') return outcome;
-    const { log, lastApplied, term } = this.#core;
-    return (log.termAt(lastApplied + 1) ?? term) < term ? { type: 'busy' } : outcome;
-  }
-
-  #addsKey(command: KvCommand): boolean {
-    const { operation } = command;
-    const isNew = 'value' in operation && this.#machine.get(operation.key) === undefined;
-    return isNew && !this.#machine.hasResultOf(command);
-  }
-
-  #freesKey({ operation }: KvCommand): boolean {
-    return operation.type === 'delete' && this.#machine.get(operation.key) !== undefined;
-  }
-
-  #enlargesStore(command: KvCommand, quotaBytes: number): boolean {
-    const { bytes, sessionBytes } = this.#machine;
-    const { operation, sequence, firstUnanswered } = command;
-    // Even a read or a delete takes space if it starts a session, or if the session keeps earlier results.
-    const growsSession = !this.#machine.hasSessionOf(command) || sequence > firstUnanswered;
-    const reserveBytes = quotaBytes * MAX_SESSION_SHARE;
-    const hasRoomForSession =
-      sessionBytes <= reserveBytes || (this.#freesKey(command) && bytes <= quotaBytes + reserveBytes);
-    return 'value' in operation || (growsSession && !hasRoomForSession);
+    const hasManyAppends = command.operation.type === 'append' && this.#proposals.appendCount >= maxPendingAppends;
+    return this.isSnapshotBehind || hasManyAppends ? { type: 'busy' } : this.#quota.refuse(command);
   }
 
   #turn(nowUs: number, inputs: readonly Input[]): void {
@@ -470,21 +411,6 @@ function withTime(command: LogCommand, atUs: number): LogCommand {
     ? { client, sequence, firstUnanswered, operation, atUs }
     : { client, session, sequence, firstUnanswered, operation, atUs };
 }
-
-/** A leader refuses further keys. A Map of V8 can overflow with twice as many, and each snapshot lists all of them in one step. */
-export const MAX_KEYS = 4_000_000;
-
-/** Beyond the quota, client sessions may use this share of it before the leader refuses commands that enlarge them. */
-const MAX_SESSION_SHARE = 0.25;
-
-/** Beyond this share of the quota, commands have {@link KvCommand.isNearQuota}. */
-const NEAR_QUOTA_SHARE = 0.8;
-
-/** On nearly full disks, the leader appends only this much of reads, repeats and deletes of absent keys. */
-const MAX_BYTES_ON_FULL_DISKS = 1_048_576;
-
-/** No client over HTTP can have this name, because it has a space. */
-const clockRead = { client: 'node clock', operation: { type: 'get', key: ' ' } } as const;
 
 /** A node with little space takes a snapshot early if its log and snapshot are twice as large as its store, and larger than this. */
 const MIN_FREED_BYTES = 1_048_576;

@@ -228,7 +228,7 @@ export function commandKeyOf({ requestId, command }: Pick<ClientRequest, 'reques
 /** The most reads that wait on one node. The next one is answered with `busy`. */
 export const MAX_WAITING_READS = 1_000;
 
-/** With `defersLongValues`: the most reads of long values that wait for their turn, and the characters that one turn answers. */
+/** With `defersLongReads`: the most reads of long values that wait for their turn, and the characters that one turn answers. */
 export const MAX_DEFERRED_READS = 10_000;
 export const READ_CHARACTERS_PER_TURN = 1_048_576;
 
@@ -239,8 +239,8 @@ interface PendingRead {
 
 interface ReadTrackerPorts {
   readonly store: () => KvStateMachine;
-  /** Reads of long values wait for {@link ReadTracker.answerDeferred}, because writing many of them to clients would delay heartbeats. */
-  readonly defersLongValues?: boolean | undefined;
+  /** Reads of long values wait for {@link ReadTracker.answerLongReads}, because writing many of them to clients would delay heartbeats. */
+  readonly defersLongReads?: boolean | undefined;
   /** Returns true if a store that has applied `lastApplied` may answer a read at `readIndex` (thesis 6.4). */
   readonly mayAnswer: (readIndex: number, lastApplied: number) => boolean;
   readonly emit: (nowUs: number, event: HostEvent) => void;
@@ -265,7 +265,7 @@ export class ReadTracker {
     this.#ports = ports;
   }
 
-  get hasDeferred(): boolean {
+  get hasLongReads(): boolean {
     return this.#deferred.size > 0;
   }
 
@@ -316,7 +316,7 @@ export class ReadTracker {
   }
 
   /** Answers the oldest reads of long values. A later state of the store is still linearizable, because the clients still wait. */
-  answerDeferred(nowUs: number): void {
+  answerLongReads(nowUs: number): void {
     let characters = 0;
     for (const [requestId, { asked, via }] of this.#deferred) {
       if (characters >= READ_CHARACTERS_PER_TURN) return;
@@ -332,7 +332,7 @@ export class ReadTracker {
 
   #answerOrDefer(nowUs: number, asked: PendingRead, via: ReadVia): void {
     const { requestId } = asked.read;
-    const isLong = this.#ports.defersLongValues === true && this.#lengthOf(asked) > MAX_SHORT_CHARACTERS;
+    const isLong = this.#ports.defersLongReads === true && this.#lengthOf(asked) > MAX_SHORT_CHARACTERS;
     if (!isLong) this.#answer(nowUs, asked, via);
     else if (this.#deferred.size < MAX_DEFERRED_READS) this.#deferred.set(requestId, { asked, via });
     else this.#ports.reply(nowUs, asked.client, requestId, { type: 'busy' });

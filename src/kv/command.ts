@@ -47,8 +47,8 @@ export interface KvCommand {
   readonly atUs?: number;
   /** The leader has found that unused clients need much memory. The store forgets them, however few they are. */
   readonly evictsSessions?: true;
-  /** The leader has found the store close to its quota. Sessions then have less room for the long result of this command. */
-  readonly isNearQuota?: true;
+  /** Set if the leader's quota leaves little room. If all sessions are larger, the store keeps no long result of this command. */
+  readonly maxSessionBytes?: number;
   readonly sequence: number;
   /** The client will never repeat commands before this one, so the store may forget their results. */
   readonly firstUnanswered: number;

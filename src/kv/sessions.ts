@@ -10,8 +10,6 @@ export const MAX_FORGOTTEN_CLIENTS = 100_000;
 
 /** Beyond this size of all sessions, the store keeps no long results. */
 export const SESSIONS_SOFT_LIMIT_BYTES = 16 * 1_048_576;
-/** The same close to the quota, which a burst of long results would fill. */
-const NEAR_QUOTA_LIMIT_BYTES = 524_288;
 const LONG_RESULT_BYTES = 256;
 
 /** Beyond this size of all sessions, the leader lets the store forget unused clients even if there are few. */
@@ -101,8 +99,7 @@ export class Sessions {
     return this.bytes > MAX_UNUSED_BYTES && this.hasExpired(atUs, true);
   }
 
-  shouldKeep(result: OperationResult, isNearQuota = false): boolean {
-    const limitBytes = isNearQuota ? NEAR_QUOTA_LIMIT_BYTES : SESSIONS_SOFT_LIMIT_BYTES;
+  shouldKeep(result: OperationResult, limitBytes = SESSIONS_SOFT_LIMIT_BYTES): boolean {
     return this.bytes <= limitBytes || bytesOf(result) < LONG_RESULT_BYTES;
   }
 

@@ -171,7 +171,7 @@ export class KvStateMachine {
     }
     const applied = this.#execute(command.operation);
     const result = withoutWrittenValue(applied.result, command.operation);
-    if (this.#sessions.shouldKeep(result, command.isNearQuota)) session.remember(sequence, result);
+    if (this.#sessions.shouldKeep(result, command.maxSessionBytes)) session.remember(sequence, result);
     // A read may be executed again. A write must not, so its repeat gets the outcome without the value.
     else if (command.operation.type !== 'get') session.remember(sequence, result.type === 'ok' ? written : unmatched);
     return applied;

@@ -2,11 +2,11 @@ import { expect, it, vi } from 'vitest';
 import {
   type DriverOptions,
   type DriverPorts,
-  MAX_KEYS,
   NodeDriver,
   raftConfigOf,
   type TakenSnapshot,
 } from '../../src/host/node-driver.ts';
+import { MAX_KEYS } from '../../src/host/quota.ts';
 import { StorageError } from '../../src/host/ports.ts';
 import type { Persist } from '../../src/host/ports.ts';
 import { MAX_DEFERRED_READS, READ_CHARACTERS_PER_TURN } from '../../src/host/request-tracker.ts';
@@ -364,26 +364,29 @@ it('the unconfirmed results of a client do not fill the quota, and its repeated 
   expect(driver.store.bytes).toBeLessThan(1_800_000);
 });
 
-it('long results that a leader accepts in one turn do not fill a nearly full store', () => {
-  const { driver } = createDriver({ quotaBytes: 6_000_000, writesTime: true });
-  elect(driver);
-  const value = 'v'.repeat(50_000);
-  const keys = ['x', ...Array.from({ length: 95 }, (_, at) => `k${at}`)];
-  propose(
-    driver,
-    1,
-    keys.map((key) => ({ type: 'set', key, value })),
-  );
-  commitAll(driver);
-  propose(
-    driver,
-    100,
-    keys.map(() => append),
-  );
-  commitAll(driver);
-  expect(driver.store.get('x')).toHaveLength(50_096);
-  expect(driver.store.bytes).toBeLessThan(6_000_000);
-});
+it.each([95, 60])(
+  'long results that a leader accepts in one turn do not fill a store with %i of 120 values',
+  (count) => {
+    const { driver } = createDriver({ quotaBytes: 6_000_000, writesTime: true });
+    elect(driver);
+    const value = 'v'.repeat(50_000);
+    const keys = ['x', ...Array.from({ length: count }, (_, at) => `k${at}`)];
+    propose(
+      driver,
+      1,
+      keys.map((key) => ({ type: 'set', key, value })),
+    );
+    commitAll(driver);
+    propose(
+      driver,
+      100,
+      keys.map(() => append),
+    );
+    commitAll(driver);
+    expect(driver.store.get('x')).toHaveLength(50_001 + count);
+    expect(driver.store.bytes).toBeLessThan(6_000_000);
+  },
+);
 
 it('short appends to a long value lead to a snapshot as soon as writes of the whole value do', () => {
   const { driver } = createDriver({ snapshot: { everyBytes: 10_000, keepEntries: 0 } });
@@ -394,7 +397,7 @@ it('short appends to a long value lead to a snapshot as soon as writes of the wh
 });
 
 it('a few unused clients with long results do not fill the quota for good, also after the log is read from a disk', () => {
-  const { driver } = createDriver({ writesTime: true, quotaBytes: 6_000_000 });
+  const { driver } = createDriver({ writesTime: true, quotaBytes: 20_000_000 });
   const commit = (client: string, nowUs: number, operation: Operation): void => {
     const command = { client, sequence: 1, firstUnanswered: 1, operation };
     driver.handle(nowUs, [{ type: 'received', from: 'c1', message: { ...write(1), command } }]);
@@ -404,7 +407,7 @@ it('a few unused clients with long results do not fill the quota for good, also 
   elect(driver);
   commit('first', 5, { type: 'set', key: 'x', value: 'v'.repeat(60_000) });
   for (let count = 0; count < 100; count += 1) commit(`client${count}`, 10, append);
-  for (let count = 0; count < 30; count += 1) {
+  for (let count = 0; count < 300; count += 1) {
     commit(`writer${count}`, 10, { type: 'set', key: `k${count}`, value: 'v'.repeat(60_000) });
   }
   commit('early', SESSION_RETENTION_US - 1, { type: 'set', key: 'early', value: '' });
@@ -415,7 +418,7 @@ it('a few unused clients with long results do not fill the quota for good, also 
     const decoded = decodeEntry(encodeEntry(entry));
     if (decoded.type === 'ok') replica.apply(decoded.value);
   }
-  expect(replica.bytes).toBeLessThan(6_000_000);
+  expect(replica.bytes).toBeLessThan(20_000_000);
   expect(replica.save()).toEqual(driver.store.save());
 });
 
