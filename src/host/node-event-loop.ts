@@ -16,8 +16,9 @@ import { listFirstKeys } from './state-report.ts';
 
 /** At this many inputs a turn starts at once instead of waiting for more, so that memory stays bounded. */
 export const MAX_TURN_INPUTS = 4_096;
-/** A restarted node applies its log in steps of this many entries, and sends heartbeats in between. */
-export const MAX_APPLIED_PER_TURN = 10_000;
+/** A node applies entries in steps, and for about this long in one turn, so that it sends heartbeats while it applies a long log. */
+export const MAX_APPLIED_PER_STEP = 64;
+export const APPLY_TURN_US = 25_000;
 /** How long an idle leader waits for entries that can carry the commit index, microseconds. */
 const COMMIT_DELAY_US = 2_000;
 /** While writes wait for a snapshot, a turn encodes it for this long instead of for one slice, microseconds. */
@@ -117,7 +118,7 @@ export class NodeEventLoop {
           disks,
           disk,
           commitDelayUs: COMMIT_DELAY_US,
-          maxAppliedPerTurn: MAX_APPLIED_PER_TURN,
+          maxAppliedPerTurn: MAX_APPLIED_PER_STEP,
           adaptiveWindows: true,
           catchUpRounds: true,
           transfersWhenRemoved: true,
@@ -230,6 +231,12 @@ export class NodeEventLoop {
     return lastApplied < commitIndex;
   }
 
+  /** The entries in the log that are not applied yet, committed or not. */
+  get #backlog(): number {
+    const { lastApplied, lastIndex } = this.driver.core;
+    return lastIndex - lastApplied;
+  }
+
   /** Input goes before the timer, so that a heartbeat that is already here prevents an election. */
   #handleAll(nowUs: number): void {
     const { driver } = this;
@@ -247,7 +254,8 @@ export class NodeEventLoop {
       const isLateTransfer = input.type === 'received' && input.message.type === 'timeout-now' && isOverdue;
       if (!isLateTransfer) inputs.push(input);
     }
-    if (isOverdue || this.#hasEntriesToApply) inputs.push({ type: 'timer' });
+    if (isOverdue) inputs.push({ type: 'timer' });
+    const backlog = this.#backlog;
     this.counts.turns += 1;
     this.counts.inputs += inputs.length;
     if (inputs.length > 0) driver.handle(nowUs, inputs);
@@ -260,8 +268,18 @@ export class NodeEventLoop {
       this.#isWritten = false;
       driver.written(nowUs);
     }
+    this.#applyEntries(nowUs, backlog);
     if (driver.snapshotDueUs <= nowUs) this.#continueSnapshot(nowUs);
     if (!this.#hasFailed()) driver.answerLongReads(nowUs);
+  }
+
+  /** Continues beyond its time while the backlog is larger than before the turn. Otherwise the log of a slow follower could fill its memory. */
+  #applyEntries(nowUs: number, maxBacklog: number): void {
+    while (this.#hasEntriesToApply && !this.#hasFailed()) {
+      // An early timer does nothing but apply entries.
+      this.driver.handle(nowUs, [{ type: 'timer' }]);
+      if (this.#backlog <= maxBacklog && this.#options.nowUs() - nowUs >= APPLY_TURN_US) return;
+    }
   }
 
   #continueSnapshot(nowUs: number): void {

@@ -1,6 +1,11 @@
 import { expect, it, vi } from 'vitest';
 import { SLICE_US } from '../../src/host/node-driver.ts';
-import { type EventLoopOptions, MAX_APPLIED_PER_TURN, NodeEventLoop } from '../../src/host/node-event-loop.ts';
+import {
+  APPLY_TURN_US,
+  type EventLoopOptions,
+  MAX_APPLIED_PER_STEP,
+  NodeEventLoop,
+} from '../../src/host/node-event-loop.ts';
 import { READ_CHARACTERS_PER_TURN } from '../../src/host/request-tracker.ts';
 import { MAX_REPORT_KEYS } from '../../src/host/state-report.ts';
 import { SnapshotWriter } from '../../src/kv/store-snapshot.ts';
@@ -91,21 +96,31 @@ it('a real node encodes several slices of its snapshot in one turn while the sna
   expect(stageSnapshot).toHaveBeenCalledOnce();
 });
 
-it('a real node applies a long log in several turns, without further input', async () => {
-  const count = 2 * MAX_APPLIED_PER_TURN + 1;
+it.each([
+  { title: 'a long log in turns of limited time, without further input', isNew: false, steps: [4, 8, 10] },
+  { title: 'new entries as fast as it accepts them', isNew: true, steps: [10] },
+])('a real node applies $title', async ({ isNew, steps }) => {
+  const count = 10 * MAX_APPLIED_PER_STEP;
   const entries = Array.from({ length: count }, (_, at) => ({ type: 'no-op', index: at + 1, term: 1 }) as const);
   const applied = new Set<number>();
+  let nowUs = 0;
   const loop: NodeEventLoop = createLoop({
-    recovered: { term: 1, votedFor: undefined, entries, atUs: 0 },
-    onIdle: () => applied.add(loop.driver.store.lastApplied),
+    recovered: { term: 1, votedFor: undefined, entries: isNew ? [] : entries, atUs: 0 },
+    nowUs: () => nowUs,
+    emit: (_atUs, event) => {
+      if (event.type === 'applied' && event.entry.index % MAX_APPLIED_PER_STEP === 0) nowUs += APPLY_TURN_US / 4;
+    },
+    onIdle: () => applied.add(loop.driver.store.lastApplied / MAX_APPLIED_PER_STEP),
   });
-  const place = { prevLogIndex: count, prevLogTerm: 1 };
+  const news = isNew
+    ? { prevLogIndex: 0, prevLogTerm: 0, entries }
+    : { prevLogIndex: count, prevLogTerm: 1, entries: [] };
   loop.push({
     type: 'received',
     from: 'n2',
-    message: { type: 'append-entries', term: 1, ...place, entries: [], leaderCommit: count },
+    message: { type: 'append-entries', term: 1, ...news, leaderCommit: count },
   });
-  await expect.poll(() => [...applied]).toEqual([MAX_APPLIED_PER_TURN, 2 * MAX_APPLIED_PER_TURN, count]);
+  await expect.poll(() => [...applied]).toEqual(steps);
 });
 
 it('a real node answers many reads of a long value in several turns, without further input', async () => {

@@ -377,8 +377,9 @@ export class ClusterNode {
 
   /** Whether the node still has to apply entries that were committed a while ago. A restarted leader applies its log in steps. */
   get isCatchingUp(): boolean {
-    const { role, lastApplied, commitIndex } = this.core;
-    return role === 'leader' ? lastApplied < commitIndex : this.#lag.isBehind(lastApplied, performance.now());
+    const { role, log, term, lastApplied, commitIndex } = this.core;
+    if (role !== 'leader') return this.#lag.isBehind(lastApplied, performance.now());
+    return lastApplied < commitIndex && log.termAt(lastApplied) !== term;
   }
 
   /** Whether a write to its disk has not ended for seconds. The node then acknowledges nothing, although it applies entries. */

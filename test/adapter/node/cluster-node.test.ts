@@ -68,15 +68,18 @@ describe('Three nodes', () => {
     expect(rules).toContain('timeout-now');
   });
 
-  it('have a leader that counts as catching up until it has applied its log', async () => {
+  it('have a leader that counts as catching up until it has applied an entry of its own term', async () => {
     cluster = new ListeningNodes(three, { config: patient });
     const leader = await start();
     await request(leader, write('x', 'y'));
     expect(leader.isCatchingUp).toBe(false);
-    const lastApplied = vi.spyOn(leader.core, 'lastApplied', 'get').mockReturnValue(1);
-    const { isCatchingUp } = leader;
+    const lastApplied = vi.spyOn(leader.core, 'lastApplied', 'get');
+    const catchingUp = [0, leader.core.commitIndex - 1].map((index) => {
+      lastApplied.mockReturnValue(index);
+      return leader.isCatchingUp;
+    });
     lastApplied.mockRestore();
-    expect(isCatchingUp).toBe(true);
+    expect(catchingUp).toEqual([true, false]);
   });
 
   it('refuse a transfer to a node that is down', async () => {
