@@ -1,6 +1,6 @@
 import { TransientMap } from '../kv/clerk-request.ts';
 import type { ClientReply, ClientRequest } from '../kv/client-message.ts';
-import type { LogCommand } from '../kv/command.ts';
+import type { Operation } from '../kv/command.ts';
 import { commandBytes } from '../kv/limits.ts';
 import type { KvStateMachine } from '../kv/state-machine.ts';
 import { AdaptiveWindow, MIN_WINDOW_BYTES } from '../raft/adaptive-window.ts';
@@ -26,6 +26,28 @@ const MAX_REPEATED_BYTES = 16_384;
 /** `in-flight`: the answer to an earlier attempt will serve this one. */
 type ForwardingDecision = 'forward' | 'in-flight' | 'busy';
 
+/** `long-result`: the answer can have a long value, however short the request is. */
+export type RequestSize = 'tiny' | 'medium' | 'long' | 'long-result';
+
+/** The size of an operation that goes through the log. `valueLength` returns the characters in the current value of a key. */
+export function classifyOperation(operation: Operation, valueLength: (key: string) => number): RequestSize {
+  const resultCharacters = canReturnValue(operation) ? valueLength(operation.key) : 0;
+  if (resultCharacters > MAX_SHORT_CHARACTERS) return 'long-result';
+  const characters = Math.max(resultCharacters, countValueCharacters(operation));
+  if (characters > MAX_SHORT_CHARACTERS) return 'long';
+  // Other appends that are in flight can make the value long.
+  return characters > MAX_TINY_CHARACTERS || operation.type === 'append' ? 'medium' : 'tiny';
+}
+
+function canReturnValue({ type }: Operation): boolean {
+  return type !== 'set' && type !== 'delete';
+}
+
+function countValueCharacters(operation: Operation): number {
+  if (!('value' in operation)) return 0;
+  return operation.value.length + (operation.type === 'compare-and-set' ? (operation.expected?.length ?? 0) : 0);
+}
+
 interface WindowOwner {
   readonly core: Pick<RaftNode, 'role' | 'term'>;
   readonly store: Pick<KvStateMachine, 'get' | 'lastApplied'>;
@@ -33,26 +55,26 @@ interface WindowOwner {
 
 /**
  * Limits the requests of a node's clients that the leader has not answered. Forwarded ones share a link with the Raft messages of both
- * nodes, which would otherwise wait behind them, as would their own retries. Tiny, medium and long requests and those with long results
- * have a window each, so that no kind starves another.
+ * nodes, which would otherwise wait behind them, as would their own retries. Each size has its own window, so that none starves another.
  */
 export class RequestWindows {
   readonly #node: WindowOwner;
-  readonly #tiny: RequestWindow;
-  readonly #medium: RequestWindow;
-  readonly #long: RequestWindow;
-  readonly #longResults: RequestWindow;
+  readonly #windows: Readonly<Record<RequestSize, RequestWindow>>;
+  readonly #all: readonly RequestWindow[];
 
   constructor(node: WindowOwner, halfLifeUs: number) {
     this.#node = node;
-    this.#tiny = new RequestWindow(halfLifeUs, MIN_WINDOW_BYTES, Infinity);
-    this.#medium = new RequestWindow(halfLifeUs, MIN_WINDOW_BYTES, Infinity);
-    this.#long = new RequestWindow(halfLifeUs, MIN_LONG_BYTES, Infinity);
-    this.#longResults = new RequestWindow(halfLifeUs, MIN_LONG_BYTES, MAX_RESULT_BYTES);
+    this.#windows = {
+      tiny: new RequestWindow(halfLifeUs, MIN_WINDOW_BYTES, Infinity),
+      medium: new RequestWindow(halfLifeUs, MIN_WINDOW_BYTES, Infinity),
+      long: new RequestWindow(halfLifeUs, MIN_LONG_BYTES, Infinity),
+      'long-result': new RequestWindow(halfLifeUs, MIN_LONG_BYTES, MAX_RESULT_BYTES),
+    };
+    this.#all = Object.values(this.#windows);
   }
 
   reserveForwarding(nowUs: number, request: ClientRequest): ForwardingDecision {
-    return this.#reserve(nowUs, request, this.#chooseWindow(request.command));
+    return this.#reserve(nowUs, request, this.#classify(request));
   }
 
   /**
@@ -61,49 +83,37 @@ export class RequestWindows {
    */
   reserveOnLeader(nowUs: number, request: ClientRequest): boolean {
     if (this.#node.core.role !== 'leader') return true;
-    const window = this.#chooseWindow(request.command);
-    return window === this.#tiny || window === this.#medium || this.#reserve(nowUs, request, window) !== 'busy';
+    const size = this.#classify(request);
+    return size === 'tiny' || size === 'medium' || this.#reserve(nowUs, request, size) !== 'busy';
   }
 
   release(nowUs: number, reply: ClientReply): void {
-    this.#tiny.release(nowUs, reply, Infinity);
     // The other nodes could commit the writes of this node's clients faster than it applies them, and leave it far behind.
     const { lastApplied } = this.#node.store;
-    this.#medium.release(nowUs, reply, lastApplied);
-    this.#long.release(nowUs, reply, lastApplied);
-    this.#longResults.release(nowUs, reply, lastApplied);
+    for (const window of this.#all)
+      window.release(nowUs, reply, window === this.#windows.tiny ? Infinity : lastApplied);
   }
 
   clear(): void {
-    for (const window of [this.#tiny, this.#medium, this.#long, this.#longResults]) window.clear();
+    for (const window of this.#all) window.clear();
   }
 
-  #chooseWindow(command: LogCommand): RequestWindow {
-    if (this.#countResultCharacters(command) > MAX_SHORT_CHARACTERS) return this.#longResults;
-    const characters = countValueCharacters(command);
-    if (characters > MAX_SHORT_CHARACTERS) return this.#long;
-    return characters > MAX_TINY_CHARACTERS ? this.#medium : this.#tiny;
+  readonly #valueLength = (key: string): number => this.#node.store.get(key)?.length ?? 0;
+
+  #classify({ command }: ClientRequest): RequestSize {
+    return 'operation' in command ? classifyOperation(command.operation, this.#valueLength) : 'tiny';
   }
 
-  #reserve(nowUs: number, { requestId, command }: ClientRequest, window: RequestWindow): ForwardingDecision {
-    const measure = (): number =>
-      ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), this.#countResultCharacters(command));
+  #reserve(nowUs: number, { requestId, command }: ClientRequest, size: RequestSize): ForwardingDecision {
+    const measure = (): number => {
+      const hasResult = 'operation' in command && canReturnValue(command.operation);
+      const resultCharacters = hasResult ? this.#valueLength(command.operation.key) : 0;
+      return ENTRY_OVERHEAD_BYTES + Math.max(commandBytes(command), resultCharacters);
+    };
+    const window = this.#windows[size];
     window.releaseApplied(nowUs, this.#node.store.lastApplied);
     return window.reserve(nowUs, this.#node.core.term, requestId, measure);
   }
-
-  /** The result of a read, an append or a compare-and-set can have the current value of the key. */
-  #countResultCharacters(command: LogCommand): number {
-    if (!('operation' in command)) return 0;
-    const { type, key } = command.operation;
-    return type === 'set' || type === 'delete' ? 0 : (this.#node.store.get(key)?.length ?? 0);
-  }
-}
-
-function countValueCharacters(command: LogCommand): number {
-  if (!('operation' in command && 'value' in command.operation)) return 0;
-  const { operation } = command;
-  return operation.value.length + (operation.type === 'compare-and-set' ? (operation.expected?.length ?? 0) : 0);
 }
 
 class RequestWindow {

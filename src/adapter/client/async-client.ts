@@ -1,6 +1,6 @@
 import { RealTimeClerk, type RealTimeClerkOptions } from '../../cluster/remote/real-time-clerk.ts';
 import { MAX_WAITING_READS } from '../../host/request-tracker.ts';
-import { MAX_SHORT_CHARACTERS } from '../../host/request-windows.ts';
+import { classifyOperation, MAX_SHORT_CHARACTERS, type RequestSize } from '../../host/request-windows.ts';
 import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/clerk.ts';
 import { type OwnNumber, TransientMap } from '../../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../kv/client-message.ts';
@@ -12,7 +12,8 @@ import { MAX_WAITING_CHARACTERS } from '../node/memory-limits.ts';
 import { OWN_CLIENT_PREFIX } from '../node/pending-requests.ts';
 import { countOperationCharacters, countResultCharacters } from '../node/text-size.ts';
 
-type RequestKind = 'log' | 'bulk' | 'read' | 'stale';
+/** Requests through the log have their size as their kind. */
+type RequestKind = RequestSize | 'read' | 'stale';
 
 interface PendingRequest {
   readonly isRead: boolean;
@@ -49,20 +50,20 @@ const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
 interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send' | 'opensSession'> {
   /** Must pass replies, if any come, to {@link AsyncClient.handleReply}. */
   readonly send: (to: NodeId, message: ClientRequest | ClientRead) => void;
-  /** Returns true if a result with the value of the key would be long. Default: false. */
-  readonly hasLongValue?: (key: string) => boolean;
+  /** Returns the characters in the current value of the key. Default: 0. */
+  readonly valueLength?: (key: string) => number;
 }
 
 /** A clerk in real time whose requests are promises. */
 export class AsyncClient {
   readonly #name: string;
   /**
-   * Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. Appends and
-   * commands on long values have their own session too, because one that a node keeps refusing would block the window of a session.
+   * Each kind of request has its own queue, because writes and reads that wait for a majority must not hold back stale reads. Each size has
+   * its own session too, because a command that a node keeps refusing blocks the window of its session.
    */
   readonly #clerks: Readonly<Record<RequestKind, RealTimeClerk>>;
   readonly #readMode: ClientReadMode;
-  readonly #hasLongValue: (key: string) => boolean;
+  readonly #valueLength: (key: string) => number;
   readonly #pending = new TransientMap<string, PendingRequest>();
   #requestCount = 0;
   #pendingCharacters = 0;
@@ -74,7 +75,7 @@ export class AsyncClient {
   constructor(options: AsyncClientOptions) {
     this.#name = options.client;
     this.#readMode = options.readMode ?? 'log';
-    this.#hasLongValue = options.hasLongValue ?? (() => false);
+    this.#valueLength = options.valueLength ?? (() => 0);
     const clerkOptions: RealTimeClerkOptions = {
       ...options,
       nowUs: () => performance.now() * 1_000,
@@ -99,8 +100,10 @@ export class AsyncClient {
     };
     const maxReads = Math.min(options.maxInFlight ?? DEFAULT_MAX_IN_FLIGHT, MAX_READS_IN_FLIGHT);
     this.#clerks = {
-      log: new RealTimeClerk(clerkOptions),
-      bulk: new RealTimeClerk({ ...clerkOptions, client: `${options.client}+` }),
+      tiny: new RealTimeClerk(clerkOptions),
+      medium: new RealTimeClerk({ ...clerkOptions, client: `${options.client}+m` }),
+      long: new RealTimeClerk({ ...clerkOptions, client: `${options.client}+l` }),
+      'long-result': new RealTimeClerk({ ...clerkOptions, client: `${options.client}+r` }),
       read: new RealTimeClerk({ ...clerkOptions, maxInFlight: maxReads }),
       stale: new RealTimeClerk(clerkOptions),
     };
@@ -117,7 +120,7 @@ export class AsyncClient {
     return new Promise((resolve) => {
       const pending = this.#pending.get(requestId);
       const characters = countOperationCharacters(operation);
-      const kind = this.#classify(operation, characters);
+      const kind = this.#classify(operation);
       const maxCharacters = MAX_WAITING_CHARACTERS * (characters > MAX_SHORT_CHARACTERS ? 1 : SHORT_REQUEST_FACTOR);
       const isFull = kind !== 'stale' && this.#pendingCharacters >= maxCharacters;
       const refusal = this.#refusal ?? (isFull ? TOO_MUCH_DATA : undefined);
@@ -137,7 +140,7 @@ export class AsyncClient {
       const clerk = this.#clerks[kind];
       this.#pending.set(requestId, {
         isRead: operation.type === 'get',
-        keepsResult: (kind === 'log' || kind === 'bulk') && operation.type !== 'set',
+        keepsResult: kind !== 'read' && kind !== 'stale' && operation.type !== 'set',
         clerk,
         sentTo: undefined,
         characters,
@@ -207,11 +210,9 @@ export class AsyncClient {
     return `${this.#name}-${this.#requestCount}`;
   }
 
-  #classify(operation: Operation, characters: number): RequestKind {
-    if (operation.type === 'append' || characters > MAX_SHORT_CHARACTERS) return 'bulk';
-    if (operation.type === 'set' || operation.type === 'delete') return 'log';
+  #classify(operation: Operation): RequestKind {
     const mode = operation.type === 'get' ? (operation.mode ?? this.#readMode) : 'log';
-    if (mode === 'log') return this.#hasLongValue(operation.key) ? 'bulk' : 'log';
+    if (mode === 'log') return classifyOperation(operation, this.#valueLength);
     return mode === 'stale' ? mode : 'read';
   }
 }
@@ -246,7 +247,7 @@ export function localClient(
     readMode: run.reads ?? 'follower',
     maxInFlight: limits.waiting,
     maxQueued,
-    hasLongValue: (key) => (node.store.get(key)?.length ?? 0) > MAX_SHORT_CHARACTERS,
+    valueLength: (key) => node.store.get(key)?.length ?? 0,
     send: (to, message) => {
       const onReply = createReplyListener(to, message.requestId);
       schedule(() => node.request(asAnswerableBy(message, node.core.leader === node.id), onReply));

@@ -82,6 +82,19 @@ it.each([
   },
 );
 
+it('A client gives each size of request its own session, so that a refused one blocks no other size', () => {
+  const sessions = new Set<string>();
+  const client = new AsyncClient({
+    ...patient,
+    valueLength: (key) => (key === 'long' ? 5_000 : 0),
+    send: (_to, message) => void ('command' in message && sessions.add(message.command.client)),
+  });
+  onTestFinished(() => client.close());
+  for (const length of [1, 1_000, 5_000]) void client.submit({ type: 'set', key: 'long', value: 'v'.repeat(length) });
+  void client.submit({ type: 'get', key: 'long', mode: 'log' });
+  expect(sessions.size).toBe(4);
+});
+
 it('A client completes short writes while long ones fill its room and get no answer', async () => {
   const outcome = { type: 'applied', index: 1, result: { type: 'ok', value: undefined } } as const;
   const client: AsyncClient = new AsyncClient({
