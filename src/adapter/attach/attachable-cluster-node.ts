@@ -22,6 +22,8 @@ export interface AttachableNode {
   readonly id: NodeId;
   /** The name of the cluster. */
   readonly cluster: string;
+  /** The cluster's random identity. Undefined until the node belongs to a cluster. */
+  readonly clusterId?: string | undefined;
   readonly config: RunConfig;
   /** The kinds of commands that are impossible through this node, with the reasons. */
   readonly unsupported: UnsupportedCommands;
@@ -70,6 +72,10 @@ export class AttachableClusterNode implements AttachableNode {
       }),
       ...(node.faults === undefined && { links: NO_FAULTS }),
     };
+  }
+
+  get clusterId(): string | undefined {
+    return this.#node.status().clusterId;
   }
 
   nowUs(): number {

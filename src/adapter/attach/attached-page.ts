@@ -212,9 +212,9 @@ export class AttachedPage {
     this.#isAttached = true;
     const nodes = node.peers();
     this.#sentNodes = JSON.stringify(nodes);
-    const { cluster, id, config, unsupported } = node;
+    const { cluster, clusterId, id, config, unsupported } = node;
     const proven = proof !== undefined && { proof };
-    this.#send({ type: 'welcome', cluster, node: id, nodes, config, unsupported, ...proven });
+    this.#send({ type: 'welcome', cluster, clusterId, node: id, nodes, config, unsupported, ...proven });
     this.#sendProcesses();
     this.#unsubscribe = [
       node.subscribe((events) => {

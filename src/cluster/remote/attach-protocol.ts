@@ -109,6 +109,7 @@ export const nodeFrameSchema = v.variant(
     v.object({
       type: v.literal('welcome'),
       cluster: v.pipe(anyText, v.maxLength(300)),
+      clusterId: v.optional(v.pipe(anyText, v.maxLength(300))),
       node: nodeName,
       nodes,
       config: configSchema,

@@ -152,7 +152,8 @@ export class NodeConnection {
   }
 
   #receive(data: unknown): void {
-    this.#lastFrameUs = this.#options.nowUs();
+    // Until the page is attached, the time runs from the start of the connection, so that a stranger cannot keep it open.
+    if (this.#isAttached) this.#lastFrameUs = this.#options.nowUs();
     const frame = readFrame(nodeFrameSchema, data);
     if (typeof frame === 'string') {
       return this.#reject(
@@ -171,12 +172,14 @@ export class NodeConnection {
         return this.#retry('the program at its address does not know the token');
       }
       this.#isAttached = true;
+      this.#lastFrameUs = this.#options.nowUs();
       this.attachedUs = this.#lastFrameUs;
       this.#failures = 0;
       this.node = frame.node;
       this.#pingCount = 0;
       this.#ping();
     }
+    if (!this.#isAttached) return this.#retry('the program at its address is not a node');
     if (frame.type === 'events') this.dropped += frame.dropped ?? 0;
     if (frame.type === 'events' && this.clock.aheadUs === undefined) this.#earlyFrames.push(frame);
     else this.#options.onFrame(frame);

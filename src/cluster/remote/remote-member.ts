@@ -62,9 +62,15 @@ export class RemoteMember {
     return this.#member?.node;
   }
 
+  /** All clusters of `whitewater cluster` have the same name, and the log of one would corrupt another. */
+  get #cluster(): string {
+    const { cluster, clusterId } = this.#options.introduction;
+    return clusterId ?? cluster;
+  }
+
   /** The node that this page ran before it was reloaded. */
   get remembered(): NodeId | undefined {
-    return this.#options.factory.remembered(this.#options.introduction.cluster);
+    return this.#options.factory.remembered(this.#cluster);
   }
 
   /** Starts the remembered node, or a new one. The leader still has to add it to the cluster. */
@@ -85,7 +91,7 @@ export class RemoteMember {
     const { nodes, introduction, factory, onFailure } = this.#options;
     try {
       const node = remembered === undefined ? await this.#claimNewName() : await this.#reclaimName(remembered);
-      this.#member = await factory.start(node, introduction.cluster, introduction.config, {
+      this.#member = await factory.start(node, this.#cluster, introduction.config, {
         onSend: (envelope) => nodes.sendFromMember(envelope),
         onEvents: (events) => nodes.addMemberEvents(node, events),
         onFailure: (message) => {

@@ -40,6 +40,8 @@ export interface RemoteNodesOptions {
 /** The first node's report about its cluster. */
 export interface ClusterIntroduction {
   readonly cluster: string;
+  /** Tells apart clusters with the same name. Undefined before the cluster is created, and for other programs. */
+  readonly clusterId?: string | undefined;
   readonly config: RunConfig;
   readonly unsupported: UnsupportedCommands;
 }
@@ -79,6 +81,7 @@ export class RemoteNodes {
   #resolveIntroduction: (introduction: ClusterIntroduction) => void = () => undefined;
   #rejectIntroduction: (error: Error) => void = () => undefined;
   #cluster: string | undefined;
+  #clusterId: string | undefined;
   /** Whether a node has proved that it knows the token. */
   #hasProof = false;
   /** Whether pages can run nodes of this cluster. */
@@ -290,11 +293,16 @@ export class RemoteNodes {
   }
 
   #handleWelcome(connection: NodeConnection, expected: NodeId | undefined, frame: Frame<'welcome'>): void {
-    const { node, cluster, unsupported, nodes } = frame;
+    const { node, cluster, clusterId, unsupported, nodes } = frame;
     if ((this.#cluster ?? cluster) !== cluster || (expected ?? node) !== node) {
       connection.close();
       const message = `The node at ${connection.address} is ${node} of cluster ${cluster}, not ${expected ?? 'a node'} of this one.`;
       return this.#options.onProblem(message);
+    }
+    this.#clusterId ??= clusterId;
+    if ((clusterId ?? this.#clusterId) !== this.#clusterId) {
+      connection.close();
+      return this.#options.onProblem(`${node} belongs to a new cluster. Reload the page to attach to it.`);
     }
     this.#cluster = cluster;
     this.#hasProof ||= frame.proof !== undefined;
@@ -304,7 +312,7 @@ export class RemoteNodes {
     this.world ??= initialWorld(config);
     this.#addAddresses(nodes);
     if (this.world.machines[node]?.status === 'down') this.recordAction({ type: 'revive', node });
-    this.#resolveIntroduction({ cluster, config, unsupported });
+    this.#resolveIntroduction({ cluster, clusterId, config, unsupported });
     this.#restoreCuts(node);
     if (this.#member !== undefined) connection.send({ type: 'join', node: this.#member });
   }

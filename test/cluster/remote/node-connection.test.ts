@@ -102,6 +102,26 @@ describe('The connection of a page to a node', () => {
     connection.close();
   });
 
+  it('passes on no frame before the node has proved the token', () => {
+    const onFrame = vi.fn();
+    const connection = connect(['ws://a:1'], { token, expected: 'n2', onFrame });
+    challenge('n2');
+    opened[0]?.socket.emit('message', JSON.stringify({ type: 'nodes', nodes: [] }));
+    expect(onFrame).not.toHaveBeenCalled();
+    expect(onLost).toHaveBeenLastCalledWith('the program at its address is not a node');
+    connection.close();
+  });
+
+  it('ends in time if the other side keeps asking for the token', () => {
+    const connection = connect(['ws://a:1'], { token, expected: 'n2' });
+    for (let seconds = 0; seconds < 10; seconds++) {
+      challenge('n2');
+      vi.advanceTimersByTime(1_000);
+    }
+    expect(onLost).toHaveBeenCalled();
+    connection.close();
+  });
+
   it('is not opened to a program that took the port of a stopped node, but tried again', () => {
     const connection = connect(['ws://a:1'], { token, expected: 'n2', requiresProof: () => true });
     // It passes on the question of another node.

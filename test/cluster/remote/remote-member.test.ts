@@ -34,3 +34,12 @@ it('a page that leaves its cluster while its own node starts waits for the start
   expect(stopped).toEqual(['n30']);
   expect(own.node).toBeUndefined();
 });
+
+it('a page runs no node of an earlier cluster with the same name', () => {
+  const factory = { remembered: (cluster: string) => (cluster === 'new' ? undefined : 'n30') } as MemberFactory;
+  const remembered = ['old', 'new'].map((clusterId) => {
+    const introduction = { cluster: 'c', clusterId, config: defaultRunConfig, unsupported: {} };
+    return new RemoteMember({ nodes, introduction, factory, onFailure: () => undefined }).remembered;
+  });
+  expect(remembered).toEqual(['n30', undefined]);
+});

@@ -96,6 +96,19 @@ describe('A page that is attached to nodes', () => {
     expect(await crashesWith({ others: { join: 'A page cannot run a member.' } })).toEqual([]);
   });
 
+  it('does not attach again if its node belongs to a new cluster with the same name', async () => {
+    const attaching = attach();
+    const welcome = { type: 'welcome', cluster: 'c', node: 'n1', nodes: [n1], config: defaultRunConfig } as const;
+    opened[0]?.socket.receive({ ...welcome, clusterId: 'old', unsupported: {} });
+    await vi.advanceTimersByTimeAsync(1_000);
+    const cluster = await attaching;
+    opened[0]?.socket.close();
+    await vi.advanceTimersByTimeAsync(1_000);
+    opened[1]?.socket.receive({ ...welcome, clusterId: 'new', unsupported: {} });
+    expect((await cluster.status()).nodes).toMatchObject([{ status: 'down' }]);
+    await cluster.dispose();
+  });
+
   it('keeps a removed member on the ring, and connects again only to a new member of that name', async () => {
     const attaching = attach();
     const first = opened[0]?.socket;
