@@ -3,7 +3,6 @@ import { readdir, readFile, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import * as v from 'valibot';
-import { isLoopback } from '../config/cluster-config.ts';
 import { makeFolder, replaceFile, restrictToUser } from '../files.ts';
 
 /** The folder for what the commands remember between two runs. */
@@ -84,12 +83,12 @@ export class LocalTokens {
 
 /**
  * Returns the token for the node at a URL if `whitewater cluster` runs it on this machine, as this user. Other servers never get the
- * token: the host must be a loopback address, the port that of the node, and the node's process must still run.
+ * token: the host and the port must be those of the node, and the node's process must still run.
  */
 export function findLocalToken(address: string): string | undefined {
   const url = new URL(address);
-  // IPv6 addresses have brackets in a URL.
-  if (!isLoopback(url.hostname.replace(/^\[(.*)\]$/, '$1'))) return undefined;
+  // The nodes listen only there. Another user can have the same port at other loopback addresses, to which `localhost` may lead.
+  if (url.hostname !== '127.0.0.1') return undefined;
   try {
     return parseRunning(readFileSync(join(tokenFolder(), `${portOf(url)}.json`), 'utf8'))?.token;
   } catch {

@@ -77,8 +77,7 @@ async function attach(flags: AttachFlags, terminal: Terminal): Promise<number> {
   const tokens = new LocalTokens();
   let cluster: WatchedEtcdCluster | undefined;
   try {
-    const given = flags.etcd.split(',').map((url) => (url.includes('://') ? url : `http://${url}`));
-    const { urls, tls } = await readAccess(flags, given);
+    const { urls, tls } = await readAccess({ ...flags, url: flags.etcd });
     if (urls.some((url) => /\/\/[^/]*@/.test(url))) throw new CommandError(NO_USER_IN_URL, EXIT.invalid);
     const [first = '', ...others] = urls;
     const { WHITEWATER_ETCD_PASSWORD: password = '' } = process.env;

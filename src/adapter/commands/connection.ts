@@ -68,7 +68,14 @@ export function parseUrls({ url, ca, cert }: ConnectionFlags): readonly string[]
     .split(',')
     .map((one) => one.trim())
     .filter((one) => one !== '')
-    .map((one) => (one.includes('://') ? one : `${scheme}://${one}`));
+    .map((one) => (one.includes('://') ? one : `${scheme}://${one}`))
+    .map(preferLocalNode);
+}
+
+/** Replaces `localhost` by the address of this user's node with that port, if there is one, because only that address gets its token. */
+function preferLocalNode(url: string): string {
+  const local = url.replace(/^http:\/\/localhost(?=:)/, 'http://127.0.0.1');
+  return URL.canParse(local) && findLocalToken(local) !== undefined ? local : url;
 }
 
 /** The URLs of a member, with the scheme of the URLs in `flags`. */
@@ -119,6 +126,13 @@ export async function readAccess(flags: ConnectionFlags, urls = parseUrls(flags)
     throw new CommandError(`${problem}. Example: ${DEFAULT_URL}`, EXIT.invalid);
   }
   const { tokenFile, ca, cert, key } = flags;
+  const plainUrl = (ca ?? cert) === undefined ? undefined : urls.find((url) => url.startsWith('http:'));
+  if (plainUrl !== undefined) {
+    throw new CommandError(
+      `Certificates are given, but ${plainUrl} has no TLS. Use an https:// address.`,
+      EXIT.invalid,
+    );
+  }
   const token = tokenFile === undefined ? (process.env['WHITEWATER_TOKEN'] ?? '') : (await readText(tokenFile)).trim();
   if (!/^[\x21-\x7e]*$/.test(token)) {
     const source = tokenFile ?? 'WHITEWATER_TOKEN';

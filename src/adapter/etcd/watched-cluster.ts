@@ -82,6 +82,9 @@ export class WatchedEtcdCluster implements EtcdCluster {
         return () => this.#listeners.delete(listener);
       },
     };
+    // A password that is given for TLS must not be sent without it.
+    const isSafeUrl = (url: string): boolean =>
+      login === undefined || urls[0].startsWith('http:') || url.startsWith('https:');
     this.#members = new WatchedMembers({
       cluster: this,
       tls,
@@ -89,7 +92,7 @@ export class WatchedEtcdCluster implements EtcdCluster {
       page: { token, supervision },
       isElsewhere: () => true,
       nameNew: () => `n${this.nodes.length + 1}`,
-      urlOf: (member) => this.#givenUrls.get(member.ID) ?? member.clientURLs[0],
+      urlOf: (member) => this.#givenUrls.get(member.ID) ?? member.clientURLs.find(isSafeUrl),
       portOf: async (node) => (port === undefined ? findFreePorts(1) : port + numberOf(node) - 1),
       onChanged: notify,
     });

@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, type RequestListener, type Server }
 import { type AddressInfo, connect } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { HttpClient } from '../../../src/adapter/client/http-client.ts';
-import { parseUrls } from '../../../src/adapter/commands/connection.ts';
+import { parseUrls, readAccess } from '../../../src/adapter/commands/connection.ts';
 import { Problem, problemUri } from '../../../src/adapter/http/problem.ts';
 import { runInProcess } from '../commands/run-in-process.ts';
 
@@ -238,4 +238,8 @@ it('An address without a scheme uses TLS if a certificate is given', () => {
     ['https://a:1'],
     ['https://a:1'],
   ]);
+});
+
+it('A command with a certificate refuses an address without TLS', async () => {
+  await expect(readAccess({ url: 'https://a:1,http://b:1', ca: 'ca.pem' })).rejects.toThrow('http://b:1 has no TLS');
 });

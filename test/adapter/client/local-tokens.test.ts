@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { findLocalNodes, findLocalToken, LocalTokens } from '../../../src/adapter/client/local-tokens.ts';
+import { parseUrls } from '../../../src/adapter/commands/connection.ts';
 
 let home = '';
 const fileOf = (port: number): string => join(home, 'whitewater/tokens', `${port}.json`);
@@ -27,16 +28,22 @@ async function endedProcess(): Promise<number> {
 }
 
 describe('The token that whitewater cluster saves', () => {
-  it('is found for loopback addresses with the port of a node, and for no others', async () => {
+  it('is found for the address of a node, and for no other', async () => {
     await new LocalTokens().save('http://127.0.0.1:4101', 'secret', process.pid);
-    for (const host of ['127.0.0.1', 'localhost', '[::1]', '127.0.0.2']) {
-      expect(findLocalToken(`http://${host}:4101`), host).toBe('secret');
-      expect(findLocalToken(`ws://${host}:4101/attach`), host).toBe('secret');
-      expect(findLocalToken(`http://${host}:4102`), host).toBeUndefined();
-    }
-    for (const host of ['10.0.0.1', 'node.example', '127.0.0.1.evil.example', 'localhost.evil.example', '[::2]']) {
+    expect(findLocalToken('http://127.0.0.1:4101')).toBe('secret');
+    expect(findLocalToken('ws://127.0.0.1:4101/attach')).toBe('secret');
+    expect(findLocalToken('http://127.0.0.1:4102')).toBeUndefined();
+    for (const host of ['localhost', '[::1]', '127.0.0.2', '10.0.0.1', '127.0.0.1.evil.example']) {
       expect(findLocalToken(`http://${host}:4101`), host).toBeUndefined();
     }
+  });
+
+  it('makes commands send requests for localhost to the address of its node', async () => {
+    await new LocalTokens().save('http://127.0.0.1:4101', 'secret', process.pid);
+    expect(parseUrls({ url: 'localhost:4101,localhost:4102' })).toEqual([
+      'http://127.0.0.1:4101',
+      'http://localhost:4102',
+    ]);
   });
 
   it('is in the home folder if XDG_STATE_HOME is missing, empty or relative', async () => {
@@ -45,7 +52,7 @@ describe('The token that whitewater cluster saves', () => {
       vi.stubEnv('XDG_STATE_HOME', state);
       const port = 4101 + at;
       await new LocalTokens().save(`http://127.0.0.1:${port}`, 'secret', process.pid);
-      expect(findLocalToken(`http://localhost:${port}`)).toBe('secret');
+      expect(findLocalToken(`http://127.0.0.1:${port}`)).toBe('secret');
       expect(await readdir(join(home, '.local/state/whitewater/tokens'))).toContain(`${port}.json`);
     }
   });
