@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { WebSocket } from 'ws';
 import type { NodeId } from '../../raft/types.ts';
 import { MAX_FRAME_BYTES } from './frame.ts';
@@ -134,6 +135,7 @@ export class Dialer {
       generateMask: (mask) => mask.fill(0),
       lookup: lookupHost,
       ...tls,
+      ...(secret === undefined && withoutCommonName),
     });
     this.#socket = socket;
     if (challenge === undefined) this.#dialledMs = performance.now();
@@ -207,3 +209,11 @@ export function drawBackoffMs(failures: number): number {
   const backoffMs = Math.min(MIN_BACKOFF_MS * 2 ** (failures - 1), MAX_BACKOFF_MS);
   return backoffMs * (0.5 + Math.random() / 2);
 }
+
+/** Returns an error unless the certificate has the host among its alternative names. Its common name does not count, because clients have one too. */
+export function checkAlternativeNames(host: string, certificate: PeerCertificate): Error | undefined {
+  return checkServerIdentity(host, { ...certificate, subject: { ...certificate.subject, CN: '' } });
+}
+
+/** Options for TLS. The types of the WebSocket library wrongly expect a boolean from this function. */
+const withoutCommonName: object = { checkServerIdentity: checkAlternativeNames };

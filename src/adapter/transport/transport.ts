@@ -1,13 +1,13 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { checkServerIdentity, TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { DiskId, NodeId } from '../../raft/types.ts';
 import { numberOf } from '../../timeline/world.ts';
 import { respondAndClose, webSocketSettings } from '../http/problem.ts';
 import type { NodeLogger } from '../node/node-status.ts';
-import { Dialer, type PeerTls } from './dialer.ts';
+import { checkAlternativeNames, Dialer, type PeerTls } from './dialer.ts';
 import { DelayedSends, type FaultLayer } from './fault-layer.ts';
 import {
   type Admission,
@@ -537,17 +537,13 @@ export class Transport {
 /** The extended key usage of servers (RFC 5280, 4.2.1.12). */
 const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
 
-/**
- * Returns true if the certificate of the connection is valid for a server, and has the host of one of the addresses
- * among its alternative names. Its common name does not count, because clients have one too, and a peer chooses its addresses itself.
- */
+/** Returns true if the certificate of the connection is valid for a server, and names the host of one of the addresses. */
 function namesHost(socket: Duplex, addresses: readonly string[] = []): boolean {
   if (!(socket instanceof TLSSocket)) return false;
-  const { subject, ...others } = socket.getPeerCertificate();
-  if (others.ext_key_usage?.includes(SERVER_AUTH) === false) return false;
-  const certificate = { ...others, subject: { ...subject, CN: '' } };
+  const certificate = socket.getPeerCertificate();
+  if (certificate.ext_key_usage?.includes(SERVER_AUTH) === false) return false;
   return addresses.some((address) => {
     const host = address.slice(0, address.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
-    return checkServerIdentity(host, certificate) === undefined;
+    return checkAlternativeNames(host, certificate) === undefined;
   });
 }

@@ -10,6 +10,8 @@ export async function createCertificates(): Promise<{
   readonly untrusted: PeerTls;
   /** Signed by the same authority. It has the name of a person, `alice`, and names no host. */
   readonly client: Omit<PeerTls, 'ca'>;
+  /** Like `client`, but its common name is `localhost`. */
+  readonly localClient: PeerTls;
   /** Signed by the same authority, without a name. */
   readonly nameless: PeerTls;
   /** Signed by the same authority. It names the host, but is not valid for servers. */
@@ -43,6 +45,7 @@ export async function createCertificates(): Promise<{
   const { cert, key } = await signed('alice', [{ name: 'basicConstraints', cA: false }]);
   return {
     client: { cert, key },
+    localClient: await signed('localhost', [{ name: 'basicConstraints', cA: false }]),
     nameless: await signed(undefined),
     clientOnly: await signed('app', [
       { name: 'subjectAltName', altNames },

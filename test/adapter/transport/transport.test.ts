@@ -296,6 +296,14 @@ describe('Nodes with certificates', () => {
     expect(isConnected(n3, 'n2')).toBe(false);
   });
 
+  it('do not take a server for a node because of the common name in its certificate', async () => {
+    const { n1: own, localClient } = await createCertificates();
+    const [n1, n2] = [await start('n1', { tls: own }), await start('n2', { tls: localClient })];
+    dial(n1, { ...n2, address: n2.address.replace('127.0.0.1', 'localhost') });
+    await eventually('n2 is refused', () => n1.logged.find((message) => message.includes('does not match')));
+    expect(isConnected(n1, 'n2')).toBe(false);
+  });
+
   it.each([
     ['its own address', {}],
     ['its common name as its address', { self: () => identityOf('n1', { addresses: ['alice:4101'] }) }],
