@@ -210,7 +210,7 @@ export class ConnectionThrottle {
 
 /** Requests are held after new connections have waited this long, milliseconds. */
 const BACKLOG_MS = 100;
-/** They are held for at most this time and this many connections, so that a flood of connections cannot stop them. */
+/** They are held for at most this time and this many connections of strangers, so that a flood of connections cannot stop them. */
 const MAX_HOLD_MS = 300;
 export const MAX_HOLD_CONNECTIONS = 256;
 /** Shorter turns accept connections fast enough, milliseconds. */
@@ -301,7 +301,7 @@ export class RequestScheduler {
     const isDue =
       held === undefined
         ? elapsedMs >= BACKLOG_MS
-        : elapsedMs >= MAX_HOLD_MS || this.#connectionsSince >= MAX_HOLD_CONNECTIONS;
+        : elapsedMs >= MAX_HOLD_MS || this.#connectionsSince - this.#firstRequestsSince >= MAX_HOLD_CONNECTIONS;
     if (this.#isWatching && !isDue) return;
     const isBusy = nowMs - startedMs >= SLOW_TURN_MS && this.#stepsSince >= MIN_TURN_STEPS * this.#connectionsSince;
     // Clients that time out in the backlog connect again. If each turn executed one of their old requests, the backlog would never end.

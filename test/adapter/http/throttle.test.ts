@@ -100,6 +100,19 @@ it('requests that make no attempt, such as refused ones, wait too', async () => 
   await expect(scheduler.waitToStart(open, 0)).resolves.toBeUndefined();
 });
 
+it('requests wait until all new clients are accepted, also if they are many', async () => {
+  const scheduler = new RequestScheduler();
+  const start = vi.fn<() => void>();
+  for (let count = 0; count < 2 * MAX_HOLD_CONNECTIONS; count++) {
+    scheduler.countConnection();
+    void scheduler.waitToStart({ destroyed: false }, 0)?.then(start);
+    if (count === 0) nowMs += 100;
+    await new Promise(setImmediate);
+  }
+  expect(start).not.toHaveBeenCalled();
+  await expect.poll(() => start).toHaveBeenCalledTimes(2 * MAX_HOLD_CONNECTIONS - 1);
+});
+
 it('a flood of connections holds requests only for a limited time and number of connections', async () => {
   expect(await countHeld([100, 100, 100, 100, 1])).toEqual([0, 1, 2, 0, 0, 0]);
   expect(Math.max(...(await countHeld([100, ...Array<number>(600).fill(0)])))).toBe(MAX_HOLD_CONNECTIONS - 1);
