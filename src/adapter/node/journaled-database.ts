@@ -215,11 +215,15 @@ export class JournaledDatabase implements RecordDatabase {
       // A chained batch takes each operation as it is. An array of them would be copied and validated first. It must be short-lived,
       // because classic-level frees its memory only when it is garbage collected (findings/classic-level-keeps-written-batches.sh).
       const batch = this.#database.batch();
+      // Each record replaces the hard state, so the database needs only the last one.
+      let hardState: RecordOperation | undefined;
       for (const { bytes } of records) {
         for (const operation of decodeOperations(bytes)) {
-          if (operation.key <= NUMBER_KEY || operation.key > baseKey) this.#addTo(batch, operation);
+          if (operation.key === HARD_STATE_KEY) hardState = operation;
+          else if (operation.key <= NUMBER_KEY || operation.key > baseKey) this.#addTo(batch, operation);
         }
       }
+      if (hardState !== undefined) this.#addTo(batch, hardState);
       if (isLast) batch.put(NUMBER_KEY, encodeRecord(number, NUMBER_VERSION));
       await this.#writeBatch(() => batch.write(SYNCED));
     }
