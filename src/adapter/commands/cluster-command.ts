@@ -150,6 +150,7 @@ class LocalCluster {
     const serveArgs = [...RUNTIME_OPTIONS, program, 'serve', `--config=${folder.configPath}`, '--supervised'];
     this.#supervisor = new Supervisor({
       argsOf: (node, joins) => [...serveArgs, `--id=${node}`, ...(joins || folder.hasGrown ? ['--join'] : [])],
+      env: { WHITEWATER_NODES_IN_CONTAINER: String(folder.running.length) },
       prepare: (node) => folder.addNode(node),
       onListening: (url, pid) => this.#saveToken(url, pid),
       onMembers: (index, members) => {

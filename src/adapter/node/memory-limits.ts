@@ -19,7 +19,12 @@ export function computeDataHeapBytes(heapBytes: number, limitBytes = 0): number 
   return Math.max(MIN_HEAP_BYTES, Math.min(heapBytes - RESERVED_HEAP_BYTES, withinLimit));
 }
 
-export const DATA_HEAP_BYTES = computeDataHeapBytes(getHeapStatistics().heap_size_limit, process.constrainedMemory());
+const nodesInContainer = Math.max(1, Number(process.env['WHITEWATER_NODES_IN_CONTAINER']) || 1);
+
+export const DATA_HEAP_BYTES = computeDataHeapBytes(
+  getHeapStatistics().heap_size_limit,
+  (process.constrainedMemory() ?? 0) / nodesInContainer,
+);
 
 /** The most characters in a queue of requests: a twentieth of the heap, at two bytes a character. */
 export const MAX_WAITING_CHARACTERS = DATA_HEAP_BYTES / 40;

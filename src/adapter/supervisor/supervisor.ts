@@ -35,6 +35,8 @@ const MAX_EARLY_OUTPUT = 10_000;
 export interface SupervisorOptions {
   /** The arguments that run a node. `joins`: the node belongs to no cluster yet. */
   readonly argsOf: (node: NodeId, joins: boolean) => readonly string[];
+  /** Variables for nodes that run in Node.js, unless this process has them already. */
+  readonly env?: NodeJS.ProcessEnv;
   /** Left out: the nodes run in Node.js, and talk with the supervisor. */
   readonly program?: ForeignProgram;
   /** Adds a new node to the cluster's files. Rejects if that is impossible. */
@@ -168,12 +170,18 @@ export class Supervisor implements Supervision {
   }
 
   #spawn(node: NodeId, joins: boolean): RunningProcess {
-    const { argsOf, program, onOutput, onMembers, onEnded } = this.#options;
+    const { argsOf, env, program, onOutput, onMembers, onEnded } = this.#options;
     const child = spawn(program?.path ?? process.execPath, argsOf(node, joins), {
       stdio: ['ignore', 'pipe', 'pipe', ...(program === undefined ? (['ipc'] as const) : [])],
       detached: true,
       // The logs of all processes together would hide what matters.
-      env: program?.env ?? { WHITEWATER_LOG_LEVEL: 'error', ...MALLOC_SETTINGS, ...process.env, ...UNSET_VARIABLES },
+      env: program?.env ?? {
+        WHITEWATER_LOG_LEVEL: 'error',
+        ...MALLOC_SETTINGS,
+        ...env,
+        ...process.env,
+        ...UNSET_VARIABLES,
+      },
     });
     if (program !== undefined) signalAfterExit(child, 'KILL');
     let earlyOutput = '';
