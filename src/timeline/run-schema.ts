@@ -139,7 +139,7 @@ export const configFields = {
       {
         everyEntries: v.exactOptional(wholeWithin(1, MAX_ENTRIES_LIMIT)),
         everyBytes: v.exactOptional(wholeWithin(1, MAX_BYTES_LIMIT)),
-        minShare: v.exactOptional(numberWithin(0, 1)),
+        minShare: v.exactOptional(numberWithin(0, 10)),
         keepEntries: wholeWithin(0, MAX_ENTRIES_LIMIT),
         keepBytes: v.exactOptional(wholeWithin(0, MAX_BYTES_LIMIT)),
         chunkBytes: v.exactOptional(wholeWithin(1, MAX_CHUNK_BYTES)),

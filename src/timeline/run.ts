@@ -40,7 +40,7 @@ export interface SnapshotConfig {
   /** The same in bytes of commands. */
   readonly everyBytes?: number;
   /**
-   * With `everyEntries`: the node also waits until the applied entries have this share of the size of the last snapshot, so that large
+   * With `everyEntries`: the node also waits until the applied entries are this many times as large as the last snapshot, so that large
    * stores cost few snapshots. Left out: 0.
    */
   readonly minShare?: number;

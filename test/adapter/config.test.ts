@@ -44,7 +44,7 @@ describe('cluster.yml', () => {
 
   it('keeps the defaults of the snapshot and client fields that it does not set', () => {
     const { run } = parseValid(`${nodes}snapshot: { everyEntries: 50 }\nclient: { deadlineMs: 9000 }\n`);
-    expect(run.snapshot).toEqual({ everyEntries: 50, keepEntries: 5_000, minShare: 0.5, everyBytes: 134_217_728 });
+    expect(run.snapshot).toEqual({ everyEntries: 50, keepEntries: 5_000, minShare: 2, everyBytes: 134_217_728 });
     expect(run.client).toEqual({ attemptTimeoutMs: 1_000, deadlineMs: 9_000, retryDelayMs: 20 });
   });
 

@@ -112,8 +112,8 @@ export const defaultRun: Omit<RunConfig, 'nodes'> & Required<Pick<RunConfig, 'sn
   maxInflightMessages: 256,
   maxInflightBytes: 8_388_608,
   maxUncommittedBytes: 67_108_864,
-  // The log is in memory, so it must not grow much larger than the store. `everyBytes` limits a log of large values.
-  snapshot: { everyEntries: 10_000, minShare: 0.5, everyBytes: 134_217_728, keepEntries: 5_000 },
+  // Snapshots write at most half as many bytes as the log (thesis 5.1.2). The log is in memory, so `everyBytes` limits it.
+  snapshot: { everyEntries: 10_000, minShare: 2, everyBytes: 134_217_728, keepEntries: 5_000 },
   client: { attemptTimeoutMs: 1_000, deadlineMs: 5_000, retryDelayMs: 20 },
 };
 
