@@ -20,6 +20,8 @@ import { lookupHost } from './host-resolver.ts';
 /** The backoff before a new round of attempts doubles from the first to the second, milliseconds. */
 const MIN_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 2_000;
+/** The limit while the peer does not answer at all, so that a healed partition is noticed soon. */
+const MAX_UNREACHABLE_BACKOFF_MS = 500;
 const HANDSHAKE_TIMEOUT_MS = 3_000;
 /** Shorter, because another of the peer's addresses may be in a network that works. */
 const HANDSHAKE_TIMEOUT_OF_SEVERAL_MS = 1_500;
@@ -61,7 +63,8 @@ export class Dialer {
   #socket: WebSocket | undefined;
   #timer: NodeJS.Timeout | undefined;
   #failures = 0;
-  #dialledMs = 0;
+  /** Until then the current attempt will probably succeed. */
+  #promisingUntilMs = 0;
 
   constructor(options: DialerOptions) {
     this.#options = options;
@@ -71,9 +74,9 @@ export class Dialer {
     return this.#addresses;
   }
 
-  /** Returns true while an attempt is so new that it will probably succeed. */
+  /** Returns true while an attempt is new, or has got a challenge. On a distant link, both nodes would otherwise abort their attempts. */
   get isDialling(): boolean {
-    return this.#socket !== undefined && performance.now() - this.#dialledMs < NEW_ATTEMPT_MS;
+    return this.#socket !== undefined && performance.now() < this.#promisingUntilMs;
   }
 
   /** Takes effect with the next attempt. The first address is tried first. */
@@ -138,15 +141,15 @@ export class Dialer {
       ...(secret === undefined && withoutCommonName),
     });
     this.#socket = socket;
-    if (challenge === undefined) this.#dialledMs = performance.now();
+    this.#promisingUntilMs = challenge === undefined ? performance.now() + NEW_ATTEMPT_MS : Infinity;
     let peer: ReturnType<typeof checkAcceptor> | undefined;
     let stream: Socket | undefined;
-    const fail = (message: string | undefined, status?: number): void => {
+    const fail = (message: string | undefined, status?: number, maxBackoffMs?: number): void => {
       if (this.#socket !== socket) return;
       this.#socket = undefined;
       socket.terminate();
       if (message !== undefined) this.#options.onFailed(message, address, status === OTHER_CLUSTER);
-      this.#tryNext();
+      this.#tryNext(maxBackoffMs);
     };
     socket.on('upgrade', (response) => {
       peer = checkAcceptor(response.headers, self, secret, headers);
@@ -175,7 +178,9 @@ export class Dialer {
         if (!('status' in refuser) && refuser.id === target) this.#options.onOutdated();
       });
     });
-    socket.on('error', (error) => fail(`${self.id} cannot connect to ${target} at ${address}: ${error.message}.`));
+    socket.on('error', ({ message }) => {
+      fail(`${self.id} cannot connect to ${target} at ${address}: ${message}.`, undefined, MAX_UNREACHABLE_BACKOFF_MS);
+    });
     socket.once('open', () => {
       if (this.#socket !== socket) return socket.terminate();
       if (peer === undefined || stream === undefined) {
@@ -192,21 +197,24 @@ export class Dialer {
   }
 
   /** Tries the next address at once, or the first one after the backoff. */
-  #tryNext(): void {
+  #tryNext(maxBackoffMs?: number): void {
     this.#next += 1;
     if (this.#next < this.#addresses.length) return this.start();
     this.#next = 0;
     this.#failures += 1;
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
-      this.start();
-    }, drawBackoffMs(this.#failures));
+    this.#timer = setTimeout(
+      () => {
+        this.#timer = undefined;
+        this.start();
+      },
+      drawBackoffMs(this.#failures, maxBackoffMs),
+    );
   }
 }
 
 /** Random between half and all of the backoff, so that nodes that lost each other do not dial at the same moment. */
-export function drawBackoffMs(failures: number): number {
-  const backoffMs = Math.min(MIN_BACKOFF_MS * 2 ** (failures - 1), MAX_BACKOFF_MS);
+export function drawBackoffMs(failures: number, maxMs = MAX_BACKOFF_MS): number {
+  const backoffMs = Math.min(MIN_BACKOFF_MS * 2 ** (failures - 1), maxMs);
   return backoffMs * (0.5 + Math.random() / 2);
 }
 

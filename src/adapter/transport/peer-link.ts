@@ -61,7 +61,9 @@ export class PeerLink {
 
   /** Returns false if the queue dropped this very message. */
   add(envelope: NodeEnvelope): boolean {
-    const dropped = [...this.#queue.add(envelope)];
+    // After an outage, the order to start an election would depose a leader whose transfer has timed out.
+    const isLateTransfer = this.#connection === undefined && envelope.message.type === 'timeout-now';
+    const dropped = isLateTransfer ? [envelope] : [...this.#queue.add(envelope)];
     if (this.#connection === undefined && this.#queue.size > MAX_QUEUED_OFFLINE) {
       dropped.push(...this.#queue.keepLast(MAX_QUEUED_OFFLINE / 2));
     }

@@ -67,5 +67,10 @@ function createHttpServer(tls: PeerTls | undefined): Server {
 
 /** Creates a small message that differs from others only in its number. */
 export function createMessage(from: NodeId, to: NodeId, number: number): NodeEnvelope {
-  return { messageId: `${from}.1.${number}`, from, to, message: { type: 'timeout-now', term: number } };
+  return {
+    messageId: `${from}.1.${number}`,
+    from,
+    to,
+    message: { type: 'request-vote-reply', term: number, granted: true },
+  };
 }

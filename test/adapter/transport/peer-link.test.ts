@@ -1,10 +1,12 @@
 import type { NodeEnvelope } from '../../../src/host/node-event-loop.ts';
 import { describe, expect, it } from 'vitest';
+import type { Dialer } from '../../../src/adapter/transport/dialer.ts';
 import { MAX_FRAME_MESSAGES } from '../../../src/adapter/transport/frame.ts';
 import {
   MAX_FRAME_WEIGHT,
   MAX_QUEUED_BYTES,
   MAX_QUEUED_MESSAGES,
+  PeerLink,
   PeerQueue,
 } from '../../../src/adapter/transport/peer-link.ts';
 
@@ -26,6 +28,12 @@ function createChunk(number: number, bytes: number): NodeEnvelope {
 }
 
 const idsOf = (envelopes: readonly NodeEnvelope[]): readonly string[] => envelopes.map(({ messageId }) => messageId);
+
+it('A link without a connection keeps messages, but no order to start an election', () => {
+  const link = new PeerLink('n2', {} as Dialer);
+  expect([createChunk(1, 1), createMessage(2)].map((envelope) => link.add(envelope))).toEqual([true, false]);
+  expect(link.status()).toMatchObject({ queued: 1, dropped: 1 });
+});
 
 describe('PeerQueue', () => {
   it('keeps the order of messages, but puts snapshot chunks behind all others', () => {
