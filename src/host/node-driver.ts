@@ -319,7 +319,9 @@ export class NodeDriver {
     }
     this.#proposals.turnEnds();
     this.#reads.answerReady(nowUs);
-    if (this.#proposals.size > 0 && this.#core.role !== 'leader') this.#proposals.abandon(nowUs);
+    const { role, lastApplied, commitIndex } = this.#core;
+    // Committed entries still get their answers.
+    if (this.#proposals.size > 0 && role !== 'leader' && lastApplied >= commitIndex) this.#proposals.abandon(nowUs);
     if (this.#isSnapshotDue()) this.takeSnapshot(nowUs);
     this.#startWrite(nowUs);
   }

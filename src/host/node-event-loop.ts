@@ -118,7 +118,7 @@ export class NodeEventLoop {
           disks,
           disk,
           commitDelayUs: COMMIT_DELAY_US,
-          maxAppliedPerTurn: MAX_APPLIED_PER_STEP,
+          maxAppliedPerStep: MAX_APPLIED_PER_STEP,
           adaptiveWindows: true,
           catchUpRounds: true,
           transfersWhenRemoved: true,

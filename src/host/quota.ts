@@ -48,7 +48,7 @@ export class QuotaEnforcer {
     const { store } = this.#node;
     const evicts = store.shouldEvictSessions(command.atUs ?? 0);
     const limited = evicts ? { evictsSessions: true as const, ...command } : command;
-    // A `set` has no long result, and its entry has no room for the field.
+    // A `set` has no long result, and `flattenEntry` would drop the field.
     if (!('operation' in limited) || limited.operation.type === 'set') return limited;
     const roomBytes = this.#quotaBytes - (store.bytes - store.sessionBytes);
     const maxSessionBytes = Math.max(0, Math.floor(roomBytes * MAX_RESULT_SHARE));

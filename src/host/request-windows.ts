@@ -90,8 +90,9 @@ export class RequestWindows {
   release(nowUs: number, reply: ClientReply): void {
     // The other nodes could commit the writes of this node's clients faster than it applies them, and leave it far behind.
     const { lastApplied } = this.#node.store;
-    for (const window of this.#all)
+    for (const window of this.#all) {
       window.release(nowUs, reply, window === this.#windows.tiny ? Infinity : lastApplied);
+    }
   }
 
   clear(): void {

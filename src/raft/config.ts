@@ -63,8 +63,8 @@ export interface RaftConfig extends RaftTiming {
    * messages of a client that writes without a pause. Default: 0.
    */
   readonly commitDelayUs?: number;
-  /** One turn applies at most this many entries, so that a long log does not block the node. The host must call the next turn. Default: no limit. */
-  readonly maxAppliedPerTurn?: number;
+  /** One step applies at most this many entries, so that a long log does not block the node. The host must call the next step. Default: no limit. */
+  readonly maxAppliedPerStep?: number;
   /** A node asks a majority whether it would win before it starts an election (thesis 9.6). Default: false. */
   readonly preVote?: boolean;
   /** A leader steps down if no majority answers it for the maximum election timeout (thesis 6.2). Default: false. */

@@ -180,7 +180,7 @@ export class RaftCore {
       this.replacedFrom = 0;
     }
     if (this.lastApplied < this.commitIndex) {
-      const until = Math.min(this.commitIndex, this.lastApplied + (this.config.maxAppliedPerTurn ?? Infinity));
+      const until = Math.min(this.commitIndex, this.lastApplied + (this.config.maxAppliedPerStep ?? Infinity));
       effects.push({ type: 'apply', entries: log.slice(this.lastApplied + 1, until) });
       this.lastApplied = until;
     }

@@ -685,3 +685,18 @@ it.each([
     expect(sent.filter(({ message }) => message.type === 'client-request').length < 1_000).toBe(isLimited);
   },
 );
+
+it('a leader that steps down still answers the committed writes that it has not applied yet', () => {
+  const raft = { ...raftConfigOf('n1', { ...defaultRunConfig, nodes: 3 }), maxAppliedPerStep: 2 };
+  const { driver, sent } = createDriver({ raft });
+  elect(driver);
+  driver.handle(
+    5,
+    [1, 2, 3].map((sequence) => ({ type: 'received', from: 'c1', message: write(sequence) }) as const),
+  );
+  const news = { term: 2, prevLogIndex: 3, prevLogTerm: 1, entries: [], leaderCommit: 3 };
+  driver.handle(6, [{ type: 'received', from: 'n2', message: { type: 'append-entries', ...news } }]);
+  driver.handle(7, [{ type: 'timer' }]);
+  const outcomes = sent.flatMap(({ message }) => (message.type === 'client-reply' ? [message.outcome.type] : []));
+  expect(outcomes).toEqual(['applied', 'applied', 'leadership-lost']);
+});

@@ -127,7 +127,7 @@ const smallWindows: fc.Arbitrary<Partial<RaftConfig>> = fc.record(
     probeSilent: fc.boolean(),
     eagerCommit: fc.boolean(),
     adaptiveWindows: fc.boolean(),
-    maxAppliedPerTurn: fc.constantFrom(1, 2),
+    maxAppliedPerStep: fc.constantFrom(1, 2),
   },
   { requiredKeys: [] },
 );
