@@ -277,7 +277,7 @@ export class AttachedPage {
     const link = this.#node.openLink(id, deliver);
     if (typeof link === 'string') return this.#send({ type: 'join-refused', node: id, reason: link });
     this.#member = { id, link, isReporting: false };
-    this.#send({ type: 'joined', node: id });
+    this.#send({ type: 'joined', node: id, clusterId: this.#node.clusterId });
   }
 
   #removeMember(): void {

@@ -99,6 +99,8 @@ const unsupported = v.object({
 });
 export type UnsupportedCommands = v.InferOutput<typeof unsupported>;
 
+const clusterId = v.optional(v.pipe(anyText, v.maxLength(300)));
+
 /** A frame from a node to a page. Times are those of the node's clock, in microseconds since 1970. */
 export const nodeFrameSchema = v.variant(
   'type',
@@ -109,7 +111,7 @@ export const nodeFrameSchema = v.variant(
     v.object({
       type: v.literal('welcome'),
       cluster: v.pipe(anyText, v.maxLength(300)),
-      clusterId: v.optional(v.pipe(anyText, v.maxLength(300))),
+      clusterId,
       node: nodeName,
       nodes,
       config: configSchema,
@@ -145,7 +147,7 @@ export const nodeFrameSchema = v.variant(
     v.object({ type: v.literal('command-refused'), id: whole, reason }),
     v.object({ type: v.literal('pong'), id: whole, atUs: anyMoment }),
     /** The replies to `join`. */
-    v.object({ type: v.literal('joined'), node: nodeName }),
+    v.object({ type: v.literal('joined'), node: nodeName, clusterId }),
     v.object({ type: v.literal('join-refused'), node: nodeName, reason }),
     /** Requests a state report of the page's node, for another page. */
     v.object({ type: v.literal('report-state') }),

@@ -64,8 +64,8 @@ export class RemoteMember {
 
   /** All clusters of `whitewater cluster` have the same name, and the log of one would corrupt another. */
   get #cluster(): string {
-    const { cluster, clusterId } = this.#options.introduction;
-    return clusterId ?? cluster;
+    const { nodes, introduction } = this.#options;
+    return nodes.clusterId ?? introduction.cluster;
   }
 
   /** The node that this page ran before it was reloaded. */

@@ -40,8 +40,6 @@ export interface RemoteNodesOptions {
 /** The first node's report about its cluster. */
 export interface ClusterIntroduction {
   readonly cluster: string;
-  /** Tells apart clusters with the same name. Undefined before the cluster is created, and for other programs. */
-  readonly clusterId?: string | undefined;
   readonly config: RunConfig;
   readonly unsupported: UnsupportedCommands;
 }
@@ -81,7 +79,8 @@ export class RemoteNodes {
   #resolveIntroduction: (introduction: ClusterIntroduction) => void = () => undefined;
   #rejectIntroduction: (error: Error) => void = () => undefined;
   #cluster: string | undefined;
-  #clusterId: string | undefined;
+  /** Tells apart clusters with the same name. Undefined before the cluster is created, and for other programs. */
+  clusterId: string | undefined;
   /** Whether a node has proved that it knows the token. */
   #hasProof = false;
   /** Whether pages can run nodes of this cluster. */
@@ -281,6 +280,7 @@ export class RemoteNodes {
       case 'report-state':
         return this.onStateReportRequest();
       case 'joined':
+        this.clusterId ??= frame.clusterId;
         return void this.#nameClaim.handleReply(node, frame.node, undefined);
       case 'join-refused':
         if (this.#nameClaim.handleReply(node, frame.node, frame.reason) || frame.node !== this.#member) return;
@@ -299,11 +299,11 @@ export class RemoteNodes {
       const message = `The node at ${connection.address} is ${node} of cluster ${cluster}, not ${expected ?? 'a node'} of this one.`;
       return this.#options.onProblem(message);
     }
-    this.#clusterId ??= clusterId;
-    if ((clusterId ?? this.#clusterId) !== this.#clusterId) {
+    if (this.#member !== undefined && clusterId !== undefined && clusterId !== (this.clusterId ?? clusterId)) {
       connection.close();
       return this.#options.onProblem(`${node} belongs to a new cluster. Reload the page to attach to it.`);
     }
+    this.clusterId = clusterId ?? this.clusterId;
     this.#cluster = cluster;
     this.#hasProof ||= frame.proof !== undefined;
     this.#hasTabs = unsupported.others?.['join'] === undefined;
@@ -312,7 +312,7 @@ export class RemoteNodes {
     this.world ??= initialWorld(config);
     this.#addAddresses(nodes);
     if (this.world.machines[node]?.status === 'down') this.recordAction({ type: 'revive', node });
-    this.#resolveIntroduction({ cluster, clusterId, config, unsupported });
+    this.#resolveIntroduction({ cluster, config, unsupported });
     this.#restoreCuts(node);
     if (this.#member !== undefined) connection.send({ type: 'join', node: this.#member });
   }

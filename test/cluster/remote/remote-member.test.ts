@@ -38,8 +38,9 @@ it('a page that leaves its cluster while its own node starts waits for the start
 it('a page runs no node of an earlier cluster with the same name', () => {
   const factory = { remembered: (cluster: string) => (cluster === 'new' ? undefined : 'n30') } as MemberFactory;
   const remembered = ['old', 'new'].map((clusterId) => {
-    const introduction = { cluster: 'c', clusterId, config: defaultRunConfig, unsupported: {} };
-    return new RemoteMember({ nodes, introduction, factory, onFailure: () => undefined }).remembered;
+    const introduction = { cluster: 'c', config: defaultRunConfig, unsupported: {} };
+    return new RemoteMember({ nodes: { clusterId } as RemoteNodes, introduction, factory, onFailure: () => undefined })
+      .remembered;
   });
   expect(remembered).toEqual(['n30', undefined]);
 });

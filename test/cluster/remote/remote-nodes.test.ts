@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeAddress, NodeFrame, UnsupportedCommands } from '../../../src/cluster/remote/attach-protocol.ts';
-import { RemoteCluster } from '../../../src/cluster/remote/remote-cluster.ts';
+import type { PageMember } from '../../../src/cluster/remote/remote-member.ts';
+import { RemoteCluster, type RemoteClusterOptions } from '../../../src/cluster/remote/remote-cluster.ts';
 import { configurationOf, type NodeId } from '../../../src/raft/types.ts';
 import { defaultRunConfig } from '../../../src/timeline/run.ts';
 import { eventBodies } from '../../timeline/samples.ts';
@@ -11,6 +12,7 @@ const nowUs = (): number => Math.round(performance.now() * 1_000);
 /** The end of a connection at a node, whose clock is that of the page. */
 class NodeSocket extends FakeSocket {
   override send(text: string): void {
+    super.send(text);
     const frame = JSON.parse(text) as { readonly type: string; readonly id: number };
     if (frame.type === 'ping') queueMicrotask(() => this.receive({ type: 'pong', id: frame.id, atUs: nowUs() }));
   }
@@ -32,7 +34,7 @@ describe('A page that is attached to nodes', () => {
   const n1 = { id: 'n1', addresses: ['a:1'] };
   const n2 = { id: 'n2', addresses: ['b:1'] };
 
-  function attach(): Promise<RemoteCluster> {
+  function attach(more: Partial<RemoteClusterOptions> = {}): Promise<RemoteCluster> {
     opened.length = 0;
     return RemoteCluster.attach({
       address: 'ws://a:1',
@@ -44,6 +46,7 @@ describe('A page that is attached to nodes', () => {
       },
       nowUs,
       clientName: 'page',
+      ...more,
     });
   }
 
@@ -96,16 +99,18 @@ describe('A page that is attached to nodes', () => {
     expect(await crashesWith({ others: { join: 'A page cannot run a member.' } })).toEqual([]);
   });
 
-  it('does not attach again if its node belongs to a new cluster with the same name', async () => {
-    const attaching = attach();
+  it('does not bring its own node into a new cluster with the same name', async () => {
+    const member = { node: 'n130', stop: async () => undefined } as PageMember;
+    const attaching = attach({ members: { remembered: () => member.node, start: async () => member } });
     const welcome = { type: 'welcome', cluster: 'c', node: 'n1', nodes: [n1], config: defaultRunConfig } as const;
     opened[0]?.socket.receive({ ...welcome, clusterId: 'old', unsupported: {} });
     await vi.advanceTimersByTimeAsync(1_000);
+    opened[0]?.socket.receive({ type: 'joined', node: member.node });
     const cluster = await attaching;
     opened[0]?.socket.close();
     await vi.advanceTimersByTimeAsync(1_000);
     opened[1]?.socket.receive({ ...welcome, clusterId: 'new', unsupported: {} });
-    expect((await cluster.status()).nodes).toMatchObject([{ status: 'down' }]);
+    expect(opened.map(({ socket }) => socket.sent.some((text) => text.includes('"join"')))).toEqual([true, false]);
     await cluster.dispose();
   });
 
