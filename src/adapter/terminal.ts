@@ -151,9 +151,9 @@ const REPEATED_SIGNAL_MS = 500;
 
 /**
  * Listens for Ctrl-C, SIGTERM and SIGHUP. At the first signal or when `stop` is called, `stopped` resolves and `signal` aborts. A second
- * signal after {@link REPEATED_SIGNAL_MS} ends the process at once, with exit code 130 for Ctrl-C.
+ * signal after {@link REPEATED_SIGNAL_MS} ends the process at once, with exit code 130 for Ctrl-C, after it has called `beforeExit`.
  */
-export function onStopSignal(): {
+export function onStopSignal(beforeExit?: (name: NodeJS.Signals) => void): {
   readonly stopped: Promise<void>;
   readonly signal: AbortSignal;
   readonly stop: () => void;
@@ -167,8 +167,9 @@ export function onStopSignal(): {
     let firstMs: number | undefined;
     process.on(name, () => {
       firstMs ??= performance.now();
-      if (performance.now() - firstMs >= REPEATED_SIGNAL_MS) process.exit(128 + constants.signals[name]);
-      stop();
+      if (performance.now() - firstMs < REPEATED_SIGNAL_MS) return stop();
+      beforeExit?.(name);
+      process.exit(128 + constants.signals[name]);
     });
   }
   return { stopped, signal, stop };

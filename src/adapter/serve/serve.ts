@@ -16,6 +16,8 @@ const LOG_TIMEOUT_MS = 1_000;
 
 /** How often a node that stops checks for a hung disk, milliseconds. It has answered its clients and handed over before the first check. */
 const HUNG_CHECK_MS = 3_000;
+/** The last writes and compactions of a stopping node may take this long, milliseconds. */
+const MAX_CLOSE_MS = 60_000;
 
 /** The options of `whitewater serve`. */
 export interface ServeFlags {
@@ -31,7 +33,10 @@ export interface ServeFlags {
 export async function serve(flags: ServeFlags, version: string, terminal: Terminal): Promise<number> {
   // By default the heap may grow to four times of what is in use before garbage is collected.
   setFlagsFromString('--heap-growing-percent=100');
-  const { stopped, stop } = onStopSignal();
+  const { stopped, stop } = onStopSignal((name) => {
+    // `process.exit` would wait for a thread that hangs on the disk.
+    process.removeAllListeners(name).kill(process.pid, name);
+  });
   const supervisor = SupervisedProcess.create(flags.supervised === true, stop);
   const failToStart = (message: string, code: number = EXIT.invalid): number => {
     supervisor?.disconnect();
@@ -65,8 +70,9 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
     stop();
   });
   await stopped;
+  const deadlineMs = performance.now() + MAX_CLOSE_MS;
   setInterval(() => {
-    if (!server.node.isWriteOverdue) return;
+    if (!server.node.isWriteOverdue && performance.now() < deadlineMs) return;
     reportError(terminal, flags, `${id} kills its process, because a write to its disk hangs. Check the disk.`, code);
     // `process.exit` would wait for the blocked thread. The write is not acknowledged, so this is as safe as a crash.
     process.kill(process.pid, 'SIGKILL');
