@@ -1,5 +1,6 @@
 import type { FastifyBaseLogger, FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { isIP } from 'node:net';
 import { MAX_KEY_BYTES } from '../../kv/command.ts';
 import { type ClusterConfig, isLoopback, splitHostPort } from '../config/cluster-config.ts';
 import { matchesToken } from '../config/read-config.ts';
@@ -164,7 +165,8 @@ export function checkCaller(request: Caller, { token, tls }: AccessRules): Probl
 
 function isOwnHost(host: string | undefined, { nodes }: AccessRules): boolean {
   if (host === undefined) return false;
-  if (isLoopback(host)) return true;
+  // DNS rebinding needs a name. Probes of Kubernetes use the IP address of the pod.
+  if (isLoopback(host) || isIP(host) !== 0) return true;
   return [...nodes.values()].some(({ addresses, listenAddresses }) =>
     [...addresses, ...listenAddresses].some((address) => address.host === host),
   );

@@ -147,7 +147,9 @@ describe('A web page', () => {
       status: 403,
       type: 'urn:whitewater:problem:forbidden-host',
     });
-    expect((await send(open, '/status', { host: `localhost:${open.port}` })).status).toBe(200);
+    for (const host of ['localhost', '10.1.2.3', '[fd00::1]']) {
+      expect((await send(open, '/status', { host: `${host}:${open.port}` })).status, host).toBe(200);
+    }
   });
 
   it('cannot open a WebSocket from a foreign origin', async () => {
