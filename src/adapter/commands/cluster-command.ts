@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidArgumentError, Option } from 'commander';
 import type { NodeId } from '../../raft/types.ts';
 import { errorMessage } from '../../timeline/words.ts';
+import { containerWarning } from '../node/memory-limits.ts';
 import { HttpClient } from '../client/http-client.ts';
 import { LocalTokens } from '../client/local-tokens.ts';
 import { MAX_PORT } from '../config/cluster-config.ts';
@@ -165,6 +166,8 @@ class LocalCluster {
 
   async start(): Promise<void> {
     const { running, first } = this.#folder;
+    const warning = containerWarning(running.length);
+    if (warning !== undefined) this.#terminal.note(`${warning}\n`);
     this.#terminal.progress(`Starting ${running.length} nodes …`);
     const started = running.map(async (node) => {
       const url = await this.#supervisor.launch(node, !first.includes(node));

@@ -21,10 +21,11 @@ export function computeDataHeapBytes(heapBytes: number, limitBytes = 0): number 
 
 const nodesInContainer = Math.max(1, Number(process.env['WHITEWATER_NODES_IN_CONTAINER']) || 1);
 
-export const DATA_HEAP_BYTES = computeDataHeapBytes(
-  getHeapStatistics().heap_size_limit,
-  (process.constrainedMemory() ?? 0) / nodesInContainer,
-);
+const HEAP_BYTES = getHeapStatistics().heap_size_limit;
+/** Early releases of Node.js 20 return undefined without a limit. */
+const CONTAINER_BYTES = process.constrainedMemory() || 0;
+
+export const DATA_HEAP_BYTES = computeDataHeapBytes(HEAP_BYTES, CONTAINER_BYTES / nodesInContainer);
 
 /** The most characters in a queue of requests: a twentieth of the heap, at two bytes a character. */
 export const MAX_WAITING_CHARACTERS = DATA_HEAP_BYTES / 40;
@@ -73,4 +74,11 @@ export function quotaWarning(config: RunConfig, quotaBytes: number): string | un
   return quotaBytes < MAX_QUOTA_BYTES
     ? `The memory of the process limits the quota to ${byteCount(quotaBytes)}. ${advice}`
     : `The quota is ${byteCount(quotaBytes)}, because a node cannot take a snapshot of a larger store.`;
+}
+
+/** Returns a warning if that many nodes in one container have so little memory that it limits their quota. */
+export function containerWarning(nodes: number, limitBytes = CONTAINER_BYTES): string | undefined {
+  const heapBytes = computeDataHeapBytes(HEAP_BYTES, limitBytes / nodes);
+  if (heapBytes === computeDataHeapBytes(HEAP_BYTES)) return undefined;
+  return `The memory limit of the container allows a store of ${byteCount(Math.floor(heapBytes * STORE_SHARE))}. For more, raise it or run fewer nodes.`;
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { computeDataHeapBytes, withMemoryLimits } from '../../../src/adapter/node/memory-limits.ts';
+import { computeDataHeapBytes, containerWarning, withMemoryLimits } from '../../../src/adapter/node/memory-limits.ts';
 import { defaultRunConfig } from '../../../src/timeline/run.ts';
 
 const GIGABYTE = 2 ** 30;
@@ -18,4 +18,9 @@ it('a store is small enough for a snapshot in one buffer, however large the heap
 it('the memory limit of a container reduces the heap for data', () => {
   const mebibytes = [0, 4_096, 1_200].map((limit) => computeDataHeapBytes(1_080 * 2 ** 20, limit * 2 ** 20) / 2 ** 20);
   expect(mebibytes).toEqual([1_000, 1_000, 500]);
+});
+
+it('a local cluster warns if its nodes have to share a small container', () => {
+  expect([0, 1_024 * GIGABYTE].map((limitBytes) => containerWarning(3, limitBytes))).toEqual([undefined, undefined]);
+  expect(containerWarning(3, 3 * 260 * 2 ** 20)).toContain('a store of 10');
 });
