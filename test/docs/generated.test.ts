@@ -156,7 +156,7 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   tls: 'PEM files: `{ cert, key, ca }`. `{id}` in a path stands for the node’s id.',
   origins: 'Origins of other websites that may send requests. `*` allows all, if there is a token.',
   limits:
-    'Limits of a node: largest request body, client connections, time to send a request or to continue reading a backup, waiting requests (over HTTP at most `connections`).',
+    'Limits of a node: largest request body, client connections, time to send a request or to continue reading a backup, waiting requests of each kind (over HTTP at most `connections`).',
   faults: 'Allows the playground and the shell to cut and slow links, and tabs to be members.',
   electionTimeoutMs: 'How long a node waits for a leader before it starts an election. Drawn at random from the range.',
   heartbeatMs: 'The interval of the leader’s heartbeats. It must be below `electionTimeoutMs.min`.',
@@ -176,7 +176,7 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   quotaBytes:
     'Bytes in the store. Beyond that the leader refuses writes; reads and deletes still work. Default and maximum: about a third of the heap of the leader, at most 2 GiB.',
   snapshot:
-    'When a node takes a snapshot, and how many entries it keeps before it. Missing fields keep their defaults.',
+    'When a node takes a snapshot, and how many entries it keeps before it. With `everyEntries` it also waits until the entries are `minShare` times as large as the last snapshot. Missing fields keep their defaults.',
   reads: 'The consistency of reads that do not specify one.',
   leases: 'Leases `{ durationMs, driftPpm }`. A leader with a lease answers reads without asking the others.',
   client: 'How long a node tries to execute a request before it reports the outcome.',

@@ -48,7 +48,7 @@ export interface RaftStoreOptions {
   readonly quotaBytes?: number;
   /** When the log is replaced with a snapshot. */
   readonly snapshot?: {
-    /** The number of entries since the last snapshot. Default: 10,000. The entries must also have half the size of that snapshot. */
+    /** The number of entries since the last snapshot. Default: 10,000. The entries must also have twice the size of that snapshot. */
     readonly everyEntries?: number;
     /** The same in bytes of commands. Default: 134,217,728 (128 MiB). At most a twentieth of the heap. */
     readonly everyBytes?: number;
@@ -161,7 +161,8 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
  * values up to 65,536. Operations that run at the same time can be applied in any order, so await a write before the next one to the same key.
  *
  * Up to 1,024 writes and 500 linearizable reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
- * Reads through the log count as writes here. Appends, and commands on values of more than 4,096 characters, have the same limits again.
+ * Reads through the log count as writes here. Appends, and commands on longer values, have limits of their own. Fewer can wait if their keys
+ * and values take more than a twentieth of the heap.
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  * Checking and copying long values takes time too, so start at most about 10 MB of writes in one turn.
  */
