@@ -320,8 +320,10 @@ export class NodeDriver {
     this.#proposals.turnEnds();
     this.#reads.answerReady(nowUs);
     const { role, lastApplied, commitIndex } = this.#core;
-    // Committed entries still get their answers.
-    if (this.#proposals.size > 0 && role !== 'leader' && lastApplied >= commitIndex) this.#proposals.abandon(nowUs);
+    // Committed entries still get their answers, unless a snapshot has replaced them.
+    if (this.#proposals.size > 0 && role !== 'leader') {
+      this.#proposals.abandonAfter(nowUs, lastApplied < commitIndex ? commitIndex : 0);
+    }
     if (this.#isSnapshotDue()) this.takeSnapshot(nowUs);
     this.#startWrite(nowUs);
   }

@@ -122,9 +122,9 @@ export class ProposalTracker {
     for (const requester of pending.others ?? []) this.#reply(nowUs, requester, outcome);
   }
 
-  /** Answers all waiting requests: a former leader does not know whether their entries will be committed. */
-  abandon(nowUs: number): void {
-    for (const pending of this.#pending.takeAll()) {
+  /** Answers the requests whose entries follow `index`: a former leader does not know whether they will be committed. */
+  abandonAfter(nowUs: number, index: number): void {
+    for (const pending of this.#pending.takeAfter(index)) {
       this.#reply(nowUs, pending, { type: 'leadership-lost', leader: this.#ports.leader() });
     }
   }
@@ -210,12 +210,8 @@ export class PendingProposals {
     return pending;
   }
 
-  takeAll(): readonly PendingProposal[] {
-    const all = [...this.#byIndex.values()];
-    this.#byIndex.clear();
-    this.#indexes.clear();
-    this.#appendCount = 0;
-    return all;
+  takeAfter(index: number): readonly PendingProposal[] {
+    return [...this.#byIndex.keys()].flatMap((at) => (at > index ? (this.take(at) ?? []) : []));
   }
 }
 

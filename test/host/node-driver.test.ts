@@ -686,9 +686,13 @@ it.each([
   },
 );
 
-it('a leader that steps down still answers the committed writes that it has not applied yet', () => {
+it('a leader that steps down gives up its uncommitted writes at once, and answers the committed ones when it applies them', () => {
   const raft = { ...raftConfigOf('n1', { ...defaultRunConfig, nodes: 3 }), maxAppliedPerStep: 2 };
   const { driver, sent } = createDriver({ raft });
+  const outcomes = (): readonly string[] =>
+    sent.flatMap(({ message }) =>
+      message.type === 'client-reply' ? [`${message.requestId} ${message.outcome.type}`] : [],
+    );
   elect(driver);
   driver.handle(
     5,
@@ -696,7 +700,7 @@ it('a leader that steps down still answers the committed writes that it has not 
   );
   const news = { term: 2, prevLogIndex: 3, prevLogTerm: 1, entries: [], leaderCommit: 3 };
   driver.handle(6, [{ type: 'received', from: 'n2', message: { type: 'append-entries', ...news } }]);
+  expect(outcomes()).toEqual(['c1 1 applied', 'c1 3 leadership-lost']);
   driver.handle(7, [{ type: 'timer' }]);
-  const outcomes = sent.flatMap(({ message }) => (message.type === 'client-reply' ? [message.outcome.type] : []));
-  expect(outcomes).toEqual(['applied', 'applied', 'leadership-lost']);
+  expect(outcomes().slice(2)).toEqual(['c1 2 applied']);
 });
