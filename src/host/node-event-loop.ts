@@ -255,7 +255,8 @@ export class NodeEventLoop {
       if (!isLateTransfer) inputs.push(input);
     }
     if (isOverdue) inputs.push({ type: 'timer' });
-    const backlog = this.#backlog;
+    // A slow follower must keep up with the entries that it accepts, or they fill its memory. The clients of a leader wait for it.
+    const maxBacklog = driver.core.role === 'leader' ? Infinity : this.#backlog;
     this.counts.turns += 1;
     this.counts.inputs += inputs.length;
     if (inputs.length > 0) driver.handle(nowUs, inputs);
@@ -268,12 +269,12 @@ export class NodeEventLoop {
       this.#isWritten = false;
       driver.written(nowUs);
     }
-    this.#applyEntries(nowUs, backlog);
+    this.#applyEntries(nowUs, maxBacklog);
     if (driver.snapshotDueUs <= nowUs) this.#continueSnapshot(nowUs);
     if (!this.#hasFailed()) driver.answerLongReads(nowUs);
   }
 
-  /** Continues beyond its time while the backlog is larger than before the turn. Otherwise the log of a slow follower could fill its memory. */
+  /** Continues beyond {@link APPLY_TURN_US} while the backlog is above `maxBacklog`. */
   #applyEntries(nowUs: number, maxBacklog: number): void {
     while (this.#hasEntriesToApply && !this.#hasFailed()) {
       // An early timer does nothing but apply entries.

@@ -123,6 +123,38 @@ it.each([
   await expect.poll(() => [...applied]).toEqual(steps);
 });
 
+it('a leader applies its log in turns of limited time also while clients write', async () => {
+  const count = 20 * MAX_APPLIED_PER_STEP;
+  const entries = Array.from({ length: count }, (_, at) => ({ type: 'no-op', index: at + 1, term: 1 }) as const);
+  const turnsUs: number[] = [];
+  let [nowUs, idleUs] = [0, 0];
+  const loop: NodeEventLoop = createLoop({
+    members: ['n1'],
+    recovered: { term: 1, votedFor: undefined, entries, atUs: 0 },
+    nowUs: () => nowUs,
+    emit: (_atUs, event) => {
+      if (event.type === 'applied' && event.entry.index % MAX_APPLIED_PER_STEP === 0) nowUs += APPLY_TURN_US / 4;
+    },
+    onIdle: () => {
+      if (nowUs > idleUs && turnsUs.push(nowUs - idleUs) === 1) writeMany();
+      idleUs = nowUs;
+    },
+  });
+  const writeMany = (): void => {
+    for (let sequence = 1; sequence <= count / 2; sequence++) {
+      const command = { client: 'c1', sequence, firstUnanswered: 1, operation: { type: 'delete', key: 'x' } } as const;
+      loop.push({
+        type: 'received',
+        from: 'c1',
+        message: { type: 'client-request', requestId: `r${sequence}`, command },
+      });
+    }
+  };
+  loop.push({ type: 'time-out-now' });
+  await expect.poll(() => loop.driver.store.lastApplied).toBeGreaterThan(1.5 * count);
+  expect(Math.max(...turnsUs)).toBe(APPLY_TURN_US);
+});
+
 it('a real node answers many reads of a long value in several turns, without further input', async () => {
   const operation = { type: 'set', key: 'x', value: 'v'.repeat(READ_CHARACTERS_PER_TURN / 16) } as const;
   const command = { client: 'c1', sequence: 1, firstUnanswered: 1, operation };
