@@ -20,6 +20,7 @@ import { ClusterNode } from '../node/cluster-node.ts';
 import type { Supervision } from '../supervisor/supervised-process.ts';
 import { PEER_PATH } from '../transport/handshake.ts';
 import { ClientSockets } from './client-sockets.ts';
+import { checkAlternativeNames } from '../transport/dialer.ts';
 
 export interface NodeServerOptions {
   readonly config: ClusterConfig;
@@ -210,10 +211,9 @@ function findNewRefusal(
 ): string | undefined {
   const hosts = config.nodes.get(id)?.addresses.map(({ host }) => host) ?? [];
   const hasHostName = ({ cert }: TlsCredentials, host: string): boolean => {
-    const certificate = new X509Certificate(cert).toLegacyObject();
     // Peers accept the common name only together with the peer secret.
-    if (config.peerSecret === undefined) certificate.subject = { ...certificate.subject, CN: '' };
-    return checkServerIdentity(host, certificate) === undefined;
+    const check = config.peerSecret === undefined ? checkAlternativeNames : checkServerIdentity;
+    return check(host, new X509Certificate(cert).toLegacyObject()) === undefined;
   };
   const lostHost = hosts.find((host) => hasHostName(current, host) && !hasHostName(renewed, host));
   if (lostHost !== undefined) return `the new certificate does not name ${lostHost} as a subjectAltName.`;
