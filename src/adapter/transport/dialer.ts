@@ -63,8 +63,8 @@ export class Dialer {
   #socket: WebSocket | undefined;
   #timer: NodeJS.Timeout | undefined;
   #failures = 0;
-  /** Until then the current attempt will probably succeed. */
-  #promisingUntilMs = 0;
+  /** Until then the current attempt takes precedence over one of the peer. */
+  #precedenceUntilMs = 0;
 
   constructor(options: DialerOptions) {
     this.#options = options;
@@ -76,7 +76,7 @@ export class Dialer {
 
   /** Returns true while an attempt is new, or has got a challenge. On a distant link, both nodes would otherwise abort their attempts. */
   get isDialling(): boolean {
-    return this.#socket !== undefined && performance.now() < this.#promisingUntilMs;
+    return this.#socket !== undefined && performance.now() < this.#precedenceUntilMs;
   }
 
   /** Takes effect with the next attempt. The first address is tried first. */
@@ -141,7 +141,7 @@ export class Dialer {
       ...(secret === undefined && withoutCommonName),
     });
     this.#socket = socket;
-    this.#promisingUntilMs = challenge === undefined ? performance.now() + NEW_ATTEMPT_MS : Infinity;
+    this.#precedenceUntilMs = challenge === undefined ? performance.now() + NEW_ATTEMPT_MS : Infinity;
     let peer: ReturnType<typeof checkAcceptor> | undefined;
     let stream: Socket | undefined;
     const fail = (message: string | undefined, status?: number, maxBackoffMs?: number): void => {

@@ -299,7 +299,9 @@ export class RemoteNodes {
       const message = `The node at ${connection.address} is ${node} of cluster ${cluster}, not ${expected ?? 'a node'} of this one.`;
       return this.#options.onProblem(message);
     }
-    if (this.#member !== undefined && clusterId !== undefined && clusterId !== (this.clusterId ?? clusterId)) {
+    const isNewCluster = clusterId !== undefined && this.clusterId !== undefined && clusterId !== this.clusterId;
+    // The log of this page's node would corrupt the new cluster.
+    if (isNewCluster && this.#member !== undefined) {
       connection.close();
       return this.#options.onProblem(`${node} belongs to a new cluster. Reload the page to attach to it.`);
     }
