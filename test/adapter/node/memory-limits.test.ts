@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { computeDataHeapBytes, containerWarning, withMemoryLimits } from '../../../src/adapter/node/memory-limits.ts';
 import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { byteCount } from '../../../src/timeline/words.ts';
 
 const GIGABYTE = 2 ** 30;
 
@@ -22,5 +23,5 @@ it('the memory limit of a container reduces the heap for data', () => {
 
 it('a local cluster warns if its nodes have to share a small container', () => {
   expect([0, 1_024 * GIGABYTE].map((limitBytes) => containerWarning(3, limitBytes))).toEqual([undefined, undefined]);
-  expect(containerWarning(3, 3 * 260 * 2 ** 20)).toContain('a store of 10');
+  expect(containerWarning(3, 3 * 260 * 2 ** 20)).toContain(`a store of ${byteCount(10 * 2 ** 20)}.`);
 });
