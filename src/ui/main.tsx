@@ -4,17 +4,17 @@ import type { ClusterControl, AttachedCluster } from '../cluster/cluster-control
 import { REPORT_PAGE_MARK } from '../cluster/remote/served-page-mark.ts';
 import { isServedPage, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
-import { App } from './app.tsx';
-import { recall, remember } from './store.ts';
-import { type WiredPlayground, wirePlayground } from './playground.ts';
-import { createFrameScheduler } from './hooks.ts';
-import './styles/tokens.css';
-import './styles/base.css';
-import './styles/layout.css';
-import './styles/stage.css';
-import './styles/controls.css';
-import './styles/panels.css';
-import './styles/clock.css';
+import { App } from './shell/app.tsx';
+import { recall, remember } from './shell/store.ts';
+import { type WiredPlayground, wirePlayground } from './shell/playground.ts';
+import { createFrameScheduler } from './shell/hooks.ts';
+import './widgets/tokens.css';
+import './widgets/base.css';
+import './shell/layout.css';
+import './views/stage/stage.css';
+import './widgets/controls.css';
+import './shell/panels.css';
+import './features/clock/clock.css';
 
 // Before anything else can read the address.
 takeTokenFromAddress();
@@ -78,7 +78,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     savedActions = length;
     // When this tab is closed, only the list of saved runs still has the person's changes.
     playground.actions.attempt(async () =>
-      (await import('./links/links.ts')).saveChanges(playground.store, playground.actions),
+      (await import('./shell/runs/links.ts')).saveChanges(playground.store, playground.actions),
     );
   });
   /** A link can hold a run or a token. It can also be pasted into the address of an open page. */
@@ -87,7 +87,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
       playground.actions.attempt(() => playground.actions.clusters.attach(location.origin));
     }
     if (location.hash === '' && !recall('story', 'sessionStorage')) return;
-    playground.actions.attempt(async () => (await import('./links/open-link.ts')).openLink(playground));
+    playground.actions.attempt(async () => (await import('./shell/runs/open-link.ts')).openLink(playground));
   };
   addEventListener('hashchange', openLink);
   openLink();
@@ -125,7 +125,7 @@ async function startServed(): Promise<void> {
 async function startLinked(): Promise<void> {
   let playground: WiredPlayground | undefined;
   try {
-    const { openLink } = await import('./links/open-link.ts');
+    const { openLink } = await import('./shell/runs/open-link.ts');
     await openLink((control, opened) => (playground = start(control, { opened, isNew: true })));
   } catch (error) {
     playground ??= start(createWorkerCluster());
@@ -136,14 +136,14 @@ async function startLinked(): Promise<void> {
 /** Shows the reports of the `whitewater open --follow` that serves this page. */
 async function startReports(): Promise<void> {
   const { actions, store } = start(createWorkerCluster());
-  const { followReports } = await import('./postmortem/report-dialog.tsx');
+  const { followReports } = await import('./features/inspect/report-dialog.tsx');
   actions.attempt(() => followReports(store, actions));
 }
 
 /** The title of the run that this tab had opened before it was reloaded. */
 const openedBefore = recall('link', 'sessionStorage') ?? '';
 if (new URLSearchParams(location.search).has('embed')) {
-  void import('./embed/embed.tsx').then(({ startEmbed }) => startEmbed(reactRoot));
+  void import('./shell/embed.tsx').then(({ startEmbed }) => startEmbed(reactRoot));
 } else if (isServedPage()) void startServed();
 else if (document.querySelector(`meta[name="${REPORT_PAGE_MARK}"]`) !== null) void startReports();
 else if (location.hash.startsWith('#run=')) void startLinked();

@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, expect, test, vi } from 'vitest';
-import { TimelinePanel } from '../../src/ui/panels/timeline-panel.tsx';
-import { Scrubber } from '../../src/ui/past/scrubber.tsx';
+import { TimelinePanel } from '../../src/ui/views/events/timeline-panel.tsx';
+import { Scrubber } from '../../src/ui/features/clock/scrubber.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let drawn: TestScreen;

@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
-import { ChangesPanel } from '../../src/ui/past/changes-panel.tsx';
+import { ChangesPanel } from '../../src/ui/features/changes/changes-panel.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let drawn: TestScreen;

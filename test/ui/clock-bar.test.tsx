@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ClockBar } from '../../src/ui/clock-bar.tsx';
+import { ClockBar } from '../../src/ui/features/clock/clock-bar.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 describe('The clock bar', () => {

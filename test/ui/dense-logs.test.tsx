@@ -2,8 +2,8 @@
 import { List } from 'immutable';
 import { afterEach, expect, test } from 'vitest';
 import type { Entry } from '../../src/raft/types.ts';
-import { findStripes } from '../../src/ui/panels/dense-logs.tsx';
-import { LogsPanel } from '../../src/ui/panels/logs-panel.tsx';
+import { findStripes } from '../../src/ui/views/logs/dense-logs.tsx';
+import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let screen: TestScreen | undefined;
@@ -37,7 +37,7 @@ test('neighbouring entries of one term form a stripe, which ends at the commit i
 });
 
 test('a button shows all entries of all nodes at once, also after a reload', async () => {
-  await import('../../src/ui/panels/dense-logs.tsx');
+  await import('../../src/ui/views/logs/dense-logs.tsx');
   screen = await drawScreen(<LogsPanel />);
   await screen.playTo(1_000);
   const { root } = screen;

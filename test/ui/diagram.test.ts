@@ -3,11 +3,11 @@ import { Simulator } from '../../src/sim/simulator.ts';
 import { defaultRunConfig } from '../../src/timeline/run.ts';
 import type { TimelineEvent } from '../../src/timeline/event.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
-import { detailOf } from '../../src/ui/diagram/draw-messages.ts';
-import { EventTables, fates, type MessageTable } from '../../src/ui/diagram/event-tables.ts';
-import { drawDiagram } from '../../src/ui/diagram/draw.ts';
-import { layOutLanes, summarizeWindow } from '../../src/ui/diagram/lanes.ts';
-import { type Palette, scaleOf, Targets } from '../../src/ui/diagram/pen.ts';
+import { detailOf } from '../../src/ui/views/diagram/draw-messages.ts';
+import { EventTables, fates, type MessageTable } from '../../src/ui/views/diagram/event-tables.ts';
+import { drawDiagram } from '../../src/ui/views/diagram/draw.ts';
+import { layOutLanes, summarizeWindow } from '../../src/ui/views/diagram/lanes.ts';
+import { type Palette, scaleOf, Targets } from '../../src/ui/views/diagram/pen.ts';
 import {
   followEnd,
   latest,
@@ -15,8 +15,8 @@ import {
   MIN_WINDOW_US,
   panWindow,
   zoomWindow,
-} from '../../src/ui/diagram/time-window.ts';
-import type { DrawingContext } from '../../src/ui/pictures/standalone-svg.ts';
+} from '../../src/ui/views/diagram/time-window.ts';
+import type { DrawingContext } from '../../src/ui/widgets/standalone-svg.ts';
 
 const noBudget = { budgetMs: Infinity, nowMs: () => 0 };
 

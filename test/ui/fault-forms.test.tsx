@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
-import { FaultForms } from '../../src/ui/dialogs/fault-forms.tsx';
+import { FaultForms } from '../../src/ui/features/faults/fault-forms.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let drawn: TestScreen;

@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Onboarding } from '../../src/ui/onboarding.tsx';
+import { Onboarding } from '../../src/ui/features/invitations/onboarding.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let screen: TestScreen;

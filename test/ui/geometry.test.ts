@@ -14,7 +14,7 @@ import {
   splitAlong,
   targetAt,
   voteDots,
-} from '../../src/ui/stage/geometry.ts';
+} from '../../src/ui/views/stage/geometry.ts';
 
 const wide = { x: 264, y: 0, width: 788, height: 475 };
 const phone = { x: 0, y: 0, width: 390, height: 340 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ruleCatalog } from '../../src/raft/rule-catalog.ts';
-import { explainText, glossary, sectionAddress } from '../../src/ui/explained-text.tsx';
+import { explainText, glossary, sectionAddress } from '../../src/ui/widgets/explained-text.tsx';
 
 const partsOf = (text: string): readonly string[] =>
   explainText(text).map((part) => `${part.text}${part.term === undefined ? '' : ` (${part.term.name})`}`);

@@ -2,8 +2,8 @@
 import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
 import { sabotageCatalog } from '../../src/raft/sabotage.ts';
-import { Header } from '../../src/ui/header.tsx';
-import { LeaderChangeList } from '../../src/ui/panels/affected-requests.tsx';
+import { Header } from '../../src/ui/shell/header.tsx';
+import { LeaderChangeList } from '../../src/ui/views/events/affected-requests.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let drawn: TestScreen;
@@ -11,7 +11,7 @@ afterEach(() => drawn.dispose());
 
 test('the header names the rules that a cluster breaks on purpose, and otherwise describes the page', async () => {
   // Loaded first, so that the lazy part takes only a few frames.
-  await import('../../src/ui/dialogs/sabotage-switches.tsx');
+  await import('../../src/ui/features/checks/sabotage-switches.tsx');
   drawn = await drawScreen(<Header />);
   expect(drawn.text('.header-tagline')).toMatch(/^Servers that keep the same data/);
   await act(() => drawn.control.reset({ config: { sabotages: ['figure-8', 'half-is-majority'] } }));
@@ -26,7 +26,7 @@ test('the header names the rules that a cluster breaks on purpose, and otherwise
 });
 
 test('the header says how long the last change of leader stopped all writes, and which settings shorten that', async () => {
-  await import('../../src/ui/panels/leader-change.tsx');
+  await import('../../src/ui/views/events/leader-change.tsx');
   drawn = await drawScreen(<Header />);
   await drawn.playTo(1_000);
   const { leader = '' } = await drawn.control.status();
@@ -51,7 +51,7 @@ test('the header says how long the last change of leader stopped all writes, and
 });
 
 test('if a removed node deposed a leader that worked, the header advises pre-vote and check quorum', async () => {
-  await import('../../src/ui/panels/leader-change.tsx');
+  await import('../../src/ui/views/events/leader-change.tsx');
   drawn = await drawScreen(<Header />);
   const { control } = drawn;
   const adviceAfterRemoval = async (): Promise<string> => {
@@ -73,7 +73,7 @@ test('if a removed node deposed a leader that worked, the header advises pre-vot
 });
 
 test('the header says that the clients of a load stop at a number of open requests, if an outage lasts so long', async () => {
-  await import('../../src/ui/panels/leader-change.tsx');
+  await import('../../src/ui/views/events/leader-change.tsx');
   drawn = await drawScreen(<Header />);
   const { control } = drawn;
   await drawn.playTo(1_000);
@@ -92,7 +92,7 @@ test('the header says that the clients of a load stop at a number of open reques
 });
 
 test('the page says before and after an undo that it goes back in time', async () => {
-  await import('../../src/ui/fault-bar.tsx');
+  await import('../../src/ui/features/faults/fault-bar.tsx');
   drawn = await drawScreen(<Header />);
   await drawn.playTo(1_000);
   await act(() => drawn.control.removeNode('n2'));

@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
 import { act, type FunctionComponent } from 'react';
 import { afterEach, expect, test } from 'vitest';
-import { useShown } from '../../src/ui/hooks.ts';
-import { lazyPart } from '../../src/ui/lazy-part.tsx';
+import { useShown } from '../../src/ui/shell/hooks.ts';
+import { lazyPart } from '../../src/ui/shell/lazy-part.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let screen: TestScreen | undefined;

@@ -2,9 +2,9 @@
 import { afterEach, expect, test } from 'vitest';
 import { leaderOf } from '../../src/cluster/cluster-control.ts';
 import { describe } from '../../src/timeline/describe.ts';
-import { ClientPanel } from '../../src/ui/panels/client-panel.tsx';
-import { LogsPanel } from '../../src/ui/panels/logs-panel.tsx';
-import { TimelinePanel } from '../../src/ui/panels/timeline-panel.tsx';
+import { ClientPanel } from '../../src/ui/features/client/client-panel.tsx';
+import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
+import { TimelinePanel } from '../../src/ui/views/events/timeline-panel.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let screen: TestScreen | undefined;

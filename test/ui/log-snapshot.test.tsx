@@ -1,10 +1,10 @@
 // @vitest-environment happy-dom
 import { afterEach, describe, expect, test } from 'vitest';
-import { explainPlace } from '../../src/ui/panels/log-details.tsx';
-import { LogsPanel } from '../../src/ui/panels/logs-panel.tsx';
+import { explainPlace } from '../../src/ui/views/logs/log-details.tsx';
+import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
 import { shareOf } from '../../src/timeline/words.ts';
-import { nodeFacts } from '../../src/ui/stage/node-facts.ts';
-import { shapeOf } from '../../src/ui/stage/message-mark.ts';
+import { nodeFacts } from '../../src/ui/views/stage/node-facts.ts';
+import { shapeOf } from '../../src/ui/views/stage/message-mark.ts';
 import { messages } from '../timeline/samples.ts';
 import { drawScreen, type TestScreen } from './screen.tsx';
 

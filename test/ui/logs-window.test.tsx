@@ -4,10 +4,10 @@ import { List } from 'immutable';
 import { act, useEffect, useRef } from 'react';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Entry } from '../../src/raft/types.ts';
-import { shortenToFit } from '../../src/ui/panels/log-rows.tsx';
-import { COLUMN_PX } from '../../src/ui/panels/log-details.tsx';
-import { LogsPanel } from '../../src/ui/panels/logs-panel.tsx';
-import { spanOf, useScrolledSpan } from '../../src/ui/panels/scrolling.ts';
+import { shortenToFit } from '../../src/ui/views/logs/log-rows.tsx';
+import { COLUMN_PX } from '../../src/ui/views/logs/log-details.tsx';
+import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
+import { spanOf, useScrolledSpan } from '../../src/ui/views/events/scrolling.ts';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let screen: TestScreen | undefined;

@@ -1,12 +1,12 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { addNodeItems, leaveJointAction, membershipActions } from '../../src/ui/actions/action-list.ts';
-import { usePlayground } from '../../src/ui/hooks.ts';
-import { AddNode, StageDrawing } from '../../src/ui/stage/stage.tsx';
-import { layOut } from '../../src/ui/stage/geometry.ts';
-import { nodeFacts } from '../../src/ui/stage/node-facts.ts';
-import { voteShare } from '../../src/ui/stage/node-mark.tsx';
-import { explainPlace } from '../../src/ui/panels/log-details.tsx';
+import { addNodeItems, leaveJointAction, membershipActions } from '../../src/ui/views/actions/action-list.ts';
+import { usePlayground } from '../../src/ui/shell/hooks.ts';
+import { AddNode, StageDrawing } from '../../src/ui/views/stage/stage.tsx';
+import { layOut } from '../../src/ui/views/stage/geometry.ts';
+import { nodeFacts } from '../../src/ui/views/stage/node-facts.ts';
+import { voteShare } from '../../src/ui/views/stage/node-mark.tsx';
+import { explainPlace } from '../../src/ui/views/logs/log-details.tsx';
 import { presentConfiguration } from '../../src/timeline/membership.ts';
 import type { View } from '../../src/timeline/view.ts';
 import { drawScreen, type TestScreen } from './screen.tsx';
@@ -45,7 +45,7 @@ async function advanceBy(ms = 400): Promise<void> {
 
 describe('The ring', () => {
   it('marks a single cut link, and tints and names the sides while a cut splits the network', async () => {
-    await import('../../src/ui/stage/fault-marks.tsx');
+    await import('../../src/ui/views/stage/fault-marks.tsx');
     await screen.control.cut([
       { from: 'n1', to: 'n2' },
       { from: 'n2', to: 'n1' },

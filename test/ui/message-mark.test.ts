@@ -4,8 +4,8 @@ import type { AnyMessage } from '../../src/timeline/event.ts';
 import { defaultRunConfig } from '../../src/timeline/run.ts';
 import type { MessageView } from '../../src/timeline/view.ts';
 import { changeWorld, initialWorld, nodeIds } from '../../src/timeline/world.ts';
-import { between, cutShare, distance, laneOf, layOut } from '../../src/ui/stage/geometry.ts';
-import { BURST_US, flightOf, MAX_TICKS, shapeOf } from '../../src/ui/stage/message-mark.ts';
+import { between, cutShare, distance, laneOf, layOut } from '../../src/ui/views/stage/geometry.ts';
+import { BURST_US, flightOf, MAX_TICKS, shapeOf } from '../../src/ui/views/stage/message-mark.ts';
 
 const entries = (count: number): readonly Entry[] =>
   Array.from({ length: count }, (_, position) => ({ type: 'no-op', index: position + 1, term: 1 + (position % 3) }));

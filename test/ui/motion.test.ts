@@ -3,9 +3,9 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { initialView } from '../../src/timeline/fold.ts';
 import { defaultRunConfig } from '../../src/timeline/run.ts';
 import type { View } from '../../src/timeline/view.ts';
-import { layOut } from '../../src/ui/stage/geometry.ts';
-import { createStamps, shapeOf } from '../../src/ui/stage/message-mark.ts';
-import { createMotion, type Motion, shareLeft } from '../../src/ui/stage/motion.ts';
+import { layOut } from '../../src/ui/views/stage/geometry.ts';
+import { createStamps, shapeOf } from '../../src/ui/views/stage/message-mark.ts';
+import { createMotion, type Motion, shareLeft } from '../../src/ui/views/stage/motion.ts';
 
 const base = initialView(defaultRunConfig);
 const scene = layOut(base.world.nodes, ['c1'], { x: 0, y: 0, width: 800, height: 480 });

@@ -4,11 +4,11 @@ import { afterEach, beforeAll, expect, test } from 'vitest';
 import { sabotageCatalog } from '../../src/raft/sabotage.ts';
 import { sabotageNames } from '../../src/raft/rules.ts';
 import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../src/timeline/run.ts';
-import { NewClusterDialog, switchesOf } from '../../src/ui/dialogs/new-cluster-dialog.tsx';
+import { NewClusterDialog, switchesOf } from '../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 // Loaded first, so that the lazy part takes only a few frames.
-beforeAll(() => import('../../src/ui/dialogs/sabotage-switches.tsx'));
+beforeAll(() => import('../../src/ui/features/checks/sabotage-switches.tsx'));
 
 let screen: TestScreen | undefined;
 afterEach(async () => {

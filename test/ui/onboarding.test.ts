@@ -4,8 +4,8 @@ import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 import { sidesOf } from '../../src/timeline/links.ts';
 import { defaultRunConfig } from '../../src/timeline/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
-import { halves } from '../../src/ui/actions/cluster-actions.ts';
-import { advanceStages, allOffered, explainStep, type Stages } from '../../src/ui/onboarding.tsx';
+import { halves } from '../../src/ui/views/actions/cluster-actions.ts';
+import { advanceStages, allOffered, explainStep, type Stages } from '../../src/ui/features/invitations/onboarding.tsx';
 
 /** A cluster with a leader, and the stages of the steps after each update. */
 async function open() {

@@ -5,9 +5,15 @@ import { initialView } from '../../src/timeline/fold.ts';
 import { defaultRunConfig } from '../../src/timeline/run.ts';
 import type { View } from '../../src/timeline/view.ts';
 import { changeWorld } from '../../src/timeline/world.ts';
-import { clockPhrase, neighbourSpeed, SPEED_STEPS, speedToStep, stepToSpeed } from '../../src/ui/clock-bar.tsx';
-import { storeRows } from '../../src/ui/panels/state-panel.tsx';
-import { MAX_HISTORY, remembered } from '../../src/ui/panels/command-input.tsx';
+import {
+  clockPhrase,
+  neighbourSpeed,
+  SPEED_STEPS,
+  speedToStep,
+  stepToSpeed,
+} from '../../src/ui/features/clock/clock-bar.tsx';
+import { storeRows } from '../../src/ui/views/logs/state-panel.tsx';
+import { MAX_HISTORY, remembered } from '../../src/ui/features/client/command-input.tsx';
 
 test('the command line remembers the last hundred lines, each once', () => {
   let lines: readonly string[] = [];

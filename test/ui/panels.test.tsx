@@ -2,15 +2,15 @@
 import { act } from 'react';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { leaderOf } from '../../src/cluster/cluster-control.ts';
-import { ClockBar } from '../../src/ui/clock-bar.tsx';
-import { PaletteButton } from '../../src/ui/header.tsx';
-import { Scrubber } from '../../src/ui/past/scrubber.tsx';
-import { MAX_LISTED } from '../../src/ui/command-palette.tsx';
-import { ClientPanel } from '../../src/ui/panels/client-panel.tsx';
-import { LogsPanel } from '../../src/ui/panels/logs-panel.tsx';
-import { describeOutcome } from '../../src/ui/panels/request-list.tsx';
-import { StatePanel } from '../../src/ui/panels/state-panel.tsx';
-import { TimelinePanel } from '../../src/ui/panels/timeline-panel.tsx';
+import { ClockBar } from '../../src/ui/features/clock/clock-bar.tsx';
+import { PaletteButton } from '../../src/ui/shell/header.tsx';
+import { Scrubber } from '../../src/ui/features/clock/scrubber.tsx';
+import { MAX_LISTED } from '../../src/ui/features/palette/command-palette.tsx';
+import { ClientPanel } from '../../src/ui/features/client/client-panel.tsx';
+import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
+import { describeOutcome } from '../../src/ui/views/requests/request-list.tsx';
+import { StatePanel } from '../../src/ui/views/logs/state-panel.tsx';
+import { TimelinePanel } from '../../src/ui/views/events/timeline-panel.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let screen: TestScreen | undefined;

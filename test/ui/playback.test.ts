@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { playRun } from '../../src/sim/simulator.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
-import { stretchOf } from '../../src/ui/panels/leader-change.tsx';
-import { wirePlayground } from '../../src/ui/playground.ts';
-import { createFrameScheduler } from '../../src/ui/hooks.ts';
+import { stretchOf } from '../../src/ui/views/events/leader-change.tsx';
+import { wirePlayground } from '../../src/ui/shell/playground.ts';
+import { createFrameScheduler } from '../../src/ui/shell/hooks.ts';
 import { eventually } from '../support/eventually.ts';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 

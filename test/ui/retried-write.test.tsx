@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { expect, onTestFinished, test } from 'vitest';
-import { RequestList } from '../../src/ui/panels/request-list.tsx';
+import { RequestList } from '../../src/ui/views/requests/request-list.tsx';
 import { drawScreen } from './screen.tsx';
 
 test('a write that two leaders have appended is called logged twice and applied once', async () => {

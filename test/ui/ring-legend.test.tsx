@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { RingLegend } from '../../src/ui/stage/ring-legend.tsx';
+import { RingLegend } from '../../src/ui/views/stage/ring-legend.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let screen: TestScreen;

@@ -6,7 +6,7 @@ import type { Operation } from '../../src/kv/command.ts';
 import type { TimelineEvent } from '../../src/timeline/event.ts';
 import { defaultRunConfig, type RunConfig } from '../../src/timeline/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
-import { RealInvariantChecker, RunChecker } from '../../src/ui/invariants/run-monitor.ts';
+import { RealInvariantChecker, RunChecker } from '../../src/ui/shell/runs/run-monitor.ts';
 
 async function startCluster(config: Partial<RunConfig> = {}): Promise<ClusterControl> {
   const control = createSimulatedCluster({ seed: 3 });

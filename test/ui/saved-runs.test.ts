@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { wirePlayground } from '../../src/ui/playground.ts';
-import { SavedRuns, UNNAMED } from '../../src/ui/runs/saved-runs.ts';
-import { branchOffers } from '../../src/ui/runs/branch-items.tsx';
-import { createFrameScheduler } from '../../src/ui/hooks.ts';
+import { wirePlayground } from '../../src/ui/shell/playground.ts';
+import { SavedRuns, UNNAMED } from '../../src/ui/shell/runs/saved-runs.ts';
+import { branchOffers } from '../../src/ui/views/actions/branch-items.tsx';
+import { createFrameScheduler } from '../../src/ui/shell/hooks.ts';
 import { memoryRuns } from '../support/memory-runs.ts';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 

@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
-import { halves } from '../../src/ui/actions/cluster-actions.ts';
-import { SplitSides } from '../../src/ui/stage/fault-marks.tsx';
-import { findSectors, layOut } from '../../src/ui/stage/geometry.ts';
+import { halves } from '../../src/ui/views/actions/cluster-actions.ts';
+import { SplitSides } from '../../src/ui/views/stage/fault-marks.tsx';
+import { findSectors, layOut } from '../../src/ui/views/stage/geometry.ts';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];

@@ -5,7 +5,7 @@ import { defaultRunConfig } from '../../src/timeline/run.ts';
 import { noTermHues, TERM_HUES, termColor } from '../../src/timeline/term-hues.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 
-const css = readFileSync(new URL('../../src/ui/styles/tokens.css', import.meta.url), 'utf8');
+const css = readFileSync(new URL('../../src/ui/widgets/tokens.css', import.meta.url), 'utf8');
 const [light = '', dark = ''] = css.split('@media (prefers-color-scheme: dark)');
 
 interface Oklch {

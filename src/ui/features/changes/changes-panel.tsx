@@ -1,0 +1,118 @@
+import { useMemo } from 'react';
+import { compareViews, type NodeChanges } from '../../../timeline/changes.ts';
+import { describeAction } from '../../../timeline/describe-action.ts';
+import { initialView } from '../../../timeline/fold.ts';
+import type { View } from '../../../timeline/view.ts';
+import { capitalize, countOf, secondsOf } from '../../../timeline/words.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import type { Playground } from '../../shell/store.ts';
+import './changes.css';
+
+/** The most actions that are listed. */
+const MAX_LISTED = 3;
+
+/** Lists the changes of each node between the marked moment, or the last fault, and the moment shown. */
+export function ChangesPanel() {
+  const store = usePlaygroundStore();
+  const marked = usePlayground((playground) => playground.marked);
+  const shown = usePlayground(({ view }) => view);
+  const faultIndex = usePlayground(lastFaultIndex);
+  const since = useMemo(() => marked ?? viewBefore(store.getState(), faultIndex), [marked, faultIndex, store]);
+  const [before, after] = since.eventCount <= shown.eventCount ? [since, shown] : [shown, since];
+  const nodes = compareViews(before, after);
+  const unchanged = nodes.filter(({ changes }) => changes.length === 0).map(({ node }) => node);
+  return (
+    <section className="panel changes" aria-label="What changed">
+      <div className="changes-head">
+        <p>
+          {'From '}
+          <Moment view={before} />
+          {' to '}
+          <Moment view={after} />
+          {marked === undefined && faultIndex !== undefined && <span className="note"> since the last fault</span>}
+        </p>
+        <button type="button" onClick={() => store.setState({ marked: store.getState().view })}>
+          Compare with this moment
+        </button>
+        {marked !== undefined && (
+          <button type="button" onClick={() => store.setState({ marked: undefined })}>
+            Since the last fault
+          </button>
+        )}
+      </div>
+      <div className="changes-list">
+        <Done before={before} after={after} />
+        <dl>
+          {nodes
+            .filter(({ changes }) => changes.length > 0)
+            .map((node) => (
+              <NodeRow key={node.node} {...node} />
+            ))}
+        </dl>
+        {unchanged.length === nodes.length ? (
+          <p className="note">Nothing changed. Show another moment, or let the cluster run.</p>
+        ) : (
+          unchanged.length > 0 && <p className="note">{`Unchanged: ${unchanged.join(', ')}.`}</p>
+        )}
+      </div>
+    </section>
+  );
+}
+
+/** A moment that a click shows. */
+function Moment({ view: { atUs, eventCount } }: { readonly view: View }) {
+  const actions = useActions();
+  return (
+    <button
+      type="button"
+      className="moment-link"
+      title="Show this moment"
+      onClick={() => actions.rewind(Math.max(0, eventCount - 1))}
+    >
+      {`${secondsOf(atUs)} s`}
+    </button>
+  );
+}
+
+function NodeRow({ node, changes }: NodeChanges) {
+  return (
+    <div>
+      <dt>{node}</dt>
+      <dd>
+        {changes.map(({ what, from, to }) => (
+          <span key={what} className="change">
+            <span className="note">{what}</span> {from} → <strong>{to}</strong>
+          </span>
+        ))}
+      </dd>
+    </div>
+  );
+}
+
+/** The actions between the two moments. A crash is a failure of this machine, not an action of the person. */
+function Done({ before, after }: { readonly before: View; readonly after: View }) {
+  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  const done = timeline.outline.actions.filter(({ index }) => index >= before.eventCount && index < after.eventCount);
+  const crashes = done.filter(({ action }) => action.type === 'crash');
+  const own = done.filter(({ action }) => action.type !== 'crash');
+  const more = own.length - MAX_LISTED;
+  const names = own.slice(-MAX_LISTED).map(({ action }) => describeAction(action));
+  return (
+    <>
+      {own.length > 0 && <p>{`You: ${more > 0 ? `${countOf(more)} actions, then ` : ''}${names.join(', then ')}.`}</p>}
+      {crashes.slice(-MAX_LISTED).map(({ index, action }) => (
+        <p key={index}>{`${capitalize(describeAction(action))}.`}</p>
+      ))}
+    </>
+  );
+}
+
+/** The last action at or before the moment shown. Undefined if there is none. */
+function lastFaultIndex({ liveTimeline, cursor = Infinity }: Playground): number | undefined {
+  return liveTimeline.outline.actions.filter(({ index }) => index <= cursor).at(-1)?.index;
+}
+
+/** The view before that event. If it is dropped, the oldest one that the page holds. */
+function viewBefore({ timeline, config }: Playground, index = 0): View {
+  return index === 0 ? initialView(config) : timeline.viewAfter(index - 1);
+}

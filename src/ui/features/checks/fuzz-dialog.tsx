@@ -1,0 +1,244 @@
+import { type SyntheticEvent, useEffect, useState } from 'react';
+import { useStore } from 'zustand';
+import { createStore } from 'zustand/vanilla';
+import { Button } from '../../widgets/button.tsx';
+import type { ClusterControl } from '../../../cluster/cluster-control.ts';
+import {
+  type Counterexample,
+  type FuzzSettings,
+  type FuzzTotals,
+  nothingPlayed,
+  startFuzzWorker,
+} from '../../../cluster/workers/simulation-workers.ts';
+import { sabotageCatalog } from '../../../raft/sabotage.ts';
+import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
+import { MAX_SEED, type Run } from '../../../timeline/run.ts';
+import { countOf, milliseconds, pluralize } from '../../../timeline/words.ts';
+import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { NumberField, numbersOf } from '../../views/actions/timing-fields.tsx';
+import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
+import type { PlaygroundActions } from '../../shell/store.ts';
+
+/** More nodes make a run slower than it is worth. */
+const MAX_NODES = 9;
+
+/** Searches for a run that violates an invariant, in the background, and replays it. */
+export function FuzzDialog() {
+  const actions = useActions();
+  const [isOpen, setOpen] = useState(false);
+  useShown('fuzz', () => setOpen(true));
+  useEffect(() => {
+    if (isOpen) return undefined;
+    return fuzzStore.subscribe((session) => {
+      if (session.type === 'found') actions.notify('info', 'The fuzzer found a bug. Open its dialog to replay it.');
+      if (session.type === 'ended') actions.notify('info', `The fuzzer stopped. ${session.description}`);
+    });
+  }, [isOpen, actions]);
+  return (
+    <ModalDialog
+      isOpen={isOpen}
+      setOpen={setOpen}
+      title="Fuzz for bugs"
+      lead="Plays random clusters with random faults in the background, one per seed, and checks every invariant. The first run that fails is reduced. Fuzzing continues while this dialog is closed."
+    >
+      <FuzzForm close={() => setOpen(false)} />
+    </ModalDialog>
+  );
+}
+
+function FuzzForm({ close }: { readonly close: () => void }) {
+  const actions = useActions();
+  const control = useControl();
+  const session = useStore(fuzzStore);
+  const present = usePlayground(({ config }) => config.sabotages?.[0]);
+  const [sabotage, setSabotage] = useState<SabotageName | undefined>(present);
+  const isRunning = session.type === 'playing' || session.type === 'shrinking';
+  const submit = (event: SyntheticEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    const valueOf = numbersOf(event.currentTarget);
+    const nodes = valueOf('nodes');
+    const options = { ...(nodes !== undefined && { nodes }), ...(sabotage && { sabotages: [sabotage] }) };
+    startFuzzing({ from: valueOf('seed') ?? 1, options });
+  };
+  return (
+    <form onSubmit={submit}>
+      <SabotageSelect selected={sabotage} onSelect={setSabotage} isDisabled={isRunning} />
+      <div className="fields">
+        <NumberField name="seed" label="First seed" initial={1} min={0} max={MAX_SEED} step={1} />
+        <NumberField
+          name="nodes"
+          label="Nodes (1 to 9)"
+          initial={undefined}
+          min={1}
+          max={MAX_NODES}
+          step={1}
+          placeholder="random"
+        />
+      </div>
+      <FuzzProgress session={session} />
+      <div className="form-buttons">
+        <Button look="quiet" onClick={close}>
+          Close
+        </Button>
+        {session.type === 'found' && (
+          <Button
+            look="primary"
+            onClick={() => {
+              actions.rewind(undefined);
+              actions.attempt(() => replayCounterexample(control, actions, session.counterexample));
+              close();
+            }}
+          >
+            Replay
+          </Button>
+        )}
+        {/* Two buttons with keys, because the click that stops would otherwise also submit. */}
+        {isRunning ? (
+          <Button key="stop" onClick={stopFuzzing}>
+            Stop
+          </Button>
+        ) : (
+          <Button key="start" type="submit" look={session.type === 'found' ? undefined : 'primary'}>
+            Start
+          </Button>
+        )}
+      </div>
+    </form>
+  );
+}
+
+interface SabotageSelectProps {
+  readonly selected: SabotageName | undefined;
+  readonly onSelect: (name: SabotageName | undefined) => void;
+  readonly isDisabled: boolean;
+}
+
+function SabotageSelect({ selected, onSelect, isDisabled }: SabotageSelectProps) {
+  const kinds = [...new Set(sabotageNames.map((name) => sabotageCatalog[name].kind))];
+  const sabotage = selected && sabotageCatalog[selected];
+  return (
+    <div className="fuzz-rule">
+      <label htmlFor="fuzz-sabotage">Rule to break on purpose</label>
+      <select
+        id="fuzz-sabotage"
+        className="field-input"
+        value={selected ?? ''}
+        disabled={isDisabled}
+        onChange={({ target }) => onSelect(sabotageNames.find((name) => name === target.value))}
+      >
+        <option value="">None</option>
+        {kinds.map((kind) => (
+          <optgroup key={kind} label={kind}>
+            {sabotageNames
+              .filter((name) => sabotageCatalog[name].kind === kind)
+              .map((name) => (
+                <option key={name}>{name}</option>
+              ))}
+          </optgroup>
+        ))}
+      </select>
+      <p>
+        {sabotage === undefined
+          ? 'Any violation found with the standard rules is a bug in Whitewater.'
+          : `${sabotage.description} (${sabotage.section})`}
+      </p>
+    </div>
+  );
+}
+
+/** Shows how far a session has come, or what it has found. */
+function FuzzProgress({ session }: { readonly session: FuzzSession }) {
+  if (session.type === 'none') return null;
+  const { seeds, playedUs } = session.sum;
+  const elapsedMs = session.type === 'playing' ? session.elapsedMs : 0;
+  const rate = elapsedMs === 0 ? '' : `, ${countOf(Math.round((seeds * 1_000) / elapsedMs))} per second`;
+  const seconds = playedUs / 1_000_000;
+  const simulated = seconds < 600 ? `${seconds.toFixed(0)} simulated seconds` : `${(seconds / 3_600).toFixed(1)} hours`;
+  return (
+    <div className="fuzz-progress" role="status">
+      <p>{`${pluralize(seeds, 'seed')} played${rate}; ${simulated}`}</p>
+      {session.type === 'shrinking' && (
+        <p>{`Seed ${session.seed} fails and is being reduced: ${session.description}`}</p>
+      )}
+      {session.type === 'found' && <FoundRun counterexample={session.counterexample} />}
+      {session.type === 'ended' && <p>{session.description}</p>}
+    </div>
+  );
+}
+
+function FoundRun({ counterexample: { seed, drawn, shrunk } }: { readonly counterexample: Counterexample }) {
+  return (
+    <>
+      <p className="fuzz-found">{shrunk.failure.description}</p>
+      <p>{`Seed ${seed}, reduced from ${sizeOf(drawn)} to ${sizeOf(shrunk.run)}.`}</p>
+    </>
+  );
+}
+
+function sizeOf({ actions, config, untilUs }: Run): string {
+  return `${pluralize(actions.length, 'action')} on ${pluralize(config.nodes, 'node')} in ${milliseconds(untilUs)}`;
+}
+
+/** The state of the fuzzer, which runs on while the dialog is closed. */
+type FuzzSession =
+  | { readonly type: 'none' }
+  | { readonly type: 'playing'; readonly sum: FuzzTotals; readonly elapsedMs: number }
+  | { readonly type: 'shrinking'; readonly sum: FuzzTotals; readonly seed: number; readonly description: string }
+  | { readonly type: 'found'; readonly sum: FuzzTotals; readonly counterexample: Counterexample }
+  /** Nothing was found; the description says why the session ended. */
+  | { readonly type: 'ended'; readonly sum: FuzzTotals; readonly description: string };
+
+const fuzzStore = createStore<FuzzSession>(() => ({ type: 'none' }));
+
+let terminateWorker: (() => void) | undefined;
+
+/** Starts a session in place of the present one. */
+function startFuzzing(settings: FuzzSettings): void {
+  terminateWorker?.();
+  const startedMs = performance.now();
+  let sum = nothingPlayed;
+  const set = (session: FuzzSession): void => fuzzStore.setState(session, true);
+  set({ type: 'playing', sum, elapsedMs: 0 });
+  terminateWorker = startFuzzWorker(settings, (report) => {
+    if (report.type === 'broken') {
+      set({ type: 'ended', sum, description: report.description });
+      return;
+    }
+    ({ sum } = report);
+    if (report.type === 'playing') set({ type: 'playing', sum, elapsedMs: performance.now() - startedMs });
+    else if (report.type === 'exhausted') set({ type: 'ended', sum, description: 'There are no more seeds.' });
+    else set(report);
+  });
+}
+
+function stopFuzzing(): void {
+  terminateWorker?.();
+  terminateWorker = undefined;
+  const session = fuzzStore.getState();
+  if (session.type !== 'playing' && session.type !== 'shrinking') return;
+  fuzzStore.setState({ type: 'ended', sum: session.sum, description: 'Stopped before it found a bug.' }, true);
+}
+
+/** Replays the reduced run, and pauses just after the event that shows the failure. */
+async function replayCounterexample(
+  control: ClusterControl,
+  actions: PlaygroundActions,
+  { shrunk: { run, failure } }: Counterexample,
+): Promise<void> {
+  await actions.replaceRun(() => control.load(run), run);
+  const stop = control.subscribe((update) => {
+    if (update.type === 'notice') return;
+    if (update.type === 'started') {
+      // The first update is the loaded run. Another seed means that a person has started another run.
+      if (update.seed !== run.seed) stop();
+      return;
+    }
+    if (update.clock.nowUs < failure.atUs) return;
+    stop();
+    actions.attempt(async () => {
+      await control.pause();
+      actions.rewind(failure.events - 1);
+    });
+  });
+  await control.play();
+}

@@ -1,0 +1,367 @@
+import { Popover } from 'radix-ui';
+import { Fragment, type ReactNode, type SyntheticEvent, useState } from 'react';
+import { Button } from '../../widgets/button.tsx';
+import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
+import type { Action, Lateness, LinkQuality } from '../../../timeline/action.ts';
+import { notLate } from '../../../timeline/links.ts';
+import { validateAction } from '../../../timeline/validate-action.ts';
+import { isSameData, type Machine } from '../../../timeline/world.ts';
+import { keepMovedFocus, useActions, useMedia, usePlayground, useShown } from '../../shell/hooks.ts';
+import type { ScreenRequest } from '../../shell/store.ts';
+import { NumberField, numbersOf, TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
+
+/** Buttons that open the forms for the network, disks and timeouts. */
+export function FaultForms() {
+  const disks = useChangedSetting(({ disk }) => [disk.meanMs]);
+  const timeout = useChangedSetting(({ timing }) => [timing.electionTimeoutMs.min, timing.electionTimeoutMs.max]);
+  const heartbeat = useChangedSetting(({ timing }) => [timing.heartbeatMs]);
+  return (
+    <>
+      <FaultPopover
+        label="Network…"
+        request="network"
+        example={{ type: 'set-links', links: undefined, quality: {} }}
+        Form={NetworkForm}
+      />
+      <FaultPopover
+        label="Disks…"
+        request="disk"
+        changed={disks}
+        example={{ type: 'set-disk', nodes: undefined, latency: { meanMs: 0, spreadMs: 0 } }}
+        Form={DiskForm}
+      />
+      <FaultPopover
+        label="Timeouts…"
+        request="timing"
+        changed={timeout ?? (heartbeat && `${heartbeat} heartbeat`)}
+        example={{ type: 'set-timing', nodes: undefined }}
+        Form={TimingForm}
+      />
+    </>
+  );
+}
+
+/** `100 ms` or `n2: 1–2 s`. Undefined while all nodes have the setting with which the run started. */
+function useChangedSetting(
+  readMs: (machine: Pick<Machine, 'disk' | 'timing'>) => readonly number[],
+): string | undefined {
+  const config = usePlayground((playground) => playground.config);
+  const machines = Object.entries(usePlayground(({ view }) => view.world.machines));
+  const normal = readMs({ disk: config.disk, timing: config });
+  const changed = machines.filter(([, machine]) => !isSameData(readMs(machine), normal));
+  if (changed.length === 0) return undefined;
+  const values = changed.flatMap(([, machine]) => readMs(machine));
+  const ends = [...new Set([Math.min(...values), Math.max(...values)])];
+  const range = ends.some((ms) => ms >= 1_000) ? `${ends.map((ms) => ms / 1_000).join('–')} s` : `${ends.join('–')} ms`;
+  if (changed.length === machines.length) return range;
+  return changed.length === 1 ? `${changed[0]?.[0]}: ${range}` : `${changed.length} × ${range}`;
+}
+
+interface FormProps {
+  readonly onDone: () => void;
+}
+
+interface FaultPopoverProps {
+  readonly label: string;
+  /** The present value, if it is not the normal one. */
+  readonly changed?: string | undefined;
+  /** The request that also opens the form. */
+  readonly request: ScreenRequest;
+  /** An action of the form. If a real cluster does not support it, the form does not open and a notice says why. */
+  readonly example: Action;
+  readonly Form: (props: FormProps) => ReactNode;
+}
+
+function FaultPopover({ label, changed, request, example, Form }: FaultPopoverProps) {
+  const [isOpen, setOpen] = useState(false);
+  const actions = useActions();
+  const isNarrow = useMedia('(max-width: 740px)');
+  const reason = usePlayground(({ clock: { real } }) => real && unsupportedReason(example, real.unsupported));
+  const change = (next: boolean): void => {
+    if (next && reason !== undefined) actions.notify('info', reason);
+    else setOpen(next);
+  };
+  useShown(request, () => change(true));
+  return (
+    <Popover.Root open={isOpen} onOpenChange={change}>
+      <Popover.Trigger asChild>
+        <Button aria-disabled={reason !== undefined} title={reason ?? (changed && `Changed to ${changed}`)}>
+          {label}
+          {changed !== undefined && <span className="changed-setting">{changed}</span>}
+        </Button>
+      </Popover.Trigger>
+      <Popover.Portal>
+        <Popover.Content
+          className="popover"
+          onCloseAutoFocus={keepMovedFocus}
+          // Beside the button, a form has the whole height of the window.
+          side={isNarrow ? 'top' : 'right'}
+          align="start"
+          sideOffset={6}
+          collisionPadding={8}
+        >
+          <Form onDone={() => setOpen(false)} />
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  );
+}
+
+type FaultActions = readonly [Action, ...Action[]];
+
+interface FaultFormProps extends FormProps {
+  readonly title: string;
+  readonly lead: string;
+  /** Returns the actions for the values of the fields. An empty or disabled field is undefined. */
+  readonly actionsFor: (valueOf: (name: string) => number | undefined) => FaultActions;
+  /** The actions that restore the initial state. */
+  readonly normal: FaultActions;
+  /** The fields: cells of a grid of two columns. */
+  readonly children: ReactNode;
+}
+
+function FaultForm({ title, lead, actionsFor, normal, onDone, children }: FaultFormProps) {
+  const actions = useActions();
+  const world = usePlayground(({ view }) => view.world);
+  const actAll = (all: FaultActions): void => {
+    const changes = all.filter((action) => validateAction(world, action).possible);
+    // Several actions cannot all be the first one of a branch.
+    actions.rewind(undefined);
+    // If nothing changes, the first action is refused with the reason.
+    for (const action of changes.length > 0 ? changes : [all[0]]) actions.act(action);
+    onDone();
+  };
+  const submit = (event: SyntheticEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    actAll(actionsFor(numbersOf(event.currentTarget)));
+  };
+  return (
+    <form onSubmit={submit}>
+      <h2>{title}</h2>
+      <p className="lead">{lead}</p>
+      <div className="fields">{children}</div>
+      <div className="form-buttons">
+        <Button onClick={() => actAll(normal)}>Back to normal</Button>
+        <Button type="submit" look="primary">
+          Set
+        </Button>
+      </div>
+    </form>
+  );
+}
+
+/** The longest mean delay of each kind, in virtual milliseconds. */
+const MAX_MS = 10_000;
+
+/** The time of a disk write and of handling a message, for one node or all. */
+function DiskForm({ onDone }: FormProps) {
+  const normal = usePlayground(({ config }) => config.disk);
+  const world = usePlayground(({ view }) => view.world);
+  const [selected, setSelected] = useState('all');
+  const nodes = selected === 'all' ? undefined : [selected];
+  const machine = world.machines[selected === 'all' ? 'n1' : selected];
+  const present = machine?.disk ?? normal;
+  const isMixed = nodes === undefined && world.nodes.some((node) => !isSameData(world.machines[node]?.disk, present));
+  // An empty field leaves the disks as different as they are.
+  const mixed = isMixed ? { placeholder: 'differs' } : {};
+  const disk = isMixed ? undefined : present;
+  const handlingMs = machine?.handling.meanMs ?? 0;
+  const setHandling = (meanMs: number): Action => ({
+    type: 'set-handling',
+    nodes,
+    delay: { meanMs, spreadMs: meanMs / 2 },
+  });
+  return (
+    <FaultForm
+      title="Disks"
+      lead={
+        'The time that a disk write takes, and that a node needs for a message (± 50 %). Virtual time. ' +
+        'A commit waits only for the fastest majority of disks.'
+      }
+      actionsFor={(valueOf) => {
+        const meanMs = valueOf('write');
+        const spreadMs = valueOf('spread') ?? normal.spreadMs;
+        const handling = valueOf('handling') ?? 0;
+        // An unchanged field must not make nodes of different speed equal.
+        const changed = handling === handlingMs ? [] : [setHandling(handling)];
+        if (meanMs !== undefined) return [{ type: 'set-disk', nodes, latency: { meanMs, spreadMs } }, ...changed];
+        // Without a change, the first node refuses its own value with the reason.
+        return [changed[0] ?? { ...setHandling(handling), nodes: world.nodes.slice(0, 1) }];
+      }}
+      normal={[{ type: 'set-disk', nodes, latency: normal }, setHandling(0)]}
+      onDone={onDone}
+    >
+      <NodeSelect id="disk-node" selected={selected} onChange={setSelected} />
+      {/* The key makes the fields show the values of the selected node. */}
+      <Fragment key={selected}>
+        <NumberField name="write" label="Write latency (ms)" initial={disk?.meanMs} min={0} max={MAX_MS} {...mixed} />
+        <NumberField name="spread" label="Spread (± ms)" initial={disk?.spreadMs} min={0} max={MAX_MS} {...mixed} />
+        <NumberField name="handling" label="Message delay (ms)" initial={handlingMs} min={0} max={MAX_MS} />
+      </Fragment>
+    </FaultForm>
+  );
+}
+
+/** The election timeout and the heartbeat of one node or all. */
+function TimingForm({ onDone }: FormProps) {
+  const config = usePlayground((playground) => playground.config);
+  const world = usePlayground(({ view }) => view.world);
+  const [selected, setSelected] = useState('all');
+  const nodes = selected === 'all' ? undefined : [selected];
+  const present = world.machines[selected]?.timing ?? world.newTiming;
+  const { electionTimeoutMs, heartbeatMs } = config;
+  const { show } = useActions();
+  const measure = (): void => {
+    const { min, max } = present.electionTimeoutMs;
+    const address = new URL(location.href);
+    const settings = { lab: 'timeouts', nodes: world.nodes.length, latency: world.network.latency.meanMs };
+    const all = { ...settings, sync: config.disk.meanMs, timeout: `${min}-${max}`, heartbeat: present.heartbeatMs };
+    // The lab reads its settings from the address.
+    for (const [name, value] of Object.entries(all)) address.searchParams.set(name, String(value));
+    history.replaceState(history.state, '', address);
+    onDone();
+    show('lab');
+  };
+  return (
+    <FaultForm
+      title="Timeouts"
+      lead="In virtual time. “New cluster” sets the attempt timeout of clients."
+      actionsFor={(valueOf) => [{ type: 'set-timing', nodes, ...timingFrom(valueOf, present) }]}
+      normal={[{ type: 'set-timing', nodes, electionTimeoutMs, heartbeatMs }]}
+      onDone={onDone}
+    >
+      <NodeSelect id="timing-node" selected={selected} onChange={setSelected} />
+      <TimingFields key={selected} initial={present} isShared={selected === 'all'} />
+      <Button look="quiet" className="to-lab" title="How long is there no leader after a crash?" onClick={measure}>
+        Measure many crashes in the lab…
+      </Button>
+    </FaultForm>
+  );
+}
+
+interface NodeSelectProps {
+  readonly id: string;
+  readonly selected: string;
+  readonly onChange: (selected: string) => void;
+}
+
+/** `all` or one node. */
+function NodeSelect({ id, selected, onChange }: NodeSelectProps) {
+  const nodes = usePlayground(({ view }) => view.world.nodes);
+  return (
+    <>
+      <label htmlFor={id}>On</label>
+      <select id={id} className="field-input" value={selected} onChange={({ target }) => onChange(target.value)}>
+        <option value="all">all nodes</option>
+        {nodes.map((node) => (
+          <option key={node}>{node}</option>
+        ))}
+      </select>
+    </>
+  );
+}
+
+/** Latency, loss, duplication, reordering and replay on all links. */
+function NetworkForm({ onDone }: FormProps) {
+  const { latency, loss, duplication, reordering, replay } = usePlayground(({ view }) => view.world.network);
+  const normal = usePlayground(({ config }) => config.network);
+  const real = usePlayground(({ clock }) => clock.real);
+  const reasons = real?.unsupported.others ?? {};
+  const supported = (quality: LinkQuality): Partial<LinkQuality> => {
+    const rest = { ...quality };
+    for (const name of Object.keys(reasons)) Reflect.deleteProperty(rest, name);
+    return rest;
+  };
+  return (
+    <FaultForm
+      title="Network"
+      lead={real === undefined ? 'Of all links, in virtual time.' : 'Of all links, in addition to their own.'}
+      actionsFor={(valueOf) => {
+        const number = (name: string): number => valueOf(name) ?? 0;
+        const lateness = (name: string): Lateness => {
+          const meanMs = number(`${name}Ms`);
+          return { chance: number(name) / 100, delay: { meanMs, spreadMs: meanMs / 2 } };
+        };
+        const quality = {
+          latency: { meanMs: number('latency'), spreadMs: number('spread') },
+          loss: number('loss') / 100,
+          duplication: number('duplication') / 100,
+          reordering: lateness('reordering'),
+          replay: lateness('replay'),
+        };
+        return [{ type: 'set-links', links: undefined, quality: supported(quality) }];
+      }}
+      normal={[
+        {
+          type: 'set-links',
+          links: undefined,
+          quality: supported({ reordering: notLate, replay: notLate, ...normal }),
+        },
+      ]}
+      onDone={onDone}
+    >
+      <NumberField
+        name="latency"
+        label="Latency (ms)"
+        initial={latency.meanMs}
+        min={real === undefined ? 1 : 0}
+        max={MAX_MS}
+      />
+      <NumberField name="spread" label="Spread (± ms)" initial={latency.spreadMs} min={0} max={MAX_MS} />
+      <NumberField name="loss" label="Lost (%)" initial={loss * 100} min={0} max={100} unsupported={reasons['loss']} />
+      <NumberField
+        name="duplication"
+        label="Sent twice (%)"
+        initial={duplication * 100}
+        min={0}
+        max={100}
+        unsupported={reasons['duplication']}
+      />
+      <LatenessFields
+        name="reordering"
+        label="Reordered (%)"
+        delayLabel="by (ms)"
+        present={reordering}
+        usualMs={300}
+        unsupported={reasons['reordering']}
+      />
+      <LatenessFields
+        name="replay"
+        label="Sent again later (%)"
+        delayLabel="after (ms)"
+        present={replay}
+        usualMs={2_000}
+        unsupported={reasons['replay']}
+      />
+    </FaultForm>
+  );
+}
+
+interface LatenessFieldsProps {
+  readonly name: string;
+  readonly label: string;
+  readonly delayLabel: string;
+  readonly present: Lateness | undefined;
+  /** The delay to start with if no message is late now. */
+  readonly usualMs: number;
+  /** Why messages cannot be late. */
+  readonly unsupported: string | undefined;
+}
+
+function LatenessFields({ name, label, delayLabel, present, usualMs, unsupported }: LatenessFieldsProps) {
+  const delayMs = present?.delay.meanMs ?? usualMs;
+  const share = (present?.chance ?? 0) * 100;
+  return (
+    <>
+      <NumberField name={name} label={label} initial={share} min={0} max={100} unsupported={unsupported} />
+      <NumberField
+        name={`${name}Ms`}
+        label={delayLabel}
+        initial={delayMs}
+        min={0}
+        max={MAX_MS}
+        unsupported={unsupported}
+      />
+    </>
+  );
+}

@@ -1,0 +1,86 @@
+import { useState } from 'react';
+import { initialView } from '../../../timeline/fold.ts';
+import { defaultRunConfig } from '../../../timeline/run.ts';
+import { nodeActions } from '../../views/actions/action-list.ts';
+import { glossary, SectionLinks } from '../../widgets/explained-text.tsx';
+import { useShown } from '../../shell/hooks.ts';
+import { commandKey, jumpKinds } from '../../shell/shortcuts.ts';
+import { MESSAGE_KEY, WRITE_KEY } from '../../views/stage/use-node-keys.ts';
+import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+
+const pageKeys: readonly (readonly [key: string, effect: string])[] = [
+  ['Space', 'Play or pause'],
+  [', and .', 'Step back or forward by one event'],
+  ...jumpKinds.map(
+    ({ key, label }) => [key, `Show the next ${label.toLowerCase()}; with Shift the previous one`] as const,
+  ),
+  [commandKey('K'), 'Find an action by name'],
+  [commandKey('Z'), 'Undo'],
+  ['Esc', 'Close a menu, or return to live from the event list'],
+  ['Arrow keys', 'Move between nodes, entries, keys or events'],
+  ['Enter', 'Open the menu of the node with the focus'],
+  ['?', 'Show this list'],
+];
+
+const diagramKeys: readonly (readonly [key: string, effect: string])[] = [
+  ['← and →', 'Move in time'],
+  ['↑ and ↓', 'Zoom in or out'],
+  ['Home', 'Show the whole run'],
+  ['End', 'Follow the end of the run'],
+  ['Enter', 'Mark what led to the present event, and what followed'],
+];
+
+/** The items of a node's menu that have a key. */
+function nodeKeys(): readonly (readonly [key: string, effect: string])[] {
+  const items = nodeActions(initialView(defaultRunConfig), 'n1').flat();
+  const actions = items.flatMap((item): [string, string][] =>
+    item.type === 'item' && item.key !== undefined ? [[item.key, item.label]] : [],
+  );
+  return [...actions, [WRITE_KEY, 'Write here'], [MESSAGE_KEY, 'Drop, delay or duplicate a message in flight']];
+}
+
+/** Lists the keys of the page, and explains its words. */
+export function HelpDialog() {
+  const [isOpen, setOpen] = useState(false);
+  useShown('help', () => setOpen(true));
+  return (
+    <ModalDialog
+      isOpen={isOpen}
+      setOpen={setOpen}
+      title="Shortcuts and glossary"
+      lead="The keys work everywhere except in text fields."
+    >
+      <KeyList keys={pageKeys} />
+      <h3>While a node has the focus</h3>
+      <KeyList keys={nodeKeys()} />
+      <h3>While the diagram has the focus</h3>
+      <KeyList keys={diagramKeys} />
+      <h3>Words</h3>
+      <dl className="key-list">
+        {glossary.map(({ name, meaning }) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>
+              <SectionLinks text={meaning} />
+            </dd>
+          </div>
+        ))}
+      </dl>
+    </ModalDialog>
+  );
+}
+
+function KeyList({ keys }: { readonly keys: readonly (readonly [key: string, effect: string])[] }) {
+  return (
+    <dl className="key-list">
+      {keys.map(([key, effect]) => (
+        <div key={key}>
+          <dt>
+            <kbd>{key}</kbd>
+          </dt>
+          <dd>{effect}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}

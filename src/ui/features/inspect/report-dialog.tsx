@@ -1,0 +1,204 @@
+import { useState } from 'react';
+import { useStore } from 'zustand';
+import { Button } from '../../widgets/button.tsx';
+import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { download, openFile } from '../../shell/runs/files.ts';
+import { useActions, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import './report.css';
+import { ClusterError } from '../../../cluster/cluster-control.ts';
+import { type DroppedFile, type Explained, explainFiles, isShivizLog } from '../../../cluster/files/open-file.ts';
+import type { PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
+import { readPageToken } from '../../../cluster/remote/served-page.ts';
+import { createStore } from 'zustand/vanilla';
+
+/** A line of the report: its indent, its text, and a newline if indented lines follow. */
+const LINE = /^( *)(.*)(\n(?= ))?/gm;
+
+/** Explains the logs and disks of a broken cluster. */
+export function ReportDialog() {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const [isRedacted, setRedacted] = useState(false);
+  const { isOpen, explained, share, group } = useStore(reportStore);
+  const setOpen = (next: boolean): void => reportStore.setState({ isOpen: next });
+  useShown('post-mortem', () => setOpen(true));
+  const dialog = { isOpen, setOpen, title: 'What happened to this cluster' };
+  if (share !== undefined) {
+    return (
+      <ModalDialog {...dialog} lead="Reading the files on this machine. They are not sent anywhere.">
+        <progress value={share} aria-label="Reading the files" />
+      </ModalDialog>
+    );
+  }
+  if (explained === undefined) return null;
+  const { report, html, groups } = isRedacted ? explained.redacted : explained;
+  return (
+    <ModalDialog {...dialog} lead="Read on this machine. The files have not been sent anywhere.">
+      <div className="report">
+        {[...report.matchAll(LINE)].map(({ index, 1: indent = '', 2: text = '', 3: details }) => {
+          const Line = indent === '' && (details !== undefined || text.endsWith(':')) ? 'strong' : 'span';
+          return (
+            <Line key={index} style={{ paddingLeft: `${indent.length * 0.5}em` }}>
+              {text}
+            </Line>
+          );
+        })}
+      </div>
+      <label>
+        <input type="checkbox" checked={isRedacted} onChange={(event) => setRedacted(event.target.checked)} /> Hide
+        names, IDs and keys, to show it to others
+      </label>
+      {groups.length > 1 && (
+        <label>
+          Raft group to show{' '}
+          <select value={group} onChange={(event) => reportStore.setState({ group: Number(event.target.value) })}>
+            {groups.map(({ name }, place) => (
+              <option key={name} value={place}>
+                {name}
+              </option>
+            ))}
+          </select>
+        </label>
+      )}
+      <div className="form-buttons">
+        <Button look="quiet" onClick={() => download('whitewater-report.txt', 'text/plain', [`${report}\n`])}>
+          Save as text
+        </Button>
+        <Button look="quiet" onClick={() => download('whitewater-report.html', 'text/html', [html])}>
+          Save as HTML
+        </Button>
+        <Button
+          look="primary"
+          disabled={(groups[group]?.trace ?? '') === ''}
+          onClick={() => {
+            setOpen(false);
+            actions.attempt(async () => drawGroup(store, actions, groups));
+          }}
+        >
+          Show on the ring
+        </Button>
+      </div>
+    </ModalDialog>
+  );
+}
+
+interface ReportState {
+  readonly isOpen: boolean;
+  /** The report on the files that were dropped last. */
+  readonly explained: Explained | undefined;
+  /** The share that is done while files are read. */
+  readonly share: number | undefined;
+  /** The place of the Raft group that a person chose. */
+  readonly group: number;
+}
+
+const reportStore = createStore<ReportState>(() => ({
+  isOpen: false,
+  explained: undefined,
+  share: undefined,
+  group: 0,
+}));
+
+/** Draws the chosen Raft group on the ring. The title names it if there are several. */
+async function drawGroup(
+  store: PlaygroundStore,
+  actions: PlaygroundActions,
+  groups: Explained['groups'],
+): Promise<void> {
+  const group = groups[reportStore.getState().group] ?? groups[0];
+  if (group === undefined) return;
+  const title = 'The logs and disks of the servers';
+  const name = groups.length > 1 ? `${title}: Raft group ${group.name}` : title;
+  await openFile(store, new File([group.trace], name), actions);
+  store.setState({ reported: name });
+}
+
+/** A report of `whitewater open --follow`, and the name of the Raft group to draw first. */
+interface FollowedReport {
+  readonly version: number;
+  readonly report: Explained;
+  readonly group?: string;
+}
+
+/** Shows each report of the `whitewater open --follow` that serves this page. Rejects with a {@link ClusterError} when that ends. */
+export async function followReports(store: PlaygroundStore, actions: PlaygroundActions): Promise<void> {
+  const token = readPageToken(location.origin.replace(/^http/, 'ws')) ?? '';
+  for (let version = 0; ;) {
+    const response = await fetch(`report?after=${version}`, { headers: { authorization: `Bearer ${token}` } }).catch(
+      () => {
+        throw new ClusterError('whitewater open has ended. The page keeps its last report.');
+      },
+    );
+    if (response.status === 401) throw new ClusterError('Open the address that whitewater open has printed.');
+    if (response.status !== 200) continue;
+    const isFirst = version === 0;
+    const newer = (await response.json()) as FollowedReport;
+    version = newer.version;
+    // A Raft group keeps its name, but not its place.
+    const { explained, group: place } = reportStore.getState();
+    const chosen = explained?.groups[place]?.name ?? newer.group;
+    const group = Math.max(
+      0,
+      newer.report.groups.findIndex(({ name }) => name === chosen),
+    );
+    reportStore.setState({ explained: newer.report, group });
+    const { clock, cursor } = store.getState();
+    // A person who looks at an earlier moment, or at another cluster, stays there.
+    const isAtEnd = clock.file !== undefined && cursor === undefined;
+    if (isFirst || isAtEnd) await drawGroup(store, actions, newer.report.groups);
+    if (isFirst) actions.show('post-mortem');
+  }
+}
+
+/**
+ * Opens what a person drops on the page: one file with a run or a trace, or logs and data folders of servers. Rejects if the page knows
+ * none of them.
+ */
+export async function openDropped(
+  store: PlaygroundStore,
+  actions: PlaygroundActions,
+  entries: readonly (FileSystemEntry | File)[],
+): Promise<void> {
+  const files: DroppedFile[] = [];
+  for (const entry of entries) await collect(entry, files);
+  const [first] = files;
+  if (first === undefined) throw new ClusterError('There is no file in this folder.');
+  // The texts of a ShiViz log can look like those of a server.
+  if (files.length === 1 && (await isShivizLog(first.file))) return openFile(store, first.file, actions);
+  // Logs of servers come in any number and mix. Anything else is a single file, whose reader says best what is wrong with it.
+  let explained: Explained | undefined;
+  try {
+    explained = await explainFiles(files, (share) => {
+      const isFirst = reportStore.getState().share === undefined;
+      reportStore.setState({ share });
+      if (isFirst) actions.show('post-mortem');
+    });
+  } finally {
+    const found = explained === undefined ? { isOpen: false } : { explained, group: 0 };
+    reportStore.setState({ share: undefined, ...found });
+  }
+  if (explained !== undefined) actions.show('post-mortem');
+  else if (files.length === 1) await openFile(store, first.file, actions);
+  else throw new ClusterError(`None of these ${files.length} files is a log or a data file of a known system.`);
+}
+
+async function collect(entry: FileSystemEntry | File, files: DroppedFile[]): Promise<void> {
+  if (entry instanceof File) files.push({ path: entry.name, file: entry });
+  else if (isFile(entry)) {
+    const file = await new Promise<File>((resolve, reject) => entry.file(resolve, reject));
+    files.push({ path: entry.fullPath.replace(/^\//, ''), file });
+  } else if (isFolder(entry)) {
+    const reader = entry.createReader();
+    for (;;) {
+      // A browser returns the entries of a folder in several parts.
+      const part = await new Promise<readonly FileSystemEntry[]>((resolve, reject) =>
+        reader.readEntries(resolve, reject),
+      );
+      if (part.length === 0) return;
+      for (const child of part) await collect(child, files);
+    }
+  }
+}
+
+const isFile = (entry: FileSystemEntry): entry is FileSystemFileEntry => entry.isFile;
+const isFolder = (entry: FileSystemEntry): entry is FileSystemDirectoryEntry => entry.isDirectory;

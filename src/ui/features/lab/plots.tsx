@@ -1,0 +1,324 @@
+import { scaleLinear, scaleLog, scalePoint } from 'd3-scale';
+import { type PointerEvent, useState } from 'react';
+import { type LabSample, LIMIT_SECONDS, type Summary } from '../../../cluster/workers/simulation-workers.ts';
+
+export const PLOT_WIDTH = 680;
+export const PLOT_HEIGHT = 360;
+const TOP = 46;
+const BOTTOM = PLOT_HEIGHT - 44;
+const LEFT = 52;
+
+/** Uses the colours of Raft terms, because they can be told apart in both themes. */
+export function seriesColor(place: number): string {
+  return `var(--term-${[0, 3, 6, 1, 2, 5, 4, 7][place % 8]})`;
+}
+
+/** Keeps 0.5, 1, 2, 5, 10 and so on. */
+function roundTicks(ticks: readonly number[]): readonly number[] {
+  return ticks.filter((tick) => /^(0\.0*)?[125]0*$/.test(String(tick)));
+}
+
+/** The figures of the Raft paper (§9.3, Figure 16): the time until the next leader, and the share of crashes with one by then. */
+const published = [
+  { series: 0, ms: 287, share: 0.5, text: 'paper: median 287 ms' },
+  { series: 1, ms: 513, share: 1, text: 'paper: worst 513 ms' },
+  { series: 2, ms: 152, share: 1, text: 'paper: worst 152 ms' },
+];
+
+/** The mean width of a character of the legend, pixels. */
+const CHARACTER_WIDTH = 6.6;
+
+/** Names the colours above the plot, so that a saved picture has them, too. */
+function Legend({ names }: { readonly names: readonly string[] }) {
+  const widths = names.map((name) => 34 + name.length * CHARACTER_WIDTH);
+  return names.map((name, place) => (
+    <g key={name} transform={`translate(${LEFT + widths.slice(0, place).reduce((sum, width) => sum + width, 0)} 12)`}>
+      <line className="lab-line" x2={14} stroke={seriesColor(place)} />
+      <text className="lab-tick" x={20} dy="0.35em">
+        {name}
+      </text>
+    </g>
+  ));
+}
+
+type Failovers = Extract<Summary, { readonly type: 'failover' }>;
+
+interface FailoverPlotProps {
+  readonly summaries: readonly Summary[];
+  readonly samples: readonly (readonly LabSample[])[];
+  /** Draws the figures of the paper, too. */
+  readonly hasPublishedTimes: boolean;
+  readonly onOpen: (place: number, sample: LabSample | undefined) => void;
+}
+
+/** The space for the bars of the crashes without a next leader. */
+const BARS_LEFT = PLOT_WIDTH - 96;
+
+/** Shows the share of crashed leaders that have a successor, over the time since the crash. */
+export function FailoverPlot({ summaries, samples, hasPublishedTimes, onOpen }: FailoverPlotProps) {
+  const [pointedMs, setPointedMs] = useState<number>();
+  const all = summaries.filter((summary): summary is Failovers => summary.type === 'failover');
+  const times = all.flatMap(({ tookMs }) => [tookMs[0] ?? [], tookMs.at(-1) ?? []].flat());
+  const x = scaleLog()
+    .domain([
+      Math.min(100, ...times),
+      Math.max(200, ...times, ...(hasPublishedTimes ? published.map(({ ms }) => ms) : [])),
+    ])
+    .range([LEFT, BARS_LEFT - 24]);
+  const y = scaleLinear([0, 1], [BOTTOM, TOP]);
+  const shareAt = ({ tookMs, withoutLeader }: Failovers, ms: number): number =>
+    tookMs.filter((time) => time <= ms).length / Math.max(1, tookMs.length + withoutLeader);
+  const pointAt = ({ clientX, currentTarget }: PointerEvent<SVGSVGElement>): number | undefined => {
+    const { left, width } = currentTarget.getBoundingClientRect();
+    const at = ((clientX - left) / width) * PLOT_WIDTH;
+    return at < LEFT || at > BARS_LEFT - 24 ? undefined : x.invert(at);
+  };
+  const barWidth = 64 / Math.max(1, all.length);
+  return (
+    <figure className="lab-plot">
+      {/* The table has buttons that do the same. */}
+      {/* oxlint-disable-next-line jsx-a11y/click-events-have-key-events, jsx-a11y/no-noninteractive-element-interactions */}
+      <svg
+        viewBox={`0 0 ${PLOT_WIDTH} ${PLOT_HEIGHT}`}
+        role="img"
+        aria-label="Share of crashes with a next leader, over the time since the crash. The table below has the numbers."
+        onPointerMove={(event) => setPointedMs(pointAt(event))}
+        onPointerLeave={() => setPointedMs(undefined)}
+        onClick={() => {
+          if (pointedMs === undefined) return;
+          const [place, nearest] = nearestSample(samples, pointedMs);
+          onOpen(place, nearest);
+        }}
+      >
+        <Legend names={all.map(({ series }) => series)} />
+        {[0, 0.25, 0.5, 0.75, 1].map((share) => (
+          <g key={share} transform={`translate(0 ${y(share)})`}>
+            <line className="lab-grid" x1={LEFT} x2={BARS_LEFT - 24} />
+            <text className="lab-tick" x={LEFT - 8} dy="0.35em" textAnchor="end">{`${share * 100} %`}</text>
+          </g>
+        ))}
+        {roundTicks(x.ticks()).map((ms) => (
+          <g key={ms} transform={`translate(${x(ms)} 0)`}>
+            <line className="lab-grid" y1={TOP} y2={BOTTOM} />
+            <text className="lab-tick" y={BOTTOM + 16} textAnchor="middle">
+              {ms}
+            </text>
+          </g>
+        ))}
+        <text className="lab-tick" x={(LEFT + BARS_LEFT) / 2} y={PLOT_HEIGHT - 8} textAnchor="middle">
+          virtual ms from the crash to the next leader
+        </text>
+        {all.map((summary, place) => (
+          <path
+            key={summary.series}
+            className="lab-line"
+            stroke={seriesColor(place)}
+            d={stepsOf(
+              summary,
+              (ms) => x(ms),
+              (share) => y(share),
+            )}
+          />
+        ))}
+        {all.map((summary, place) => {
+          const share = summary.withoutLeader / Math.max(1, summary.withoutLeader + summary.tookMs.length);
+          return (
+            <rect
+              key={summary.series}
+              x={BARS_LEFT + 12 + place * barWidth}
+              y={y(share)}
+              width={barWidth - 2}
+              height={BOTTOM - y(share)}
+              fill={seriesColor(place)}
+            >
+              <title>{`${summary.series}: no leader within ${LIMIT_SECONDS} s after ${(share * 100).toFixed(1)} % of the crashes`}</title>
+            </rect>
+          );
+        })}
+        <line className="lab-axis" x1={BARS_LEFT + 8} x2={PLOT_WIDTH - 16} y1={BOTTOM} y2={BOTTOM} />
+        <text className="lab-tick" x={BARS_LEFT + 44} y={BOTTOM + 16} textAnchor="middle">
+          no leader
+        </text>
+        {hasPublishedTimes &&
+          published.map(({ series, ms, share, text }) => (
+            <path
+              key={text}
+              className="lab-published"
+              stroke={seriesColor(series)}
+              transform={`translate(${x(ms)} ${y(share)})`}
+              d="M-6,0 L0,-6 L6,0 L0,6 Z"
+            >
+              <title>{text}</title>
+            </path>
+          ))}
+        {pointedMs !== undefined && (
+          <line className="lab-pointed" x1={x(pointedMs)} x2={x(pointedMs)} y1={TOP} y2={BOTTOM} />
+        )}
+      </svg>
+      <figcaption>
+        {pointedMs === undefined
+          ? 'Point at the plot for numbers. Click it to watch a crash of that length.'
+          : `Next leader within ${pointedMs.toPrecision(3)} ms: ${all
+              .map((summary) => `${summary.series} ${Math.round(shareAt(summary, pointedMs) * 100)} %`)
+              .join(', ')}`}
+      </figcaption>
+    </figure>
+  );
+}
+
+/** The most steps of a line: more are narrower than a pixel. */
+const MAX_STEPS = 300;
+
+function stepsOf(
+  { tookMs, withoutLeader }: Failovers,
+  x: (ms: number) => number,
+  y: (share: number) => number,
+): string {
+  const every = Math.ceil(tookMs.length / MAX_STEPS);
+  const total = tookMs.length + withoutLeader;
+  return tookMs
+    .flatMap((ms, place) => {
+      if (place % every !== 0 && place !== tookMs.length - 1) return [];
+      const from = place === 0 ? `M${x(ms).toFixed(1)} ${y(0)}` : `H${x(ms).toFixed(1)}`;
+      return `${from}V${y((place + 1) / total).toFixed(1)}`;
+    })
+    .join('');
+}
+
+/** Finds the crash whose time is nearest, and the position of its case. */
+function nearestSample(
+  samples: readonly (readonly LabSample[])[],
+  ms: number,
+): readonly [place: number, sample: LabSample | undefined] {
+  let best: readonly [number, LabSample | undefined] = [0, undefined];
+  let least = Infinity;
+  for (const [place, some] of samples.entries()) {
+    for (const sample of some) {
+      if (sample.type !== 'failover' || sample.tookMs === undefined) continue;
+      const distance = Math.abs(Math.log(sample.tookMs / ms));
+      if (distance >= least) continue;
+      least = distance;
+      best = [place, sample];
+    }
+  }
+  return best;
+}
+
+interface LoadPlotProps {
+  readonly summaries: readonly Summary[];
+  readonly xTitle: string;
+  readonly onOpen: (place: number) => void;
+}
+
+type Loads = Extract<Summary, { readonly type: 'load' }>;
+
+/** Shows throughput at the left and latency at the right. A click on a point opens its run. */
+export function LoadPlot({ summaries, xTitle, onOpen }: LoadPlotProps) {
+  const all = summaries.filter((summary): summary is Loads => summary.type === 'load');
+  const measured = all.filter(({ seeds }) => seeds > 0);
+  const latencies = measured.flatMap(({ p50Ms, p99Ms }) => [p50Ms, p99Ms]).filter(Number.isFinite);
+  const middle = PLOT_WIDTH / 2;
+  const xs = [...new Set(all.map(({ x }) => x))];
+  const throughput = scaleLinear(
+    [0, Math.max(100, ...measured.map(({ perSecond }) => perSecond))],
+    [BOTTOM, TOP],
+  ).nice();
+  const latency = scaleLog([Math.min(1, ...latencies), Math.max(10, ...latencies)], [BOTTOM, TOP]).nice();
+  const panels = [
+    {
+      title: 'requests per virtual second',
+      left: LEFT,
+      scale: throughput,
+      ticks: throughput.ticks(5),
+      lines: ['perSecond'],
+    },
+    {
+      title: 'latency in virtual ms: median (line), 99 % (dashed)',
+      left: middle + LEFT,
+      scale: latency,
+      ticks: roundTicks(latency.ticks()),
+      lines: ['p50Ms', 'p99Ms'],
+    },
+  ] as const;
+  return (
+    <figure className="lab-plot">
+      <svg
+        viewBox={`0 0 ${PLOT_WIDTH} ${PLOT_HEIGHT}`}
+        aria-label="Throughput and latency. The table below has the numbers."
+      >
+        <Legend names={[...new Set(all.map(({ series }) => series))]} />
+        {panels.map(({ title, left, scale, ticks, lines }) => {
+          const right = left + middle - LEFT - 16;
+          const x = scalePoint(xs, [left + 12, right - 12]);
+          return (
+            <g key={title}>
+              <text className="lab-tick" x={left} y={TOP - 8}>
+                {title}
+              </text>
+              {ticks.map((tick) => (
+                <g key={tick} transform={`translate(0 ${scale(tick)})`}>
+                  <line className="lab-grid" x1={left} x2={right} />
+                  <text className="lab-tick" x={left - 6} dy="0.35em" textAnchor="end">
+                    {tick.toLocaleString('en-US')}
+                  </text>
+                </g>
+              ))}
+              {xs.map((one) => (
+                <text key={one} className="lab-tick" x={x(one)} y={BOTTOM + 16} textAnchor="middle">
+                  {one}
+                </text>
+              ))}
+              <text className="lab-tick" x={(left + right) / 2} y={PLOT_HEIGHT - 8} textAnchor="middle">
+                {xTitle}
+              </text>
+              {lines.map((field) => (
+                <LoadLines
+                  key={field}
+                  all={all}
+                  field={field}
+                  placeOf={(load) => [x(load.x) ?? left, Math.min(BOTTOM, scale(load[field]))]}
+                  onOpen={(load) => onOpen(summaries.indexOf(load))}
+                />
+              ))}
+            </g>
+          );
+        })}
+      </svg>
+      <figcaption>Click a point to watch its cluster.</figcaption>
+    </figure>
+  );
+}
+
+interface LoadLinesProps {
+  readonly all: readonly Loads[];
+  readonly field: 'perSecond' | 'p50Ms' | 'p99Ms';
+  readonly placeOf: (load: Loads) => readonly [x: number, y: number];
+  readonly onOpen: (load: Loads) => void;
+}
+
+function LoadLines({ all, field, placeOf, onOpen }: LoadLinesProps) {
+  const names = [...new Set(all.map(({ series }) => series))];
+  return names.map((name, place) => {
+    const points = all.filter((load) => load.series === name && load.seeds > 0 && Number.isFinite(load[field]));
+    const color = seriesColor(place);
+    return (
+      <g key={name}>
+        <path
+          className="lab-line"
+          data-dashed={field === 'p99Ms' ? '' : undefined}
+          stroke={color}
+          d={points.map((load, at) => `${at === 0 ? 'M' : 'L'}${placeOf(load).join(' ')}`).join('')}
+        />
+        {points.map((load) => {
+          const [x, y] = placeOf(load);
+          return (
+            // The table has a button for each point.
+            <circle key={load.x} className="lab-point" cx={x} cy={y} r={4} fill={color} onClick={() => onOpen(load)}>
+              <title>{`${name}, ${load.x}: ${Number(load[field].toPrecision(3)).toLocaleString('en-US')}`}</title>
+            </circle>
+          );
+        })}
+      </g>
+    );
+  });
+}

@@ -1,0 +1,243 @@
+import { type SyntheticEvent, useState } from 'react';
+import { Button } from '../../widgets/button.tsx';
+import { CANNOT_BE_REPLACED } from '../../../cluster/remote/remote-actions.ts';
+import { READ_ONLY } from '../../../cluster/cluster-control.ts';
+import type { SabotageName } from '../../../raft/rules.ts';
+import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } from '../../../timeline/run.ts';
+import { electionWarning } from '../../../timeline/diagnosis.ts';
+import { MAX_BYTES_LIMIT } from '../../../timeline/run-schema.ts';
+import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
+import { lazyPart } from '../../shell/lazy-part.tsx';
+import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { NumberField, numbersOf, TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
+
+const SabotageSwitches = lazyPart(
+  'The list of rules',
+  async () => (await import('../checks/sabotage-switches.tsx')).SabotageSwitches,
+);
+
+/** Replaces the cluster with a new one of a chosen size, seed and configuration. */
+export function NewClusterDialog() {
+  const [isOpen, setOpen] = useState(false);
+  const actions = useActions();
+  const reason = usePlayground(({ clock: { real, file } }) =>
+    real !== undefined ? CANNOT_BE_REPLACED : file === undefined ? undefined : READ_ONLY,
+  );
+  useShown('new-cluster', () => {
+    if (reason === undefined) setOpen(true);
+    else actions.notify('info', reason);
+  });
+  return (
+    <ModalDialog
+      isOpen={isOpen}
+      setOpen={setOpen}
+      title="New cluster"
+      lead="Replaces the present cluster and its disks. The panel Runs keeps its run if you did anything in it."
+    >
+      <NewClusterForm close={() => setOpen(false)} />
+    </ModalDialog>
+  );
+}
+
+interface Switch {
+  readonly label: string;
+  /** The part of the configuration that the switch sets. Its first field shows whether the switch is on. */
+  readonly on: Partial<RunConfig>;
+}
+
+const switchGroups: readonly (readonly [legend: string, switches: readonly Switch[]])[] = [
+  [
+    'Elections',
+    [
+      { label: 'Pre-vote: nodes ask for votes before they raise the term (thesis §9.6)', on: { preVote: true } },
+      {
+        label: 'Check quorum: a leader that hears from no majority steps down (thesis §6.2)',
+        on: { checkQuorum: true },
+      },
+      {
+        label: 'Leader stickiness: nodes that hear a leader ignore vote requests (thesis §4.2.3)',
+        on: { leaderStickiness: true },
+      },
+    ],
+  ],
+  [
+    'Replication',
+    [
+      { label: 'No pipelining: each append waits for its reply', on: { pipelining: false } },
+      {
+        // Few enough that a handful of writes reaches the limit.
+        label: 'Narrow window: at most 4 appends in flight to a node (thesis §10.2.1)',
+        on: { maxInflightMessages: 4 },
+      },
+      { label: 'Probe silent nodes: one append at a time', on: { probeSilent: true } },
+      { label: 'Eager commit: followers learn of a commit at once', on: { eagerCommit: true } },
+      { label: 'Forwarding: followers forward requests to the leader (thesis §6.2)', on: { forwarding: true } },
+    ],
+  ],
+  ['Logs', [{ label: 'Snapshots: compact the log every 20 entries (§7)', on: { snapshot: snapshotsToSee } }]],
+  [
+    'Clients',
+    [
+      {
+        label: 'Leases: a leader answers reads alone for 200 ms (thesis §6.4.1)',
+        on: { leases: leasesToSee, reads: 'lease' },
+      },
+      { label: 'Sessions expire after 10 idle seconds (thesis §6.3)', on: { sessions: sessionsToSee } },
+    ],
+  ],
+];
+
+/** Returns the switches that are on in a configuration. One that sets an amount is on whatever the amount. */
+export function switchesOf(config: RunConfig): readonly Switch[] {
+  const isOn = ({ on }: Switch): boolean => {
+    const [[name, value] = ['', undefined]] = Object.entries(on);
+    const present: unknown = config[name as keyof RunConfig];
+    return typeof value === 'boolean' ? present === value : present !== undefined;
+  };
+  return switchGroups.flatMap(([, switches]) => switches.filter(isOn));
+}
+
+const limits = [
+  ['maxInflightBytes', 'In flight to one follower'],
+  ['maxBytesPerAppend', 'In one append'],
+  ['maxUncommittedBytes', 'Uncommitted on the leader'],
+  ['quotaBytes', 'In the store'],
+] as const;
+
+function NewClusterForm({ close }: { readonly close: () => void }) {
+  const actions = useActions();
+  const control = useControl();
+  const config = usePlayground((playground) => playground.config);
+  const timing = usePlayground(({ liveTimeline }) => liveTimeline.view.world.newTiming);
+  const presentSeed = usePlayground((playground) => playground.seed);
+  const [seed, setSeed] = useState(presentSeed);
+  const [switches, setSwitches] = useState(() => switchesOf(config));
+  const [sabotages, setSabotages] = useState(config.sabotages ?? []);
+  const submit = (event: SyntheticEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    const valueOf = numbersOf(event.currentTarget);
+    const changes = [
+      timingFrom(valueOf, timing),
+      { client: { ...config.client, attemptTimeoutMs: valueOf('attemptTimeoutMs') ?? config.client.attemptTimeoutMs } },
+      ...switches.map(({ on }) => on),
+      ...limits.map(([name]) => (valueOf(name) === undefined ? {} : { [name]: valueOf(name) })),
+      sabotages.length > 0 ? { sabotages } : {},
+    ].reduce<Partial<RunConfig>>((all, one) => ({ ...all, ...one }), {});
+    actions.rewind(undefined);
+    actions.attempt(async () => {
+      const wanted = { nodes: valueOf('nodes') ?? config.nodes, seed: valueOf('seed') ?? seed, config: changes };
+      await actions.replaceRun(() => control.reset(wanted));
+      await control.play();
+    });
+    close();
+  };
+  return (
+    <form onSubmit={submit}>
+      <div className="fields">
+        <NumberField name="nodes" label="Nodes (1 to 9)" initial={config.nodes} min={1} max={9} step={1} />
+        <NumberField
+          key={seed}
+          name="seed"
+          label="Seed (same seed, same run)"
+          initial={seed}
+          min={0}
+          max={MAX_SEED}
+          step={1}
+        />
+        <TimingFields initial={timing} />
+        <NumberField
+          name="attemptTimeoutMs"
+          label="Attempt timeout of clients (ms)"
+          initial={config.client.attemptTimeoutMs}
+          min={1}
+          max={60_000}
+          step={1}
+        />
+      </div>
+      <SwitchList selected={switches} onChange={setSwitches} />
+      <details className="fold" open={limits.some(([name]) => config[name] !== undefined)}>
+        <summary>Size limits (bytes)</summary>
+        <div className="fields">
+          {limits.map(([name, label]) => (
+            <NumberField
+              key={name}
+              name={name}
+              label={label}
+              initial={config[name]}
+              min={1}
+              max={MAX_BYTES_LIMIT}
+              step={1}
+              placeholder="no limit"
+            />
+          ))}
+        </div>
+      </details>
+      <SabotageFold selected={sabotages} onChange={setSabotages} />
+      <div className="form-buttons">
+        <Button look="quiet" onClick={() => setSeed(Math.floor(Math.random() * MAX_SEED))}>
+          Random seed
+        </Button>
+        <Button onClick={close}>Cancel</Button>
+        <Button type="submit" look="primary">
+          Start
+        </Button>
+      </div>
+    </form>
+  );
+}
+
+interface SwitchListProps {
+  readonly selected: readonly Switch[];
+  readonly onChange: (selected: readonly Switch[]) => void;
+}
+
+function SwitchList({ selected, onChange }: SwitchListProps) {
+  const warning = electionWarning(Object.assign({}, ...selected.map(({ on }) => on)) as Partial<RunConfig>);
+  return switchGroups.map(([legend, group]) => (
+    <fieldset key={legend} className="switches">
+      <legend>{legend}</legend>
+      {group.map((one) => (
+        <label key={one.label}>
+          <input
+            type="checkbox"
+            checked={selected.includes(one)}
+            onChange={({ target }) =>
+              onChange(target.checked ? [...selected, one] : selected.filter((other) => other !== one))
+            }
+          />
+          {one.label}
+        </label>
+      ))}
+      {legend === 'Elections' && warning !== undefined && (
+        <p className="warning" role="status">
+          {warning}
+        </p>
+      )}
+    </fieldset>
+  ));
+}
+
+interface SabotageFoldProps {
+  readonly selected: readonly SabotageName[];
+  readonly onChange: (selected: readonly SabotageName[]) => void;
+}
+
+function SabotageFold({ selected, onChange }: SabotageFoldProps) {
+  const [isOpen, setOpen] = useState(selected.length > 0);
+  const toggle = ({ currentTarget }: SyntheticEvent<HTMLDetailsElement>): void => {
+    setOpen(currentTarget.open);
+    // It is the last part of the form, so that it would unfold below the edge.
+    if (currentTarget.open && !isOpen) currentTarget.scrollIntoView({ block: 'start' });
+  };
+  return (
+    <details className="fold sabotage-fold" open={isOpen} onToggle={toggle}>
+      <summary>Break rules on purpose{selected.length > 0 && ` (${selected.length})`}</summary>
+      <SabotageSwitches
+        selected={selected}
+        onChange={onChange}
+        load={isOpen ? 'now' : 'on-request'}
+        showsLoadFailure={isOpen}
+      />
+    </details>
+  );
+}

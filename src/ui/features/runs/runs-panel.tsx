@@ -1,0 +1,254 @@
+import { DropdownMenu } from 'radix-ui';
+import { type ReactNode, useCallback, useEffect, useState } from 'react';
+import { Button } from '../../widgets/button.tsx';
+import type { ListedRun } from '../../../cluster/run/run-list.ts';
+import { errorMessage, pluralize, secondsOf } from '../../../timeline/words.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { lazyPart } from '../../shell/lazy-part.tsx';
+import { savedRunsOf, type SavedRuns } from '../../shell/runs/saved-runs.ts';
+import './runs.css';
+
+const CompareDialog = lazyPart('The comparison', async () => (await import('./compare-dialog.tsx')).CompareDialog);
+
+type ReadList = Awaited<ReturnType<SavedRuns['list']['read']>>;
+
+/** All saved runs as a tree: each branch is below the run from which it comes. */
+export function RunsPanel() {
+  const { saved, read, problem, change } = useRunList();
+  const [deleted, setDeleted] = useState<ListedRun>();
+  const [compared, setCompared] = useState<readonly [string, string]>();
+  const runs = read?.runs ?? [];
+  const damaged = read?.damaged ?? [];
+  const row = (run: ListedRun): ReactNode => (
+    <RunRow
+      run={run}
+      isPresent={run.id === saved.presentId}
+      change={change}
+      onDeleted={() => setDeleted(run)}
+      counterpart={counterpartOf(run, runs, saved.presentId)}
+      onCompare={(pair) => {
+        // The present run may have come further.
+        change(
+          () => saved.savePresent(),
+          () => setCompared(pair),
+        );
+      }}
+    />
+  );
+  return (
+    <section className="panel runs" aria-label="Saved runs">
+      <p className="note">
+        A run replays exactly, so you can go back to any moment and continue from there. Opening another run saves the
+        present one.
+      </p>
+      {problem !== undefined && (
+        <p className="runs-problem" role="alert">
+          {problem}
+        </p>
+      )}
+      {deleted !== undefined && (
+        <p role="status">
+          {`“${deleted.name}” is deleted. `}
+          <Button
+            onClick={() => {
+              setDeleted(undefined);
+              change(() => saved.list.restore(deleted));
+            }}
+          >
+            Undo
+          </Button>
+        </p>
+      )}
+      <RunTree runs={runs} row={row} />
+      {damaged.length > 0 && (
+        <p>
+          {`${pluralize(damaged.length, 'saved run')} cannot be read. `}
+          <Button onClick={() => change(() => Promise.all(damaged.map((id) => saved.list.delete(id))))}>Delete</Button>
+        </p>
+      )}
+      {compared !== undefined && (
+        <CompareDialog runs={runs} compared={compared} choose={setCompared} close={() => setCompared(undefined)} />
+      )}
+    </section>
+  );
+}
+
+/** Reads the list, after the present run is saved, and again after each change. */
+function useRunList() {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const timeline = usePlayground((playground) => playground.timeline);
+  const isStarted = usePlayground(({ clock }) => clock.busy === undefined);
+  const saved = savedRunsOf(store, actions);
+  const [read, setRead] = useState<ReadList>();
+  const [problem, setProblem] = useState<string>();
+  const change = useCallback(
+    (work: () => Promise<unknown>, onRead?: () => void) => {
+      const attempt = async (): Promise<void> => {
+        try {
+          await work();
+          setProblem(undefined);
+        } catch (error) {
+          setProblem(errorMessage(error));
+        }
+        setRead(await saved.list.read());
+        onRead?.();
+      };
+      attempt().catch((error: unknown) => setProblem(errorMessage(error)));
+    },
+    [saved],
+  );
+  // Another run on the screen has changed the list.
+  useEffect(() => {
+    if (isStarted) change(() => saved.savePresent());
+  }, [change, saved, timeline, isStarted]);
+  return { saved, read, problem, change };
+}
+
+interface RunTreeProps {
+  readonly runs: readonly ListedRun[];
+  readonly row: (run: ListedRun) => ReactNode;
+  /** Undefined for the runs that are no branches of others in the list. */
+  readonly parent?: string;
+}
+
+function RunTree({ runs, row, parent }: RunTreeProps) {
+  const ids = new Set(runs.map(({ id }) => id));
+  const own = runs.filter((run) => {
+    const known = run.parent !== undefined && ids.has(run.parent.id) ? run.parent.id : undefined;
+    return known === parent;
+  });
+  if (own.length === 0) return null;
+  return (
+    <ul className="run-tree">
+      {own.map((run) => (
+        <li key={run.id}>
+          {row(run)}
+          <RunTree runs={runs} row={row} parent={run.id} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** The run with which a run is compared first: its parent, or else the present run, or else the latest other one. */
+function counterpartOf(run: ListedRun, runs: readonly ListedRun[], presentId: string | undefined): string | undefined {
+  const others = runs.filter(({ id }) => id !== run.id).map(({ id }) => id);
+  return [run.parent?.id, presentId].find((id) => id !== undefined && others.includes(id)) ?? others[0];
+}
+
+interface RunRowProps {
+  readonly run: ListedRun;
+  readonly isPresent: boolean;
+  readonly change: (work: () => Promise<unknown>) => void;
+  readonly onDeleted: () => void;
+  readonly counterpart: string | undefined;
+  readonly onCompare: (runs: readonly [string, string]) => void;
+}
+
+function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: RunRowProps) {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const saved = savedRunsOf(store, actions);
+  const [isRenaming, setRenaming] = useState(false);
+  const { id, name, parent } = run;
+  const seconds = secondsOf(run.run.untilUs);
+  const actionCount = pluralize(run.run.actions.length, 'action');
+  const rename = (text: string): void => {
+    setRenaming(false);
+    if (text.trim() !== name) change(() => saved.list.rename(id, text));
+  };
+  return (
+    <div className="run-row" data-present={isPresent ? '' : undefined}>
+      <div className="run-text">
+        {isRenaming ? (
+          <input
+            type="text"
+            aria-label={`New name of “${name}”`}
+            defaultValue={name}
+            ref={selectText}
+            onBlur={({ target }) => rename(target.value)}
+            onKeyDown={(event) => {
+              if (event.key === 'Enter') rename(event.currentTarget.value);
+              if (event.key === 'Escape') setRenaming(false);
+            }}
+          />
+        ) : (
+          <strong className="one-line" title={name}>
+            {name}
+          </strong>
+        )}
+        <span className="note">
+          {[
+            isPresent && 'shown now',
+            parent !== undefined && `branch at ${secondsOf(parent.untilUs)} s`,
+            // The present run goes on after it was saved.
+            isPresent ? `saved at ${seconds} s with ${actionCount}` : `${seconds} s long · ${actionCount}`,
+            shownDate(run.savedMs),
+            shownSize(run.sizeBytes),
+          ]
+            .filter((fact) => fact !== false)
+            .join(' · ')}
+        </span>
+      </div>
+      <div className="run-buttons">
+        {!isPresent && <Button onClick={() => change(() => saved.open(run))}>Open</Button>}
+        <Button
+          disabled={counterpart === undefined}
+          title={counterpart === undefined ? 'There is no other run yet.' : undefined}
+          onClick={() => counterpart !== undefined && onCompare([counterpart, id])}
+        >
+          Compare
+        </Button>
+        <DropdownMenu.Root modal={false}>
+          <DropdownMenu.Trigger asChild>
+            <Button aria-label={`More for “${name}”`}>…</Button>
+          </DropdownMenu.Trigger>
+          <DropdownMenu.Portal>
+            <DropdownMenu.Content
+              className="menu"
+              align="end"
+              collisionPadding={8}
+              // The name takes the focus.
+              onCloseAutoFocus={(event) => isRenaming && event.preventDefault()}
+            >
+              <DropdownMenu.Item className="menu-item" onSelect={() => setRenaming(true)}>
+                <span className="menu-item-label">Rename</span>
+              </DropdownMenu.Item>
+              <DropdownMenu.Item
+                className="menu-item"
+                disabled={isPresent}
+                onSelect={() => {
+                  onDeleted();
+                  change(() => saved.list.delete(id));
+                }}
+              >
+                <span className="menu-item-label">Delete</span>
+                {isPresent && <span className="menu-item-reason">The page shows this run.</span>}
+              </DropdownMenu.Item>
+            </DropdownMenu.Content>
+          </DropdownMenu.Portal>
+        </DropdownMenu.Root>
+      </div>
+    </div>
+  );
+}
+
+function selectText(field: HTMLInputElement | null): void {
+  field?.focus();
+  field?.select();
+}
+
+const dateFormat = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+const timeFormat = new Intl.DateTimeFormat(undefined, { timeStyle: 'short' });
+
+function shownDate(ms: number): string {
+  const date = new Date(ms);
+  return date.toDateString() === new Date().toDateString()
+    ? `today ${timeFormat.format(date)}`
+    : dateFormat.format(date);
+}
+
+function shownSize(bytes: number): string {
+  return bytes < 1_000_000 ? `${Math.ceil(bytes / 1_000)} kB` : `${(bytes / 1_000_000).toFixed(1)} MB`;
+}

@@ -1,0 +1,113 @@
+import type { ReactNode } from 'react';
+import { flushSync } from 'react-dom';
+import { createRoot } from 'react-dom/client';
+import { diagnose } from '../../../timeline/diagnosis.ts';
+import { drawDiagram } from '../../views/diagram/draw.ts';
+import { EventTables } from '../../views/diagram/event-tables.ts';
+import { layOutLanes } from '../../views/diagram/lanes.ts';
+import { readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
+import { PlaygroundContext, type PlaygroundContextValue } from '../../shell/hooks.ts';
+import { secondsOf } from '../../../timeline/words.ts';
+import { layOut } from '../../views/stage/geometry.ts';
+import { createInk } from '../../views/stage/message-mark.ts';
+import { createOutlines, drawMessages, drawTimers } from '../../views/stage/motion.ts';
+import { StageDrawing } from '../../views/stage/stage.tsx';
+import { createPlaygroundStore, type Playground } from '../../shell/store.ts';
+import { LogsDrawing, logsHeight } from './logs-drawing.tsx';
+import { framePicture, hexOf, type Picture, SANS, standaloneMarkup, SvgContext } from '../../widgets/standalone-svg.ts';
+
+export type Subject = 'ring' | 'logs' | 'diagram';
+
+/** A part of the run, in virtual microseconds. */
+export interface Stretch {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+const WIDTH = 800;
+const HEIGHT = 500;
+
+export interface Drawer {
+  /** Draws a moment, or the diagram of a stretch of time, in the colours of the present theme. */
+  draw(subject: Subject, playground: Playground, stretch: Stretch): Picture;
+  dispose(): void;
+}
+
+/**
+ * Draws pictures whose size does not depend on the window. The drawing is on the page, but out of sight, because the browser
+ * computes its look from the style sheets.
+ */
+export function createDrawer(context: PlaygroundContextValue): Drawer {
+  const box = document.createElement('div');
+  const canvas = document.createElement('div');
+  box.inert = true;
+  box.style.cssText = `position: fixed; left: -${2 * WIDTH}px; top: 0`;
+  canvas.style.cssText = `width: ${WIDTH}px; height: ${HEIGHT}px`;
+  box.append(canvas);
+  document.body.append(box);
+  const store = createPlaygroundStore(context.store.getState());
+  const root = createRoot(canvas);
+  const { ink, dispose } = createInk(box, () => undefined);
+  const markupOf = (drawing: ReactNode): string => {
+    const value = { ...context, store, panelStore: store, drawnStore: store };
+    flushSync(() => root.render(<PlaygroundContext value={value}>{drawing}</PlaygroundContext>));
+    const svg = canvas.querySelector('svg');
+    return svg === null ? '' : standaloneMarkup(svg);
+  };
+
+  const drawRing = (playground: Playground): string => {
+    const { view, shownUs } = playground;
+    flushSync(() => store.setState({ ...playground, selection: undefined }, true));
+    const clients = [...new Set(['c1', ...view.requests.map(({ client }) => client)])];
+    const scene = layOut(view.world.nodes, clients, { x: 0, y: 0, width: WIDTH, height: HEIGHT });
+    const ring = markupOf(<StageDrawing scene={scene} tabStop="" drag={undefined} />);
+    const marks = new SvgContext(hexOf, SANS);
+    const moment = { view, scene, nowUs: shownUs, isStepwise: false, ink };
+    drawTimers(marks, moment);
+    drawMessages(marks, moment, createOutlines(marks, ink));
+    return ring + marks.markup;
+  };
+
+  const drawStretch = ({ timeline, cursor, shownUs }: Playground, { fromUs, toUs }: Stretch): string => {
+    const tables = new EventTables(timeline);
+    tables.advance(Infinity, () => 0);
+    const lanes = layOutLanes(tables, WIDTH - 24, HEIGHT);
+    const window = { fromUs, toUs, follows: false };
+    const marks = new SvgContext(hexOf, SANS);
+    marks.translate(12, 0);
+    const pen = { tables, window, lanes, palette: readPalette(box), targets: new Targets(), isFaint: false };
+    drawDiagram(
+      { ...pen, context: marks, endUs: toUs, x: scaleOf(window, lanes) },
+      { shownUs: cursor === undefined ? undefined : shownUs, trace: undefined, found: undefined },
+    );
+    return marks.markup;
+  };
+
+  return {
+    draw(subject, playground, stretch) {
+      const { view } = playground;
+      const frame = { width: WIDTH, height: HEIGHT, caption: captionOf(subject, playground, stretch), ink };
+      if (subject === 'ring') return framePicture({ ...frame, markup: drawRing(playground) });
+      if (subject === 'diagram') return framePicture({ ...frame, markup: drawStretch(playground, stretch) });
+      const markup = markupOf(<LogsDrawing view={view} width={WIDTH} />);
+      return framePicture({ ...frame, height: logsHeight(view), markup });
+    },
+    dispose() {
+      root.unmount();
+      dispose();
+      box.remove();
+    },
+  };
+}
+
+function captionOf(
+  subject: Subject,
+  { view, config, shownUs, seed, clock }: Playground,
+  { fromUs, toUs }: Stretch,
+): string {
+  const time = subject === 'diagram' ? `${secondsOf(fromUs)} to ${secondsOf(toUs)} s` : `${secondsOf(shownUs)} s`;
+  const { state } = diagnose(view, config, shownUs);
+  const title = subject === 'diagram' ? '' : `${state}. `;
+  if (clock.real !== undefined) return `${title}${clock.real.cluster}, real time ${time}. Whitewater`;
+  return `${title}Virtual time ${time}, seed ${seed}. Whitewater`;
+}

@@ -1,0 +1,50 @@
+import { useEffect, useState } from 'react';
+import { describe } from '../../timeline/describe.ts';
+import type { TimelineEvent } from '../../timeline/event.ts';
+import { usePlaygroundStore } from './hooks.ts';
+
+/** The least time between two announcements, in real milliseconds, so that a fast cluster does not talk without end. */
+const INTERVAL_MS = 1_500;
+const MAX_EVENTS = 3;
+
+/** Tells screen readers who leads, how requests ended, and what was done to the cluster. */
+export function Announcer() {
+  const store = usePlaygroundStore();
+  const [text, setText] = useState('');
+  useEffect(() => {
+    let { liveTimeline: timeline } = store.getState();
+    let next = timeline.length;
+    const announce = (): void => {
+      const present = store.getState().liveTimeline;
+      if (present !== timeline) {
+        timeline = present;
+        next = 0;
+      }
+      if (timeline.length === next) return;
+      const events: TimelineEvent[] = [];
+      const oldest = Math.max(next, timeline.first);
+      for (let index = timeline.length - 1; index >= oldest && events.length < MAX_EVENTS; index -= 1) {
+        const event = timeline.at(index);
+        if (event !== undefined && isImportant(event)) events.unshift(event);
+      }
+      next = timeline.length;
+      if (events.length > 0) setText(events.map((event) => `${describe(event).text}.`).join(' '));
+    };
+    const timer = setInterval(announce, INTERVAL_MS);
+    return () => clearInterval(timer);
+  }, [store]);
+  return (
+    <div className="visually-hidden" aria-live="polite">
+      {text}
+    </div>
+  );
+}
+
+function isImportant({ event }: TimelineEvent): boolean {
+  return (
+    event.type === 'became-leader' ||
+    event.type === 'request-ended' ||
+    event.type === 'halted' ||
+    (event.type === 'action' && event.action.type !== 'request')
+  );
+}

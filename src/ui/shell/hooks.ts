@@ -1,0 +1,200 @@
+import {
+  createContext,
+  type RefObject,
+  useCallback,
+  useContext,
+  useEffect,
+  useEffectEvent,
+  useLayoutEffect,
+  useRef,
+  useState,
+  useSyncExternalStore,
+} from 'react';
+import { flushSync } from 'react-dom';
+import { useStore } from 'zustand';
+import type { ClusterControl } from '../../cluster/cluster-control.ts';
+import type { Playground, PlaygroundActions, PlaygroundStore, ScreenRequest } from './store.ts';
+
+export interface PlaygroundContextValue {
+  readonly store: PlaygroundStore;
+  /** Follows `store` a few times a second. Left out: `store`. */
+  readonly panelStore?: PlaygroundStore;
+  /** The store that components are drawn from. Left out: `store`. */
+  readonly drawnStore?: PlaygroundStore;
+  readonly actions: PlaygroundActions;
+  readonly scheduler: FrameScheduler;
+  /**
+   * Calls the listener on each {@link PlaygroundActions.show} of that request, and at once if the last request came while
+   * nothing listened to it. Each request has one listener. Returns a function that removes it.
+   */
+  readonly onShow: (request: ScreenRequest, listener: () => void) => () => void;
+}
+
+export const PlaygroundContext = createContext<PlaygroundContextValue | undefined>(undefined);
+
+function usePlaygroundContext(): PlaygroundContextValue {
+  const context = useContext(PlaygroundContext);
+  if (context === undefined) throw new Error('This component needs a PlaygroundContext above it.');
+  return context;
+}
+
+/**
+ * Reads a part of the playground and redraws when it changes. Parts are compared with `Object.is`, so select what exists and
+ * do not build a new object. The part changes at most once an animation frame; in the panels less often.
+ */
+export function usePlayground<Part>(selector: (playground: Playground) => Part): Part {
+  const { store, drawnStore = store } = usePlaygroundContext();
+  return useStore(drawnStore, selector);
+}
+
+/** The store itself, for code that draws outside of React. */
+export function usePlaygroundStore(): PlaygroundStore {
+  return usePlaygroundContext().store;
+}
+
+export function useControl(): ClusterControl {
+  return usePlayground((playground) => playground.control);
+}
+
+export function useActions(): PlaygroundActions {
+  return usePlaygroundContext().actions;
+}
+
+export function useScheduler(): FrameScheduler {
+  return usePlaygroundContext().scheduler;
+}
+
+/** Calls back when another part of the screen makes that request. */
+export function useShown(request: ScreenRequest, show: () => void): void {
+  const { onShow } = usePlaygroundContext();
+  const shown = useEffectEvent(show);
+  useEffect(() => onShow(request, () => shown()), [onShow, request]);
+}
+
+/**
+ * Reads a part of the playground that changes with every frame, as a clock does, and redraws together with the panels, but at most
+ * every `everyMs` real milliseconds. The last change is always drawn. A change of the value that `urgent` selects is drawn at once.
+ * Parts are compared with `Object.is`. `urgent` must stay the same function.
+ */
+export function useThrottledSelector<Part>(
+  selector: (playground: Playground) => Part,
+  everyMs = 0,
+  urgent?: (playground: Playground) => unknown,
+): Part {
+  const { store, panelStore = store } = usePlaygroundContext();
+  const drawnAtMs = useRef(-Infinity);
+  const subscribe = useCallback(
+    (changed: () => void) => {
+      let timer: ReturnType<typeof setTimeout> | undefined;
+      const draw = (): void => {
+        drawnAtMs.current = performance.now();
+        changed();
+      };
+      const stopDrawing = panelStore.subscribe(() => {
+        clearTimeout(timer);
+        const waitMs = drawnAtMs.current + everyMs - performance.now();
+        if (waitMs <= 0) draw();
+        else timer = setTimeout(draw, waitMs);
+      });
+      const stopWatching =
+        urgent &&
+        store.subscribe((next, previous) => {
+          if (!Object.is(urgent(next), urgent(previous))) changed();
+        });
+      return () => {
+        stopDrawing();
+        stopWatching?.();
+        clearTimeout(timer);
+      };
+    },
+    [store, panelStore, everyMs, urgent],
+  );
+  return useSyncExternalStore(subscribe, () => selector(store.getState()));
+}
+
+export function useMedia(query: string): boolean {
+  const subscribe = useCallback(
+    (changed: () => void) => {
+      const list = matchMedia(query);
+      list.addEventListener('change', changed);
+      return () => list.removeEventListener('change', changed);
+    },
+    [query],
+  );
+  return useSyncExternalStore(subscribe, () => matchMedia(query).matches);
+}
+
+/** The layout for the width of the window. layout.css has the same limits. */
+export function useLayout(): 'wide' | 'medium' | 'narrow' {
+  const isWide = useMedia('(min-width: 1200px)');
+  const isNarrow = useMedia('(max-width: 819px)');
+  return isWide ? 'wide' : isNarrow ? 'narrow' : 'medium';
+}
+
+/** The inner size of an element, in CSS pixels; 0 by 0 before it is drawn. */
+export function useBoxSize(element: RefObject<HTMLElement | null>): {
+  readonly width: number;
+  readonly height: number;
+} {
+  const [size, setSize] = useState({ width: 0, height: 0 });
+  useLayoutEffect(() => {
+    const box = element.current;
+    if (box === null) return undefined;
+    const measure = (): void => {
+      const { clientWidth: width, clientHeight: height } = box;
+      setSize((now) => (now.width === width && now.height === height ? now : { width, height }));
+    };
+    // It also calls back before the first paint, in another task than this one. What depends on the size must be in that paint.
+    const observer = new ResizeObserver(() => flushSync(measure));
+    observer.observe(box);
+    return () => observer.disconnect();
+  }, [element]);
+  return size;
+}
+
+/**
+ * For `onCloseAutoFocus` of a popover, which returns the focus in a timer. A busy browser handles the next click first, and the
+ * popover or menu of that click would close when it loses the focus.
+ */
+export function keepMovedFocus(event: Event): void {
+  if (document.activeElement !== document.body) event.preventDefault();
+}
+
+/** Runs once per frame. It must not read a layout that another task has changed. */
+type FrameTask = (frameMs: number) => void;
+
+/** One animation frame for the whole screen: first the tasks that read the cluster, then those that draw it. */
+export interface FrameScheduler {
+  /** Runs the task every frame until the returned function is called. */
+  add(phase: 'read' | 'draw', task: FrameTask): () => void;
+}
+
+/** Requests frames only while there are tasks; in a hidden tab the browser delays them. */
+export function createFrameScheduler(
+  requestFrame: (callback: FrameRequestCallback) => number = (callback) => requestAnimationFrame(callback),
+): FrameScheduler {
+  const phases = { read: new Set<FrameTask>(), draw: new Set<FrameTask>() };
+  let isRequested = false;
+
+  const request = (): void => {
+    if (isRequested || phases.read.size + phases.draw.size === 0) return;
+    isRequested = true;
+    requestFrame((frameMs) => {
+      isRequested = false;
+      // Requested first, so that a task that throws does not stop the screen.
+      request();
+      for (const task of phases.read) task(frameMs);
+      for (const task of phases.draw) task(frameMs);
+    });
+  };
+
+  return {
+    add(phase, task) {
+      phases[phase].add(task);
+      request();
+      return () => {
+        phases[phase].delete(task);
+      };
+    },
+  };
+}

@@ -1,0 +1,235 @@
+import {
+  type AttachedCluster,
+  type ClockStatus,
+  type ClusterControl,
+  type ClusterUpdate,
+  hasRun,
+  loadChunk,
+} from '../../cluster/cluster-control.ts';
+import { defaultRunConfig } from '../../timeline/run.ts';
+import { Timeline } from '../../timeline/timeline.ts';
+import { errorMessage } from '../../timeline/words.ts';
+import { ClusterConnection } from './cluster-connection.ts';
+import type { FrameScheduler, PlaygroundContextValue } from './hooks.ts';
+import { createPlayback, withView } from './playback.ts';
+import type { SavedRuns } from './runs/saved-runs.ts';
+import {
+  createPanelStore,
+  createPlaygroundStore,
+  type Playground,
+  type PlaygroundActions,
+  type PlaygroundStore,
+  type ScreenRequest,
+} from './store.ts';
+
+/** The most notices on the screen; the oldest make room. */
+const MAX_NOTICES = 4;
+
+/** The interval of redraws while the cluster catches up, in real milliseconds. A redraw takes longer than a step. */
+const PROGRESS_INTERVAL_MS = 200;
+
+const initialClock: ClockStatus = {
+  nowUs: 0,
+  playing: false,
+  speed: 1,
+  pace: 1,
+  replay: undefined,
+  busy: 'starting',
+};
+
+export interface WiredPlayground extends PlaygroundContextValue {
+  readonly panelStore: PlaygroundStore;
+  dispose(): void;
+}
+
+interface PlaygroundOptions {
+  /** The first cluster, if it is a real one. */
+  readonly real?: AttachedCluster;
+  /** Its title, if it is a run beside the page's own cluster. */
+  readonly opened?: string | undefined;
+  readonly createOwn?: () => ClusterControl;
+}
+
+/** Connects a cluster to a store. Collects updates until the next animation frame, so that the screen is drawn once. */
+export function wirePlayground(
+  control: ClusterControl,
+  scheduler: FrameScheduler,
+  { real, opened, createOwn }: PlaygroundOptions = {},
+): WiredPlayground {
+  const timeline = new Timeline(defaultRunConfig);
+  const store = createPlaygroundStore({
+    control,
+    opened,
+    panels: [],
+    seed: 0,
+    config: defaultRunConfig,
+    timeline,
+    liveTimeline: timeline,
+    revision: 0,
+    cursor: undefined,
+    playback: undefined,
+    marked: undefined,
+    replayedShare: undefined,
+    view: timeline.view,
+    shownUs: 0,
+    clock: initialClock,
+    selection: undefined,
+    notices: [],
+  });
+  const panels = createPanelStore(store);
+  const { show, onShow } = createRequests();
+  const clusters = new ClusterConnection({
+    present: real !== undefined ? { real } : opened === undefined ? { own: control } : { file: control },
+    createOwn,
+    show: (next, title) => {
+      unsubscribe();
+      unsubscribe = next.subscribe(updates.take);
+      updates.publishNow({ control: next, opened: title });
+    },
+  });
+  const { playFrame, ...storeActions } = createActions(store, { clusters, show });
+  const actions: PlaygroundActions = {
+    ...storeActions,
+    clusters,
+    show,
+    draft(line) {
+      store.setState({ draft: line });
+      show('client');
+    },
+  };
+  const updates = collectUpdates(store, actions.notify);
+  const stopPublishing = scheduler.add('read', updates.publish);
+  const stopPlaying = scheduler.add('read', playFrame);
+  let unsubscribe = control.subscribe(updates.take);
+  return {
+    store,
+    panelStore: panels.panelStore,
+    actions,
+    scheduler,
+    onShow,
+    dispose() {
+      unsubscribe();
+      stopPublishing();
+      stopPlaying();
+      panels.dispose();
+    },
+  };
+}
+
+/** Passes requests on to the parts that answer them. The last one waits for its part if that is not drawn yet. */
+function createRequests(): Pick<PlaygroundActions, 'show'> & Pick<PlaygroundContextValue, 'onShow'> {
+  const listeners = new Map<ScreenRequest, () => void>();
+  let missed: ScreenRequest | undefined;
+  return {
+    show: (request) => {
+      const listener = listeners.get(request);
+      missed = listener === undefined ? request : undefined;
+      listener?.();
+    },
+    onShow: (request, listener) => {
+      listeners.set(request, listener);
+      if (missed === request) {
+        missed = undefined;
+        listener();
+      }
+      return () => {
+        if (listeners.get(request) === listener) listeners.delete(request);
+      };
+    },
+  };
+}
+
+/** Collects the updates of the cluster between two frames. */
+function collectUpdates(store: PlaygroundStore, notify: PlaygroundActions['notify']) {
+  let next: Partial<Playground> | undefined;
+  let { revision } = store.getState();
+  let publishedMs = -Infinity;
+  const publishNow = (changes?: Pick<Playground, 'control' | 'opened'>): void => {
+    const update = { ...store.getState(), ...next, ...changes, revision };
+    next = undefined;
+    store.setState(withView(update));
+  };
+  return {
+    publishNow,
+    take: (update: ClusterUpdate): void => {
+      if (update.type === 'notice') {
+        notify(update.level, update.message);
+        return;
+      }
+      next = { ...next, clock: update.clock };
+      if (update.type === 'started') {
+        const { seed, config, timeline } = update;
+        next = { ...next, seed, config, liveTimeline: timeline };
+        next = { ...next, cursor: undefined, marked: undefined, replayedShare: undefined, selection: undefined };
+      }
+      if (update.type === 'started' || (update.type === 'events' && update.events.length > 0)) revision += 1;
+    },
+    publish: (frameMs: number): void => {
+      if (next === undefined) return;
+      if (next.clock?.progress !== undefined && frameMs - publishedMs < PROGRESS_INTERVAL_MS) return;
+      publishedMs = frameMs;
+      publishNow();
+    },
+  };
+}
+
+function createActions(
+  store: PlaygroundStore,
+  { clusters, show }: Pick<PlaygroundActions, 'clusters' | 'show'>,
+): Omit<PlaygroundActions, 'clusters' | 'show' | 'draft'> & { readonly playFrame: (frameMs: number) => void } {
+  let lastNoticeId = 0;
+  const notify: PlaygroundActions['notify'] = (level, message, offer) => {
+    lastNoticeId += 1;
+    // A message that is repeated replaces its earlier notice.
+    const others = store.getState().notices.filter((notice) => notice.message !== message);
+    store.setState({ notices: [...others, { id: lastNoticeId, level, message, offer }].slice(-MAX_NOTICES) });
+  };
+  const attempt: PlaygroundActions['attempt'] = (work) => {
+    const fail = (error: unknown): void => notify('problem', errorMessage(error));
+    try {
+      work().catch(fail);
+    } catch (error) {
+      fail(error);
+    }
+  };
+  const { rewind, playback, playFrame } = createPlayback(store, { attempt, notify });
+  const loadSavedRuns = async (): Promise<SavedRuns> => {
+    const { savedRunsOf } = await loadChunk(import('./runs/saved-runs.ts'));
+    return savedRunsOf(store, { notify, clusters, show });
+  };
+  const branch: PlaygroundActions['branch'] = (point) => attempt(async () => (await loadSavedRuns()).branch(point));
+  return {
+    playFrame,
+    notify,
+    attempt,
+    rewind,
+    playback,
+    branch,
+    replaceRun: async (work, recorded) => (await loadSavedRuns()).replace(work, recorded),
+    act(action) {
+      const { control, cursor, clock, shownUs, view } = store.getState();
+      // It would wait, and then happen to a cluster that the person has not seen.
+      if (clock.busy !== undefined) {
+        notify('info', `This was not done, because the cluster is ${clock.busy}. Try again when it is there.`);
+        return;
+      }
+      if (cursor !== undefined && hasRun(clock)) {
+        branch({ index: cursor, atUs: shownUs, change: action });
+        return;
+      }
+      rewind(undefined);
+      attempt(async () => {
+        await control.act(action);
+        if (action.type === 'split' && view.world.cuts.size > 0) notify('info', 'The split replaces the earlier cuts.');
+      });
+    },
+    undo() {
+      attempt(async () => {
+        const undone = await store.getState().control.undo();
+        if (undone === undefined) notify('info', 'There is nothing to undo.');
+      });
+    },
+    select: (selection) => store.setState({ selection }),
+    dismiss: (noticeId) => store.setState(({ notices }) => ({ notices: notices.filter(({ id }) => id !== noticeId) })),
+  };
+}

@@ -1,0 +1,55 @@
+import { type ClusterControl, ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
+import { formatRun } from '../../../timeline/run-file.ts';
+import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
+
+/**
+ * Replays the run in a file, or shows the events in it. Rejects if the file has no format that the page knows; then everything stays as
+ * it is.
+ */
+export async function openFile(
+  store: PlaygroundStore,
+  file: File,
+  { clusters, notify, replaceRun }: OpeningActions,
+): Promise<void> {
+  const { readOpenedFile } = await loadChunk(import('../../../cluster/files/open-file.ts'));
+  const opened = await readOpenedFile(file);
+  if ('recorded' in opened) return clusters.showFile(opened.recorded);
+  await clusters.closeFile();
+  const { run, remark } = opened.run;
+  await replaceRun(async () => {
+    const { control } = store.getState();
+    await control.load(run);
+    if (remark !== undefined) notify('info', remark);
+    await control.play();
+  }, run);
+}
+
+type OpeningActions = Pick<PlaygroundActions, 'clusters' | 'notify' | 'replaceRun'>;
+
+/** Traces of other implementations of Raft that the page offers. */
+export const sampleTraces = [
+  { name: 'A leader fails', path: 'samples/leader-fails.raft.ndjson' },
+  { name: 'A bug: find the broken invariant', path: 'samples/lost-entry.raft.ndjson' },
+] as const;
+
+export async function openSample(store: PlaygroundStore, path: string, actions: OpeningActions): Promise<void> {
+  const response = await fetch(path);
+  if (!response.ok) throw new ClusterError('The server of this page does not have the sample.');
+  await openFile(store, new File([await response.blob()], path.replace(/^.*\//, '')), actions);
+}
+
+/** Saves the run as a file that {@link openFile} replays. */
+export async function saveRun(control: ClusterControl): Promise<void> {
+  const run = await control.run();
+  download(`whitewater-${run.seed}.run.json`, 'application/json', [formatRun(run)]);
+}
+
+export function download(name: string, type: string, pieces: Iterable<BlobPart>): void {
+  const url = URL.createObjectURL(new Blob([...pieces], { type }));
+  const link = document.createElement('a');
+  link.href = url;
+  link.download = name;
+  link.click();
+  // The browser reads the URL some time after the click; a minute is plenty.
+  setTimeout(() => URL.revokeObjectURL(url), 60_000);
+}

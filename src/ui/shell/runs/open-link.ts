@@ -1,0 +1,61 @@
+import { type ClusterControl, ClusterError } from '../../../cluster/cluster-control.ts';
+import { decodeLink, decodeStory, STORY_PREFIX } from '../../../cluster/run/run-link.ts';
+import { createWorkerCluster } from '../../../cluster/workers/worker-cluster.ts';
+import { InvariantWatcher } from '../app.tsx';
+import { recall, remember } from '../store.ts';
+import type { WiredPlayground } from '../playground.ts';
+import { savedRunsOf, UNNAMED } from './saved-runs.ts';
+import { showBeside, showLinked } from './links.ts';
+
+/** Starts the page with a run that is not its own cluster. */
+type StartPage = (control: ClusterControl, title: string) => WiredPlayground;
+
+/**
+ * Opens the run in the page's address, if there is one, beside the page's own cluster, which is only paused. Removes the run from the
+ * address, so that a reload keeps what a person has done in it. Rejects if the run cannot be read. `page` is the playground, or
+ * starts it.
+ */
+export async function openLink(page: WiredPlayground | StartPage): Promise<void> {
+  const { hash } = location;
+  const reloadedStory = recall('story', 'sessionStorage') ?? '';
+  remember('story', '', 'sessionStorage');
+  if (typeof page !== 'function') {
+    if (hash.startsWith(`#${STORY_PREFIX}`)) return openLinkedStory(page);
+    const step = Number(recall('story-step', 'sessionStorage'));
+    if (hash === '' && reloadedStory !== '') return showStory(page, reloadedStory, step);
+  }
+  const linked = await decodeLink(hash);
+  if (linked === undefined) return;
+  history.replaceState(history.state, '', location.pathname + location.search);
+  if ('error' in linked) throw new ClusterError(linked.error);
+  const title = linked.name ?? UNNAMED;
+  let playground: WiredPlayground;
+  if (typeof page === 'function') {
+    playground = page(createWorkerCluster(linked.run), title);
+    remember('link', title, 'sessionStorage');
+  } else {
+    playground = page;
+    await showBeside(page, linked.run, title);
+  }
+  remember('link-run', hash, 'sessionStorage');
+  const { store, actions } = playground;
+  // Only a cluster that has started has a slot, to which the saved run belongs.
+  await store.getState().control.status();
+  savedRunsOf(store, actions).startAnew();
+  // The checks start with the first event. If they cannot load, a notice says so and the run is played all the same.
+  await InvariantWatcher.load().catch(() => undefined);
+  await showLinked(playground, linked);
+}
+
+async function openLinkedStory(page: WiredPlayground): Promise<void> {
+  const yaml = await decodeStory(location.hash);
+  history.replaceState(history.state, '', location.pathname + location.search);
+  if (yaml === undefined) throw new ClusterError('The link has no readable story: it was cut off or changed.');
+  await showStory(page, yaml);
+}
+
+async function showStory(page: WiredPlayground, yaml: string, step?: number): Promise<void> {
+  const { openStory } = await import('../../features/learn/story-session.ts');
+  await openStory(page, yaml, step);
+  page.actions.show('story');
+}

@@ -1,0 +1,220 @@
+import { type ClusterControl, ClusterError, type ClusterUpdate, hasRun } from '../../../cluster/cluster-control.ts';
+import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
+import { hasOwnActions, type ListedRun, openRunList, requireRun, type RunList } from '../../../cluster/run/run-list.ts';
+import { type SlotKind, slotsOfPage } from '../../../cluster/workers/node-database.ts';
+import {
+  branchFrom,
+  type BranchPoint,
+  describeDifference,
+  firstDifference,
+  isBeginningOf,
+  nameBranch,
+} from '../../../timeline/branch.ts';
+import type { Run } from '../../../timeline/run.ts';
+import type { Timeline } from '../../../timeline/timeline.ts';
+import { type PlaygroundActions, type PlaygroundStore, recall, remember } from '../store.ts';
+
+/** The title of a run without a name that the page shows beside its own cluster. */
+export const UNNAMED = 'Another run';
+
+/** The number of events that are compared before the page can draw again. */
+const EVENTS_PER_SLICE = 2_000;
+
+type UsedActions = Pick<PlaygroundActions, 'notify' | 'clusters' | 'show'>;
+
+interface SavedRunsOptions {
+  readonly store: PlaygroundStore;
+  readonly actions: UsedActions;
+  readonly list?: RunList;
+  /** Remembers the saved run that the page shows. */
+  readonly present?: { id: string | undefined };
+}
+
+/** The saved runs, and the one that the page shows. Each method that shows another run first saves the present one. */
+export class SavedRuns {
+  readonly list: RunList;
+  readonly #options: SavedRunsOptions;
+  /** Settles when all work so far is done. */
+  #idle: Promise<unknown> = Promise.resolve();
+
+  constructor(options: SavedRunsOptions) {
+    this.#options = options;
+    this.list = options.list ?? openRunList();
+  }
+
+  get presentId(): string | undefined {
+    return this.#present.id;
+  }
+
+  /** The page shows a run that is no continuation of a saved one. */
+  startAnew(): void {
+    this.#present.id = undefined;
+  }
+
+  /** Saves how far the present run has come, if the page shows a run of its own. */
+  savePresent(): Promise<void> {
+    return this.#exclusive(() => this.#savePresent());
+  }
+
+  /**
+   * Does work that replaces the present run. A run in which a person did nothing is not worth saving: its seed gives it again. A
+   * `recorded` run that the work begins to replay is saved whole, because the replay can end early.
+   */
+  replace<Result>(work: () => Promise<Result>, recorded?: Run): Promise<Result> {
+    return this.#exclusive(async () => {
+      const run = await this.#presentRun();
+      if (run !== undefined && (this.#present.id !== undefined || hasOwnActions(run))) await this.#savePresent();
+      const result = await work();
+      this.#present.id = undefined;
+      if (this.#options.store.getState().opened !== undefined) {
+        // The title was that of the run before.
+        this.#options.store.setState({ opened: UNNAMED });
+        remember('link', UNNAMED, 'sessionStorage');
+      }
+      if (recorded !== undefined && hasOwnActions(recorded)) {
+        // Without the browser's storage, the person still has the file or the link.
+        this.#present.id = await this.#keep(recorded).catch(() => undefined);
+      }
+      return result;
+    });
+  }
+
+  /** Shows a saved run at its end. */
+  open(saved: ListedRun): Promise<void> {
+    return this.#exclusive(async () => {
+      const run = requireRun(saved);
+      await this.#savePresent();
+      if (this.#isFileShown) {
+        await this.#options.actions.clusters.closeFile();
+        await this.#savePresent();
+      }
+      await this.#control.load(run, { atMs: run.untilUs / 1_000 });
+      this.#present.id = saved.id;
+    });
+  }
+
+  /** Begins a run that is the same as the present one up to that point, and lets it go on from there. */
+  branch(point: BranchPoint): Promise<void> {
+    const { timeline } = this.#options.store.getState();
+    const live = presentRunOf(this.#control)?.timeline;
+    return this.#exclusive(async () => {
+      // After a second click the first branch is there already.
+      if (presentRunOf(this.#control)?.timeline !== live) return;
+      const run = await this.#control.run();
+      const branch = branchFrom(run, timeline, point);
+      if ('error' in branch) throw new ClusterError(branch.error);
+      const parent = await this.list.save(run, this.#present.id, this.#title);
+      this.#present.id = parent;
+      const name = nameBranch(timeline, point);
+      const id = await this.list.add(branch.run, { name, parent: { id: parent, untilUs: branch.fromUs } });
+      try {
+        await this.#control.load(branch.run, { atMs: branch.fromUs / 1_000 });
+      } catch (error) {
+        await this.list.delete(id);
+        throw error;
+      }
+      this.#present.id = id;
+      await this.#control.play();
+      this.#options.actions.notify('info', `New branch: ${name}. The run before it is saved.`, {
+        label: 'Show runs',
+        accept: () => this.#options.actions.show('runs'),
+      });
+      await this.#compareStart(timeline, branch.lastCommon);
+    });
+  }
+
+  /** Returns the id of the saved run, which can be there already. */
+  async #keep(recorded: Run): Promise<string> {
+    const known = (await this.list.read()).runs.find(({ run }) => isBeginningOf(recorded, run));
+    return known?.id ?? this.list.add(recorded);
+  }
+
+  get #present(): { id: string | undefined } {
+    const { opened } = this.#options.store.getState();
+    return this.#options.present ?? savedRunOf(opened === undefined ? 'slot' : 'link');
+  }
+
+  /** The name of the run that the page shows beside its own cluster, if it has one. */
+  get #title(): string | undefined {
+    const { opened } = this.#options.store.getState();
+    return opened === UNNAMED ? undefined : opened;
+  }
+
+  /** True if the page shows an opened file or a run from a link beside its own cluster. */
+  get #isFileShown(): boolean {
+    const { opened, clock } = this.#options.store.getState();
+    return opened !== undefined || clock.file !== undefined;
+  }
+
+  get #control(): ClusterControl {
+    return this.#options.store.getState().control;
+  }
+
+  async #presentRun(): Promise<Run | undefined> {
+    const { clock } = await this.#control.status();
+    return hasRun(clock) ? this.#control.run() : undefined;
+  }
+
+  async #savePresent(): Promise<void> {
+    const run = await this.#presentRun();
+    if (run === undefined) return;
+    this.#present.id = await this.list.save(run, this.#present.id, this.#title);
+  }
+
+  /** The nodes of the branch must have done the same as those of its parent, event for event. */
+  async #compareStart(parent: Timeline, lastCommon: number): Promise<void> {
+    const branch = presentRunOf(this.#control)?.timeline;
+    if (branch === undefined) return;
+    for (let from = parent.first; from <= lastCommon; from += EVENTS_PER_SLICE) {
+      const to = Math.min(lastCommon + 1, from + EVENTS_PER_SLICE);
+      const different = firstDifference(parent, branch, Math.max(from, branch.first), to);
+      if (different !== undefined) {
+        const how = describeDifference(parent, branch, different);
+        this.#options.actions.notify('problem', `The branch did not begin as its parent did, which is a bug. ${how}`);
+        return;
+      }
+      await yieldToEventLoop();
+    }
+  }
+
+  #exclusive<Result>(work: () => Promise<Result>): Promise<Result> {
+    const done = this.#idle.then(work);
+    this.#idle = done.catch(() => undefined);
+    return done;
+  }
+}
+
+/** Remembers which saved run the page continues. A later page with the same slot restores the same cluster. */
+function savedRunOf(kind: SlotKind): { id: string | undefined } {
+  const key = `saved-run/${slotsOfPage.get(kind)}`;
+  return {
+    get id() {
+      const id = recall(key);
+      return id === '' ? undefined : id;
+    },
+    set id(id) {
+      remember(key, id ?? '');
+    },
+  };
+}
+
+/** One for each playground. */
+const instances = new WeakMap<PlaygroundStore, SavedRuns>();
+
+export function savedRunsOf(store: PlaygroundStore, actions: UsedActions): SavedRuns {
+  const known = instances.get(store) ?? new SavedRuns({ store, actions });
+  instances.set(store, known);
+  return known;
+}
+
+/** Asks the cluster itself for its present run, because the store follows it only with the next frame. */
+export function presentRunOf(control: ClusterControl): StartedUpdate | undefined {
+  const updates: StartedUpdate[] = [];
+  // A new listener is told at once what there is.
+  control.subscribe((update) => {
+    if (update.type === 'started') updates.push(update);
+  })();
+  return updates[0];
+}
+
+type StartedUpdate = Extract<ClusterUpdate, { readonly type: 'started' }>;

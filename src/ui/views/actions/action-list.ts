@@ -1,0 +1,371 @@
+import { leaderOf, NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../cluster/cluster-control.ts';
+import type { Command } from '../../../cluster/commands/parse.ts';
+import type { MembershipChange } from '../../../raft/membership-change.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import type {
+  Action,
+  Delay,
+  DirectedLink,
+  DiskDamage,
+  DiskWrites,
+  LinkQuality,
+  MessageChange,
+} from '../../../timeline/action.ts';
+import { changedQuality, notLate, sameQuality, linkKey } from '../../../timeline/links.ts';
+import { describeForceRisk } from '../../../timeline/describe-membership.ts';
+import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../timeline/membership.ts';
+import { findMembershipRefusal, validateAction } from '../../../timeline/validate-action.ts';
+import type { MessageView, View } from '../../../timeline/view.ts';
+import { countOf, shownDelay, shownDrift } from '../../../timeline/words.ts';
+import { changeWorld, isSameData, nextNode, noDelay, qualityOf } from '../../../timeline/world.ts';
+import {
+  type ActionGroups,
+  type ActionItem,
+  actionItem,
+  type ActionSubmenu,
+  type Limits,
+  withLimits,
+} from './cluster-actions.ts';
+
+/** Lists all actions on a node, in the order of its menu. */
+export function nodeActions(view: View, node: NodeId): ActionGroups {
+  const status = view.world.machines[node]?.status;
+  const one = (label: string, action: Action, key?: string): ActionItem => actionItem(view, label, action, key);
+  return [
+    [
+      status === 'down' ? one('Revive', { type: 'revive', node }, 'K') : one('Kill', { type: 'kill', node }, 'K'),
+      one('Restart', { type: 'restart', node }, 'R'),
+      status === 'paused' ? one('Resume', { type: 'resume', node }, 'P') : one('Pause', { type: 'pause', node }, 'P'),
+      one('Time out', { type: 'time-out-now', node }, 'T'),
+      transferItem(view, node),
+    ],
+    [
+      one('Isolate', { type: 'isolate', node }, 'I'),
+      healItem(view, node),
+      ...(view.world.nodes.length > 1 ? [linkSubmenu(view, node)] : []),
+    ],
+    [
+      { type: 'submenu', label: 'Membership', items: membershipActions(view, node) },
+      one('Snapshot', { type: 'snapshot', node }, 'S'),
+      { type: 'submenu', label: 'Disk', items: diskItems(view, node) },
+      handlingSubmenu(view, node),
+      clockSubmenu(view, node),
+    ],
+  ];
+}
+
+/** Returns the action of a key that is pressed while the node has the focus. */
+export function itemOfKey(view: View, node: NodeId, key: string, limits: Limits): ActionItem | undefined {
+  return withLimits(nodeActions(view, node).flat(), limits).find(
+    (entry): entry is ActionItem => entry.type === 'item' && entry.key === key,
+  );
+}
+
+function transferItem(view: View, node: NodeId): ActionItem {
+  const leader = leaderOf(view);
+  const item = actionItem(view, 'Transfer leadership here', { type: 'transfer', from: leader ?? node, to: node }, 'L');
+  if (leader === undefined) return { ...item, reason: NO_LEADER_TO_TRANSFER };
+  if (leader === node) {
+    return { ...item, reason: `${node} is the leader already. Choose this on the node that should lead.` };
+  }
+  const status = view.world.machines[node]?.status ?? 'up';
+  return status === 'up'
+    ? item
+    : { ...item, risk: `${node} is ${status}, so writes stop until the transfer times out.` };
+}
+
+function healItem(view: View, node: NodeId): ActionItem {
+  const links = othersOf(view, node).flatMap((other) => bothWays(node, other));
+  const item = actionItem(view, 'Heal cuts', { type: 'heal', links }, 'H');
+  // The general reason would name each link.
+  return item.reason === undefined ? item : { ...item, reason: 'None of its links is cut.' };
+}
+
+function linkSubmenu(view: View, node: NodeId): ActionSubmenu {
+  const items = othersOf(view, node).map((other) => {
+    const links = bothWays(node, other);
+    const isCut = links.every(({ from, to }) => view.world.cuts.has(linkKey(from, to)));
+    return isCut
+      ? actionItem(view, `Heal the link to ${other}`, { type: 'heal', links })
+      : actionItem(view, `Cut the link to ${other}`, { type: 'cut', links });
+  });
+  return { type: 'submenu', label: 'Links', items };
+}
+
+function othersOf(view: View, node: NodeId): readonly NodeId[] {
+  return view.world.nodes.filter((other) => other !== node);
+}
+
+function bothWays(one: NodeId, other: NodeId): readonly [DirectedLink, DirectedLink] {
+  return [
+    { from: one, to: other },
+    { from: other, to: one },
+  ];
+}
+
+/** Lists the actions on one message in flight. */
+export function messageActions(view: View, { messageId, from, to }: MessageView): readonly ActionItem[] {
+  const one = (label: string, change: MessageChange): ActionItem =>
+    actionItem(view, label, { type: 'change-message', messageId, from, to, change });
+  return [
+    one('Drop', { type: 'drop' }),
+    one('Delay by 100 ms', { type: 'delay', byMs: 100 }),
+    one('Delay by 1,000 ms', { type: 'delay', byMs: 1_000 }),
+    one('Duplicate', { type: 'duplicate', byMs: 10 }),
+  ];
+}
+
+export function linkActions(view: View, { from, to }: DirectedLink): ActionGroups {
+  const both = bothWays(from, to);
+  const [there, back] = both;
+  const one = (label: string, action: Action): ActionItem => actionItem(view, label, action);
+  const { latency } = view.world.network;
+  const latencies = [1, 100, 400].map((meanMs) => ({ meanMs, spreadMs: Math.floor(meanMs / 4) }));
+  return [
+    [
+      one('Cut both ways', { type: 'cut', links: both }),
+      one(`Cut ${from} → ${to}`, { type: 'cut', links: [there] }),
+      one(`Cut ${to} → ${from}`, { type: 'cut', links: [back] }),
+    ],
+    [
+      one('Heal both ways', { type: 'heal', links: both }),
+      one(`Heal ${from} → ${to}`, { type: 'heal', links: [there] }),
+      one(`Heal ${to} → ${from}`, { type: 'heal', links: [back] }),
+    ],
+    [
+      qualitySubmenu(view, 'Latency', both, [
+        [`Normal (${shownDelay(latency)})`, { latency }],
+        ...latencies.map((delay) => [shownDelay(delay), { latency: delay }] as const),
+      ]),
+      qualitySubmenu(view, 'Loss', both, shareChoices('loss')),
+      qualitySubmenu(view, 'Duplication', both, shareChoices('duplication')),
+      qualitySubmenu(view, 'Reordering', both, latenessChoices('reordering', { meanMs: 300, spreadMs: 200 })),
+      qualitySubmenu(view, 'Replay', both, latenessChoices('replay', { meanMs: 2_000, spreadMs: 1_000 })),
+    ],
+    [clogSubmenu(view, both), flapSubmenu(view, both)],
+  ];
+}
+
+type QualityChoice = readonly [label: string, quality: Partial<LinkQuality>];
+
+function shareChoices(kind: 'loss' | 'duplication'): readonly QualityChoice[] {
+  return [0, 0.1, 0.5].map((share) => [share === 0 ? 'None' : `${share * 100} %`, { [kind]: share }]);
+}
+
+function latenessChoices(kind: 'reordering' | 'replay', delay: Delay): readonly QualityChoice[] {
+  const some = [0.1, 0.5].map((chance): QualityChoice => [
+    `${chance * 100} %, ${shownDelay(delay)} later`,
+    { [kind]: { chance, delay } },
+  ]);
+  return [['None', { [kind]: notLate }], ...some];
+}
+
+function qualitySubmenu(
+  view: View,
+  label: string,
+  links: readonly DirectedLink[],
+  choices: readonly QualityChoice[],
+): ActionSubmenu {
+  const hasQuality = ({ from, to }: DirectedLink, wanted: Partial<LinkQuality>): boolean => {
+    const present = qualityOf(view.world, from, to);
+    return sameQuality(present, changedQuality(present, wanted));
+  };
+  const items = choices.map(([name, quality]) => ({
+    ...actionItem(view, name, { type: 'set-links', links, quality }),
+    isPresent: links.every((link) => hasQuality(link, quality)),
+  }));
+  return { type: 'submenu', label, items };
+}
+
+/** A clogged link holds all messages back for a while. */
+function clogSubmenu(view: View, links: readonly DirectedLink[]): ActionSubmenu {
+  const items = [500, 2_000, 0].map((forMs) =>
+    actionItem(view, forMs === 0 ? 'Unclog' : `For ${forMs / 1_000} s`, { type: 'clog', links, forMs }),
+  );
+  return { type: 'submenu', label: 'Clog', items };
+}
+
+/** A flapping link goes down and up periodically. */
+function flapSubmenu(view: View, links: readonly DirectedLink[]): ActionSubmenu {
+  const rhythms = [
+    { downMs: 0, upMs: 1 },
+    { downMs: 100, upMs: 400 },
+    { downMs: 500, upMs: 1_000 },
+  ];
+  const items = rhythms.map(({ downMs, upMs }) => {
+    const label = downMs === 0 ? 'Steady' : `Down ${countOf(downMs)} ms, up ${countOf(upMs)} ms`;
+    const isPresent = links.every(({ from, to }) => {
+      const flap = view.world.flaps[linkKey(from, to)];
+      return downMs === 0 ? flap === undefined : flap?.downMs === downMs && flap.upMs === upMs;
+    });
+    return { ...actionItem(view, label, { type: 'flap', links, downMs, upMs }), isPresent };
+  });
+  return { type: 'submenu', label: 'Flapping', items };
+}
+
+/** The speed and the errors of writes while the node runs; damage to the stored data while it is down. */
+function diskItems(view: View, node: NodeId): readonly ActionItem[] {
+  const isDown = view.world.machines[node]?.status === 'down';
+  return [
+    ...(isDown ? damageItems(view, node) : diskSpeedItems(view, node)),
+    ...writeItems(view, node),
+    actionItem(view, 'Replace the disk by an empty one', { type: 'empty-disk', node }),
+  ];
+}
+
+function diskSpeedItems(view: View, node: NodeId): readonly ActionItem[] {
+  const present = view.world.machines[node]?.disk;
+  // The fastest of the other disks counts as normal.
+  const disks = othersOf(view, node).flatMap((other) => view.world.machines[other]?.disk ?? []);
+  const [normal = { meanMs: 3, spreadMs: 1 }] = disks.sort((one, other) => one.meanMs - other.meanMs);
+  const slow = [20, 100, 400].map((meanMs) => ({ meanMs, spreadMs: meanMs / 4 }));
+  const choices = [normal, ...slow];
+  if (present !== undefined && !choices.some((latency) => isSameData(latency, present))) choices.push(present);
+  return choices.map((latency) => ({
+    ...actionItem(view, latency === normal ? `Normal (${shownDelay(latency)})` : shownDelay(latency), {
+      type: 'set-disk',
+      nodes: [node],
+      latency,
+    }),
+    isPresent: present !== undefined && isSameData(present, latency),
+  }));
+}
+
+const writeModes: readonly (readonly [DiskWrites, string])[] = [
+  ['kept', 'Writes succeed'],
+  ['fail-next', 'Fail the next write'],
+  ['full', 'Disk full'],
+];
+
+function writeItems(view: View, node: NodeId): readonly ActionItem[] {
+  const { writes: present, unsynced = 0 } = view.world.machines[node] ?? {};
+  const modes = writeModes.map(([writes, label]) => ({
+    ...actionItem(view, label, { type: 'set-disk', nodes: [node], writes }),
+    isPresent: present === writes,
+  }));
+  const sync =
+    unsynced > 0
+      ? actionItem(view, 'Sync every write', { type: 'set-disk', nodes: [node], unsynced: 0 })
+      : actionItem(view, 'Drop last 5 unsynced writes', { type: 'set-disk', nodes: [node], unsynced: 5 });
+  return [...modes, sync];
+}
+
+function damageItems(view: View, node: NodeId): readonly ActionItem[] {
+  const one = (label: string, damage: DiskDamage): ActionItem =>
+    actionItem(view, label, { type: 'damage-disk', node, damage });
+  const disk = view.nodes[node]?.disk;
+  const middle = disk === undefined ? 1 : disk.base.index + Math.max(1, Math.ceil(disk.log.size / 2));
+  const swaps = othersOf(view, node)
+    .filter((other) => view.world.machines[other]?.status === 'down')
+    .map((other) => actionItem(view, `Swap disks with ${other}`, { type: 'swap-disks', node, with: other }));
+  return [
+    one('Flip a bit of the last entry', { type: 'flip-byte', record: 'entry' }),
+    one('Flip a bit of term and vote', { type: 'flip-byte', record: 'state' }),
+    one('Flip a bit of the snapshot', { type: 'flip-byte', record: 'snapshot' }),
+    one('Lose an entry in the middle', { type: 'lose-entries', from: middle, to: middle }),
+    one('Tear the last write', { type: 'torn-write' }),
+    ...swaps,
+    actionItem(view, 'Back up disk', { type: 'copy-disk', node }),
+    actionItem(view, 'Restore disk from backup', { type: 'restore-copy', node }),
+  ];
+}
+
+/** The time that the node takes for each message. */
+function handlingSubmenu(view: View, node: NodeId): ActionSubmenu {
+  const present = view.world.machines[node]?.handling ?? noDelay;
+  const items = [noDelay, { meanMs: 20, spreadMs: 10 }, { meanMs: 100, spreadMs: 50 }].map((delay) => ({
+    ...actionItem(view, delay === noDelay ? 'None' : `${shownDelay(delay)} each`, {
+      type: 'set-handling',
+      nodes: [node],
+      delay,
+    }),
+    isPresent: isSameData(present, delay),
+  }));
+  return { type: 'submenu', label: 'Message delay', items };
+}
+
+/** The node's own clock. Leases allow for a drift of 1 %, so the rates lie inside and outside of that. */
+function clockSubmenu(view: View, node: NodeId): ActionSubmenu {
+  const present = view.world.machines[node]?.clock.driftPpm;
+  const rates = [0, 10_000, 100_000, -100_000, -500_000].map((driftPpm) => ({
+    ...actionItem(view, driftPpm === 0 ? 'No drift' : `Run ${shownDrift(driftPpm)}`, {
+      type: 'set-clock',
+      nodes: [node],
+      driftPpm,
+    }),
+    isPresent: present === driftPpm,
+  }));
+  const jumps = [100, 1_000].map((byMs) =>
+    actionItem(view, `Jump ${countOf(byMs)} ms ahead`, { type: 'jump-clock', nodes: [node], byMs }),
+  );
+  return { type: 'submenu', label: 'Clock', items: [...rates, ...jumps] };
+}
+
+export function membershipActions(view: View, node: NodeId): readonly ActionItem[] {
+  const one = (label: string, change: MembershipChange): readonly ActionItem[] => [
+    changeItem(view, label, change),
+    ...forcedItem(view, label, change),
+  ];
+  const remove = one('Remove from cluster', { type: 'remove', node });
+  const configuration = presentConfiguration(view);
+  if (hasOtherDisk(view, configuration, node)) {
+    return [...one('Take in again with its new disk', { type: 'replace', node }), ...remove];
+  }
+  switch (membershipIn(configuration, node)) {
+    case 'learner':
+      return [...one('Promote to voter', { type: 'promote', node }), ...remove];
+    case 'outsider':
+      return [
+        ...one('Add as voter', { type: 'add-voter', node }),
+        ...one('Add as learner', { type: 'add-learner', node }),
+      ];
+    case 'voter':
+    case 'incoming':
+    case 'outgoing':
+      return [...one('Demote to learner', { type: 'demote', node }), ...remove];
+  }
+}
+
+/** Offers to force a change that the leader refuses because the voters that answer would not be a majority. */
+function forcedItem(view: View, label: string, change: MembershipChange): readonly ActionItem[] {
+  const leader = leaderOf(view);
+  const refusal = leader === undefined ? undefined : findMembershipRefusal(view, leader, change);
+  if (refusal?.reason !== 'no-majority-answers' || refusal.missing === undefined) return [];
+  const item = changeItem(view, `${label} by force`, { ...change, force: true });
+  return [{ ...item, risk: describeForceRisk(refusal.missing) }];
+}
+
+/** Ends a joint configuration, if there is one. */
+export function leaveJointAction(view: View): readonly ActionItem[] {
+  if (presentConfiguration(view).outgoing.length === 0) return [];
+  return [changeItem(view, 'Leave the joint configuration', { type: 'leave-joint' })];
+}
+
+/** An item that takes more than one action. */
+interface CommandItem {
+  readonly label: string;
+  readonly command: Command;
+  /** Why the command is not possible now. */
+  readonly reason: string | undefined;
+}
+
+export function addNodeItems(view: View): readonly CommandItem[] {
+  const node = nextNode(view.world);
+  const start = { type: 'start-node', node } as const;
+  const started = validateAction(view.world, start);
+  const one = (label: string, voter: boolean): CommandItem => {
+    const change: MembershipChange = { type: voter ? 'add-voter' : 'add-learner', node };
+    const reason = started.possible
+      ? changeItem({ ...view, world: changeWorld(view.world, start, 0) }, label, change).reason
+      : started.reason;
+    return { label, command: { type: 'add-node', node: undefined, voter }, reason };
+  };
+  return [one('Add a node', true), one('Add a learner', false)];
+}
+
+function changeItem(view: View, label: string, change: MembershipChange): ActionItem {
+  const leader = leaderOf(view);
+  const item = actionItem(view, label, { type: 'change-membership', from: leader ?? 'n1', change });
+  if (leader !== undefined) return item;
+  return { ...item, reason: NO_LEADER_TO_CHANGE };
+}

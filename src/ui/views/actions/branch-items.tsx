@@ -1,0 +1,129 @@
+import { type ContextMenu, DropdownMenu } from 'radix-ui';
+import { useState } from 'react';
+import { hasRun } from '../../../cluster/cluster-control.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { type BranchPoint, findSending, messageOf } from '../../../timeline/branch.ts';
+import { describeAction } from '../../../timeline/describe-action.ts';
+import type { Action, MessageChange } from '../../../timeline/action.ts';
+import type { ActorId } from '../../../timeline/event.ts';
+import type { Steps } from '../../../timeline/step.ts';
+
+interface BranchItemsProps {
+  readonly index: number;
+  readonly menu: MenuParts;
+}
+
+/** The part of an event's menu that goes back there and lets the cluster go on, as it was or with a change. */
+export function BranchItems({ index, menu: { Label, Item, CheckboxItem } }: BranchItemsProps) {
+  const actions = useActions();
+  const { timeline, clock } = usePlaygroundStore().getState();
+  const [keepsLater, setKeepsLater] = useState(false);
+  const offers = hasRun(clock) ? branchOffers(timeline, index) : [];
+  if (offers.length === 0) return null;
+  return (
+    <>
+      <Label className="menu-label">Go back, and start a branch</Label>
+      {offers.map(({ label, point }) => (
+        <Item
+          key={label}
+          className="menu-item"
+          onSelect={() => actions.branch({ ...point, keepsLater: keepsLater && point.change !== undefined })}
+        >
+          <span className="menu-item-label">{label}</span>
+        </Item>
+      ))}
+      {offers.length > 1 && (
+        <CheckboxItem
+          className="menu-item"
+          checked={keepsLater}
+          onCheckedChange={setKeepsLater}
+          onSelect={(event) => event.preventDefault()}
+        >
+          <span className="menu-item-label">{keepsLater ? '☑' : '☐'} Repeat my later actions, too</span>
+        </CheckboxItem>
+      )}
+    </>
+  );
+}
+
+/** The same for the selected event, as a button with a menu. */
+export function WhatIfButton({ index }: { readonly index: number }) {
+  const canBranch = usePlayground(({ clock }) => hasRun(clock));
+  if (!canBranch) return null;
+  return (
+    <DropdownMenu.Root modal={false}>
+      <DropdownMenu.Trigger asChild>
+        <button
+          type="button"
+          className="what-if"
+          title="Go back to this event, change something, and continue from there"
+        >
+          What if…
+        </button>
+      </DropdownMenu.Trigger>
+      <DropdownMenu.Portal>
+        <DropdownMenu.Content className="menu" align="start" sideOffset={4} collisionPadding={8}>
+          <BranchItems index={index} menu={DropdownMenu} />
+        </DropdownMenu.Content>
+      </DropdownMenu.Portal>
+    </DropdownMenu.Root>
+  );
+}
+
+/** A branch that a person can begin, as an item of a menu. */
+interface BranchOffer {
+  readonly label: string;
+  readonly point: BranchPoint;
+}
+
+/** The branches that a person can start at an event: from there on, or without the event. */
+export function branchOffers(events: Steps, index: number): readonly BranchOffer[] {
+  const timed = events.at(index);
+  if (timed === undefined) return [];
+  const { actor, event } = timed;
+  const goOn = { label: 'Continue from here', point: { index } };
+  switch (event.type) {
+    case 'action':
+      if (isByMachine(event.action)) return [goOn];
+      return [
+        goOn,
+        { label: `What if without “${describeAction(event.action)}”?`, point: { index, change: 'leave-out' } },
+      ];
+    case 'message-sent':
+      if (event.delivery !== 'sent') return [goOn];
+      return [goOn, ...messageOffers(events, index, { messageId: event.messageId, from: actor, to: event.to })];
+    case 'message-received':
+      return [goOn, ...messageOffers(events, index, { messageId: event.messageId, from: event.from, to: actor })];
+    default:
+      return [goOn];
+  }
+}
+
+interface MessageOnLink {
+  readonly messageId: string;
+  readonly from: ActorId;
+  readonly to: ActorId;
+}
+
+const messageChanges: readonly (readonly [fate: string, change: MessageChange])[] = [
+  ['been lost', { type: 'drop' }],
+  ['come 100 ms later', { type: 'delay', byMs: 100 }],
+  ['come twice', { type: 'duplicate', byMs: 10 }],
+];
+
+/** Other fates of a message. They go back to the moment when it was sent. */
+function messageOffers(events: Steps, index: number, { messageId, from, to }: MessageOnLink): readonly BranchOffer[] {
+  const sent = events.at(findSending(events, index, messageId) ?? -1)?.event;
+  if (sent?.type !== 'message-sent') return [];
+  return messageChanges.map(([fate, change]) => ({
+    label: `What if ${messageOf(from, sent.message)} had ${fate}?`,
+    point: { index, change: { type: 'change-message', messageId, from, to, change } },
+  }));
+}
+
+function isByMachine({ type }: Action): boolean {
+  return type === 'crash' || type === 'power-failure' || type === 'power-return';
+}
+
+/** The parts that both kinds of menu have. */
+type MenuParts = Pick<typeof DropdownMenu | typeof ContextMenu, 'Label' | 'Item' | 'CheckboxItem'>;

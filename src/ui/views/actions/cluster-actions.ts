@@ -1,0 +1,115 @@
+import { type ClockStatus, leaderOf, READ_ONLY, type RealTime } from '../../../cluster/cluster-control.ts';
+import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { type Action, isProcessAction } from '../../../timeline/action.ts';
+import { validateAction } from '../../../timeline/validate-action.ts';
+import type { View } from '../../../timeline/view.ts';
+
+export interface ActionItem {
+  readonly type: 'item';
+  readonly label: string;
+  readonly action: Action;
+  /** The key that performs the action while the node has the focus. */
+  readonly key?: string;
+  /** Why the action would change nothing. */
+  readonly reason: string | undefined;
+  /** The risk of the action, as a sentence. */
+  readonly risk?: string;
+  /** True if the cluster is in that state now. */
+  readonly isPresent?: boolean;
+}
+
+export interface ActionSubmenu {
+  readonly type: 'submenu';
+  readonly label: string;
+  readonly items: readonly ActionItem[];
+}
+
+/** A line separates the groups. */
+export type ActionGroups = readonly (readonly (ActionItem | ActionSubmenu)[])[];
+
+export function actionItem(view: View, label: string, action: Action, key?: string): ActionItem {
+  const change = validateAction(view.world, action, view);
+  const reason = change.possible ? undefined : change.reason;
+  return { type: 'item', label, action, reason, ...(key === undefined ? {} : { key }) };
+}
+
+export function clusterActions(view: View): readonly ActionItem[] {
+  const heal = actionItem(view, 'Heal all cuts', { type: 'heal', links: undefined });
+  const reason = heal.reason && `${heal.reason} Network… changes the loss and latency of links.`;
+  return [actionItem(view, 'Split in two', { type: 'split', groups: halves(view) }), { ...heal, reason }];
+}
+
+/**
+ * Splits the ring into two groups of neighbours: the leader on the side without a majority, so that both sides show something. That
+ * side is smaller if the other one needs more nodes for a running majority.
+ */
+export function halves(view: View): readonly (readonly NodeId[])[] {
+  const { nodes, machines } = view.world;
+  const start = Math.max(0, nodes.indexOf(leaderOf(view) ?? ''));
+  const running = nodes.filter((node) => machines[node]?.status === 'up');
+  const arcs: (readonly NodeId[])[] = [];
+  for (let size = Math.max(1, Math.floor((nodes.length - 1) / 2)); size > 0; size -= 1) {
+    for (let first = start; first > start - size; first -= 1) {
+      arcs.push([...nodes.slice(first), ...nodes].slice(0, size));
+    }
+  }
+  const leavesMajority = (arc: readonly NodeId[]): boolean =>
+    2 * running.filter((node) => !arc.includes(node)).length > nodes.length;
+  const minority = new Set(arcs.find(leavesMajority) ?? arcs[0]);
+  return [nodes.filter((node) => minority.has(node)), nodes.filter((node) => !minority.has(node))];
+}
+
+/** Revives the first node that can start again. Undefined if no node is down. */
+export function reviveItem(view: View, limits: Limits): ActionItem | undefined {
+  const down = view.world.nodes.filter((id) => view.world.machines[id]?.status === 'down');
+  const items = down.map((node) => actionItem(view, `Revive ${node}`, { type: 'revive', node }));
+  const limited = withLimits(items, limits);
+  return limited.find(({ reason }) => reason === undefined) ?? limited[0];
+}
+
+/** A cluster that the page shows in place of its own. It supports only some actions, or none. */
+export type Limits = Pick<ClockStatus, 'real' | 'file'>;
+
+/** Replaces the reason of each action that the shown cluster does not support. */
+export function withLimits<Item extends ActionItem | ActionSubmenu>(
+  items: readonly Item[],
+  limits: Limits,
+): readonly Item[] {
+  const { real, file } = limits;
+  if (real === undefined && file === undefined) return items;
+  return items.map((item) => {
+    if (item.type === 'submenu') return { ...item, items: withLimits(item.items, limits) };
+    const reason =
+      real === undefined
+        ? READ_ONLY
+        : (unsupportedReason(item.action, real.unsupported) ?? reasonOfNodes(item.action, real));
+    // This page does not know the state of a real machine.
+    return reason === undefined ? item : { ...item, reason, isPresent: false };
+  });
+}
+
+/** Why the action is impossible for one of its nodes, or undefined. */
+function reasonOfNodes(action: Action, { nodes }: RealTime): string | undefined {
+  const isChanged = changedBy(action);
+  const changed = nodes.filter(({ id }) => isChanged(id));
+  const removed = action.type === 'revive' && changed.find(({ isRemoved }) => isRemoved);
+  if (removed) return `${removed.id} was removed for good. Add a new node instead.`;
+  const other = changed.find(({ isRemoved, isStartedElsewhere }) => isStartedElsewhere && isRemoved !== true);
+  return other && `Another program has started ${other.id}. Its process and its links cannot be changed from here.`;
+}
+
+/** Tells of which nodes the action changes the process or a link. */
+function changedBy(action: Action): (node: NodeId) => boolean {
+  if (isProcessAction(action)) return (node) => node === action.node;
+  switch (action.type) {
+    case 'cut':
+    case 'set-links':
+      return (node) => action.links?.some(({ from, to }) => from === node || to === node) ?? true;
+    case 'isolate':
+    case 'split':
+      return () => true;
+    default:
+      return () => false;
+  }
+}

@@ -1,0 +1,178 @@
+import type { Action } from '../../../timeline/action.ts';
+import type { EventTrace } from '../../../timeline/causes.ts';
+import type { ActorId } from '../../../timeline/event.ts';
+import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import { isLoadClient } from '../../../timeline/load.ts';
+import type { EventIndex } from '../events/event-index.ts';
+import { LOAD_LANE } from './event-tables.ts';
+import { fillHeads, strokeLines } from './draw-messages.ts';
+import { hueIndex, type Pen } from './pen.ts';
+
+/** Finds the places of single events, for marks above all others. */
+class EventPlaces {
+  readonly #pen: Pen;
+  readonly #heights: ReadonlyMap<ActorId, number>;
+
+  constructor(pen: Pen) {
+    this.#pen = pen;
+    const { clients, nodes } = pen.lanes;
+    this.#heights = new Map([...clients, ...nodes].map(({ actor, y }) => [actor, y]));
+  }
+
+  /** Undefined if the timeline dropped the event. An action is on the lane of its node, if it has one. */
+  find(index: number): readonly [x: number, y: number] | undefined {
+    const { tables, x, lanes } = this.#pen;
+    const timed = tables.timeline.at(index);
+    if (timed === undefined) return undefined;
+    const { actor, event, atUs } = timed;
+    const lane = event.type === 'action' ? nodeOf(event.action) : actor;
+    const height = this.#heights.get(lane) ?? this.#heights.get(isLoadClient(lane) ? LOAD_LANE : '');
+    return [x(atUs), height ?? lanes.actions.y];
+  }
+
+  /** The line of a message, by the event that sent it. */
+  findMessage(sent: number): readonly [x1: number, y1: number, x2: number, y2: number] | undefined {
+    const { messages: tables, actors } = this.#pen.tables;
+    const messages = tables.find((table) => table.get(table.rowAt('sent', sent), 'sent') === sent);
+    if (messages === undefined) return undefined;
+    const row = messages.rowAt('sent', sent);
+    const [x1, y1] = this.find(sent) ?? [];
+    const y2 = this.#heights.get(actors[messages.get(row, 'to')] ?? '');
+    if (x1 === undefined || y1 === undefined || y2 === undefined) return undefined;
+    const [sentUs, dueUs] = [messages.get(row, 'sentUs'), messages.get(row, 'dueUs')];
+    const endUs = Math.min(messages.get(row, 'endUs'), this.#pen.endUs);
+    const share = messages.get(row, 'received') >= 0 ? 1 : Math.min(1, (endUs - sentUs) / Math.max(1, dueUs - sentUs));
+    return [x1, y1, this.#pen.x(endUs), y1 + share * (y2 - y1)];
+  }
+}
+
+function nodeOf(action: Action): ActorId {
+  if ('node' in action) return action.node;
+  return 'client' in action ? action.client : '';
+}
+
+const DOT_PX = 2.5;
+const STEP_PX = 1.75;
+
+/** Marks the chosen event, the way to it from its first causes, and what followed. */
+export function drawTrace(pen: Pen, { index, causes, links }: EventTrace): void {
+  const { context, palette, tables, targets } = pen;
+  const { timeline } = tables;
+  const places = new EventPlaces(pen);
+  const earlier = new Set([index, ...causes]);
+  const groups = { causes: [] as number[], consequences: [] as number[] };
+  const arrows = { causes: [] as number[], consequences: [] as number[] };
+  const dots = { causes: [] as number[], consequences: [] as number[] };
+  for (const { cause, effect } of links) {
+    const group = earlier.has(effect) ? 'causes' : 'consequences';
+    const [from, to] = [places.find(cause), places.find(effect)];
+    if (from === undefined || to === undefined) continue;
+    const causeEvent = timeline.at(cause);
+    const isMessage = timeline.at(effect)?.event.type === 'message-received';
+    const isSameLane = causeEvent?.actor === timeline.at(effect)?.actor;
+    // The commit of a leader reaches its followers with a message of its own.
+    if (!isMessage && !isSameLane && causeEvent?.event.type !== 'action') continue;
+    groups[group].push(...from, ...to);
+    if (isMessage) arrows[group].push(...from, ...to);
+    dots[group].push(...(group === 'causes' ? from : to));
+    targets.add(isMessage ? cause : effect, ...from, ...to);
+  }
+  for (const [group, color, width] of [
+    ['consequences', palette.inkSoft, 1.25],
+    ['causes', palette.accent, 2.25],
+  ] as const) {
+    context.strokeStyle = color;
+    context.fillStyle = color;
+    context.lineWidth = width;
+    strokeLines(context, groups[group]);
+    fillHeads(context, arrows[group]);
+    fillDots(context, dots[group]);
+  }
+  const line = places.findMessage(index);
+  if (line !== undefined) {
+    strokeLines(context, [...line]);
+    fillHeads(context, [...line]);
+  }
+  const chosen = places.find(index);
+  if (chosen === undefined) return;
+  context.beginPath();
+  context.arc(...chosen, 5.5, 0, 2 * Math.PI);
+  context.fillStyle = palette.accent;
+  context.fill();
+  context.lineWidth = 2;
+  context.strokeStyle = palette.paper;
+  context.stroke();
+}
+
+function fillDots(context: DrawingContext, places: readonly number[], radius = DOT_PX): void {
+  context.beginPath();
+  for (let at = 0; at < places.length; at += 2) {
+    const [x = 0, y = 0] = [places[at], places[at + 1]];
+    context.moveTo(x + radius, y);
+    context.arc(x, y, radius, 0, 2 * Math.PI);
+  }
+  context.fill();
+}
+
+/** The most events that are marked at once. With more, neighbours are left out. */
+const MAX_FOUND = 1_500;
+
+/** Marks the events that a search found. */
+export function drawFound(pen: Pen, found: EventIndex): void {
+  const { context, palette, tables, targets, window } = pen;
+  const { timeline } = tables;
+  const places = new EventPlaces(pen);
+  const firstRow = found.rowOf(timeline.indexAt(window.fromUs)) + 1;
+  const lastRow = found.rowOf(timeline.indexAt(window.toUs));
+  const step = Math.max(1, Math.ceil((lastRow - firstRow) / MAX_FOUND));
+  const dots: number[] = [];
+  for (let row = firstRow; row <= lastRow; row += step) {
+    const index = found.at(row);
+    const event = index === undefined ? undefined : timeline.at(index)?.event;
+    if (index === undefined || event === undefined) continue;
+    const line = event.type === 'message-sent' ? places.findMessage(index) : undefined;
+    if (line === undefined || event.type !== 'message-sent') {
+      const place = places.find(index);
+      if (place === undefined) continue;
+      dots.push(...place);
+      targets.add(index, ...place);
+      continue;
+    }
+    const term = 'term' in event.message ? event.message.term : 0;
+    context.strokeStyle = palette.terms[hueIndex(term, tables.whole.view.termHues)] ?? palette.ink;
+    context.fillStyle = context.strokeStyle;
+    context.lineWidth = 1.25;
+    strokeLines(context, [...line]);
+    fillHeads(context, [...line]);
+    targets.add(index, ...line);
+  }
+  context.fillStyle = palette.accent;
+  fillDots(context, dots);
+}
+
+/** Closer than that, each step of each actor gets a dot. */
+const MAX_DOTS = 1_200;
+
+/** All events, once there is room for them. */
+export function drawSteps(pen: Pen): void {
+  const { context, palette, tables, targets, window } = pen;
+  const { timeline } = tables;
+  const first = Math.max(timeline.first, timeline.indexAt(window.fromUs) + 1);
+  const last = timeline.indexAt(window.toUs);
+  if (last - first > MAX_DOTS) return;
+  const places = new EventPlaces(pen);
+  const dots: number[] = [];
+  let before: readonly [x: number, y: number] | undefined;
+  for (let index = first; index <= last; index += 1) {
+    const place = places.find(index);
+    if (place === undefined) continue;
+    targets.add(index, ...place);
+    if (before?.[0] === place[0] && before[1] === place[1]) continue;
+    before = place;
+    dots.push(...place);
+  }
+  context.globalAlpha = Math.min(1, (MAX_DOTS - (last - first)) / 400) * (pen.isFaint ? 0.3 : 0.7);
+  context.fillStyle = palette.ink;
+  fillDots(context, dots, STEP_PX);
+  context.globalAlpha = 1;
+}

@@ -1,0 +1,147 @@
+import { scaleLinear, type ScaleLinear } from 'd3-scale';
+import { hueOf, TERM_HUES, type TermHues } from '../../../timeline/term-hues.ts';
+import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import type { EventTables } from './event-tables.ts';
+import type { Lanes } from './lanes.ts';
+import type { TimeWindow } from './time-window.ts';
+
+/** The colours of the page for a canvas, which knows no CSS variables. */
+export interface Palette {
+  readonly ink: string;
+  readonly inkSoft: string;
+  readonly paper: string;
+  readonly paper2: string;
+  readonly line: string;
+  readonly lineSoft: string;
+  readonly accent: string;
+  readonly broken: string;
+  readonly brokenWash: string;
+  readonly onTerm: string;
+  /** By hue, and the last one for term 0, before any election. */
+  readonly terms: readonly string[];
+  readonly font: string;
+  readonly boldFont: string;
+}
+
+export function readPalette(element: Element): Palette {
+  const style = getComputedStyle(element);
+  const read = (name: string): string => style.getPropertyValue(`--${name}`).trim();
+  const terms = Array.from({ length: TERM_HUES }, (_, hue) => read(`term-${hue}`));
+  return {
+    ink: read('ink'),
+    inkSoft: read('ink-soft'),
+    paper: read('paper'),
+    paper2: read('paper-2'),
+    line: read('line'),
+    lineSoft: read('line-soft'),
+    accent: read('accent'),
+    broken: read('broken'),
+    brokenWash: read('broken-wash'),
+    onTerm: read('on-term'),
+    terms: [...terms, read('ink-soft')],
+    font: `12px ${style.fontFamily}`,
+    boldFont: `600 12px ${style.fontFamily}`,
+  };
+}
+
+/** The tools that all parts of a drawing share. */
+export interface Pen {
+  readonly context: DrawingContext;
+  readonly tables: EventTables;
+  readonly window: TimeWindow;
+  readonly lanes: Lanes;
+  readonly palette: Palette;
+  readonly targets: Targets;
+  /** The end of the run so far. */
+  readonly endUs: number;
+  /** From a moment to its place. */
+  readonly x: ScaleLinear<number, number>;
+  /** Other marks are faint while the causes of an event are shown. */
+  readonly isFaint: boolean;
+}
+
+export function scaleOf({ fromUs, toUs }: TimeWindow, { left, width }: Lanes): ScaleLinear<number, number> {
+  return scaleLinear([fromUs, toUs], [left, width]);
+}
+
+/** The position of a term's colour in {@link Palette.terms}. */
+export function hueIndex(term: number, hues: TermHues): number {
+  return hueOf(term, hues) ?? TERM_HUES;
+}
+
+const widths = new Map<string, number>();
+const MAX_WIDTHS = 4_096;
+
+/** Measuring a text takes longer than drawing it, so its width is kept. */
+export function widthOf(context: DrawingContext, text: string): number {
+  const key = `${context.font}|${text}`;
+  const known = widths.get(key);
+  if (known !== undefined) return known;
+  if (widths.size > MAX_WIDTHS) widths.clear();
+  const { width } = context.measureText(text);
+  widths.set(key, width);
+  return width;
+}
+
+/** Writes the first of the texts that fits between two places. */
+export function writeWithin(
+  { context }: Pick<Pen, 'context'>,
+  texts: readonly string[],
+  fromX: number,
+  toX: number,
+  y: number,
+): void {
+  const text = texts.find((one) => widthOf(context, one) <= toX - fromX);
+  if (text !== undefined) context.fillText(text, fromX, y);
+}
+
+const FIELDS = 5;
+
+/** Where the marks of the last drawing are, so that the pointer finds what it points at. */
+export class Targets {
+  #places = new Float64Array(FIELDS * 1_024);
+  #count = 0;
+
+  clear(): void {
+    this.#count = 0;
+  }
+
+  /** Adds a line, or a point without `x2` and `y2`. `index` is the event that it stands for. */
+  add(index: number, x1: number, y1: number, x2 = x1, y2 = y1): void {
+    if (index < 0) return;
+    const at = this.#count * FIELDS;
+    if (at === this.#places.length) {
+      const larger = new Float64Array(2 * at);
+      larger.set(this.#places);
+      this.#places = larger;
+    }
+    const places = this.#places;
+    places[at] = index;
+    places[at + 1] = x1;
+    places[at + 2] = y1;
+    places[at + 3] = x2;
+    places[at + 4] = y2;
+    this.#count += 1;
+  }
+
+  /** The event of the nearest mark within `reach` pixels. Of marks at the same distance the last one wins: it is on top. */
+  find(x: number, y: number, reach: number): number | undefined {
+    let nearest = reach;
+    let found: number | undefined;
+    for (let at = 0; at < this.#count * FIELDS; at += FIELDS) {
+      const [index, x1 = 0, y1 = 0, x2 = 0, y2 = 0] = this.#places.subarray(at, at + FIELDS);
+      const distance = distanceTo(x, y, x1, y1, x2, y2);
+      if (distance > nearest) continue;
+      nearest = distance;
+      found = index;
+    }
+    return found;
+  }
+}
+
+function distanceTo(x: number, y: number, x1: number, y1: number, x2: number, y2: number): number {
+  const [dx, dy] = [x2 - x1, y2 - y1];
+  const square = dx * dx + dy * dy;
+  const share = square === 0 ? 0 : Math.max(0, Math.min(1, ((x - x1) * dx + (y - y1) * dy) / square));
+  return Math.hypot(x - x1 - share * dx, y - y1 - share * dy);
+}

@@ -1,0 +1,292 @@
+import { Popover } from 'radix-ui';
+import { memo, useCallback, useState } from 'react';
+import { hasRun } from '../../../cluster/cluster-control.ts';
+import {
+  type AffectedRequest,
+  costOf,
+  countAffectedRequests,
+  findAffectedRequests,
+  hasAttemptTimedOut,
+  type OutageCost,
+} from '../../../timeline/affected-requests.ts';
+import { describeOperation } from '../../../timeline/describe-message.ts';
+import { describeLeaderChange } from '../../../timeline/describe.ts';
+import type { Timeline } from '../../../timeline/timeline.ts';
+import { describeUnsent, estimateAffected } from '../../../timeline/unsent-requests.ts';
+import type { Interruption, LeaderChange } from '../../../timeline/view.ts';
+import { countOf, durationOf, pluralize, secondsOf } from '../../../timeline/words.ts';
+import { changeWorld, initialWorld, isSameData } from '../../../timeline/world.ts';
+import { keepMovedFocus, useActions, usePlayground, useShown, useThrottledSelector } from '../../shell/hooks.ts';
+import type { Playground } from '../../shell/store.ts';
+import { describeCause, describeInterruption } from './leader-change.tsx';
+import { OVERWRITTEN, wasOverwritten } from '../requests/request-list.tsx';
+import './affected-requests.css';
+
+const MAX_ROWS = 500;
+/** Real time between two updates of an open list. */
+const DRAW_EVERY_MS = 500;
+
+interface AffectedRequestsProps {
+  readonly change: OutageCost;
+  readonly onOpenChange?: (term: number, isOpen: boolean) => void;
+}
+
+/** A button that lists the requests that an outage delayed or failed, if there are any. */
+export const AffectedRequests = memo(function AffectedRequests({ change, onOpenChange }: AffectedRequestsProps) {
+  const selectEstimate = useCallback(
+    ({ liveTimeline }: Playground) => estimateAffected(liveTimeline, change),
+    [change],
+  );
+  const estimate = useThrottledSelector(selectEstimate, DRAW_EVERY_MS);
+  const selectCount = useCallback(
+    ({ liveTimeline }: Playground) => countAffectedRequests(liveTimeline, change),
+    [change],
+  );
+  const count = useThrottledSelector(selectCount, DRAW_EVERY_MS);
+  if (count <= 0) return null;
+  const { term } = change;
+  const name = term === undefined ? `the outage at ${secondsOf(change.lostUs)} s` : `the change to term ${term}`;
+  return (
+    <Popover.Root onOpenChange={(isOpen) => term !== undefined && onOpenChange?.(term, isOpen)}>
+      <Popover.Trigger className="affected-button" title={`List the requests that ${name} delayed or failed`}>
+        {estimate === undefined ? pluralize(count, 'request') : `~${countOf(estimate)} requests`}
+      </Popover.Trigger>
+      <Popover.Portal>
+        <Popover.Content
+          className="popover affected"
+          onCloseAutoFocus={keepMovedFocus}
+          aria-label="Delayed and failed requests"
+          align="start"
+          sideOffset={4}
+          collisionPadding={8}
+        >
+          <h2>{`Requests during ${name}`}</h2>
+          <CostSummary change={change} />
+          <RequestRows change={change} />
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  );
+});
+
+function CostSummary({ change }: AffectedRequestsProps) {
+  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  return (
+    <>
+      <p className="lead">
+        {change.term === undefined
+          ? `No new writes for ${durationOf(change.electedUs - change.lostUs)}. `
+          : `${describeLeaderChange(change)}. `}
+        <strong>{describeUnsent(timeline, change)}</strong>
+      </p>
+      {change.noQuorumUs !== undefined && (
+        <p className="lead">{`For ${durationOf(change.noQuorumUs)} there was no quorum. No timeout shortens that part.`}</p>
+      )}
+      {change.leaderlessUs > change.lostUs && (
+        <p className="lead">
+          The old leader refused new writes during the transfer, and their clients waited before they tried again.
+        </p>
+      )}
+    </>
+  );
+}
+
+/** A button that lists all changes of leader, because the scrubber has room for only a few. */
+export function LeaderChangeList() {
+  const actions = useActions();
+  const [isOpen, setOpen] = useState(false);
+  useShown('leader-changes', () => setOpen(true));
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  return (
+    <Popover.Root open={isOpen} onOpenChange={setOpen}>
+      <Popover.Trigger className="leader-changes-button" title="List each change of leader with its cost">
+        Leader changes
+      </Popover.Trigger>
+      <Popover.Portal>
+        <Popover.Content
+          className="popover affected leader-changes"
+          onCloseAutoFocus={keepMovedFocus}
+          aria-label="Leader changes"
+          align="start"
+          sideOffset={4}
+          collisionPadding={8}
+        >
+          <header>
+            <h2>Leader changes</h2>
+            {!isFile && (
+              <button type="button" onClick={() => actions.show('timing')}>
+                Timeouts…
+              </button>
+            )}
+          </header>
+          <LeaderChangeRows />
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  );
+}
+
+function LeaderChangeRows() {
+  const changes = usePlayground(({ liveTimeline }) => liveTimeline.view.leaderChanges);
+  const interruptions = usePlayground(({ liveTimeline }) => liveTimeline.view.interruptions);
+  if (changes.length === 0) return <p className="lead">Each election appears here with its cost.</p>;
+  const rows = [...changes, ...interruptions].sort((one, other) => endOf(other) - endOf(one));
+  return (
+    <>
+      <p className="lead">Outage start</p>
+      <ul>
+        {rows.map((outage) => (
+          <OutageRow
+            key={'term' in outage ? `${outage.term} ${outage.leader}` : `${outage.fromUs} ${outage.toUs}`}
+            outage={outage}
+          />
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function endOf(outage: LeaderChange | Interruption): number {
+  return 'term' in outage ? outage.electedUs : outage.toUs;
+}
+
+function OutageRow({ outage }: { readonly outage: LeaderChange | Interruption }) {
+  const { playback } = useActions();
+  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  // Files of other programs do not tell their timeouts.
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isChange = 'term' in outage;
+  const cost = isChange ? outage : costOf(outage);
+  const { lostUs, electedUs, committedUs } = cost;
+  const duration = committedUs === undefined ? '' : ` for ${durationOf(committedUs - lostUs)}`;
+  return (
+    <li>
+      <button type="button" title="Show the start of the outage" onClick={() => playback.goTo(lostUs)}>
+        {`${secondsOf(lostUs)} s`}
+      </button>
+      <span>{`${isChange ? `${outage.leader}, term ${outage.term}` : 'Same leader'}: no writes${duration}`}</span>
+      <AffectedRequests change={cost} />
+      <span className="change-cause">
+        {isChange ? describeCause(timeline, outage) : describeInterruption(timeline, outage)}
+        {cost.noQuorumUs !== undefined && <strong>{` (no quorum for ${durationOf(cost.noQuorumUs)})`}</strong>}
+      </span>
+      {!isFile && <span className="change-timing">{describeTiming(timeline, electedUs)}</span>}
+    </li>
+  );
+}
+
+/** The timeouts at that moment. They come from the outline, because the timeline may have dropped the events. */
+function describeTiming({ config, outline }: Timeline, momentUs: number): string {
+  const { machines } = outline.actions
+    .filter(({ atUs, action: { type } }) => atUs < momentUs && (type === 'set-timing' || type === 'start-node'))
+    .reduce((world, { atUs, action }) => changeWorld(world, action, atUs), initialWorld(config));
+  const timings = Object.values(machines).map(({ timing }) => timing);
+  const rangeOf = (ms: readonly number[]): string =>
+    `${[...new Set([Math.min(...ms), Math.max(...ms)])].map(countOf).join('–')} ms`;
+  const timeout = rangeOf(timings.flatMap(({ electionTimeoutMs: { min, max } }) => [min, max]));
+  const heartbeat = rangeOf(timings.map(({ heartbeatMs }) => heartbeatMs));
+  const isShared = timings.every((timing) => isSameData(timing, timings[0]));
+  return `Election timeout ${timeout}, heartbeat ${heartbeat}${isShared ? '' : ' (nodes differ)'}`;
+}
+
+/** `3 reads, 12 writes, worst wait 420 ms`. */
+function summarize(requests: readonly AffectedRequest[]): string {
+  const reads = requests.filter(({ operation }) => operation.type === 'get').length;
+  const counts = `${pluralize(reads, 'read')}, ${pluralize(requests.length - reads, 'write')}`;
+  const worstUs = requests.reduce((worst, { submittedUs, endedUs = 0 }) => Math.max(worst, endedUs - submittedUs), 0);
+  const open = requests.filter(({ outcome }) => outcome === undefined).length;
+  const unknown = requests.filter(({ operation, outcome }) => operation.type !== 'get' && outcome?.type === 'unknown');
+  const parts = [
+    counts,
+    worstUs > 0 && `worst wait ${durationOf(worstUs)}`,
+    open > 0 && `${countOf(open)} still open`,
+    unknown.length > 0 && `${pluralize(unknown.length, 'write')} with unknown outcome`,
+  ];
+  return parts.filter((part) => part !== false).join(', ');
+}
+
+const revisionOf = ({ revision }: Playground): number => revision;
+
+function RequestRows({ change }: AffectedRequestsProps) {
+  const { playback } = useActions();
+  useThrottledSelector(revisionOf, DRAW_EVERY_MS);
+  const canReplay = usePlayground(({ clock }) => hasRun(clock));
+  const endUs = change.committedUs ?? change.electedUs;
+  const held = usePlayground(({ timeline, liveTimeline }) =>
+    liveTimeline.indexAt(change.lostUs) >= liveTimeline.first && timeline.view.atUs < endUs ? liveTimeline : timeline,
+  );
+  // An older stretch that was played again has its own view of the change.
+  const same = [...held.view.leaderChanges, ...held.view.interruptions.map(costOf)].find(
+    ({ term, electedUs }: OutageCost) => term === change.term && electedUs === change.electedUs,
+  );
+  // It also has requests whose events the timeline has dropped since the first search.
+  const known = same === undefined ? [] : findAffectedRequests(held, same);
+  const requests = known.filter(({ submittedIndex }) => submittedIndex >= held.first);
+  const rows = [...requests.filter(hasFailed), ...requests.filter((one) => !hasFailed(one))].slice(0, MAX_ROWS);
+  // Only a moment before the held events starts a replay.
+  const droppedUs = Math.max(0, Math.min(endUs, (held.at(held.first)?.atUs ?? Infinity) - 1));
+  const isPartial = held.dropped > 0 && requests.length < countAffectedRequests(held, same ?? change);
+  return (
+    <>
+      {/* Other programs do not tell the timeouts of their clients. */}
+      {canReplay && hasAttemptTimedOut(held, requests) && (
+        <p className="lead">
+          {`If a node does not answer, a client waits ${countOf(held.config.client.attemptTimeoutMs)} ms (its attempt timeout) ` +
+            'before it asks another. So a request can take longer than the outage. “New cluster” sets this timeout.'}
+        </p>
+      )}
+      {known.length > 1 && <p className="affected-summary">{summarize(known)}</p>}
+      <ul>
+        {rows.map((request) => (
+          <RequestRow key={request.submittedIndex} request={request} />
+        ))}
+      </ul>
+      {requests.length > MAX_ROWS && <p className="lead">{`And ${countOf(requests.length - MAX_ROWS)} more.`}</p>}
+      {isPartial && (
+        <p className="lead">
+          {'The timeline has dropped events of these requests. '}
+          {canReplay && (
+            <button type="button" onClick={() => playback.goTo(droppedUs)}>
+              Go back to them
+            </button>
+          )}
+        </p>
+      )}
+    </>
+  );
+}
+
+function RequestRow({ request }: { readonly request: AffectedRequest }) {
+  const { rewind } = useActions();
+  const { requestId, operation, submittedUs, submittedIndex, outcome, endedUs = submittedUs, endedIndex } = request;
+  // The view has no requests of a load. A search of the timeline for each of them would take too long.
+  const isOverwritten = usePlayground(({ view, timeline }) => {
+    const own = outcome?.type === 'unknown' ? view.requests.findLast((one) => one.requestId === requestId) : undefined;
+    return own !== undefined && wasOverwritten(own, view, timeline);
+  });
+  const isUnansweredRead = operation.type === 'get' && outcome?.type === 'unknown';
+  return (
+    <li>
+      <button type="button" title="Show the moment when it was submitted" onClick={() => rewind(submittedIndex)}>
+        {`${secondsOf(submittedUs)} s`}
+      </button>
+      <span>{`${requestId}: ${describeOperation(operation)}`}</span>
+      {outcome === undefined ? (
+        <span>no outcome yet</span>
+      ) : (
+        <button type="button" title="Show the moment when it ended" onClick={() => rewind(endedIndex)}>
+          {`${outcome.type === 'committed' ? 'answered' : outcome.type} after ${durationOf(endedUs - submittedUs)}`}
+        </button>
+      )}
+      {outcome !== undefined && outcome.type !== 'committed' && (
+        <span className="affected-reason">
+          {isOverwritten ? OVERWRITTEN : isUnansweredRead ? 'No answer. A read changes nothing.' : outcome.reason}
+        </span>
+      )}
+    </li>
+  );
+}
+
+function hasFailed({ outcome }: AffectedRequest): boolean {
+  return outcome !== undefined && outcome.type !== 'committed';
+}

@@ -1,0 +1,195 @@
+import { useMemo } from 'react';
+import { Button } from '../../widgets/button.tsx';
+import type { NodeId } from '../../../raft/types.ts';
+import { describeLeaderChange } from '../../../timeline/describe.ts';
+import { diagnose } from '../../../timeline/diagnosis.ts';
+import { describeUnsent } from '../../../timeline/unsent-requests.ts';
+import { type ActionMark, spanAt } from '../../../timeline/outline.ts';
+import type { Timeline } from '../../../timeline/timeline.ts';
+import type { Interruption, LeaderChange } from '../../../timeline/view.ts';
+import { countOf, durationOf } from '../../../timeline/words.ts';
+import { hasLinkFault } from '../../../timeline/world.ts';
+import { Explained } from '../../widgets/explained-text.tsx';
+import { useActions, usePlayground } from '../../shell/hooks.ts';
+import type { PlaybackActions } from '../../shell/store.ts';
+
+interface Disruption {
+  readonly leader: NodeId;
+  /** The node that asked for votes in a higher term. */
+  readonly candidate: NodeId;
+  readonly term: number;
+}
+
+/**
+ * Finds the candidate that made a leader step down although the leader ran and reached the others (thesis §4.2.3). Undefined if the
+ * leader was lost for another reason, or if the cluster has a setting that prevents this.
+ */
+function findDisruption(timeline: Timeline, change: LeaderChange): Disruption | undefined {
+  const { config, outline } = timeline;
+  const sinceUs = change.lostUs - 1_000 * config.electionTimeoutMs.max;
+  if (config.preVote === true || config.leaderStickiness === true) return undefined;
+  const { lostUs, leader: winner } = change;
+  const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1);
+  if (former === undefined) return undefined;
+  const { node: leader, toUs } = former;
+  // A leader that is killed, paused or cut off is lost at the moment of that action.
+  const isCause = ({ atUs, action }: ActionMark): boolean =>
+    atUs === lostUs || (action.type === 'transfer' && action.to === winner && atUs > sinceUs && atUs < lostUs);
+  const next = spanAt(outline.nodes.get(leader) ?? [], toUs);
+  if (next?.status !== 'up' || next.term <= former.term || outline.actions.some(isCause)) return undefined;
+  const { world } = timeline.viewAfter(timeline.indexAt(lostUs));
+  const disturbed = world.nodes.filter((node) => node !== leader && hasLinkFault(world, leader, node));
+  if (2 * disturbed.length >= world.nodes.length) return undefined;
+  const { term } = next;
+  for (const [candidate, spans] of outline.nodes) {
+    if (spans.some((span) => span.role === 'candidate' && span.term === term)) return { leader, candidate, term };
+  }
+  return undefined;
+}
+
+/** Explains a planned change of leader; undefined if the leader was lost for another reason. */
+function explainPlannedChange({ config, outline }: Timeline, { lostUs, leader }: LeaderChange): string | undefined {
+  const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1)?.node;
+  // The leader carries out both within an election timeout, or not at all.
+  const sinceUs = lostUs - 1_000 * config.electionTimeoutMs.max;
+  const actions = outline.actions.flatMap(({ atUs, action }) => (atUs > sinceUs && atUs <= lostUs ? [action] : []));
+  if (actions.some((action) => action.type === 'transfer' && action.to === leader)) {
+    return 'The leader handed over to a node that had its whole log (thesis §3.10), which is the fastest change.';
+  }
+  const isRemoval = actions.some(
+    (action) => action.type === 'change-membership' && action.change.type === 'remove' && action.change.node === former,
+  );
+  return isRemoval
+    ? 'The leader was removed, and the others noticed that only by their timeouts. Transfer leadership first: that takes much less time.'
+    : undefined;
+}
+
+/** Says in a few words why the former leader was lost. Undefined if the timeline does not tell. */
+export function describeCause(
+  { outline }: Timeline,
+  { lostUs, leaderlessUs }: Pick<LeaderChange, 'lostUs' | 'leaderlessUs'>,
+): string | undefined {
+  if (lostUs === 0) return 'First election';
+  const former = outline.leaders.filter(({ fromUs }) => fromUs < lostUs).at(-1)?.node;
+  if (former === undefined) return undefined;
+  if (leaderlessUs > lostUs) return `${former} started a transfer`;
+  const actions = outline.actions.flatMap(({ atUs, action }) => (atUs === lostUs ? [action] : []));
+  if (actions.some(({ type }) => type === 'power-failure')) return 'Power failure';
+  const last = actions.filter((action) => 'node' in action && action.node === former).at(-1)?.type;
+  if (last === 'kill') return `${former} was killed`;
+  if (last === 'restart' || last === 'revive') return `${former} was restarted`;
+  const span = spanAt(outline.nodes.get(former) ?? [], lostUs);
+  if (span === undefined) return undefined;
+  if (span.status !== 'up') return `${former} was ${span.status}`;
+  return span.role === 'leader' ? `${former} lost its majority` : `${former} stepped down`;
+}
+
+/** Says in a few words why a leader that stayed could not commit new writes. */
+export function describeInterruption(timeline: Timeline, { fromUs, transferTo }: Interruption): string | undefined {
+  if (transferTo !== undefined) return `The transfer to ${transferTo} timed out`;
+  return describeCause(timeline, { lostUs: fromUs, leaderlessUs: fromUs });
+}
+
+/** Each checked action costs a view of the past. */
+const MAX_CHECKED_ACTIONS = 4;
+
+/** True if no election could succeed in the middle of the outage, or just before one of its last actions. */
+function lackedQuorum(timeline: Timeline, change: LeaderChange): boolean {
+  const { lostUs, electedUs, committedUs = electedUs, noQuorumUs } = change;
+  if (noQuorumUs !== undefined) return true;
+  const actions = timeline.outline.actions.filter(({ atUs }) => atUs > lostUs && atUs <= committedUs);
+  return [(lostUs + committedUs) / 2, ...actions.slice(-MAX_CHECKED_ACTIONS).map(({ atUs }) => atUs - 1)]
+    .map((atUs) => timeline.indexAt(atUs))
+    .some(
+      (index) => index >= timeline.first && diagnose(timeline.viewAfter(index), timeline.config).advice !== undefined,
+    );
+}
+
+interface LeaderChangeCostProps {
+  readonly timeline: Timeline;
+  readonly change: LeaderChange;
+}
+
+/** Shows how long no write could be committed, and which settings shorten or prevent that. */
+export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
+  const { machines } = timeline.viewAfter(timeline.indexAt(change.electedUs)).world;
+  const { min, max } = (machines[change.leader]?.timing ?? timeline.config).electionTimeoutMs;
+  const waitMs = timeline.config.client.attemptTimeoutMs;
+  const disruption = findDisruption(timeline, change);
+  const cause = lackedQuorum(timeline, change)
+    ? 'For a part of this time there was no quorum. No timeout shortens that part.'
+    : explainPlannedChange(timeline, change);
+  return (
+    <>
+      <span>{`${describeLeaderChange(change)}. ${describeUnsent(timeline, change)}`}</span>
+      <span>
+        {cause ??
+          (disruption === undefined
+            ? `A shorter election timeout (here ${countOf(min)} to ${countOf(max)} ms) and faster links and disks shorten this. ` +
+              `Clients also wait up to ${countOf(waitMs)} ms for a node that does not answer.`
+            : `${disruption.leader} still worked, but ${disruption.candidate} asked for votes in term ${disruption.term}, so ` +
+              `${disruption.leader} stepped down (thesis §4.2.3). Pre-vote and check quorum (in New cluster…) prevent this.`)}
+      </span>
+    </>
+  );
+}
+
+/** Says how long the change, or a later outage, stopped all writes. Hover explains that, and a click lists all changes. */
+export function Outage({ change }: { readonly change: LeaderChange }) {
+  const actions = useActions();
+  const timeline = usePlayground((playground) => playground.liveTimeline);
+  const { committedUs = change.electedUs, lostUs } = change;
+  const cause = useMemo(
+    () => (lackedQuorum(timeline, change) ? 'A lost quorum' : 'The last change of leader'),
+    [timeline, change],
+  );
+  const later = usePlayground(({ view }) => view.interruptions.at(-1));
+  if (later !== undefined && later.toUs > committedUs) {
+    const name = later.transferTo === undefined ? 'The last outage' : 'A failed transfer';
+    return (
+      <Explained
+        text={`${name} stopped all writes for ${durationOf(later.toUs - later.fromUs)}.`}
+        onClick={() => actions.show('leader-changes')}
+      >
+        <span>{`${describeInterruption(timeline, later) ?? 'No write was committed'}. The leader did not change.`}</span>
+        <span>Click to list the outages.</span>
+      </Explained>
+    );
+  }
+  return (
+    <Explained
+      text={`${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`}
+      onClick={() => actions.show('leader-changes')}
+    >
+      <LeaderChangeCost timeline={timeline} change={change} />
+      <span>Click to list the leader changes and their requests.</span>
+    </Explained>
+  );
+}
+
+/** How long a change of leader takes when it is watched again, in real milliseconds. */
+const WATCHED_MS = 10_000;
+/** The least virtual time that is shown before the leader was lost, microseconds. */
+const LEAD_US = 20_000;
+
+/** The stretch from shortly before the cluster lost its leader until the next one has committed an entry. */
+export function stretchOf({ lostUs, electedUs, committedUs }: LeaderChange): Parameters<PlaybackActions['watch']>[0] {
+  const durationUs = (committedUs ?? electedUs) - lostUs;
+  const fromUs = Math.max(0, lostUs - Math.max(LEAD_US, durationUs / 10));
+  const slowness = (WATCHED_MS * 1_000) / (lostUs - fromUs + durationUs);
+  return { fromUs, untilUs: committedUs, speed: 1 / Math.min(1_000, Math.max(1, Number(slowness.toPrecision(1)))) };
+}
+
+/** Plays a change of leader again, slowly enough to follow each vote. */
+export function WatchAgain({ change, isShort = false }: { readonly change: LeaderChange; readonly isShort?: boolean }) {
+  const { playback } = useActions();
+  return (
+    <Button
+      className="watch-again"
+      title={`Play the change to ${change.leader} in term ${change.term} again, slowly`}
+      onClick={() => playback.watch(stretchOf(change))}
+    >
+      {isShort ? 'Watch again' : 'Watch it again, slowly'}
+    </Button>
+  );
+}

@@ -1,0 +1,283 @@
+import type { AnyMessage } from '../../../timeline/event.ts';
+import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
+import type { MessageView } from '../../../timeline/view.ts';
+import { hasInboxDelay, type World } from '../../../timeline/world.ts';
+import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import { angleOf, between, cutShare, laneOf, type Point, type Scene } from './geometry.ts';
+
+/**
+ * The mark of a message. Its form is the kind of message, and its hue is the term. A hollow mark is a reply, a crossed one a
+ * refusal, and a dashed one belongs to a pre-vote.
+ */
+export interface MessageShape {
+  readonly form: 'ballot' | 'block' | 'entries' | 'heartbeat' | 'arrow' | 'client';
+  readonly hollow: boolean;
+  readonly crossed: boolean;
+  readonly dashed: boolean;
+  /** The terms of the first {@link MAX_TICKS} entries; each is drawn as a tick. */
+  readonly ticks: readonly number[];
+  /** Undefined for messages of clients, which have no term. */
+  readonly term: number | undefined;
+}
+
+/** The most ticks on one message; the tooltip gives the number of entries. */
+export const MAX_TICKS = 6;
+
+export function shapeOf(message: AnyMessage): MessageShape {
+  const request = { hollow: false, crossed: false, dashed: false, ticks: [], term: undefined };
+  const reply = { ...request, hollow: true };
+  switch (message.type) {
+    case 'request-vote':
+      return { ...request, form: 'ballot', term: message.term };
+    case 'request-vote-reply':
+      return { ...reply, form: 'ballot', crossed: !message.granted, term: message.term };
+    case 'pre-vote':
+      return { ...request, form: 'ballot', dashed: true, term: message.term };
+    case 'pre-vote-reply':
+      return { ...reply, form: 'ballot', dashed: true, crossed: !message.granted, term: message.forTerm };
+    case 'timeout-now':
+      return { ...request, form: 'arrow', term: message.term };
+    case 'append-entries': {
+      const ticks = message.entries.slice(0, MAX_TICKS).map((entry) => entry.term);
+      return { ...request, form: ticks.length === 0 ? 'heartbeat' : 'entries', ticks, term: message.term };
+    }
+    case 'append-entries-reply': {
+      // If nothing new matches, it is the reply to a heartbeat.
+      const form = message.success && message.matchIndex === message.prevLogIndex ? 'heartbeat' : 'entries';
+      return { ...reply, form, crossed: !message.success, term: message.term };
+    }
+    case 'install-snapshot':
+      return { ...request, form: 'block', term: message.term };
+    case 'install-snapshot-reply':
+      return { ...reply, form: 'block', term: message.term };
+    case 'read-index':
+      return { ...request, form: 'client', term: message.term };
+    case 'read-index-reply':
+      return { ...reply, form: 'client', crossed: message.index === undefined, term: message.term };
+    case 'named':
+      return { ...request, form: 'block', term: message.term };
+    case 'client-request':
+    case 'client-read':
+      return { ...request, form: 'client' };
+    case 'client-reply': {
+      const { type } = message.outcome;
+      return { ...reply, form: 'client', crossed: type !== 'applied' && type !== 'read' };
+    }
+  }
+}
+
+/** Returns the colour of a CSS value in a form that a canvas accepts. */
+export type Ink = (cssColor: string) => string;
+
+// Made once, not in every frame.
+const DASHES = [3, 2.5];
+const SOLID: number[] = [];
+
+/** Draws the mark of a message at that place. The angle is in degrees, clockwise from the right. */
+export type DrawMark = (shape: MessageShape, hues: TermHues, at: Point, angle: number, alpha: number) => void;
+
+/** Draws the mark of a message around the origin. */
+export function drawMessage(context: DrawingContext, shape: MessageShape, ink: Ink, hues: TermHues, angle = 0): void {
+  const { form, hollow, crossed, dashed, ticks, term } = shape;
+  // The other forms look the same in every direction.
+  if (form === 'entries' || form === 'arrow') context.rotate((angle * Math.PI) / 180);
+  const hue = ink(term === undefined ? 'var(--ink-soft)' : termColor(term, hues));
+  // One without entries is as wide as one with a single entry.
+  const width = 9 + Math.max(1, ticks.length) * 5;
+  context.beginPath();
+  traceForm(context, shape, width);
+  const isPale = form === 'entries' || dashed;
+  context.fillStyle = hollow
+    ? ink('var(--paper)')
+    : isPale
+      ? ink(`color-mix(in oklch, ${hue} 24%, var(--paper))`)
+      : hue;
+  context.fill();
+  context.strokeStyle = hue;
+  context.lineWidth = 1.75;
+  if (dashed) context.setLineDash(DASHES);
+  context.stroke();
+  context.setLineDash(SOLID);
+  for (const [position, entryTerm] of ticks.entries()) {
+    context.fillStyle = ink(termColor(entryTerm, hues));
+    context.fillRect(6 + position * 5 - width / 2, -4, 3, 8);
+  }
+  if (!crossed) return;
+  context.strokeStyle = ink('var(--broken)');
+  context.lineWidth = 2;
+  context.beginPath();
+  context.moveTo(-4, -4);
+  context.lineTo(4, 4);
+  context.moveTo(-4, 4);
+  context.lineTo(4, -4);
+  context.stroke();
+}
+
+function traceForm(context: DrawingContext, { form, hollow }: MessageShape, width: number): void {
+  switch (form) {
+    case 'ballot':
+      context.moveTo(-8, 0);
+      context.lineTo(0, -8);
+      context.lineTo(8, 0);
+      context.lineTo(0, 8);
+      context.closePath();
+      break;
+    case 'arrow':
+      context.moveTo(-6, -7);
+      context.lineTo(8, 0);
+      context.lineTo(-6, 7);
+      context.closePath();
+      break;
+    case 'heartbeat':
+      context.arc(0, 0, hollow ? 4 : 4.5, 0, 2 * Math.PI);
+      break;
+    case 'block':
+      context.rect(-8, -8, 16, 16);
+      break;
+    case 'client':
+      context.roundRect(-5, -5, 10, 10, 2);
+      break;
+    case 'entries':
+      context.roundRect(-width / 2, -7, width, 14, 3);
+      break;
+  }
+}
+
+/** Draws six rays that grow and fade where a message was lost. `share` is the part of the burst that is over, 0 to 1. */
+export function drawBurst(context: DrawingContext, share: number, ink: Ink): void {
+  const radius = 6 + 9 * share;
+  context.globalAlpha = 1 - share;
+  context.strokeStyle = ink('var(--broken)');
+  context.lineWidth = 2;
+  context.beginPath();
+  for (let ray = 0; ray < 6; ray += 1) {
+    const [x, y] = [Math.cos((ray * Math.PI) / 3) * radius, Math.sin((ray * Math.PI) / 3) * radius];
+    context.moveTo(x * 0.4, y * 0.4);
+    context.lineTo(x, y);
+  }
+  context.stroke();
+}
+
+/** The duration of the burst of a lost message, in virtual microseconds. */
+export const BURST_US = 14_000;
+
+/** The place and state of a message at a moment. Angles are in degrees, clockwise from the right. */
+type Flight =
+  /** `faded`: the receiver is down. */
+  | { readonly state: 'flying'; readonly at: Point; readonly angle: number; readonly faded: boolean }
+  /** The message has reached a paused or slow node, which has not handled it yet. */
+  | { readonly state: 'waiting'; readonly at: Point; readonly angle: number }
+  /** The message was lost here; `share` of its burst is over. */
+  | { readonly state: 'burst'; readonly at: Point; readonly share: number }
+  | undefined;
+
+/** Returns where a message is. It moves linearly, because that is its real latency. */
+export function flightOf(message: MessageView, world: World, scene: Scene, nowUs: number): Flight {
+  const { sentUs, dueUs, delivery } = message;
+  const lane = laneOf(scene, message.from, message.to);
+  if (lane === undefined || nowUs < sentUs) return undefined;
+  const endUs = endOf(message, scene);
+  const angle = angleOf(lane.from, lane.to);
+  const placeAt = (us: number): Point => between(lane.from, lane.to, (us - sentUs) / Math.max(1, dueUs - sentUs));
+  const isDown = world.machines[message.to]?.status === 'down';
+  if (nowUs < endUs) {
+    return { state: 'flying', at: placeAt(nowUs), angle, faded: delivery === 'down' || isDown };
+  }
+  if (delivery === 'sent' && hasInboxDelay(world, message.to)) return { state: 'waiting', at: lane.to, angle };
+  if ((delivery === 'sent' && !isDown) || nowUs >= endUs + BURST_US) return undefined;
+  return { state: 'burst', at: placeAt(endUs), share: (nowUs - endUs) / BURST_US };
+}
+
+/** Returns when a message stops moving. On a cut link that is at the cut; a message to a dead node flies on to it. */
+function endOf({ from, to, sentUs, dueUs, lostUs, delivery }: MessageView, scene: Scene): number {
+  if (delivery === 'lost') return lostUs ?? dueUs;
+  if (delivery !== 'cut') return dueUs;
+  if (lostUs !== undefined && lostUs > sentUs) return lostUs;
+  return sentUs + cutShare(scene, from, to) * (dueUs - sentUs);
+}
+
+/**
+ * Resolves CSS colours, with the custom properties that hold in `parent`, and keeps the results. After a change of theme it
+ * resolves them anew and calls `onChange`.
+ */
+export function createInk(
+  parent: HTMLElement,
+  onChange: () => void,
+): { readonly ink: Ink; readonly dispose: () => void } {
+  const probe = document.createElement('span');
+  probe.hidden = true;
+  parent.append(probe);
+  const colors = new Map<string, string>();
+  const theme = matchMedia('(prefers-color-scheme: dark)');
+  const reset = (): void => {
+    colors.clear();
+    onChange();
+  };
+  theme.addEventListener('change', reset);
+  return {
+    ink: (cssColor) => {
+      let color = colors.get(cssColor);
+      if (color === undefined) {
+        probe.style.color = cssColor;
+        color = getComputedStyle(probe).color;
+        colors.set(cssColor, color);
+      }
+      return color;
+    },
+    dispose: () => {
+      theme.removeEventListener('change', reset);
+      probe.remove();
+    },
+  };
+}
+
+/** The most images that are kept. */
+const MAX_IMAGES = 1_000;
+/** Images are made for multiples of this many degrees, because a large ring has links in very many directions. */
+const ANGLE_STEP = 3;
+
+/**
+ * Draws marks of messages from images, at the nearest device pixel, because a browser fills and strokes outlines much more
+ * slowly. `scale` is the number of device pixels in a CSS pixel.
+ */
+export function createStamps(
+  context: Pick<CanvasRenderingContext2D, 'drawImage' | 'globalAlpha'>,
+  ink: Ink,
+  scale: number,
+): DrawMark {
+  const images = new Map<string, HTMLCanvasElement>();
+  return (shape, hues, at, angle, alpha) => {
+    const { form, hollow, crossed, dashed, ticks, term = 0 } = shape;
+    const colors = [term, ...ticks].map((each) => termColor(each, hues)).join();
+    const turned = Math.round(angle / ANGLE_STEP) * ANGLE_STEP;
+    const key = `${form} ${hollow} ${crossed} ${dashed} ${colors} ${turned}`;
+    let image = images.get(key);
+    if (image === undefined) {
+      image = createImage(12 + 2 * ticks.length, scale, (outline) => drawMessage(outline, shape, ink, hues, turned));
+      if (images.size >= MAX_IMAGES) images.clear();
+      images.set(key, image);
+    }
+    const size = image.width / scale;
+    const place = (center: number): number => Math.round((center - size / 2) * scale) / scale;
+    context.globalAlpha = alpha;
+    context.drawImage(image, place(at.x), place(at.y), size, size);
+    context.globalAlpha = 1;
+  };
+}
+
+/** `reach` is half the length of the mark with its stroke, in CSS pixels. */
+function createImage(
+  reach: number,
+  scale: number,
+  draw: (context: CanvasRenderingContext2D) => void,
+): HTMLCanvasElement {
+  const image = document.createElement('canvas');
+  image.width = 2 * Math.ceil(reach * scale);
+  image.height = image.width;
+  const context = image.getContext('2d');
+  if (context === null) return image;
+  context.translate(image.width / 2, image.height / 2);
+  context.scale(scale, scale);
+  draw(context);
+  return image;
+}

@@ -1,0 +1,189 @@
+import { type Configuration, isVoter, membersOf, type NodeId } from '../../../raft/types.ts';
+import { describeDamage } from '../../../timeline/describe-action.ts';
+import { heldUntilUs, linkKey, linkState } from '../../../timeline/links.ts';
+import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/world.ts';
+import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view.ts';
+import {
+  byteCount,
+  countOf,
+  listed,
+  percent,
+  pluralize,
+  shareOf,
+  shownDelay,
+  shownDrift,
+  shownLateness,
+} from '../../../timeline/words.ts';
+import { majorityOf, membershipOf, roleText } from './node-mark.tsx';
+
+/** Returns the lines of a node's tooltip at the moment shown. `present` is the cluster's configuration at that moment. */
+export function nodeFacts(
+  node: NodeView,
+  machine: Machine | undefined,
+  nowUs: number,
+  present: Configuration,
+): readonly string[] {
+  const role = roleText(node, machine);
+  const isDown = machine?.status === 'down';
+  const lines = [`${role.charAt(0).toUpperCase()}${role.slice(1)}.`, membershipFact(node, present, isDown)];
+  if (node.halted !== undefined) lines.push(node.halted);
+  if (machine?.failure !== undefined) lines.push(machine.failure);
+  lines.push(...machineFacts(node.id, machine));
+  if (isDown) return [...lines, 'Data that was not yet on its disk is lost.'];
+  if (node.role === 'pre-candidate') lines.push('Asks for pre-votes.');
+  if (node.role === 'candidate' || node.role === 'pre-candidate') lines.push(votesFact(node));
+  if (node.transferTo !== undefined) lines.push(`Transfers its leadership to ${node.transferTo}.`);
+  if (node.role === 'follower') {
+    const voted = node.votedFor === undefined ? '' : `Voted for ${node.votedFor}. `;
+    lines.push(node.leader === undefined ? `${voted}Knows no leader yet.` : `Follows ${node.leader}.`);
+  }
+  const hasElectionTimer =
+    node.halted === undefined && !node.isRemoved && node.role !== 'leader' && isVoter(node.configuration, node.id);
+  if (hasElectionTimer && node.deadlineUs > nowUs) {
+    lines.push(`Election timer: ${timeLeft(node.deadlineUs, nowUs)} left (§5.2).`);
+  }
+  return [...lines, ...leaseFacts(node, machine, nowUs), logFact(node), ...snapshotFacts(node)];
+}
+
+/** Members of another program tell the votes of others only in the lines that they log. */
+function votesFact(node: NodeView): string {
+  const votes = Object.values(node.votes).filter(Boolean).length;
+  if (votes === 1 && !tellsLog(node)) return 'The votes of the others are unknown.';
+  return `${pluralize(votes, 'vote')} so far, its own included.`;
+}
+
+function logFact(node: NodeView): string {
+  const { durableIndex, commitIndex, lastApplied } = node;
+  if (!tellsLog(node)) return `Committed ${commitIndex}.`;
+  return `Log up to ${lastIndexOf(node)}, on disk up to ${durableIndex}, committed ${commitIndex}, applied ${lastApplied}.`;
+}
+
+function snapshotFacts({ snapshot, receiving, progress }: NodeView): readonly string[] {
+  const lines: string[] = [];
+  if (snapshot !== undefined) lines.push(`Snapshot up to ${snapshot.index}, ${byteCount(snapshot.bytes)} (§7).`);
+  if (receiving !== undefined) lines.push(`Receives the snapshot of ${receiving.from}: ${shareOf(receiving)}.`);
+  for (const [peer, { sending }] of Object.entries(progress)) {
+    if (sending !== undefined) lines.push(`Sends ${peer} its snapshot up to ${sending.index}: ${shareOf(sending)}.`);
+  }
+  return lines;
+}
+
+/** Returns the lines about a node's lease and its clock. */
+export function leaseFacts({ lease, role }: NodeView, machine: Machine | undefined, nowUs: number): readonly string[] {
+  const { heldUntilUs: heldUs = 0, promisedUntilUs = 0, promisedTo, waitUntilUs = 0 } = lease;
+  const lines: string[] = [];
+  if (role !== 'leader') {
+    if (promisedTo !== undefined && promisedUntilUs > nowUs) {
+      lines.push(`As far as it knows, ${promisedTo} can hold a lease for ${timeLeft(promisedUntilUs, nowUs)}.`);
+    }
+  } else {
+    if (heldUs > nowUs) {
+      lines.push(`Lease: ${timeLeft(heldUs, nowUs)} left, in which it answers reads alone (thesis §6.4.1).`);
+    }
+    if (waitUntilUs > nowUs) {
+      lines.push(`Commits nothing for ${timeLeft(waitUntilUs, nowUs)}: the previous leader can still hold a lease.`);
+    }
+  }
+  if (machine === undefined) return lines;
+  const { clock } = machine;
+  const offsetMs = Math.round((clockReading(clock, Math.max(nowUs, clock.sinceUs)) - nowUs) / 1_000);
+  const clockWords = [
+    ...(clock.driftPpm === 0 ? [] : [`runs ${shownDrift(clock.driftPpm)}`]),
+    ...(offsetMs === 0 ? [] : [`is ${countOf(Math.abs(offsetMs))} ms ${offsetMs > 0 ? 'ahead' : 'behind'}`]),
+  ];
+  return clockWords.length === 0 ? lines : [...lines, `Its clock ${clockWords.join(' and ')}.`];
+}
+
+function timeLeft(untilUs: number, nowUs: number): string {
+  return `${((untilUs - nowUs) / 1_000).toFixed(0)} ms`;
+}
+
+/** Returns the lines of a link's tooltip. */
+export function linkFacts(from: string, to: string, { world }: View, nowUs: number): readonly string[] {
+  const directions = [
+    [from, to],
+    [to, from],
+  ] as const;
+  const cut = directions.filter(([start, end]) => world.cuts.has(linkKey(start, end)));
+  const troubles = directions.flatMap(([start, end]) => {
+    const state = linkState(world, start, end, nowUs);
+    if (state === undefined) return [];
+    const leftUs = heldUntilUs(world, linkKey(start, end), nowUs) - nowUs;
+    const words = {
+      clogged: `is clogged for ${Math.ceil(leftUs / 1_000)} ms more; its messages then arrive together.`,
+      'flapped-down': 'flaps, and is down now.',
+      flapping: 'flaps, and is up now.',
+    };
+    return [`${start} → ${end} ${words[state]}`];
+  });
+  const { latency, loss, duplication, reordering, replay } = qualityOf(world, from, to);
+  return [
+    `${from} – ${to}`,
+    ...(cut.length === 2
+      ? ['Cut both ways: no message passes.']
+      : cut.map(([start, end]) => `Cut from ${start} to ${end}; the other way is open.`)),
+    ...troubles,
+    `Latency ${shownDelay(latency)}, loss ${percent(loss)}, duplication ${percent(duplication)}.`,
+    ...(reordering === undefined ? [] : [`Messages reordered: ${shownLateness(reordering)}.`]),
+    ...(replay === undefined ? [] : [`Messages sent again later: ${shownLateness(replay)}.`]),
+  ];
+}
+
+/** Returns the lines about the faults of a machine. */
+export function machineFacts(node: NodeId, machine: Machine | undefined): readonly string[] {
+  if (machine === undefined) return [];
+  const { drive, damage, writes, unsynced, copied, handling } = machine;
+  const lines: string[] = [];
+  if (drive !== node) lines.push(`Has the disk of ${drive}, and does not start from it.`);
+  const damages = damage.map((one) => describeDamage(node, one)).join('; ');
+  if (damages !== '') lines.push(`Damage to its disk: ${damages}.`);
+  if (copied !== undefined) lines.push('Its disk has a backup.');
+  if (writes === 'full') lines.push('Its disk is full: the next write stops it.');
+  if (writes === 'fail-next') lines.push('The next write to its disk fails, and stops it.');
+  if (unsynced > 0) lines.push(`Its disk does not sync: a crash loses the last ${pluralize(unsynced, 'write')}.`);
+  if (isSlow(machine)) lines.push(`Takes ${shownDelay(handling)} for each message.`);
+  return lines;
+}
+
+/** Returns the time of a disk write, if the disks of the nodes differ in it. */
+export function diskSpeedFacts(node: NodeId, { nodes, machines }: World): readonly string[] {
+  const disk = machines[node]?.disk;
+  if (disk === undefined || nodes.every((other) => isSameData(machines[other]?.disk, disk))) return [];
+  return [`A write to its disk takes ${shownDelay(disk)}.`];
+}
+
+function membershipFact(node: NodeView, present: Configuration, isDown: boolean): string {
+  const { voters, outgoing } = present;
+  const joint = `Nothing commits without ${majority(outgoing)} and ${majority(voters)} (§6).`;
+  switch (membershipOf(node, node.id, present)) {
+    case 'starting':
+      return 'Starting: no configuration is known yet.';
+    case 'new-disk':
+      return 'Has another disk than the cluster knows, so it neither votes nor counts. To take it in again, use Membership in its menu.';
+    case 'joining':
+      return 'Receives the log, and gets a vote once it has caught up (thesis §4.2.1).';
+    case 'removed':
+      if (isDown) return 'Removed from the cluster.';
+      if (!node.isRemoved && !membersOf(node.configuration).includes(node.id)) {
+        return 'Removed from the cluster. After a restart it may not know that this is committed, and ask for votes (thesis §4.2.2).';
+      }
+      return node.isRemoved
+        ? 'Removed from the cluster. It knows that, so it starts no elections (thesis §4.2.3).'
+        : 'Removed from the cluster. It learns that when it next asks for votes (thesis §4.2.3).';
+    case 'learner':
+      return 'Receives the log and has no vote (thesis §4.2.1).';
+    case 'outsider':
+      return 'Not a member. Waits for a leader that adds it.';
+    case 'voter':
+      if (outgoing.length > 0) return `Votes in both configurations. ${joint}`;
+      return `One of ${pluralize(voters.length, 'voter')}; a majority is ${majorityOf(voters.length)}.`;
+    case 'incoming':
+      return `Votes only in the new configuration. ${joint}`;
+    case 'outgoing':
+      return `Votes only in the old configuration. ${joint}`;
+  }
+}
+
+function majority(voters: readonly NodeId[]): string {
+  return `${majorityOf(voters.length)} of ${listed(voters)}`;
+}

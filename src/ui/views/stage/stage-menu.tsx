@@ -1,0 +1,182 @@
+import { DropdownMenu } from 'radix-ui';
+import { type KeyboardEvent, useEffect, useState } from 'react';
+import { hasRun } from '../../../cluster/cluster-control.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { nameMessage } from '../../../timeline/describe-message.ts';
+import { runCommand } from '../../../cluster/commands/run.ts';
+import { addNodeItems, leaveJointAction, linkActions, messageActions, nodeActions } from '../actions/action-list.ts';
+import { type ActionGroups, clusterActions, withLimits } from '../actions/cluster-actions.ts';
+import { ActionMenu, NodeBreakItems } from '../actions/action-menu.tsx';
+import { useControl, useActions, useMedia, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import type { Point, Target } from './geometry.ts';
+import { MESSAGE_KEY, WRITE_KEY, writeLineFor } from './use-node-keys.ts';
+
+/** The target of a menu and its place, in CSS pixels of the window. */
+export interface MenuRequest {
+  readonly target: Target;
+  readonly at: Point;
+}
+
+interface StageMenuProps {
+  readonly request: MenuRequest | undefined;
+  readonly onClose: () => void;
+  /** Called when the menu has closed, to restore the focus. */
+  readonly onReturnFocus: () => void;
+  /** Opens the menu of a message that the node has sent or will receive. */
+  readonly onMessages: (node: NodeId) => void;
+}
+
+/** The context menu of a right click, a long press, a click or a key. */
+export function StageMenu({ request, onClose, onReturnFocus, onMessages }: StageMenuProps) {
+  const isNarrow = useMedia('(max-width: 640px)');
+  if (request === undefined) return null;
+  const { target, at } = request;
+  return (
+    <DropdownMenu.Root key={`${at.x} ${at.y}`} open modal={false} onOpenChange={(isOpen) => !isOpen && onClose()}>
+      <DropdownMenu.Trigger asChild>
+        <span className="menu-anchor" style={{ left: at.x, top: at.y }} aria-hidden="true" tabIndex={-1} />
+      </DropdownMenu.Trigger>
+      <DropdownMenu.Portal>
+        <DropdownMenu.Content
+          className="menu"
+          // Beside the pointer, the menu moves up as far as it must to show all its lines. Below it, the last ones would be cut off.
+          side={isNarrow ? 'bottom' : 'right'}
+          align="start"
+          sideOffset={2}
+          collisionPadding={8}
+          onKeyDown={chooseByKey}
+          onCloseAutoFocus={(event) => {
+            event.preventDefault();
+            // The command line or a popover may have taken the focus.
+            if (document.activeElement === document.body) onReturnFocus();
+          }}
+        >
+          <PastNote />
+          <StageMenuItems target={target} onMessages={onMessages} />
+        </DropdownMenu.Content>
+      </DropdownMenu.Portal>
+    </DropdownMenu.Root>
+  );
+}
+
+/** Chooses the line that shows the pressed key. */
+function chooseByKey(event: KeyboardEvent<HTMLElement>): void {
+  // React also passes on the keys of an open submenu.
+  const isOwn = event.target instanceof Element && event.target.closest('[role=menu]') === event.currentTarget;
+  if (!isOwn || event.ctrlKey || event.metaKey || event.altKey) return;
+  const keys = event.currentTarget.querySelectorAll('[role=menuitem]:not([data-disabled]) > kbd');
+  const chosen = [...keys].find(({ textContent }) => textContent.toLowerCase() === event.key.toLowerCase());
+  if (!(chosen?.parentElement instanceof HTMLElement)) return;
+  event.preventDefault();
+  chosen.parentElement.click();
+}
+
+function PastNote() {
+  const isPast = usePlayground(({ cursor, clock }) => cursor !== undefined && hasRun(clock));
+  return isPast && <p className="menu-note">This is the past: an action here starts a branch.</p>;
+}
+
+/** The actions on a node, a link, a message or the whole cluster. */
+function StageMenuItems({ target, onMessages }: { readonly target: Target } & Pick<StageMenuProps, 'onMessages'>) {
+  const actions = useActions();
+  const control = useControl();
+  const view = usePlayground((playground) => playground.view);
+  const clock = usePlayground((playground) => playground.clock);
+  const limited = (groups: ActionGroups): ActionGroups => groups.map((group) => withLimits(group, clock));
+  if (target?.type === 'node') {
+    return (
+      <>
+        <ActionMenu title={target.node} groups={limited(nodeActions(view, target.node))} onChoose={actions.act} />
+        <DropdownMenu.Separator className="menu-separator" />
+        <DropdownMenu.Item className="menu-item" onSelect={() => actions.draft(writeLineFor(target.node))}>
+          <span className="menu-item-label">Write here…</span>
+          <kbd aria-hidden="true">{WRITE_KEY}</kbd>
+        </DropdownMenu.Item>
+        <DropdownMenu.Item className="menu-item" onSelect={() => onMessages(target.node)}>
+          <span className="menu-item-label">Messages in flight…</span>
+          <kbd aria-hidden="true">{MESSAGE_KEY}</kbd>
+        </DropdownMenu.Item>
+        <NodeBreakItems node={target.node} />
+      </>
+    );
+  }
+  if (target?.type === 'message') return <MessageMenuItems messageId={target.messageId} />;
+  if (target?.type === 'link') {
+    const title = `Link between ${target.link.from} and ${target.link.to}`;
+    return <ActionMenu title={title} groups={limited(linkActions(view, target.link))} onChoose={actions.act} />;
+  }
+  return (
+    <>
+      <DropdownMenu.Label className="menu-label">Cluster</DropdownMenu.Label>
+      {addNodeItems(view).map(({ label, command, reason }) => (
+        <DropdownMenu.Item
+          key={label}
+          className="menu-item"
+          disabled={reason !== undefined}
+          onSelect={() => actions.attempt(() => runCommand(control, command))}
+        >
+          <span className="menu-item-label">{label}</span>
+          {reason !== undefined && <span className="menu-item-reason">{reason}</span>}
+        </DropdownMenu.Item>
+      ))}
+      <ActionMenu groups={[leaveJointAction(view)]} onChoose={actions.act} />
+      <DropdownMenu.Separator className="menu-separator" />
+      <ActionMenu title="All nodes" groups={limited([clusterActions(view)])} onChoose={actions.act} />
+      <DropdownMenu.Separator className="menu-separator" />
+      <DropdownMenu.Item className="menu-item" onSelect={() => actions.show('network')}>
+        Network…
+      </DropdownMenu.Item>
+      <DropdownMenu.Item className="menu-item" onSelect={() => actions.show('disk')}>
+        Disks…
+      </DropdownMenu.Item>
+      <DropdownMenu.Separator className="menu-separator" />
+      <DropdownMenu.Item className="menu-item" onSelect={() => actions.show('new-cluster')}>
+        New cluster…
+      </DropdownMenu.Item>
+    </>
+  );
+}
+
+/** The actions on the selected message. The clock is paused meanwhile, so that the message does not arrive. */
+function MessageMenuItems({ messageId }: { readonly messageId: string }) {
+  const actions = useActions();
+  const control = useControl();
+  const store = usePlaygroundStore();
+  const view = usePlayground((playground) => playground.view);
+  const clock = usePlayground((playground) => playground.clock);
+  const [message, setMessage] = useState(() => view.messages.get(messageId));
+  useEffect(() => {
+    const { playing, real } = store.getState().clock;
+    if (!playing || real !== undefined) return undefined;
+    actions.attempt(() => control.pause());
+    return () => actions.attempt(() => control.play());
+  }, [actions, control, store]);
+  if (message === undefined) return <p className="menu-note">The message has arrived.</p>;
+  const { from, to } = message;
+  const showNext = (): void => {
+    const all = view.messages.toList();
+    const next = all.get((all.findIndex((one) => one.messageId === message.messageId) + 1) % all.size) ?? message;
+    setMessage(next);
+    actions.select({ type: 'message', messageId: next.messageId });
+  };
+  return (
+    <>
+      <ActionMenu
+        title={`${from} → ${to}: ${nameMessage(message.message)}`}
+        groups={[withLimits(messageActions(view, message), clock)]}
+        onChoose={actions.act}
+      />
+      <DropdownMenu.Separator className="menu-separator" />
+      <DropdownMenu.Item
+        className="menu-item"
+        disabled={view.messages.size < 2}
+        onSelect={(event) => {
+          event.preventDefault();
+          showNext();
+        }}
+      >
+        Next message
+      </DropdownMenu.Item>
+    </>
+  );
+}

@@ -1,0 +1,151 @@
+import {
+  type FocusEvent,
+  type MouseEvent,
+  type PointerEvent,
+  type TouchEvent,
+  useEffect,
+  useRef,
+  useState,
+} from 'react';
+import { useActions } from '../../shell/hooks.ts';
+import { distance, type Lane, type Point, REACH, type Target } from './geometry.ts';
+import type { MenuRequest } from './stage-menu.tsx';
+
+interface StagePointerOptions {
+  readonly findTarget: (point: Point, reach: number) => Target;
+  /** Called after a drag across the stage. */
+  readonly onSplit: (from: Point, to: Point) => void;
+  readonly onMenu: (request: MenuRequest) => void;
+}
+
+/** The target of the pointer or of the keyboard focus, with its place on the stage. */
+export interface Pointed {
+  readonly target: NonNullable<Target>;
+  readonly at: Point;
+}
+
+/** A pressed pointer that moves this far draws a line, in pixels. */
+const DRAG_THRESHOLD = 6;
+/** A finger that rests this long asks for the menu, in real milliseconds; some browsers send no event for it. */
+const LONG_PRESS_MS = 600;
+
+/** Handles clicks, right clicks, long presses and drags on the stage. A press on a node does not start a drag. */
+export function useStagePointer({ findTarget, onSplit, onMenu }: StagePointerOptions) {
+  const actions = useActions();
+  const [over, setOver] = useState<Pointed>();
+  const [drag, setDrag] = useState<Lane>();
+  const press = useRef<{ readonly from: Point; readonly canDraw: boolean }>(undefined);
+  /** True if the last press drew a line or opened a menu, so that the click that follows counts for nothing. */
+  const isHandled = useRef(false);
+  /** The message under the last press. It moves on before the click. */
+  const pressedMessage = useRef<Target>(undefined);
+  const longPress = useRef<ReturnType<typeof setTimeout>>(undefined);
+  useEffect(() => () => clearTimeout(longPress.current), []);
+
+  const endPress = (): void => {
+    clearTimeout(longPress.current);
+    press.current = undefined;
+    setDrag(undefined);
+  };
+  const isDragging = drag !== undefined;
+  useEffect(() => {
+    if (!isDragging) return undefined;
+    const cancel = (event: KeyboardEvent): void => {
+      if (event.key !== 'Escape') return;
+      press.current = undefined;
+      setDrag(undefined);
+    };
+    addEventListener('keydown', cancel);
+    return () => removeEventListener('keydown', cancel);
+  }, [isDragging]);
+
+  const select = (target: Target): void => actions.select(target?.type === 'client' ? undefined : target);
+  const leave = (): void => setOver(undefined);
+  const handlers = {
+    onPointerDown(event: PointerEvent<HTMLDivElement>): void {
+      if (event.button !== 0) return;
+      const from = pointOf(event);
+      const target = findTarget(from, reachOf(event));
+      press.current = { from, canDraw: target?.type !== 'node' };
+      pressedMessage.current = target?.type === 'message' ? target : undefined;
+      isHandled.current = false;
+      if (event.pointerType !== 'touch') return;
+      const at = { x: event.clientX, y: event.clientY };
+      clearTimeout(longPress.current);
+      longPress.current = setTimeout(() => {
+        isHandled.current = true;
+        press.current = undefined;
+        select(target);
+        onMenu({ target, at });
+      }, LONG_PRESS_MS);
+    },
+    onPointerMove(event: PointerEvent<HTMLDivElement>): void {
+      const point = pointOf(event);
+      if (press.current === undefined) {
+        if (event.pointerType === 'touch') return;
+        const target = findTarget(point, reachOf(event));
+        setOver((now) => {
+          if (target === undefined) return undefined;
+          return JSON.stringify(now?.target) === JSON.stringify(target) ? now : { target, at: point };
+        });
+        return;
+      }
+      const { from, canDraw } = press.current;
+      if (!canDraw || (!isDragging && distance(from, point) < DRAG_THRESHOLD)) return;
+      isHandled.current = true;
+      clearTimeout(longPress.current);
+      leave();
+      if (!isDragging) event.currentTarget.setPointerCapture(event.pointerId);
+      setDrag({ from, to: point });
+    },
+    onPointerUp(event: PointerEvent<HTMLDivElement>): void {
+      const from = press.current?.from;
+      endPress();
+      if (isDragging && from !== undefined) onSplit(from, pointOf(event));
+    },
+    /** The mouse events that a browser adds after a touch would take the focus from the menu that a long press opened. */
+    onTouchEnd(event: TouchEvent<HTMLDivElement>): void {
+      if (isHandled.current && event.cancelable) event.preventDefault();
+    },
+    onPointerCancel: endPress,
+    /** Selects the target and opens the same menu as a right click. */
+    onClick(event: MouseEvent<HTMLDivElement>): void {
+      if (isHandled.current || event.detail === 0) return;
+      const target = pressedMessage.current ?? findTarget(pointOf(event), REACH.mouse);
+      select(target);
+      const at = { x: event.clientX, y: event.clientY };
+      if (target !== undefined && target.type !== 'client') onMenu({ target, at });
+    },
+    /** A right click, the Menu key, or Enter on a node. A key refers to the node with the focus. */
+    onContextMenu(event: MouseEvent<HTMLDivElement>): void {
+      event.preventDefault();
+      clearTimeout(longPress.current);
+      leave();
+      const node = event.target instanceof Element && event.target.closest('[data-node]')?.getAttribute('data-node');
+      const target: Target =
+        typeof node === 'string' ? { type: 'node', node } : findTarget(pointOf(event), REACH.mouse);
+      select(target);
+      onMenu({ target, at: { x: event.clientX, y: event.clientY } });
+    },
+    onPointerLeave: leave,
+    onBlur: leave,
+    onFocus(event: FocusEvent<HTMLDivElement>): void {
+      const node = event.target.getAttribute('data-node');
+      if (node === null || !event.target.matches(':focus-visible')) return;
+      const { left, top, width, height } = event.target.getBoundingClientRect();
+      const area = event.currentTarget.getBoundingClientRect();
+      const at = { x: left - area.left + width / 2, y: top - area.top + height / 2 };
+      setOver({ target: { type: 'node', node }, at });
+    },
+  };
+  return { over, drag, handlers };
+}
+
+function pointOf(event: MouseEvent): Point {
+  const { left, top } = event.currentTarget.getBoundingClientRect();
+  return { x: event.clientX - left, y: event.clientY - top };
+}
+
+function reachOf(event: PointerEvent): number {
+  return event.pointerType === 'touch' ? REACH.finger : REACH.mouse;
+}

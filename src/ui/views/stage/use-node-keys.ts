@@ -1,0 +1,70 @@
+import type { KeyboardEvent } from 'react';
+import type { NodeId } from '../../../raft/types.ts';
+import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
+
+/** The keys of the items in a node's menu. */
+export const NODE_KEYS: ReadonlySet<string> = new Set(['K', 'R', 'P', 'T', 'L', 'I', 'H', 'S']);
+
+/** The key that starts a write to the node. */
+export const WRITE_KEY = 'W';
+
+/** The key that opens the menu of a message from or to the node. */
+export const MESSAGE_KEY = 'M';
+
+/** The command that writes to only that node. */
+export function writeLineFor(node: NodeId): string {
+  return `x=7 on ${node.slice(1)}`;
+}
+
+/** Arrow keys move around the ring, Enter opens the menu of a node, and a letter performs its item. */
+export function useNodeKeys(setTabStop: (node: NodeId) => void, onMessages: (node: NodeId) => void) {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  return (event: KeyboardEvent<HTMLDivElement>): void => {
+    const element = event.target instanceof Element ? event.target.closest('[data-node]') : null;
+    const node = element?.getAttribute('data-node');
+    const isCommand = event.ctrlKey || event.metaKey || event.altKey;
+    if (element === null || node === null || node === undefined || isCommand) return;
+    const { nodes } = store.getState().view.world;
+    const step = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }[event.key];
+    const next = step === undefined ? undefined : nodes[(nodes.indexOf(node) + step + nodes.length) % nodes.length];
+    const key = event.key.toUpperCase();
+    if (next !== undefined) {
+      setTabStop(next);
+      focusNode(event.currentTarget, next);
+    } else if (event.key === 'Enter') openMenuOf(element);
+    else if (key === WRITE_KEY) actions.draft(writeLineFor(node));
+    else if (key === MESSAGE_KEY) onMessages(node);
+    else if (NODE_KEYS.has(key)) {
+      // The menu items load after the ring.
+      actions.attempt(async () => {
+        const { itemOfKey } = await import('../actions/action-list.ts');
+        const { view, clock } = store.getState();
+        const item = itemOfKey(view, node, key, clock);
+        if (item === undefined) return;
+        if (item.reason === undefined) actions.act(item.action);
+        else actions.notify('info', item.reason);
+      });
+    } else return;
+    event.preventDefault();
+  };
+}
+
+/** Acts as a right click on the middle of the element. */
+function openMenuOf(element: Element): void {
+  const { left, top, width, height } = element.getBoundingClientRect();
+  element.dispatchEvent(
+    new MouseEvent('contextmenu', {
+      bubbles: true,
+      cancelable: true,
+      clientX: left + width / 2,
+      clientY: top + height / 2,
+    }),
+  );
+}
+
+/** Focuses the mark of a node inside `area`. */
+export function focusNode(area: Element | null, node: NodeId): void {
+  const element = area?.querySelector(`[data-node="${CSS.escape(node)}"]`);
+  if (element instanceof SVGElement) element.focus({ preventScroll: true });
+}
