@@ -33,13 +33,14 @@ const id = v.pipe(
   v.optional(v.pipe(v.string(), v.regex(/^\d{1,20}$/)), '0'),
   v.transform((text) => BigInt(text).toString(16)),
 );
-const base64 = v.pipe(
+/** Keys and values are bytes, and need not be UTF-8. */
+const bytes = v.pipe(
   v.optional(v.string(), ''),
-  v.transform((text) => Buffer.from(text, 'base64').toString('utf8')),
+  v.transform((text) => Buffer.from(text, 'base64')),
 );
 
 const rangeSchema = v.object({
-  kvs: v.optional(v.array(v.object({ key: base64, value: base64, mod_revision: number })), []),
+  kvs: v.optional(v.array(v.object({ value: bytes, mod_revision: number })), []),
 });
 const transactionSchema = v.object({
   succeeded: v.optional(v.boolean(), false),
@@ -86,17 +87,30 @@ const variablesSchema = v.object({
   }),
 });
 
-const detailsSchema = v.object({
-  header: v.object({ member_id: id }),
-  version: v.optional(v.string(), ''),
-  dbSize: number,
-  dbSizeInUse: number,
-});
-export type EtcdDetails = v.InferOutput<typeof detailsSchema>;
+interface EtcdAlarm {
+  readonly member: string;
+  readonly alarm: string;
+}
 
-const alarmSchema = v.object({ memberID: id, alarm: v.optional(v.string(), 'NONE') });
-export type EtcdAlarm = v.InferOutput<typeof alarmSchema>;
-const alarmsSchema = v.object({ alarms: v.optional(v.array(alarmSchema), []) });
+/** Reads the alarms among the errors of a status, such as `memberID:1 alarm:NOSPACE`. */
+function parseAlarms(errors: readonly string[]): readonly EtcdAlarm[] {
+  return errors.flatMap((error) => {
+    const [, member, alarm] = /^memberID:(\d{1,20}) +alarm:(\w+)/.exec(error) ?? [];
+    return member === undefined || alarm === undefined ? [] : [{ member: BigInt(member).toString(16), alarm }];
+  });
+}
+
+const detailsSchema = v.pipe(
+  v.object({
+    header: v.object({ member_id: id }),
+    version: v.optional(v.string(), ''),
+    dbSize: number,
+    dbSizeInUse: number,
+    errors: v.optional(v.array(v.string()), []),
+  }),
+  v.transform(({ errors, ...details }) => ({ ...details, alarms: parseAlarms(errors) })),
+);
+export type EtcdDetails = v.InferOutput<typeof detailsSchema>;
 
 export interface EtcdClientOptions extends Pick<HttpClientOptions, 'urls' | 'tls'> {
   /** The user, if the cluster has users with passwords. */
@@ -152,14 +166,12 @@ export class EtcdClient {
     return (await this.#call('cluster/member/add', { peerURLs: [peerUrl], isLearner: true }, addedSchema)).member;
   }
 
-  /** The version and the size of the database. */
+  /**
+   * The version, the size of the database, and the alarms of all members. `maintenance/alarm` lists alarms too, but etcd appends each
+   * such request to its log.
+   */
   async details(): Promise<EtcdDetails> {
     return this.#call('maintenance/status', {}, detailsSchema);
-  }
-
-  /** The alarms of all members. */
-  async alarms(): Promise<readonly EtcdAlarm[]> {
-    return (await this.#call('maintenance/alarm', { action: 'GET' }, alarmsSchema)).alarms;
   }
 
   /** Carries out an operation. Rejects with an {@link EtcdError}, or with a NoResponseError. */
@@ -168,7 +180,7 @@ export class EtcdClient {
     switch (operation.type) {
       case 'get': {
         const { kvs } = await this.#call('kv/range', { key, serializable: isSerializable }, rangeSchema);
-        return { type: 'ok', value: kvs[0]?.value };
+        return { type: 'ok', value: kvs[0]?.value.toString() };
       }
       case 'set':
         await this.call('kv/put', { key, value: encode(operation.value) });
@@ -225,9 +237,9 @@ export class EtcdClient {
   async #append({ key, value }: Extract<Operation, { readonly type: 'append' }>): Promise<OperationResult> {
     for (let tries = 0; tries < MAX_APPEND_TRIES; tries += 1) {
       const { kvs } = await this.#call('kv/range', { key: encode(key) }, rangeSchema);
-      const longer = `${kvs[0]?.value ?? ''}${value}`;
+      const longer = Buffer.concat([kvs[0]?.value ?? Buffer.alloc(0), Buffer.from(value)]);
       const compare = { key: encode(key), target: 'MOD', mod_revision: kvs[0]?.mod_revision ?? 0 };
-      if ((await this.#putIf(key, longer, compare)).isDone) return { type: 'ok', value: longer };
+      if ((await this.#putIf(key, longer, compare)).isDone) return { type: 'ok', value: longer.toString() };
     }
     throw new EtcdError('Other clients changed the key each time.', 10);
   }
@@ -235,7 +247,7 @@ export class EtcdClient {
   /** `actual` is the value of the key if it was not written. */
   async #putIf(
     key: string,
-    value: string,
+    value: string | Buffer,
     compare: object,
   ): Promise<{ readonly isDone: boolean; readonly actual: string | undefined }> {
     const encoded = encode(key);
@@ -245,7 +257,7 @@ export class EtcdClient {
       failure: [{ request_range: { key: encoded } }],
     };
     const { succeeded, responses } = await this.#call('kv/txn', transaction, transactionSchema);
-    return { isDone: succeeded, actual: responses[0]?.response_range?.kvs[0]?.value };
+    return { isDone: succeeded, actual: responses[0]?.response_range?.kvs[0]?.value.toString() };
   }
 
   async #call<Answer>(path: string, body: object, schema: v.GenericSchema<unknown, Answer>): Promise<Answer> {
@@ -253,8 +265,8 @@ export class EtcdClient {
   }
 }
 
-function encode(text: string): string {
-  return Buffer.from(text).toString('base64');
+function encode(content: string | Buffer): string {
+  return Buffer.from(content).toString('base64');
 }
 
 function errorIn({ body, status }: HttpResponse): EtcdError {

@@ -6,13 +6,7 @@ import type { RunConfig } from '../../timeline/run.ts';
 import { byteCount } from '../../timeline/words.ts';
 import { defaultRun } from '../config/cluster-config.ts';
 import { findFreePorts } from '../supervisor/supervisor.ts';
-import {
-  type EtcdAlarm,
-  EtcdClient,
-  type EtcdClientOptions,
-  type EtcdDetails,
-  type EtcdMember,
-} from './etcd-client.ts';
+import { EtcdClient, type EtcdClientOptions, type EtcdDetails, type EtcdMember } from './etcd-client.ts';
 import {
   changeMember,
   type EtcdCluster,
@@ -184,7 +178,7 @@ export class WatchedEtcdCluster implements EtcdCluster {
       if (this.nodes.length === 0) throw error;
       return this.#members.listed;
     });
-    await this.#members.update(members, await client.alarms().catch(() => []));
+    await this.#members.update(members);
   }
 }
 
@@ -196,7 +190,6 @@ interface WatchedMember {
   readonly urls: string[];
   member: EtcdMember;
   details: EtcdDetails | undefined;
-  alarms: readonly string[];
   /** The cluster has removed it, and it has ended. */
   isRemoved: boolean;
 }
@@ -255,17 +248,17 @@ export class WatchedMembers {
   }
 
   /** Takes all members that the cluster lists now. Watches those that are new, and no longer those that were removed and have ended. */
-  async update(listed: readonly EtcdMember[], alarms: readonly EtcdAlarm[] = []): Promise<void> {
+  async update(listed: readonly EtcdMember[]): Promise<void> {
     if (this.#isUpdating) return;
     this.#isUpdating = true;
     try {
-      await this.#update(listed, alarms);
+      await this.#update(listed);
     } finally {
       this.#isUpdating = false;
     }
   }
 
-  async #update(listed: readonly EtcdMember[], alarms: readonly EtcdAlarm[]): Promise<void> {
+  async #update(listed: readonly EtcdMember[]): Promise<void> {
     const { cluster, isElsewhere, nameNew, urlOf, onChanged } = this.#options;
     const { ids } = cluster;
     for (const member of [...listed].sort(compareNames)) {
@@ -282,7 +275,6 @@ export class WatchedMembers {
       watched.member = member;
       const url = urlOf(member);
       watched.urls.splice(0, Infinity, ...(url === undefined ? [] : [url]));
-      watched.alarms = alarms.flatMap(({ memberID, alarm }) => (memberID === member.ID ? [alarm] : []));
       return [watched];
     });
     // The addresses come before the first events that name a new member.
@@ -331,7 +323,7 @@ export class WatchedMembers {
     });
     const port = await portOf(id);
     const page = await PageServer.listen(port, node, access);
-    this.#members.set(id, { node, page, port, urls, member, details: undefined, alarms: [], isRemoved: false });
+    this.#members.set(id, { node, page, port, urls, member, details: undefined, isRemoved: false });
   }
 }
 
@@ -340,17 +332,17 @@ function compareNames({ name: one }: EtcdMember, { name: other }: EtcdMember): n
   return Number(one === '') - Number(other === '') || one.localeCompare(other, 'en', { numeric: true });
 }
 
-function factsOf({ node, member, details, alarms, isRemoved }: WatchedMember): readonly string[] {
+function factsOf({ node, member, details, isRemoved }: WatchedMember): readonly string[] {
   const { name, clientURLs, peerURLs } = member;
   const title = name === '' ? `new member at ${peerURLs[0]}` : `${name} at ${clientURLs[0] ?? 'no address'}`;
   if (isRemoved) return [title, 'removed from the cluster'];
   if (name === '') return [title, 'not started yet'];
   if (details === undefined) return [title];
-  const { version, dbSize, dbSizeInUse } = details;
+  const { version, dbSize, dbSizeInUse, alarms } = details;
   return [
     title,
     `etcd ${version}, database ${byteCount(dbSize)}, ${byteCount(dbSizeInUse)} in use`,
     ...(node.latencyMs === undefined ? [] : [`answers in ${node.latencyMs.toFixed(1)} ms`]),
-    ...alarms.map((alarm) => `Alarm: ${alarm}`),
+    ...alarms.flatMap(({ member: id, alarm }) => (id === member.ID ? [`Alarm: ${alarm}`] : [])),
   ];
 }

@@ -125,3 +125,59 @@ describe('whitewater attach', () => {
     cluster.close();
   });
 });
+
+describe('A cluster of etcd without passwords', () => {
+  let folder: string;
+  let url: string;
+  let member: ChildProcess;
+  let client: EtcdClient;
+  const readCommitIndex = async (): Promise<number> => (await client.status(() => undefined)).commitIndex;
+  const base64 = (text: string, encoding?: 'hex'): string => Buffer.from(text, encoding).toString('base64');
+
+  beforeAll(async () => {
+    if (etcd === undefined) return;
+    folder = await mkdtemp(join(tmpdir(), 'whitewater-attach-'));
+    const port = await reservePorts(2);
+    url = `http://127.0.0.1:${port}`;
+    const peer = `http://127.0.0.1:${port + 1}`;
+    const args = [
+      `--data-dir=${folder}`,
+      `--listen-client-urls=${url}`,
+      `--advertise-client-urls=${url}`,
+      `--listen-peer-urls=${peer}`,
+      `--initial-advertise-peer-urls=${peer}`,
+      `--initial-cluster=default=${peer}`,
+    ];
+    member = spawn(etcd, args, { stdio: 'ignore' });
+    client = new EtcdClient({ urls: [url] });
+    // A new cluster sets its version with an entry of its own.
+    await eventually('etcd has its version', async () => {
+      const text = await fetch(`${url}/version`).then((response) => response.text(), String);
+      return /"etcdcluster":"3\.[1-9]/.test(text) ? true : undefined;
+    });
+    await client.run({ type: 'set', key: 'ready', value: 'yes' });
+  });
+
+  afterAll(async () => {
+    if (etcd === undefined) return;
+    client.close();
+    member.kill('SIGKILL');
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it('gets no log entry from being watched', async ({ skip }) => {
+    if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
+    const before = await readCommitIndex();
+    const cluster = await WatchedEtcdCluster.open({ urls: [url], token: 'any', port: undefined, canWrite: false });
+    cluster.close();
+    expect(await readCommitIndex()).toBe(before);
+  });
+
+  it('keeps the bytes of a value that is not UTF-8 when text is appended', async ({ skip }) => {
+    if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
+    const key = base64('binary');
+    await client.call('kv/put', { key, value: base64('ff01', 'hex') });
+    await client.run({ type: 'append', key: 'binary', value: 'Aä' });
+    expect(await client.call('kv/range', { key })).toMatchObject({ kvs: [{ value: base64('ff0141c3a4', 'hex') }] });
+  });
+});
