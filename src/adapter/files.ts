@@ -93,6 +93,9 @@ export async function restrictDataFolder(path: string, ownFiles: readonly string
 /** The folder of the built playground. It is beside the bundled command. */
 export const builtPageFolder = fileURLToPath(new URL('../dist', import.meta.url));
 
+/** The file that starts the command `whitewater` of this installation. */
+export const commandFile = fileURLToPath(new URL('../bin/whitewater.mjs', import.meta.url));
+
 /**
  * Replaces the text of a file that only this user can read. After a crash or a power failure the file holds the old text or the
  * new one, because the new text is on disk before the file gets its name.

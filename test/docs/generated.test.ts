@@ -9,6 +9,7 @@ import { wrapText } from '../../src/adapter/terminal.ts';
 import { connectionHelp } from '../../src/adapter/commands/connection.ts';
 import type { ClusterFile } from '../../src/adapter/config/cluster-config.ts';
 import { environmentVariables, parseConfig } from '../../src/adapter/config/read-config.ts';
+import { commandFile } from '../../src/adapter/files.ts';
 import { buildOpenApi } from '../../src/adapter/http/openapi.ts';
 import { problemTypes } from '../../src/adapter/http/problem.ts';
 import { commandHelp } from '../../src/cluster/commands/help.ts';
@@ -117,7 +118,7 @@ function describeCommand(command: Command): string {
   const options = command.options.filter((option) => !option.hidden && !isConnectionOption(option));
   let help = '';
   const writeOut = (text: string): void => {
-    help += text;
+    help += text.replace(commandFile, '/path/to/whitewater/bin/whitewater.mjs');
   };
   command.configureOutput({ writeOut, getOutHelpWidth: () => 110 }).outputHelp();
   // The part of the help after the options. Its text about the connection is the same for many commands.

@@ -1,11 +1,19 @@
 import { createInterface } from 'node:readline';
 import { errorMessage } from '../../timeline/words.ts';
+import { commandFile } from '../files.ts';
 import { type AddCommand, EXIT, helpText } from '../terminal.ts';
+
+function quoteForShell(text: string): string {
+  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}
 
 const help = `
 Maelstrom (https://github.com/jepsen-io/maelstrom) starts one process per node and exchanges lines of JSON with it:
   ./maelstrom test -w lin-kv --bin whitewater-maelstrom --time-limit 60 --node-count 3 --concurrency 4n --rate 100
-whitewater-maelstrom is a script that contains: exec npx whitewater maelstrom
+whitewater-maelstrom is this executable script:
+  #!/bin/sh
+  exec node ${quoteForShell(commandFile)} maelstrom
+Do not use npx in it. Maelstrom starts nodes in a temporary folder, where npx would download a package of that name.
 
 Requests are read, write and cas. Errors are:
   0       no answer in time; the request may have been executed

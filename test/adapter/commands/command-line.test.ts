@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -116,6 +118,18 @@ describe('An invalid command', () => {
 describe('whitewater maelstrom', () => {
   it('accepts --json, like all commands', async () => {
     expect(await runWhitewater(['maelstrom', '--json'])).toEqual({ code: 0, out: '', note: '' });
+  });
+
+  it('shows a script in its help that starts this installation from any folder, without npx', async () => {
+    const { out } = await runWhitewater(['maelstrom', '--help']);
+    const script = /^ {2}#!\/bin\/sh\n {2}(exec .*)$/m.exec(out)?.[1] ?? '';
+    expect(script).toMatch(/^exec node .*\/bin\/whitewater\.mjs'? maelstrom$/);
+    const init = { src: 'c1', dest: 'n1', body: { type: 'init', msg_id: 1, node_id: 'n1', node_ids: ['n1'] } };
+    const node = spawn('sh', ['-c', script], { cwd: tmpdir() });
+    node.stdin.write(`${JSON.stringify(init)}\n`);
+    expect(String(await once(node.stdout, 'data'))).toContain('init_ok');
+    node.stdin.end();
+    expect(await once(node, 'exit')).toEqual([0, null]);
   });
 });
 
