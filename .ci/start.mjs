@@ -4,6 +4,7 @@ import './node-version.mjs';
 import { existsSync } from 'node:fs';
 import { createServer as createWebServer } from 'node:http';
 import { createServer } from 'node:net';
+import { parseArgs } from 'node:util';
 import { installMissing } from './install.mjs';
 import { lastModifiedMs } from './last-modified.mjs';
 import { root } from './root.mjs';
@@ -57,19 +58,30 @@ function isFree(port) {
   });
 }
 
+/** @returns {string | undefined} */
+function readPortOption() {
+  try {
+    return parseArgs({ options: { port: { type: 'string' } } }).values.port;
+  } catch {
+    console.error('npm start takes only a port, as in: npm start -- --port 5174');
+    process.exit(1);
+  }
+}
+
 /** @returns {number} */
 function readPort() {
-  const text = process.env['PORT'] ?? '5173';
+  const option = readPortOption();
+  const text = option ?? process.env['PORT'] ?? '5173';
   const port = Number(text);
   if (Number.isInteger(port) && port > 0 && port < 65536) return port;
-  console.error(`PORT must be a number from 1 to 65535, but is "${text}".`);
+  console.error(`${option === undefined ? 'PORT' : '--port'} must be a number from 1 to 65535, but is "${text}".`);
   process.exit(1);
 }
 
 const port = readPort();
 if (!(await isFree(port))) {
   console.error(
-    `Port ${port} is in use. Stop the program that uses it, or choose another port: PORT=${port + 1} npm start`,
+    `Port ${port} is in use. Stop the program that uses it, or choose another port: npm start -- --port ${port === 65535 ? 5173 : port + 1}`,
   );
   process.exit(1);
 }

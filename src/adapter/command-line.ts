@@ -12,11 +12,13 @@ import { addLabCommand } from './commands/lab-command.ts';
 import { addMaelstromCommand } from './commands/maelstrom-command.ts';
 import { addMemberCommands } from './commands/member-commands.ts';
 import { addOpenCommand } from './commands/open-command.ts';
+import { addPlayCommand } from './commands/play-command.ts';
 import { addServeCommand } from './commands/serve-command.ts';
 import { addShellCommand } from './commands/shell-command.ts';
 import { addWatchCommand } from './commands/watch-command.ts';
 
 const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
+  'Play with a simulated cluster:': [addPlayCommand],
   'Run nodes:': [addClusterCommand, addServeCommand],
   'Read and write keys:': [addKvCommands, addShellCommand],
   'Inspect and manage a cluster:': [addMemberCommands, addWatchCommand, addAttachCommand, addDumpCommand],
@@ -26,6 +28,7 @@ const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
 
 const examples = `
 Examples:
+  whitewater play                   open the playground in your browser
   whitewater cluster --nodes 3      start three nodes and print the address of their playground
   whitewater put greeting hello
   whitewater get greeting`;

@@ -3,8 +3,9 @@ import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../support/eventually.ts';
+import { reservePorts } from '../support/free-ports.ts';
 import { findFreePorts } from '../../src/adapter/supervisor/supervisor.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -20,7 +21,9 @@ beforeEach(async () => {
 afterEach(() => rm(checkout, { recursive: true }));
 
 describe('npm start without packages and without a network', () => {
-  const start = async (): Promise<{
+  const start = async (
+    args: readonly string[] = [],
+  ): Promise<{
     readonly port: number;
     readonly output: () => string;
     readonly stop: () => void;
@@ -33,7 +36,7 @@ describe('npm start without packages and without a network', () => {
       npm_config_fetch_retries: '0',
     };
     let output = '';
-    const child = execFile(process.execPath, ['.ci/start.mjs'], { cwd: checkout, env });
+    const child = execFile(process.execPath, ['.ci/start.mjs', ...args], { cwd: checkout, env });
     const collect = (text: string): void => {
       output += text;
     };
@@ -63,5 +66,28 @@ describe('npm start without packages and without a network', () => {
     await eventually('it serves the site', () => (output().includes('Whitewater runs at') ? true : undefined));
     expect(await (await fetch(`http://127.0.0.1:${port}/`)).text()).toBe('built earlier');
     stop();
+  });
+
+  it('prefers --port to PORT, and gives fonts and pictures their content types', async () => {
+    await mkdir(join(checkout, 'dist'));
+    for (const name of ['index.html', 'font.woff2', 'preview.png']) await writeFile(join(checkout, 'dist', name), name);
+    await mkdir(join(checkout, 'node_modules'));
+    await symlink(join(root, 'node_modules/sirv'), join(checkout, 'node_modules/sirv'));
+    const port = await reservePorts(1);
+    const { output, stop } = await start(['--port', String(port)]);
+    onTestFinished(() => void stop());
+    await expect.poll(output).toContain(`Whitewater runs at http://localhost:${port}/\n`);
+    const readType = async (name: string): Promise<string | null> =>
+      (await fetch(`http://127.0.0.1:${port}/${name}`)).headers.get('content-type');
+    expect([await readType('font.woff2'), await readType('preview.png')]).toEqual(['font/woff2', 'image/png']);
+  });
+
+  it.each([
+    [['--port', 'high'], '--port must be a number from 1 to 65535, but is "high".'],
+    [['--port'], 'npm start takes only a port, as in: npm start -- --port 5174'],
+    [['5174'], 'npm start takes only a port, as in: npm start -- --port 5174'],
+  ])('refuses the arguments %j in one sentence', async (args, sentence) => {
+    const { output } = await start(args);
+    await expect.poll(output).toBe(`${sentence}\n`);
   });
 });

@@ -7,7 +7,8 @@ import { type AttachOptions, AttachServer, markServedPage } from '../attach/atta
 import { builtPageFolder } from '../files.ts';
 import { resetConnection, TurnQueue } from './throttle.ts';
 
-const headers: Readonly<Record<string, string>> = {
+/** For pages that hold a token. */
+const protectiveHeaders: Readonly<Record<string, string>> = {
   'referrer-policy': 'no-referrer',
   'cross-origin-opener-policy': 'same-origin',
   // The page has its own policy in a meta element, where browsers ignore `frame-ancestors`.
@@ -19,7 +20,9 @@ const contentTypes: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript',
   '.json': 'application/json',
+  '.png': 'image/png',
   '.svg': 'image/svg+xml',
+  '.woff2': 'font/woff2',
 };
 
 /** No part of the path starts with a dot, so it cannot leave the folder. */
@@ -29,7 +32,11 @@ const FILE_PATH = /^(?:\/[\w-][\w.-]{0,99}){1,3}$/;
 export type PageHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 /** Serves the built playground. `transform` changes index.html. Returns undefined if the playground is not built. */
-export function createPageHandler(folder: string, transform: (html: string) => string): PageHandler | undefined {
+export function createPageHandler(
+  folder: string,
+  transform: (html: string) => string,
+  headers = protectiveHeaders,
+): PageHandler | undefined {
   if (!existsSync(`${folder}/index.html`)) return undefined;
   const html = Buffer.from(transform(readFileSync(`${folder}/index.html`, 'utf8')));
   return (request, response) => {
@@ -100,6 +107,15 @@ function readSharedFile(path: string): Buffer | undefined {
   }
 }
 
+/** Creates a server that answers with the files of the playground, and with 404 otherwise. */
+export function createFileServer(handlePage: PageHandler | undefined): Server {
+  return createServer((request, response) => {
+    const isRead = request.method === 'GET' || request.method === 'HEAD';
+    if (isRead && handlePage?.(request, response) === true) return;
+    response.writeHead(404, { 'content-type': 'text/plain' }).end('There is no such page.\n');
+  });
+}
+
 /** Serves the playground for one member of etcd, and lets pages attach to it while it runs. Pages need the token. */
 export class PageServer {
   readonly node: AttachableNode;
@@ -110,12 +126,7 @@ export class PageServer {
   private constructor(node: AttachableNode, options: Omit<AttachOptions, 'node'>) {
     this.node = node;
     this.#options = options;
-    const handlePage = createPageHandler(builtPageFolder, markServedPage);
-    this.#server = createServer((request, response) => {
-      const isRead = request.method === 'GET' || request.method === 'HEAD';
-      if (isRead && handlePage?.(request, response) === true) return;
-      response.writeHead(404, { 'content-type': 'text/plain' }).end('There is no such page.\n');
-    });
+    this.#server = createFileServer(createPageHandler(builtPageFolder, markServedPage));
     this.#server.on('upgrade', (request, socket, head) => {
       const isAttaching = request.url?.split('?')[0] === ATTACH_PATH;
       if (isAttaching && this.#attachServer !== undefined) this.#attachServer.handleUpgrade(request, socket, head);

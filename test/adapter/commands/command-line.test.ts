@@ -141,6 +141,7 @@ describe('The help', () => {
   });
 
   it.each([
+    'play',
     'cluster',
     'serve',
     'put',

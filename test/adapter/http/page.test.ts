@@ -39,6 +39,14 @@ it('a response does not need its file any more once it has begun, and the next o
   expect((await text(await request('/assets/large.js'))).includes('a')).toBe(false);
 });
 
+it.each([
+  ['assets/font.woff2', 'font/woff2'],
+  ['preview.png', 'image/png'],
+])('%s has the content type %s', async (path, type) => {
+  await writeFile(join(site, path), 'bytes');
+  expect((await request(`/${path}`)).resume().headers['content-type']).toBe(type);
+});
+
 it('a large file is written in pieces', async () => {
   await writeFile(join(site, 'assets/pieces.js'), 'a'.repeat(100_000));
   const write = vi.spyOn(ServerResponse.prototype, 'write');
