@@ -44,6 +44,8 @@ const folders = {
       'react-dom',
       'zustand',
       'radix-ui',
+      'lucide-react',
+      '@fontsource-variable/[a-z-]+',
       'valibot',
       'immutable',
       'd3-drag',

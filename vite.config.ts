@@ -111,6 +111,8 @@ export default defineConfig({
     target: 'es2022',
     sourcemap: true,
     outDir: 'dist',
+    // The policy allows no fonts in data addresses.
+    assetsInlineLimit: 0,
     license: { fileName: licenseFile },
     // A browser keeps the text of a script, and a single other character would double its memory.
     rolldownOptions: { output: { charset: 'ascii', codeSplitting: { groups: [{ name: nameFirstFile }] } } },

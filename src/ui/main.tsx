@@ -5,19 +5,22 @@ import { REPORT_PAGE_MARK } from '../cluster/remote/served-page-mark.ts';
 import { isServedPage, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';
-import { recall, remember } from './shell/store.ts';
+import { recall, remember } from './widgets/memory.ts';
 import { type WiredPlayground, wirePlayground } from './shell/playground.ts';
 import { createFrameScheduler } from './shell/hooks.ts';
+import { startPlaces } from './shell/places.ts';
+import { startTheme } from './widgets/theme.ts';
+import '@fontsource-variable/inter/wght.css';
+import '@fontsource-variable/jetbrains-mono/wght.css';
 import './widgets/tokens.css';
 import './widgets/base.css';
-import './shell/layout.css';
-import './views/stage/stage.css';
 import './widgets/controls.css';
-import './shell/panels.css';
-import './features/clock/clock.css';
+import './widgets/panel.css';
 
 // Before anything else can read the address.
 takeTokenFromAddress();
+startTheme();
+startPlaces();
 
 const root = document.querySelector('#root');
 if (root === null) throw new Error('The page has no #root element.');

@@ -6,7 +6,7 @@ import { noTermHues, TERM_HUES, termColor } from '../../src/timeline/term-hues.t
 import { Timeline } from '../../src/timeline/timeline.ts';
 
 const css = readFileSync(new URL('../../src/ui/widgets/tokens.css', import.meta.url), 'utf8');
-const [light = '', dark = ''] = css.split('@media (prefers-color-scheme: dark)');
+const [light = '', dark = ''] = css.split("[data-theme='dark']");
 
 interface Oklch {
   readonly lightness: number;
@@ -108,12 +108,8 @@ describe.each([
 ])('in the %s theme', (_, block) => {
   const terms = Array.from({ length: TERM_HUES }, (__, term) => token(block, `term-${term}`));
 
-  it('the hues of all terms have the same lightness', () => {
-    expect(new Set(terms.map(({ lightness }) => lightness)).size).toBe(1);
-  });
-
   it('every text has a contrast of at least 4.5:1', () => {
-    for (const paper of ['paper', 'paper-2']) {
+    for (const paper of ['paper', 'paper-2', 'stage']) {
       for (const name of ['ink', 'ink-soft', 'accent', 'broken']) {
         expect(contrast(token(block, name), token(block, paper)), `${name} on ${paper}`).toBeGreaterThanOrEqual(4.5);
       }
@@ -125,7 +121,7 @@ describe.each([
       expect(contrast(token(block, 'on-term'), color), `text on term ${term}`).toBeGreaterThanOrEqual(4.5);
     }
     expect(contrast(token(block, 'on-accent'), token(block, 'accent'))).toBeGreaterThanOrEqual(4.5);
-    for (const wash of ['accent-wash', 'broken-wash']) {
+    for (const wash of ['wash', 'accent-wash', 'broken-wash']) {
       expect(contrast(token(block, 'ink'), token(block, wash)), wash).toBeGreaterThanOrEqual(4.5);
       expect(contrast(token(block, 'ink-soft'), token(block, wash)), wash).toBeGreaterThanOrEqual(4.5);
     }

@@ -7,9 +7,9 @@ import { escapeHtml, htmlHead, pluralize } from '../words.ts';
 import type { Excerpt, Row } from './excerpt.ts';
 
 /** A class for each hue of a term. The colours are those of tokens.css, so that a term looks as it does in the playground. */
-export const termStyle = `:root { --term-0: oklch(52% 0.17 272); --term-1: oklch(52% 0.063 62); --term-2: oklch(52% 0.12 242); --term-3: oklch(52% 0.115 112); --term-4: oklch(52% 0.047 207); --term-5: oklch(52% 0.17 302); --term-6: oklch(52% 0.11 162); --term-7: oklch(52% 0.094 322); }
+export const termStyle = `:root { --term-0: oklch(55.5% 0.2 286); --term-1: oklch(53% 0.098 177); --term-2: oklch(55.2% 0.138 55); --term-3: oklch(56.5% 0.2 350); --term-4: oklch(54.6% 0.2 258); --term-5: oklch(52.4% 0.178 142); --term-6: oklch(55.4% 0.2 315); --term-7: oklch(53.9% 0.112 102); }
 @media (prefers-color-scheme: dark) {
-  :root { --term-0: oklch(78% 0.11 267); --term-1: oklch(78% 0.15 77); --term-2: oklch(78% 0.074 182); --term-3: oklch(78% 0.083 107); --term-4: oklch(78% 0.135 212); --term-5: oklch(78% 0.15 127); --term-6: oklch(78% 0.083 327); --term-7: oklch(78% 0.15 157); }
+  :root { --term-0: oklch(71% 0.15 284); --term-1: oklch(79% 0.135 180); --term-2: oklch(74% 0.15 58); --term-3: oklch(77% 0.15 348); --term-4: oklch(70% 0.15 256); --term-5: oklch(75.4% 0.15 135); --term-6: oklch(72.6% 0.15 311); --term-7: oklch(80.5% 0.15 102); }
 }
 ${Array.from({ length: TERM_HUES }, (_, hue) => `.t${hue} { border-left: 4px solid var(--term-${hue}); }`).join('\n')}`;
 

@@ -3,9 +3,8 @@ import type { Root } from 'react-dom/client';
 import { pageFrames } from '../../cluster/run/clock.ts';
 import { decodeLink } from '../../cluster/run/run-link.ts';
 import { createSimulatedCluster } from '../../cluster/run/simulated-engine.ts';
-import { ClockBar } from '../features/clock/clock-bar.tsx';
 import { ClusterState } from '../views/stage/cluster-state.tsx';
-import { allSlots } from './docks.tsx';
+import { ClockBar, framePanels } from './registry.ts';
 import { createFrameScheduler, PlaygroundContext, usePlayground, usePlaygroundStore } from './hooks.ts';
 import { createLink, showLinked } from './runs/links.ts';
 import { Notices } from './notices.tsx';
@@ -46,8 +45,7 @@ export async function startEmbed(root: Root): Promise<void> {
 
 /** The ring and the chosen panels, in the order of the address. */
 function Embed({ panels }: { readonly panels: readonly string[] }) {
-  // A frame stores nothing, so it has no saved runs.
-  const shown = [...new Set(panels)].flatMap((name) => allSlots.find(({ id }) => id === name && id !== 'runs') ?? []);
+  const shown = [...new Set(panels)].flatMap((name) => framePanels.find(({ id }) => id === name) ?? []);
   return (
     <div className="embed">
       <main className="embed-parts" data-parts={shown.length + (panels.includes('ring') ? 1 : 0)}>
@@ -57,14 +55,14 @@ function Embed({ panels }: { readonly panels: readonly string[] }) {
             <Stage leftInset={0} />
           </section>
         )}
-        {shown.map(({ id, title, question, Panel }) => (
+        {shown.map(({ id, title, question, Content }) => (
           <section key={id} className="slot" data-slot={id} aria-label={title}>
             <div className="slot-title">
               <h2>{title}</h2>
               <p className="note one-line">{question}</p>
             </div>
             <div className="slot-body">
-              <Panel showsLoadFailure />
+              <Content showsLoadFailure />
             </div>
           </section>
         ))}

@@ -17,7 +17,6 @@ export function FileMenu({ isNarrow }: { readonly isNarrow: boolean }) {
   const picker = useRef<HTMLInputElement>(null);
   const copy = (form: 'link' | 'frame'): void =>
     actions.attempt(async () => (await import('./runs/links.ts')).copyLink(store, actions, form));
-  useShown('export', () => setOpen(true));
   useShown('open-run', () => picker.current?.click());
   return (
     <>

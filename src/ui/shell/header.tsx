@@ -1,15 +1,13 @@
+import { Search, Share, Waves } from 'lucide-react';
+import { addressOf, openPlace, places, usePlace } from './places.ts';
+import './header.css';
 import { Button } from '../widgets/button.tsx';
-import { useActions, useLayout, usePlayground, usePlaygroundStore, useShown } from './hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from './hooks.ts';
 import { lazyPart } from './lazy-part.tsx';
 import { commandKey } from './shortcuts.ts';
 import { type RefObject, useCallback, useEffect, useRef, useState } from 'react';
 
-const UndoButton = lazyPart('Undo', async () => (await import('../features/faults/fault-bar.tsx')).UndoButton);
 const FileMenu = lazyPart('The File menu', async () => (await import('./file-menu.tsx')).FileMenu);
-const ClusterState = lazyPart(
-  'The state of the cluster',
-  async () => (await import('../views/stage/cluster-state.tsx')).ClusterState,
-);
 const SabotageMark = lazyPart(
   'The list of broken rules',
   async () => (await import('../features/checks/sabotage-switches.tsx')).SabotageMark,
@@ -19,49 +17,48 @@ const Outage = lazyPart(
   async () => (await import('../views/events/leader-change.tsx')).Outage,
 );
 
-/** The name of the page, and the actions on the run as a whole. */
+/** The name of the page, its places, and the actions on the run as a whole. */
 export function Header() {
-  const layout = useLayout();
-  const isNarrow = layout === 'narrow';
   const actions = useActions();
-  const undoPlaceholder = (
-    <Button look="quiet" className="undo" disabled>
-      Undo
-    </Button>
-  );
-  const fileMenuPlaceholder = (
-    <Button look="quiet" onClick={() => actions.show('export')}>
-      {isNarrow ? 'Menu' : 'File'}
-    </Button>
-  );
+  const shown = usePlace();
   return (
     <header className="header">
-      <div className="header-title">
-        <h1>Whitewater</h1>
-        <ClusterState placeholder={<p className="cluster-state">Starting</p>} />
-        <Tagline />
-      </div>
+      <h1>
+        <Waves size={22} strokeWidth={2.25} aria-hidden="true" />
+        Whitewater
+      </h1>
+      <nav className="places" aria-label="Places">
+        {places.map(({ id, title }) => (
+          <a
+            key={id}
+            href={addressOf(id)}
+            aria-current={id === shown ? 'page' : undefined}
+            onClick={(event) => {
+              if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+              event.preventDefault();
+              openPlace(id);
+            }}
+          >
+            {title}
+          </a>
+        ))}
+      </nav>
+      <Tagline />
       <div className="header-buttons">
-        <UndoButton placeholder={undoPlaceholder} />
-        {!isNarrow && (
-          <>
-            <Button look="quiet" onClick={() => actions.show('learn')}>
-              Learn
-            </Button>
-            <Button look="quiet" onClick={() => actions.show('command-palette')}>
-              Commands {layout === 'wide' && <kbd>{commandKey('K')}</kbd>}
-            </Button>
-            <Button look="quiet" onClick={() => actions.show('new-cluster')}>
-              New cluster…
-            </Button>
-          </>
-        )}
-        <FileMenu
-          isNarrow={isNarrow}
-          load="later"
-          placeholder={fileMenuPlaceholder}
-          requests={['export', 'open-run']}
-        />
+        <Button
+          look="quiet"
+          className="search"
+          icon={Search}
+          aria-label="Search"
+          onClick={() => actions.show('command-palette')}
+        >
+          <span>Search</span>
+          <kbd aria-hidden="true">{commandKey('K')}</kbd>
+        </Button>
+        <Button icon={Share} onClick={() => actions.show('export')}>
+          Share and export
+        </Button>
+        <FileMenu isNarrow load="later" requests={['open-run']} />
       </div>
     </header>
   );
@@ -101,7 +98,7 @@ function Tagline() {
       {real !== undefined ? (
         `Real cluster at ${real.replace(/^wss?:\/\//, '')}, in real time.`
       ) : isPlain ? (
-        outage || 'Servers that keep the same data, even if some of them fail.'
+        outage || 'A live Raft cluster. Try to break it.'
       ) : (
         <SabotageMark names={sabotages} placeholder={<span className="sabotage-mark">Broken on purpose</span>} />
       )}

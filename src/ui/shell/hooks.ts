@@ -124,13 +124,6 @@ export function useMedia(query: string): boolean {
   return useSyncExternalStore(subscribe, () => matchMedia(query).matches);
 }
 
-/** The layout for the width of the window. layout.css has the same limits. */
-export function useLayout(): 'wide' | 'medium' | 'narrow' {
-  const isWide = useMedia('(min-width: 1200px)');
-  const isNarrow = useMedia('(max-width: 819px)');
-  return isWide ? 'wide' : isNarrow ? 'narrow' : 'medium';
-}
-
 /** The inner size of an element, in CSS pixels; 0 by 0 before it is drawn. */
 export function useBoxSize(element: RefObject<HTMLElement | null>): {
   readonly width: number;

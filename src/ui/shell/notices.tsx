@@ -2,6 +2,7 @@ import { useEffect } from 'react';
 import { Button } from '../widgets/button.tsx';
 import { useActions, usePlayground } from './hooks.ts';
 import type { Notice } from './store.ts';
+import './notices.css';
 
 /** The time that an info notice stays, in real milliseconds. */
 const INFO_MS = 8_000;

@@ -1,5 +1,7 @@
+import { X } from 'lucide-react';
 import { Dialog } from 'radix-ui';
 import type { ReactNode } from 'react';
+import { IconButton } from './button.tsx';
 
 interface ModalDialogProps {
   readonly isOpen: boolean;
@@ -20,8 +22,8 @@ export function ModalDialog({ isOpen, setOpen, title, lead, children }: ModalDia
           <Dialog.Description className="lead">{lead}</Dialog.Description>
           {children}
           {/* Last, so that the dialog first gives the focus to its content. */}
-          <Dialog.Close className="button quiet dialog-close" aria-label="Close">
-            ×
+          <Dialog.Close asChild>
+            <IconButton className="dialog-close" icon={X} label="Close" />
           </Dialog.Close>
         </Dialog.Content>
       </Dialog.Portal>

@@ -15,9 +15,10 @@ import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { MAX_SEED, type Run } from '../../../timeline/run.ts';
 import { countOf, milliseconds, pluralize } from '../../../timeline/words.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
-import { NumberField, numbersOf } from '../../views/actions/timing-fields.tsx';
+import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
 import type { PlaygroundActions } from '../../shell/store.ts';
+import './fuzz.css';
 
 /** More nodes make a run slower than it is worth. */
 const MAX_NODES = 9;

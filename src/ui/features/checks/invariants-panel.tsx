@@ -4,7 +4,6 @@ import { describe } from '../../../timeline/describe.ts';
 import { countOf, pluralize, secondsOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground } from '../../shell/hooks.ts';
 import './invariants.css';
-import '../../shell/panels.css';
 import { type RunChecker, type RunReport, useRunMonitor } from '../../shell/runs/run-monitor.ts';
 
 /** Lists every invariant with its result, and the evidence of a violation. It fills its box. */

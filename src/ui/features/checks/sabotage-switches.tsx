@@ -2,6 +2,7 @@ import { sabotageCatalog, type SabotageNeed } from '../../../raft/sabotage.ts';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { Popover } from 'radix-ui';
 import { keepMovedFocus } from '../../shell/hooks.ts';
+import './sabotage.css';
 
 /** The conditions under which a sabotage has a visible effect. */
 const needs: Readonly<Record<SabotageNeed, string>> = {

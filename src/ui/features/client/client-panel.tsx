@@ -2,7 +2,7 @@ import { useCallback, useMemo, useState } from 'react';
 import { CommandHelpList, CommandInput, useCommandEditing, useCommandLine } from './command-input.tsx';
 import { LoadControl, LoadStrip } from './load-control.tsx';
 import { RequestList, wasOverwritten } from '../../views/requests/request-list.tsx';
-import '../../shell/panels.css';
+import './client.css';
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { readModes } from '../../../cluster/commands/arguments.ts';
 import type { Command } from '../../../cluster/commands/parse.ts';

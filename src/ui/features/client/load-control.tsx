@@ -1,6 +1,6 @@
 import { useMemo, useRef, useState } from 'react';
 import { defaultLoad, type Load, MAX_LOAD_CLIENTS, MAX_LOAD_INTERVAL_MS } from '../../../timeline/load.ts';
-import { numbersOf } from '../../views/actions/timing-fields.tsx';
+import { numbersOf } from '../../widgets/number-field.tsx';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
 import { outagesIn, type View } from '../../../timeline/view.ts';
 import { isSameData } from '../../../timeline/world.ts';

@@ -5,6 +5,7 @@ import { lazyPart } from '../../shell/lazy-part.tsx';
 import { secondsOf } from '../../../timeline/words.ts';
 import { useClockKeys } from '../../shell/shortcuts.ts';
 import type { Playground } from '../../shell/store.ts';
+import './clock.css';
 
 const Scrubber = lazyPart('The scrubber', async () => (await import('./scrubber.tsx')).Scrubber);
 

@@ -10,7 +10,7 @@ import { capitalize, countOf, secondsOf } from '../../../timeline/words.ts';
 import {
   useActions,
   useBoxSize,
-  useLayout,
+  useMedia,
   usePlayground,
   usePlaygroundStore,
   useThrottledSelector,
@@ -189,7 +189,7 @@ function MarksNear({ timeline, near, atUs }: MarksNearProps) {
 /** The leaders in the colours of their terms, the times without commits, marks, and the time axis. */
 const Track = memo(function Track({ held }: { readonly held: Range | undefined }) {
   useThrottledSelector(endOf, DRAW_EVERY_MS);
-  const isNarrow = useLayout() === 'narrow';
+  const isNarrow = useMedia('(max-width: 819px)');
   const axis = useRef<HTMLDivElement>(null);
   const { width } = useBoxSize(axis);
   const playground = usePlaygroundStore().getState();
@@ -246,7 +246,7 @@ function LeaderMarks({ changes, outages, share }: LeaderMarksProps) {
     [],
   );
   const { playback } = useActions();
-  const layout = useLayout();
+  const layout = useMedia('(max-width: 819px)') ? 'narrow' : 'wide';
   const isNarrow = layout === 'narrow';
   const termHues = usePlayground(({ liveTimeline }) => liveTimeline.view.termHues);
   const digits = String(changes.at(-1)?.term).length;

@@ -8,7 +8,8 @@ import { validateAction } from '../../../timeline/validate-action.ts';
 import { isSameData, type Machine } from '../../../timeline/world.ts';
 import { keepMovedFocus, useActions, useMedia, usePlayground, useShown } from '../../shell/hooks.ts';
 import type { ScreenRequest } from '../../shell/store.ts';
-import { NumberField, numbersOf, TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
+import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
+import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 
 /** Buttons that open the forms for the network, disks and timeouts. */
 export function FaultForms() {

@@ -21,12 +21,12 @@ import {
   tableOf,
 } from '../../../cluster/workers/simulation-workers.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
-import { NumberField, numbersOf } from '../../views/actions/timing-fields.tsx';
+import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { download } from '../../shell/runs/files.ts';
 import { useActions, useControl, useShown } from '../../shell/hooks.ts';
 import { savePicture } from '../share/picture-dialog.tsx';
 import { framePicture, standaloneMarkup } from '../../widgets/standalone-svg.ts';
-import { createInk } from '../../views/stage/message-mark.ts';
+import { createInk } from '../../widgets/ink.ts';
 import './lab.css';
 import { FailoverPlot, LoadPlot, PLOT_HEIGHT, PLOT_WIDTH, seriesColor } from './plots.tsx';
 import { createStore } from 'zustand/vanilla';

@@ -6,7 +6,7 @@ import { defaultRunConfig, RUN_VERSION } from '../../../timeline/run.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { PlaygroundContext, useActions, useShown } from '../../shell/hooks.ts';
 import { showBeside } from '../../shell/runs/links.ts';
-import { recall, remember } from '../../shell/store.ts';
+import { recall, remember } from '../../widgets/memory.ts';
 import './learn.css';
 import { type Challenge, ChallengeCard, challenges, challengeStore } from './challenges.tsx';
 import { StoryCard } from './story-card.tsx';

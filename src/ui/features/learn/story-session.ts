@@ -3,7 +3,8 @@ import { type ClusterControl, DEFAULT_SPEED } from '../../../cluster/cluster-con
 import { parseStory, type PlayedStory, playStory, type Story } from '../../../cluster/stories/story.ts';
 import type { PlaygroundContextValue } from '../../shell/hooks.ts';
 import { showBeside } from '../../shell/runs/links.ts';
-import { type Playground, remember } from '../../shell/store.ts';
+import type { Playground } from '../../shell/store.ts';
+import { remember } from '../../widgets/memory.ts';
 
 /** A story that a person follows. */
 export interface StorySession {

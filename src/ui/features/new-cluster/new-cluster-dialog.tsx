@@ -9,7 +9,8 @@ import { MAX_BYTES_LIMIT } from '../../../timeline/run-schema.ts';
 import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
-import { NumberField, numbersOf, TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
+import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
+import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 
 const SabotageSwitches = lazyPart(
   'The list of rules',

@@ -9,7 +9,7 @@ import { readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
 import { PlaygroundContext, type PlaygroundContextValue } from '../../shell/hooks.ts';
 import { secondsOf } from '../../../timeline/words.ts';
 import { layOut } from '../../views/stage/geometry.ts';
-import { createInk } from '../../views/stage/message-mark.ts';
+import { createInk } from '../../widgets/ink.ts';
 import { createOutlines, drawMessages, drawTimers } from '../../views/stage/motion.ts';
 import { StageDrawing } from '../../views/stage/stage.tsx';
 import { createPlaygroundStore, type Playground } from '../../shell/store.ts';

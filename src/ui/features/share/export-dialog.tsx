@@ -6,7 +6,7 @@ import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
 import { exportTimeline, type FormatName, formatNames, formatOf } from '../../../timeline/export/formats.ts';
 import { byteCount, pluralize } from '../../../timeline/words.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
-import { NumberField, numbersOf } from '../../views/actions/timing-fields.tsx';
+import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { download } from '../../shell/runs/files.ts';
 import { usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import type { PlaygroundStore } from '../../shell/store.ts';
@@ -15,6 +15,7 @@ import './export.css';
 /** Exports chosen events of the timeline for other tools. */
 export function ExportDialog() {
   const [isOpen, setOpen] = useState(false);
+  useShown('export', () => setOpen(true));
   useShown('export-events', () => setOpen(true));
   return (
     <ModalDialog

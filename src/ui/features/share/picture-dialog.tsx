@@ -2,7 +2,7 @@ import { type SyntheticEvent, use, useEffect, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
 import { errorMessage, secondsOf } from '../../../timeline/words.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
-import { NumberField, numbersOf } from '../../views/actions/timing-fields.tsx';
+import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { download } from '../../shell/runs/files.ts';
 import { PlaygroundContext, type PlaygroundContextValue, useActions, useShown } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';

@@ -1,6 +1,7 @@
 import { decodeLink, encodeLink, type LinkedRun, MAX_LINK_LENGTH, type Shown } from '../../../cluster/run/run-link.ts';
 import type { WiredPlayground } from '../playground.ts';
-import { type Playground, type PlaygroundActions, type PlaygroundStore, recall, remember } from '../store.ts';
+import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
+import { recall, remember } from '../../widgets/memory.ts';
 import { hasOwnActions } from '../../../cluster/run/run-list.ts';
 import { commonPart } from '../../../timeline/branch.ts';
 import type { Run } from '../../../timeline/run.ts';

@@ -1,8 +1,8 @@
 import { type ClusterControl, ClusterError } from '../../../cluster/cluster-control.ts';
 import { decodeLink, decodeStory, STORY_PREFIX } from '../../../cluster/run/run-link.ts';
 import { createWorkerCluster } from '../../../cluster/workers/worker-cluster.ts';
-import { InvariantWatcher } from '../app.tsx';
-import { recall, remember } from '../store.ts';
+import { InvariantWatcher } from '../registry.ts';
+import { recall, remember } from '../../widgets/memory.ts';
 import type { WiredPlayground } from '../playground.ts';
 import { savedRunsOf, UNNAMED } from './saved-runs.ts';
 import { showBeside, showLinked } from './links.ts';

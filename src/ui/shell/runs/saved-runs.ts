@@ -12,7 +12,8 @@ import {
 } from '../../../timeline/branch.ts';
 import type { Run } from '../../../timeline/run.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { type PlaygroundActions, type PlaygroundStore, recall, remember } from '../store.ts';
+import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
+import { recall, remember } from '../../widgets/memory.ts';
 
 /** The title of a run without a name that the page shows beside its own cluster. */
 export const UNNAMED = 'Another run';

@@ -15,7 +15,7 @@ import { EventFilters } from '../events/timeline-panel.tsx';
 import { WhatIfButton } from '../actions/branch-items.tsx';
 import { Diagram } from './diagram.tsx';
 import { createTimeWindow, latest, reveal, type TimeWindowStore, wholeRun, windowAround } from './time-window.ts';
-import '../../shell/panels.css';
+import '../events/events.css';
 import { Popover } from 'radix-ui';
 
 /** The diagram of the run on the screen. */

@@ -2,7 +2,7 @@ import { type KeyboardEvent, type PointerEvent, type ReactNode, useEffect, useRe
 import type { EventTrace } from '../../../timeline/causes.ts';
 import type { Outline } from '../../../timeline/outline.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { useBoxSize, useMedia, useScheduler } from '../../shell/hooks.ts';
+import { useBoxSize, useScheduler } from '../../shell/hooks.ts';
 import type { EventIndex } from '../events/event-index.ts';
 import { explainEvent } from '../events/event-list.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
@@ -10,6 +10,7 @@ import { DiagramCanvas } from './diagram-canvas.ts';
 import { EventTables } from './event-tables.ts';
 import { AXIS_PX, summarizeWindow } from './lanes.ts';
 import { latest, panWindow, type TimeWindow, type TimeWindowStore, wholeRun, zoomWindow } from './time-window.ts';
+import { useTheme } from '../../widgets/theme.ts';
 import './diagram.css';
 
 export interface DiagramProps {
@@ -56,7 +57,7 @@ export function Diagram(props: DiagramProps) {
   const drawing = useRef<DiagramCanvas>(undefined);
   const scheduler = useScheduler();
   const { width, height } = useBoxSize(box);
-  const isDark = useMedia('(prefers-color-scheme: dark)');
+  const isDark = useTheme().theme === 'dark';
   useEffect(() => {
     if (canvas.current === null || overview.current === null) return undefined;
     const created = new DiagramCanvas(canvas.current, overview.current, new EventTables(timeline, whole), timeWindow);

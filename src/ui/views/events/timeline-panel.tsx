@@ -2,7 +2,7 @@ import { memo, useId, useMemo, useState } from 'react';
 import { usePlayground } from '../../shell/hooks.ts';
 import { type EventFilter, everything } from './event-index.ts';
 import { EventList, useEventIndex } from './event-list.tsx';
-import '../../shell/panels.css';
+import './events.css';
 import { eventKinds } from '../../../timeline/describe.ts';
 import { countOf } from '../../../timeline/words.ts';
 

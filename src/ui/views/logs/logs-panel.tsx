@@ -9,9 +9,9 @@ import { LogRows } from './log-rows.tsx';
 import { logMarks, Swatch } from './log-marks.tsx';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { useScrolledSpan } from '../events/scrolling.ts';
-import '../../shell/panels.css';
+import './logs.css';
 import { lazyPart } from '../../shell/lazy-part.tsx';
-import { recall, remember } from '../../shell/store.ts';
+import { recall, remember } from '../../widgets/memory.ts';
 
 /** Columns drawn beyond the visible ones, and columns added at once. */
 const OVERSCAN = 2;

@@ -6,7 +6,7 @@ import { pluralize, listed } from '../../../timeline/words.ts';
 import { isRemoved } from '../stage/node-mark.tsx';
 import { RoleMark } from './role-mark.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
-import '../../shell/panels.css';
+import './state.css';
 import type { Map as ImmutableMap } from 'immutable';
 import type { NodeId } from '../../../raft/types.ts';
 

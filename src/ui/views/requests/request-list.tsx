@@ -12,6 +12,7 @@ import { useScrolledSpan } from '../events/scrolling.ts';
 import type { TimelineEvent } from '../../../timeline/event.ts';
 import { isLoadClient } from '../../../timeline/load.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
+import './requests.css';
 
 export function RequestList() {
   const requests = usePlayground((playground) => playground.view.requests);

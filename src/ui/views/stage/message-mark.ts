@@ -3,6 +3,7 @@ import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
 import type { MessageView } from '../../../timeline/view.ts';
 import { hasInboxDelay, type World } from '../../../timeline/world.ts';
 import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import type { Ink } from '../../widgets/ink.ts';
 import { angleOf, between, cutShare, laneOf, type Point, type Scene } from './geometry.ts';
 
 /**
@@ -65,9 +66,6 @@ export function shapeOf(message: AnyMessage): MessageShape {
     }
   }
 }
-
-/** Returns the colour of a CSS value in a form that a canvas accepts. */
-export type Ink = (cssColor: string) => string;
 
 // Made once, not in every frame.
 const DASHES = [3, 2.5];
@@ -194,41 +192,6 @@ function endOf({ from, to, sentUs, dueUs, lostUs, delivery }: MessageView, scene
   if (delivery !== 'cut') return dueUs;
   if (lostUs !== undefined && lostUs > sentUs) return lostUs;
   return sentUs + cutShare(scene, from, to) * (dueUs - sentUs);
-}
-
-/**
- * Resolves CSS colours, with the custom properties that hold in `parent`, and keeps the results. After a change of theme it
- * resolves them anew and calls `onChange`.
- */
-export function createInk(
-  parent: HTMLElement,
-  onChange: () => void,
-): { readonly ink: Ink; readonly dispose: () => void } {
-  const probe = document.createElement('span');
-  probe.hidden = true;
-  parent.append(probe);
-  const colors = new Map<string, string>();
-  const theme = matchMedia('(prefers-color-scheme: dark)');
-  const reset = (): void => {
-    colors.clear();
-    onChange();
-  };
-  theme.addEventListener('change', reset);
-  return {
-    ink: (cssColor) => {
-      let color = colors.get(cssColor);
-      if (color === undefined) {
-        probe.style.color = cssColor;
-        color = getComputedStyle(probe).color;
-        colors.set(cssColor, color);
-      }
-      return color;
-    },
-    dispose: () => {
-      theme.removeEventListener('change', reset);
-      probe.remove();
-    },
-  };
 }
 
 /** The most images that are kept. */

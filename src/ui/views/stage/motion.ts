@@ -5,16 +5,8 @@ import type { MessageView, NodeView, View } from '../../../timeline/view.ts';
 import type { DrawingContext } from '../../widgets/standalone-svg.ts';
 import { useMedia, usePlaygroundStore, useScheduler } from '../../shell/hooks.ts';
 import type { Point, Scene } from './geometry.ts';
-import {
-  createInk,
-  createStamps,
-  drawBurst,
-  type DrawMark,
-  drawMessage,
-  flightOf,
-  type Ink,
-  shapeOf,
-} from './message-mark.ts';
+import { createStamps, drawBurst, type DrawMark, drawMessage, flightOf, shapeOf } from './message-mark.ts';
+import { createInk, type Ink } from '../../widgets/ink.ts';
 
 /** The most messages drawn at once, the oldest first. */
 const MAX_MARKS = 400;

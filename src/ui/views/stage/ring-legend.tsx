@@ -1,7 +1,8 @@
 import { type CSSProperties, type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react';
 import { noTermHues } from '../../../timeline/term-hues.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
-import { createInk, drawBurst, drawMessage, type MessageShape } from './message-mark.ts';
+import { drawBurst, drawMessage, type MessageShape } from './message-mark.ts';
+import { createInk } from '../../widgets/ink.ts';
 import { ClockMark, DiskMark, SlowMark, VoteDot } from './node-mark.tsx';
 import './legend.css';
 

@@ -16,6 +16,7 @@ import { NodeMark } from './node-mark.tsx';
 import type { MenuRequest } from './stage-menu.tsx';
 import { useStagePointer } from './stage-pointer.ts';
 import { focusNode, useNodeKeys } from './use-node-keys.ts';
+import './stage.css';
 
 const StageTooltip = lazyPart('The tooltip', async () => (await import('./stage-tooltip.tsx')).StageTooltip);
 const faultMarks = () => import('./fault-marks.tsx');

@@ -1,0 +1,64 @@
+import { useEffect, useMemo } from 'react';
+import { PlaygroundContext, usePlayground } from './hooks.ts';
+import { lazyPart } from './lazy-part.tsx';
+import type { WiredPlayground } from './playground.ts';
+import { ClockBar, clientPanel, diagramPanel, FilePanel, Learn, RealPanel } from './registry.ts';
+import { Splitter } from './splitter.tsx';
+import { StageArea } from './stage-area.tsx';
+import './play.css';
+
+const SideTabs = lazyPart('The panels', async () => (await import('./side-tabs.tsx')).SideTabs);
+
+/** The stage, the write box and the logs beside it, and time below both. */
+export function PlayPlace({ playground }: { readonly playground: WiredPlayground }) {
+  const { store, panelStore } = playground;
+  const panels = useMemo(() => ({ ...playground, drawnStore: panelStore }), [playground, panelStore]);
+  const maximized = usePlayground(({ maximized: id }) =>
+    id === undefined ? undefined : id === diagramPanel.id ? 'time' : 'side',
+  );
+  useEffect(() => {
+    const restore = (event: KeyboardEvent): void => {
+      if (event.key === 'Escape' && !event.defaultPrevented) store.setState({ maximized: undefined });
+    };
+    addEventListener('keydown', restore);
+    return () => removeEventListener('keydown', restore);
+  }, [store]);
+  return (
+    <div className="play" data-maximized={maximized}>
+      <StageArea />
+      <PlaygroundContext value={panels}>
+        <div className="side">
+          <Guide />
+          <div className="side-client">
+            <clientPanel.Content showsLoadFailure />
+          </div>
+          <SideTabs showsLoadFailure />
+          <Splitter track="side" />
+        </div>
+      </PlaygroundContext>
+      <div className="time">
+        <Splitter track="time" />
+        <div className="time-clock">
+          <ClockBar showsLoadFailure />
+        </div>
+        <PlaygroundContext value={panels}>
+          <div className="slot-body">
+            <diagramPanel.Content showsLoadFailure />
+          </div>
+        </PlaygroundContext>
+      </div>
+    </div>
+  );
+}
+
+/** The card of a story, of a real cluster or of an opened file. */
+function Guide() {
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  return (
+    <div className="side-guide">
+      <Learn load="on-request" requests={['learn', 'story']} />
+      {isFile ? <FilePanel /> : isReal && <RealPanel />}
+    </div>
+  );
+}

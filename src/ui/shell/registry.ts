@@ -1,0 +1,183 @@
+import { type LazyPart, lazyPart } from './lazy-part.tsx';
+import type { PlaceId } from './places.ts';
+import type { ScreenRequest } from './store.ts';
+
+// The only file that imports features. Each loads after the stage, when it is drawn or asked for.
+
+/** The pages beside Play. */
+export const placePages: Readonly<Partial<Record<PlaceId, LazyPart>>> = {};
+
+/** A view of the cluster that links and frames can name by its id. */
+export interface Panel {
+  readonly id: string;
+  readonly title: string;
+  /** The one question that the panel answers. */
+  readonly question: string;
+  readonly Content: LazyPart;
+  /** Drawn on its tab. */
+  readonly Mark?: LazyPart;
+  /** The request that opens its tab. */
+  readonly request?: ScreenRequest;
+}
+
+export const clientPanel: Panel = {
+  id: 'client',
+  title: 'Client',
+  question: 'What did I ask, and what happened?',
+  Content: lazyPart('The write box', async () => (await import('../features/client/client-panel.tsx')).ClientPanel),
+};
+
+const logsPanel: Panel = {
+  id: 'logs',
+  title: 'Logs',
+  question: 'What is agreed?',
+  Content: lazyPart('The panel of the logs', async () => (await import('../views/logs/logs-panel.tsx')).LogsPanel),
+};
+
+const statePanel: Panel = {
+  id: 'state',
+  title: 'Data',
+  question: 'What is stored?',
+  Content: lazyPart('The data', async () => (await import('../views/logs/state-panel.tsx')).StatePanel),
+};
+
+const eventsPanel: Panel = {
+  id: 'timeline',
+  title: 'Events',
+  question: 'What happened, and why?',
+  Content: lazyPart('The events', async () => (await import('../views/events/timeline-panel.tsx')).TimelinePanel),
+};
+
+export const diagramPanel: Panel = {
+  id: 'diagram',
+  title: 'Diagram',
+  question: 'What happened when?',
+  Content: lazyPart('The diagram', async () => (await import('../views/diagram/diagram-panel.tsx')).DiagramPanel),
+};
+
+const changesPanel: Panel = {
+  id: 'changes',
+  title: 'Changes',
+  question: 'What changed between two moments?',
+  Content: lazyPart('The changes', async () => (await import('../features/changes/changes-panel.tsx')).ChangesPanel),
+  request: 'changes',
+};
+
+const loadChecks = () => import('../features/checks/invariants-panel.tsx');
+
+const checksPanel: Panel = {
+  id: 'invariants',
+  title: 'Checks',
+  question: 'Does the run follow the rules?',
+  Content: lazyPart('The checks', async () => (await loadChecks()).InvariantsPanel),
+  Mark: lazyPart('The mark of a violation', async () => (await loadChecks()).ViolationMark),
+  request: 'invariants',
+};
+
+const runsPanel: Panel = {
+  id: 'runs',
+  title: 'Runs',
+  question: 'Which runs are saved, and how do they differ?',
+  Content: lazyPart('The saved runs', async () => (await import('../features/runs/runs-panel.tsx')).RunsPanel),
+  request: 'runs',
+};
+
+/** The tabs beside the stage. */
+export const sideTabs: readonly [Panel, ...Panel[]] = [
+  { ...logsPanel, title: 'Logs and data' },
+  eventsPanel,
+  checksPanel,
+  changesPanel,
+  runsPanel,
+];
+
+/** The panels that `?embed=` can name beside the ring. A frame stores nothing, so it has no saved runs. */
+export const framePanels: readonly Panel[] = [
+  clientPanel,
+  statePanel,
+  logsPanel,
+  eventsPanel,
+  diagramPanel,
+  changesPanel,
+  checksPanel,
+];
+
+// Parts of the stage.
+
+export const Invitation = lazyPart(
+  'The first steps',
+  async () => (await import('../features/invitations/onboarding.tsx')).Onboarding,
+);
+export const FaultBar = lazyPart('The faults', async () => (await import('../features/faults/fault-bar.tsx')).FaultBar);
+
+// Parts above the write box.
+
+export const Learn = lazyPart('The stories', async () => (await import('../features/learn/learn.tsx')).Learn);
+export const RealPanel = lazyPart(
+  'The panel of the real cluster',
+  async () => (await import('../features/inspect/real-panel.tsx')).RealPanel,
+);
+export const FilePanel = lazyPart(
+  'The panel of the file',
+  async () => (await import('../features/inspect/file-panel.tsx')).FilePanel,
+);
+
+// Parts of the clock.
+
+export const ClockBar = lazyPart('The clock', async () => (await import('../features/clock/clock-bar.tsx')).ClockBar);
+
+// Parts that belong to no place.
+
+/** Checks the run. It loads a moment after the stage; a run from a link waits for it. */
+export const InvariantWatcher = lazyPart('The invariant checker', async () => (await loadChecks()).InvariantWatcher);
+
+interface Overlay {
+  readonly Part: LazyPart;
+  /** The requests that open it. */
+  readonly requests: readonly ScreenRequest[];
+}
+
+/** Dialogs, which load when a person asks for them. */
+export const dialogs: readonly Overlay[] = [
+  {
+    Part: lazyPart(
+      'The form for a new cluster',
+      async () => (await import('../features/new-cluster/new-cluster-dialog.tsx')).NewClusterDialog,
+    ),
+    requests: ['new-cluster'],
+  },
+  {
+    Part: lazyPart('The help', async () => (await import('../features/help/help-dialog.tsx')).HelpDialog),
+    requests: ['help'],
+  },
+  {
+    Part: lazyPart('The fuzzer', async () => (await import('../features/checks/fuzz-dialog.tsx')).FuzzDialog),
+    requests: ['fuzz'],
+  },
+  {
+    Part: lazyPart(
+      'The form to save a picture',
+      async () => (await import('../features/share/picture-dialog.tsx')).PictureDialog,
+    ),
+    requests: ['picture'],
+  },
+  {
+    Part: lazyPart('The export', async () => (await import('../features/share/export-dialog.tsx')).ExportDialog),
+    requests: ['export', 'export-events'],
+  },
+  {
+    Part: lazyPart('The lab', async () => (await import('../features/lab/lab-dialog.tsx')).LabDialog),
+    requests: ['lab'],
+  },
+  {
+    Part: lazyPart(
+      'The form to attach',
+      async () => (await import('../features/inspect/attach-dialog.tsx')).AttachDialog,
+    ),
+    requests: ['attach'],
+  },
+  {
+    Part: lazyPart('The report', async () => (await import('../features/inspect/report-dialog.tsx')).ReportDialog),
+    requests: ['post-mortem'],
+  },
+];

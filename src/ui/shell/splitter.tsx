@@ -1,0 +1,87 @@
+import { type KeyboardEvent, type PointerEvent, useLayoutEffect, useRef, useState } from 'react';
+import { recall, remember } from '../widgets/memory.ts';
+import './splitter.css';
+
+/** The boundaries of the stage that a person can move. play.css uses their shares as `--side-track` and `--time-track`. */
+type Track = 'side' | 'time';
+
+interface Boundary {
+  readonly label: string;
+  /** True if it lies between an upper and a lower box. */
+  readonly isHorizontal: boolean;
+  /** The least sizes of the panel and of the stage, in pixels. */
+  readonly minPx: number;
+  readonly stagePx: number;
+  /** The share of the panel until a person moves the boundary, roughly, in per cent. */
+  readonly usualShare: number;
+}
+
+const boundaries: Readonly<Record<Track, Boundary>> = {
+  side: { label: 'Width of the side panel', isHorizontal: false, minPx: 400, stagePx: 420, usualShare: 36 },
+  time: { label: 'Height of the diagram', isHorizontal: true, minPx: 150, stagePx: 280, usualShare: 27 },
+};
+
+const MIN_SHARE = 15;
+const MAX_SHARE = 70;
+const KEY_STEP = 2;
+
+/** A boundary between panels that can be dragged, or moved with the arrow keys. A double click or Enter resets it. */
+export function Splitter({ track }: { readonly track: Track }) {
+  const { label, isHorizontal, minPx, stagePx, usualShare } = boundaries[track];
+  const key = `size.${track}`;
+  const handle = useRef<HTMLDivElement>(null);
+  const [share, setShare] = useState(() => Number(recall(key) ?? '') || undefined);
+
+  useLayoutEffect(() => {
+    if (share === undefined) return undefined;
+    const box = handle.current?.closest<HTMLElement>('.play');
+    box?.style.setProperty(`--${track}-track`, `clamp(${minPx}px, ${share}%, calc(100% - ${stagePx}px))`);
+    return () => {
+      box?.style.removeProperty(`--${track}-track`);
+    };
+  }, [minPx, stagePx, share, track]);
+
+  const change = (next: number | undefined): void => {
+    const inside =
+      next === undefined ? undefined : Math.round(Math.max(MIN_SHARE, Math.min(MAX_SHARE, next)) * 10) / 10;
+    setShare(inside);
+    remember(key, String(inside ?? ''));
+  };
+  /** The share that a boundary at this place of the window gives. */
+  const shareAt = ({ x, y }: { readonly x: number; readonly y: number }): number => {
+    const { left, top, width, height } = handle.current?.closest('.play')?.getBoundingClientRect() ?? new DOMRect();
+    return 100 * (1 - (isHorizontal ? (y - top) / height : (x - left) / width));
+  };
+  const presentShare = (): number => {
+    const { x, y, width, height } = handle.current?.getBoundingClientRect() ?? new DOMRect();
+    return shareAt({ x: x + width / 2, y: y + height / 2 });
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const direction = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }[event.key];
+    if (direction === undefined && event.key !== 'Enter') return;
+    event.preventDefault();
+    change(direction === undefined ? undefined : presentShare() - direction * KEY_STEP);
+  };
+  return (
+    <div
+      ref={handle}
+      className="splitter"
+      data-track={track}
+      role="separator"
+      aria-label={label}
+      aria-orientation={isHorizontal ? 'horizontal' : 'vertical'}
+      aria-valuemin={MIN_SHARE}
+      aria-valuemax={MAX_SHARE}
+      aria-valuenow={share ?? usualShare}
+      title="Drag to resize. Double click to reset."
+      tabIndex={0}
+      onKeyDown={onKeyDown}
+      onDoubleClick={() => change(undefined)}
+      onPointerDown={(event: PointerEvent) => event.currentTarget.setPointerCapture(event.pointerId)}
+      onPointerMove={(event: PointerEvent) => {
+        if (!event.currentTarget.hasPointerCapture(event.pointerId)) return;
+        change(shareAt({ x: event.clientX, y: event.clientY }));
+      }}
+    />
+  );
+}
