@@ -1,39 +1,14 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
-import { afterEach, beforeAll, expect, test } from 'vitest';
-import { sabotageCatalog } from '../../src/raft/sabotage.ts';
-import { sabotageNames } from '../../src/raft/rules.ts';
+import { afterEach, expect, test } from 'vitest';
 import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../src/timeline/run.ts';
 import { NewClusterDialog, switchesOf } from '../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
-
-// Loaded first, so that the lazy part takes only a few frames.
-beforeAll(() => import('../../src/ui/features/checks/sabotage-switches.tsx'));
 
 let screen: TestScreen | undefined;
 afterEach(async () => {
   await screen?.dispose();
   screen = undefined;
-});
-
-test('the dialog has a switch for every sabotage, and starts a cluster with the selected ones', async () => {
-  screen = await drawScreen(<NewClusterDialog />);
-  const drawn = screen;
-  await act(async () => drawn.playground.actions.show('new-cluster'));
-  const fold = await drawn.until(() => document.querySelector('details.sabotage-fold'));
-  await act(async () => {
-    fold.setAttribute('open', '');
-    fold.dispatchEvent(new Event('toggle'));
-  });
-  const first = await drawn.until(() => fold.querySelector('input'));
-  expect(fold.querySelectorAll('input')).toHaveLength(sabotageNames.length);
-  for (const name of sabotageNames) expect(fold.textContent).toContain(`${name}, ${sabotageCatalog[name].section}`);
-  await drawn.click(first);
-  await act(async () => {
-    document.querySelector('form')?.dispatchEvent(new Event('submit', { bubbles: true, cancelable: true }));
-  });
-  await drawn.until(() => drawn.playground.store.getState().config.sabotages);
-  expect(drawn.playground.store.getState().config.sabotages).toEqual(['longer-log-wins']);
 });
 
 test('the switches that are on are those that differ from the default configuration', () => {
@@ -47,10 +22,11 @@ test('the switches that are on are those that differ from the default configurat
   expect(on({ pipelining: true })).toEqual([]);
 });
 
-test('the dialog starts a cluster with the present switches and size limits; an empty field sets no limit', async () => {
+test('the dialog starts a cluster with the present switches, size limits and broken rules; an empty field sets no limit', async () => {
   screen = await drawScreen(<NewClusterDialog />);
   const drawn = screen;
-  const config = { preVote: true, maxInflightBytes: 900, maxUncommittedBytes: 5_000 };
+  const sabotages = ['figure-8'] as const;
+  const config = { preVote: true, maxInflightBytes: 900, maxUncommittedBytes: 5_000, sabotages };
   await act(() => drawn.control.reset({ nodes: 3, seed: 5, config }));
   await drawn.frame();
   await act(async () => drawn.playground.actions.show('new-cluster'));

@@ -2,20 +2,14 @@ import { type SyntheticEvent, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
 import { CANNOT_BE_REPLACED } from '../../../cluster/remote/remote-actions.ts';
 import { READ_ONLY } from '../../../cluster/cluster-control.ts';
-import type { SabotageName } from '../../../raft/rules.ts';
 import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } from '../../../timeline/run.ts';
 import { electionWarning } from '../../../timeline/diagnosis.ts';
 import { MAX_BYTES_LIMIT } from '../../../timeline/run-schema.ts';
 import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
-import { lazyPart } from '../../shell/lazy-part.tsx';
+import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
-
-const SabotageSwitches = lazyPart(
-  'The list of rules',
-  async () => (await import('../checks/sabotage-switches.tsx')).SabotageSwitches,
-);
 
 /** Replaces the cluster with a new one of a chosen size, seed and configuration. */
 export function NewClusterDialog() {
@@ -113,7 +107,8 @@ function NewClusterForm({ close }: { readonly close: () => void }) {
   const presentSeed = usePlayground((playground) => playground.seed);
   const [seed, setSeed] = useState(presentSeed);
   const [switches, setSwitches] = useState(() => switchesOf(config));
-  const [sabotages, setSabotages] = useState(config.sabotages ?? []);
+  const { sabotages = [] } = config;
+  const [keepsSabotages, setKeepsSabotages] = useState(true);
   const submit = (event: SyntheticEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const valueOf = numbersOf(event.currentTarget);
@@ -122,7 +117,7 @@ function NewClusterForm({ close }: { readonly close: () => void }) {
       { client: { ...config.client, attemptTimeoutMs: valueOf('attemptTimeoutMs') ?? config.client.attemptTimeoutMs } },
       ...switches.map(({ on }) => on),
       ...limits.map(([name]) => (valueOf(name) === undefined ? {} : { [name]: valueOf(name) })),
-      sabotages.length > 0 ? { sabotages } : {},
+      keepsSabotages && sabotages.length > 0 ? { sabotages } : {},
     ].reduce<Partial<RunConfig>>((all, one) => ({ ...all, ...one }), {});
     actions.rewind(undefined);
     actions.attempt(async () => {
@@ -173,7 +168,11 @@ function NewClusterForm({ close }: { readonly close: () => void }) {
           ))}
         </div>
       </details>
-      <SabotageFold selected={sabotages} onChange={setSabotages} />
+      {sabotages.length > 0 && (
+        <Checkbox checked={keepsSabotages} onChange={setKeepsSabotages}>
+          {`Keep the rules that are broken on purpose: ${sabotages.join(', ')}`}
+        </Checkbox>
+      )}
       <div className="form-buttons">
         <Button look="quiet" onClick={() => setSeed(Math.floor(Math.random() * MAX_SEED))}>
           Random seed
@@ -216,29 +215,4 @@ function SwitchList({ selected, onChange }: SwitchListProps) {
       )}
     </fieldset>
   ));
-}
-
-interface SabotageFoldProps {
-  readonly selected: readonly SabotageName[];
-  readonly onChange: (selected: readonly SabotageName[]) => void;
-}
-
-function SabotageFold({ selected, onChange }: SabotageFoldProps) {
-  const [isOpen, setOpen] = useState(selected.length > 0);
-  const toggle = ({ currentTarget }: SyntheticEvent<HTMLDetailsElement>): void => {
-    setOpen(currentTarget.open);
-    // It is the last part of the form, so that it would unfold below the edge.
-    if (currentTarget.open && !isOpen) currentTarget.scrollIntoView({ block: 'start' });
-  };
-  return (
-    <details className="fold sabotage-fold" open={isOpen} onToggle={toggle}>
-      <summary>Break rules on purpose{selected.length > 0 && ` (${selected.length})`}</summary>
-      <SabotageSwitches
-        selected={selected}
-        onChange={onChange}
-        load={isOpen ? 'now' : 'on-request'}
-        showsLoadFailure={isOpen}
-      />
-    </details>
-  );
 }
