@@ -206,7 +206,7 @@ export class SvgContext implements DrawingContext {
   }
 }
 
-function escapeXml(text: string): string {
+export function escapeXml(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
 }
 
@@ -214,9 +214,9 @@ function short(value: number): number {
   return Math.round(value * 100) / 100;
 }
 
-/** Fonts that other programs have. `system-ui` is known to browsers alone. */
-export const SANS = 'Helvetica, Arial, sans-serif';
-const MONO = 'Menlo, Consolas, monospace';
+/** The page's typefaces, then fonts for programs that ignore those in a file. `system-ui` is known to browsers alone. */
+export const SANS = "'Inter Variable', Inter, Helvetica, Arial, sans-serif";
+const MONO = "'JetBrains Mono Variable', 'JetBrains Mono', Menlo, Consolas, monospace";
 
 /** The inherited CSS properties that SVG also has as attributes, with their initial values. */
 const inherited = {
@@ -300,51 +300,4 @@ function attributeOf(name: string, value: string): string {
   if (name === 'font-weight') return String(Math.round(Number(value) / 100) * 100);
   if (name !== 'fill' && name !== 'stroke') return value.replaceAll('px', '').replaceAll(', ', ' ');
   return value === 'none' || value.startsWith('url(') ? value.replaceAll('"', '') : hexOf(value);
-}
-
-export interface Picture {
-  readonly svg: string;
-  readonly width: number;
-  readonly height: number;
-}
-
-const CAPTION_HEIGHT = 32;
-
-interface Parts {
-  readonly width: number;
-  readonly height: number;
-  /** SVG elements. */
-  readonly markup: string;
-  readonly caption: string;
-  readonly ink: (cssColor: string) => string;
-}
-
-/** Puts a caption below a drawing, and both on the paper of the present theme. */
-export function framePicture({ width, height, markup, caption, ink }: Parts): Picture {
-  const full = height + CAPTION_HEIGHT;
-  const svg = [
-    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${full}" viewBox="0 0 ${width} ${full}">`,
-    `<rect width="${width}" height="${full}" fill="${hexOf(ink('var(--paper)'))}"/>`,
-    markup,
-    `<text x="16" y="${full - 12}" font-family="${SANS}" font-size="13" fill="${hexOf(ink('var(--ink-soft)'))}">${escapeXml(caption)}</text>`,
-    '</svg>',
-  ].join('\n');
-  return { svg, width, height: full };
-}
-
-export function urlOf({ svg }: Picture): string {
-  return `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg)}`;
-}
-
-/** Draws the picture onto a canvas, `scale` times as large. */
-export async function rasterize(picture: Picture, scale: number): Promise<HTMLCanvasElement> {
-  const { width, height } = picture;
-  const image = new Image();
-  image.src = urlOf(picture);
-  await image.decode();
-  const canvas = document.createElement('canvas');
-  canvas.width = Math.round(width * scale);
-  canvas.height = Math.round(height * scale);
-  canvas.getContext('2d')?.drawImage(image, 0, 0, canvas.width, canvas.height);
-  return canvas;
 }

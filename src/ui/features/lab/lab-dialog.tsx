@@ -22,10 +22,10 @@ import {
 } from '../../../cluster/workers/simulation-workers.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
-import { download } from '../../shell/runs/files.ts';
+import { download } from '../../widgets/download.ts';
 import { useActions, useControl, useShown } from '../../shell/hooks.ts';
-import { savePicture } from '../share/picture-dialog.tsx';
-import { framePicture, standaloneMarkup } from '../../widgets/standalone-svg.ts';
+import { framePicture, savePicture } from '../../widgets/picture.ts';
+import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
 import { createInk } from '../../widgets/ink.ts';
 import './lab.css';
 import { FailoverPlot, LoadPlot, PLOT_HEIGHT, PLOT_WIDTH, seriesColor } from './plots.tsx';

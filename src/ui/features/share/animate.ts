@@ -1,7 +1,7 @@
 import { applyPalette, GIFEncoder, quantize } from 'gifenc';
 import type { Playground } from '../../shell/store.ts';
 import type { Drawer, Stretch } from './draw-picture.tsx';
-import { rasterize } from '../../widgets/standalone-svg.ts';
+import { rasterize } from '../../widgets/picture.ts';
 
 /** How long each frame is shown. Browsers slow down animations with less than 20 ms. */
 const FRAME_MS = 60;

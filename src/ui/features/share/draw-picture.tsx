@@ -14,7 +14,8 @@ import { createOutlines, drawMessages, drawTimers } from '../../views/stage/moti
 import { StageDrawing } from '../../views/stage/stage.tsx';
 import { createPlaygroundStore, type Playground } from '../../shell/store.ts';
 import { LogsDrawing, logsHeight } from './logs-drawing.tsx';
-import { framePicture, hexOf, type Picture, SANS, standaloneMarkup, SvgContext } from '../../widgets/standalone-svg.ts';
+import { framePicture, type Picture } from '../../widgets/picture.ts';
+import { hexOf, SANS, standaloneMarkup, SvgContext } from '../../widgets/standalone-svg.ts';
 
 export type Subject = 'ring' | 'logs' | 'diagram';
 

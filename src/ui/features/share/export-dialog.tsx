@@ -7,7 +7,7 @@ import { exportTimeline, type FormatName, formatNames, formatOf } from '../../..
 import { byteCount, pluralize } from '../../../timeline/words.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
-import { download } from '../../shell/runs/files.ts';
+import { download } from '../../widgets/download.ts';
 import { usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import type { PlaygroundStore } from '../../shell/store.ts';
 import './export.css';

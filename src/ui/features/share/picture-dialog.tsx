@@ -3,11 +3,11 @@ import { Button } from '../../widgets/button.tsx';
 import { errorMessage, secondsOf } from '../../../timeline/words.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
-import { download } from '../../shell/runs/files.ts';
+import { download } from '../../widgets/download.ts';
 import { PlaygroundContext, type PlaygroundContextValue, useActions, useShown } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { createDrawer, type Stretch, type Subject } from './draw-picture.tsx';
-import { type Picture, rasterize, urlOf } from '../../widgets/standalone-svg.ts';
+import { type Picture, savePicture, urlOf } from '../../widgets/picture.ts';
 import './pictures.css';
 
 /** Saves a picture of the moment shown, or an animation. */
@@ -29,8 +29,6 @@ export function PictureDialog() {
 
 type Format = 'svg' | 'png' | 'gif';
 
-/** How much larger a PNG is than the drawing, so that it stays sharp on every screen. */
-const PNG_SCALE = 2;
 /** The first stretch of time that a diagram and an animation show. */
 const STRETCH_US = { diagram: 3_000_000, gif: 500_000 };
 
@@ -187,17 +185,4 @@ function usePicture(
     return () => clearTimeout(timer);
   }, [context, playground, subject, stretch]);
   return drawn?.subject === subject ? drawn.picture : undefined;
-}
-
-export async function savePicture(name: string, format: 'svg' | 'png', picture: Picture): Promise<void> {
-  if (format === 'svg') {
-    download(name, 'image/svg+xml', [picture.svg]);
-    return;
-  }
-  const canvas = await rasterize(picture, PNG_SCALE);
-  const png = await new Promise<Blob | null>((resolve) => {
-    canvas.toBlob(resolve, 'image/png');
-  });
-  if (png === null) throw new Error('The browser cannot draw this picture.');
-  download(name, 'image/png', [png]);
 }

@@ -1,5 +1,6 @@
 import { type ClusterControl, ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
 import { formatRun } from '../../../timeline/run-file.ts';
+import { download } from '../../widgets/download.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 
 /**
@@ -42,14 +43,4 @@ export async function openSample(store: PlaygroundStore, path: string, actions: 
 export async function saveRun(control: ClusterControl): Promise<void> {
   const run = await control.run();
   download(`whitewater-${run.seed}.run.json`, 'application/json', [formatRun(run)]);
-}
-
-export function download(name: string, type: string, pieces: Iterable<BlobPart>): void {
-  const url = URL.createObjectURL(new Blob([...pieces], { type }));
-  const link = document.createElement('a');
-  link.href = url;
-  link.download = name;
-  link.click();
-  // The browser reads the URL some time after the click; a minute is plenty.
-  setTimeout(() => URL.revokeObjectURL(url), 60_000);
 }

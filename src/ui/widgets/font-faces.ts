@@ -1,0 +1,45 @@
+/** The page's `@font-face` rules with their files inside, by the address of the file. */
+const embedded = new Map<string, string>();
+
+/**
+ * Returns CSS that holds the page's typefaces, as far as the markup needs them. An SVG picture can load no other file. A typeface
+ * that the server does not deliver is left out, so that the picture uses the next one that it names.
+ */
+export async function embedFontFaces(markup: string): Promise<string> {
+  const codePoints = [...new Set(markup)].map((character) => character.codePointAt(0) ?? 0);
+  const needed = listFontFaces().filter(({ style }) => {
+    const family = style.getPropertyValue('font-family').replaceAll(/["']/g, '');
+    return markup.includes(family) && coversAny(style.getPropertyValue('unicode-range'), codePoints);
+  });
+  const results = await Promise.allSettled(needed.map(embedFontFace));
+  return results.map((result) => (result.status === 'fulfilled' ? result.value : '')).join('');
+}
+
+function listFontFaces(): readonly CSSFontFaceRule[] {
+  // The rules of a sheet from elsewhere, as a browser extension adds, cannot be read.
+  const sheets = [...document.styleSheets].filter(({ href }) => href === null || href.startsWith(location.origin));
+  return sheets.flatMap(({ cssRules }) => [...cssRules].filter((rule) => rule instanceof CSSFontFaceRule));
+}
+
+/** `ranges` is the value of `unicode-range`: `U+0-FF, U+131`. */
+function coversAny(ranges: string, codePoints: readonly number[]): boolean {
+  return [...ranges.matchAll(/U\+([\dA-F]+)(?:-([\dA-F]+))?/gi)].some(([, from = '', to = from]) => {
+    const [first, last] = [Number.parseInt(from, 16), Number.parseInt(to, 16)];
+    return codePoints.some((codePoint) => codePoint >= first && codePoint <= last);
+  });
+}
+
+async function embedFontFace({ style, parentStyleSheet }: CSSFontFaceRule): Promise<string> {
+  const [, path = ''] = /url\("?([^")]+)/.exec(style.getPropertyValue('src')) ?? [];
+  const { href } = new URL(path, parentStyleSheet?.href ?? location.href);
+  const known = embedded.get(href);
+  if (known !== undefined) return known;
+  const response = await fetch(href);
+  if (!response.ok) throw new Error(`The server does not have ${href}.`);
+  const bytes = new Uint8Array(await response.arrayBuffer());
+  const file = btoa(Array.from(bytes, (byte) => String.fromCodePoint(byte)).join(''));
+  const kept = ['font-family', 'font-weight', 'unicode-range'].map((name) => `${name}:${style.getPropertyValue(name)}`);
+  const rule = `@font-face{${kept.join(';')};src:url(data:font/woff2;base64,${file})}`;
+  embedded.set(href, rule);
+  return rule;
+}

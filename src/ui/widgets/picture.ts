@@ -1,0 +1,77 @@
+import { download } from './download.ts';
+import { embedFontFaces } from './font-faces.ts';
+import type { Ink } from './ink.ts';
+import { escapeXml, hexOf, SANS } from './standalone-svg.ts';
+
+/** An SVG document. Its size is in CSS pixels. */
+export interface Picture {
+  readonly svg: string;
+  readonly width: number;
+  readonly height: number;
+}
+
+const CAPTION_HEIGHT = 32;
+
+/** How much larger a PNG is than the drawing, so that it stays sharp on every screen. */
+const PNG_SCALE = 2;
+
+interface Parts {
+  readonly width: number;
+  readonly height: number;
+  /** SVG elements. */
+  readonly markup: string;
+  readonly caption: string;
+  readonly ink: Ink;
+  /** The CSS colour behind the drawing. Left out: the paper. */
+  readonly ground?: string;
+}
+
+/** Puts a caption below a drawing, and both on a ground in the colours of `ink`. */
+export function framePicture({ width, height, markup, caption, ink, ground = 'var(--paper)' }: Parts): Picture {
+  const full = height + CAPTION_HEIGHT;
+  const svg = [
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${full}" viewBox="0 0 ${width} ${full}">`,
+    `<rect width="${width}" height="${full}" fill="${hexOf(ink(ground))}"/>`,
+    markup,
+    `<text x="24" y="${full - 14}" font-family="${SANS}" font-size="12" fill="${hexOf(ink('var(--ink-soft)'))}">${escapeXml(caption)}</text>`,
+    '</svg>',
+  ].join('\n');
+  return { svg, width, height: full };
+}
+
+/** Returns the picture with the page's typefaces inside, so that it looks the same on every machine. */
+export async function embedFonts(picture: Picture): Promise<Picture> {
+  const style = `<style>${await embedFontFaces(picture.svg)}text{font-variant-ligatures:none}</style>\n`;
+  const end = picture.svg.lastIndexOf('</svg>');
+  return { ...picture, svg: picture.svg.slice(0, end) + style + picture.svg.slice(end) };
+}
+
+export function urlOf({ svg }: Picture): string {
+  return `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg)}`;
+}
+
+/** Draws the picture onto a canvas, `scale` times as large. */
+export async function rasterize(picture: Picture, scale: number): Promise<HTMLCanvasElement> {
+  const { width, height } = picture;
+  const image = new Image();
+  image.src = urlOf(await embedFonts(picture));
+  await image.decode();
+  const canvas = document.createElement('canvas');
+  canvas.width = Math.round(width * scale);
+  canvas.height = Math.round(height * scale);
+  canvas.getContext('2d')?.drawImage(image, 0, 0, canvas.width, canvas.height);
+  return canvas;
+}
+
+export async function savePicture(name: string, format: 'svg' | 'png', picture: Picture): Promise<void> {
+  if (format === 'svg') {
+    download(name, 'image/svg+xml', [(await embedFonts(picture)).svg]);
+    return;
+  }
+  const canvas = await rasterize(picture, PNG_SCALE);
+  const png = await new Promise<Blob | null>((resolve) => {
+    canvas.toBlob(resolve, 'image/png');
+  });
+  if (png === null) throw new Error('The browser cannot draw this picture.');
+  download(name, 'image/png', [png]);
+}
