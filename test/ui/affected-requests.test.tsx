@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, expect, test, vi } from 'vitest';
-import { TimelinePanel } from '../../src/ui/views/events/timeline-panel.tsx';
+import { EventsPanel } from '../../src/ui/views/events/events-panel.tsx';
 import { Scrubber } from '../../src/ui/features/clock/scrubber.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
@@ -49,7 +49,7 @@ test('status() names the requests that failed without a leader, and none from be
 });
 
 test.each([
-  ['event list', TimelinePanel],
+  ['event list', EventsPanel],
   ['scrubber', Scrubber],
 ])('the %s lists the requests of a change of leader, and each leads to its moment', async (_name, Part) => {
   drawn = await drawScreen(<Part />);

@@ -11,7 +11,7 @@ afterEach(() => drawn.dispose());
 
 test('the header names the rules that a cluster breaks on purpose, and otherwise describes the page', async () => {
   // Loaded first, so that the lazy part takes only a few frames.
-  await import('../../src/ui/features/checks/sabotage-switches.tsx');
+  await import('../../src/ui/features/checks/sabotage-mark.tsx');
   drawn = await drawScreen(<Header />);
   expect(drawn.text('.header-tagline')).toMatch(/^Servers that keep the same data/);
   await act(() => drawn.control.reset({ config: { sabotages: ['figure-8', 'half-is-majority'] } }));

@@ -4,7 +4,7 @@ import { leaderOf } from '../../src/cluster/cluster-control.ts';
 import { describe } from '../../src/timeline/describe.ts';
 import { ClientPanel } from '../../src/ui/features/client/client-panel.tsx';
 import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
-import { TimelinePanel } from '../../src/ui/views/events/timeline-panel.tsx';
+import { EventsPanel } from '../../src/ui/views/events/events-panel.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let screen: TestScreen | undefined;
@@ -17,7 +17,7 @@ test('the switch starts a load with the numbers beside it, and a killed leader s
   const drawn = await drawScreen(
     <>
       <ClientPanel />
-      <TimelinePanel />
+      <EventsPanel />
     </>,
   );
   screen = drawn;

@@ -10,7 +10,7 @@ import { ClientPanel } from '../../src/ui/features/client/client-panel.tsx';
 import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
 import { describeOutcome } from '../../src/ui/views/requests/request-list.tsx';
 import { StatePanel } from '../../src/ui/views/logs/state-panel.tsx';
-import { TimelinePanel } from '../../src/ui/views/events/timeline-panel.tsx';
+import { EventsPanel } from '../../src/ui/views/events/events-panel.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let screen: TestScreen | undefined;
@@ -364,7 +364,7 @@ describe('the client', () => {
     const drawn = await withKey(
       <>
         <ClientPanel />
-        <TimelinePanel />
+        <EventsPanel />
       </>,
     );
     const leader = leaderIn(drawn);
@@ -457,133 +457,7 @@ describe('the client', () => {
   });
 });
 
-describe('the timeline', () => {
-  test('events are described with the section of their rule, and heartbeats are hidden and counted', async () => {
-    const { root } = await withKey(<TimelinePanel />);
-    const shown = texts(root.querySelectorAll('.event-text'));
-    expect(shown.length).toBeGreaterThan(5);
-    expect(shown.some((text) => text?.includes('sets its timer') === true)).toBe(false);
-    expect(texts(root.querySelectorAll('.event-section')).some((text) => text?.startsWith('§') === true)).toBe(true);
-    expect(root.textContent).toMatch(/Heartbeats \([1-9][\d,]* folded\)/);
-  });
-
-  test('an event keeps its element when the list is scrolled, so that a click on it is not lost', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    const list = drawn.root.querySelector('.events');
-    const rows = [...drawn.root.querySelectorAll('.event')];
-    const positions = rows.map((row) => row.getAttribute('data-position'));
-    // happy-dom has no layout.
-    Object.defineProperty(list, 'scrollHeight', { value: 1e6 });
-    const count = Number(rows.at(-1)?.getAttribute('aria-posinset'));
-    for (const firstRow of [count, count - 12]) {
-      await act(async () => {
-        if (list !== null) list.scrollTop = firstRow * 24;
-        list?.dispatchEvent(new Event('scroll'));
-      });
-    }
-    expect(drawn.root.querySelectorAll('.event').length).toBeGreaterThan(rows.length);
-    expect(rows.map((row) => row.getAttribute('data-position'))).toEqual(positions);
-  });
-
-  test('a click selects the event that was pressed, even if the list moves before the release', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    const row = drawn.root.querySelector('.event');
-    const position = Number(row?.getAttribute('data-position'));
-    await act(async () => {
-      row?.dispatchEvent(new MouseEvent('mousedown', { bubbles: true, detail: 1 }));
-      // Another row is under the pointer by now, so the browser sends the click to the list.
-      drawn.root.querySelector('.events')?.dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 1 }));
-    });
-    expect(drawn.playground.store.getState().cursor).toBe(position);
-  });
-
-  test('a click on an event shows the cluster just after it', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    const row = drawn.root.querySelector('.event');
-    const position = Number(row?.getAttribute('data-position'));
-    await drawn.click(row);
-    const { cursor, view } = drawn.playground.store.getState();
-    expect(cursor).toBe(position);
-    expect(view.eventCount).toBe((cursor ?? 0) + 1);
-  });
-
-  test('no other event is highlighted while a folded one is explained, and the up arrow skips none', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    const { actions, store } = drawn.playground;
-    const last = Number([...drawn.root.querySelectorAll('.event')].at(-1)?.getAttribute('data-position'));
-    await act(async () => actions.rewind(store.getState().timeline.length - 1));
-    expect(drawn.text('.explained')).toContain('Not in the list');
-    expect(drawn.root.querySelector('.events')?.getAttribute('aria-activedescendant')).toBeNull();
-    await drawn.press(drawn.root.querySelector('.events'), 'ArrowUp');
-    expect(store.getState().cursor).toBe(last);
-  });
-
-  test('the search finds words that are apart', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    await drawn.type(drawn.root.querySelector('[type=search]'), 'n1 term 1 votes');
-    expect(drawn.text('.events')).toMatch(/n1 votes for n\d in term 1/);
-  });
-
-  test('a pause explains no hidden event, but a step does', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    for (const command of ['play', 'pause'] as const) {
-      await drawn.control[command]();
-      await drawn.frame();
-    }
-    expect(drawn.text('.explained')).toMatch(/^Click an event/);
-    await drawn.control.step();
-    await drawn.frame();
-    expect(drawn.text('.explained')).toContain('Not in the list');
-  });
-
-  test('a removed leader stays removed after a restart, and its election is explained', async () => {
-    const drawn = await withKey(
-      <>
-        <LogsPanel />
-        <TimelinePanel />
-      </>,
-    );
-    const leader = leaderIn(drawn);
-    await drawn.control.removeNode(leader);
-    await drawn.playTo(4_000);
-    await drawn.control.restart(leader);
-    await drawn.playTo(4_050);
-    expect.soft(drawn.text('.log-row.down .log-role')).toBe('removed');
-    await drawn.playTo(5_000);
-    await drawn.type(drawn.root.querySelector('[type=search]'), `${leader} becomes a candidate`);
-    await drawn.click([...drawn.root.querySelectorAll('.event')].at(-1) ?? null);
-    expect(drawn.text('.explained')).toMatch(/was removed, but .*§4\.2\.3/);
-  });
-
-  test('the last event of a jump, a folded heartbeat, is explained, and leads to its cause', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    const { actions, store } = drawn.playground;
-    expect(store.getState().clock.playing).toBe(false);
-    expect(drawn.text('.explained')).toMatch(/^ ?What if… Not in the list: n\d /);
-    const { timeline } = store.getState();
-    let applied = timeline.length - 1;
-    while (applied > 0 && timeline.at(applied)?.event.type !== 'applied') applied -= 1;
-    await act(async () => actions.rewind(applied));
-    expect(drawn.text('.explained')).toMatch(/(n\d) applies entry 2: x = 5\. Cause: \1 commits entry 2\. /);
-    await drawn.click(drawn.root.querySelector('.cause'));
-    const { cursor = 0 } = store.getState();
-    expect(timeline.at(cursor)?.event.type).toBe('commit-advanced');
-  });
-
-  test('arrow keys move between shown events, and after the last one back to live', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    const list = drawn.root.querySelector('.events');
-    const cursor = () => drawn.playground.store.getState().cursor;
-    await drawn.press(list, 'ArrowUp');
-    const last = cursor();
-    await drawn.press(list, 'ArrowUp');
-    expect(cursor()).toBeLessThan(last ?? 0);
-    await drawn.press(list, 'ArrowDown');
-    expect(cursor()).toBe(last);
-    await drawn.press(list, 'ArrowDown');
-    expect(cursor()).toBeUndefined();
-  });
-
+describe('the scrubber', () => {
   test('arrow keys on the slider move by single events, and the slider stays at its end while live', async () => {
     const drawn = await withKey(<Scrubber />);
     const { root, playground } = drawn;
@@ -615,29 +489,6 @@ describe('the timeline', () => {
     };
     expect(await tipAt(electedUs - 1_000)).toMatch(/No leader until 0\.\d+ s, when n\d is elected in term 1\./);
     expect(await tipAt(electedUs + 1_000)).toMatch(/n\d leads term 1\./);
-  });
-
-  test('the filters for kinds and nodes can be combined', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    const button = (name: string): Element | null =>
-      [...drawn.root.querySelectorAll('button')].find(({ textContent }) => textContent === name) ?? null;
-    await drawn.click(button('Filter'));
-    await drawn.click(button('Elections'));
-    await drawn.click(button('n2'));
-    await drawn.frame();
-    const actors = new Set(texts(drawn.root.querySelectorAll('.event-actor')));
-    expect([...actors]).toEqual(['n2']);
-    expect(drawn.text('.event-text')).toMatch(/vote|term|election|leads|follow/);
-  });
-
-  test('says that no event matches', async () => {
-    const drawn = await withKey(<TimelinePanel />);
-    await drawn.type(drawn.root.querySelector('input[type="search"]'), 'no such words');
-    for (let frames = 0; frames < 20 && drawn.text('.empty') !== undefined; frames++) {
-      if (drawn.text('.empty')?.startsWith('No event') === true) break;
-      await drawn.frame();
-    }
-    expect(drawn.text('.empty')).toBe('No event matches the filter.');
   });
 });
 

@@ -10,7 +10,7 @@ import { type RefObject, useCallback, useEffect, useRef, useState } from 'react'
 const FileMenu = lazyPart('The File menu', async () => (await import('./file-menu.tsx')).FileMenu);
 const SabotageMark = lazyPart(
   'The list of broken rules',
-  async () => (await import('../features/checks/sabotage-switches.tsx')).SabotageMark,
+  async () => (await import('../features/checks/sabotage-mark.tsx')).SabotageMark,
 );
 const Outage = lazyPart(
   'The cost of the last outage',

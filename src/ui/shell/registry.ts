@@ -45,7 +45,7 @@ const eventsPanel: Panel = {
   id: 'timeline',
   title: 'Events',
   question: 'What happened, and why?',
-  Content: lazyPart('The events', async () => (await import('../views/events/timeline-panel.tsx')).TimelinePanel),
+  Content: lazyPart('The events', async () => (await import('../views/events/events-panel.tsx')).EventsPanel),
 };
 
 export const diagramPanel: Panel = {
@@ -63,13 +63,13 @@ const changesPanel: Panel = {
   request: 'changes',
 };
 
-const loadChecks = () => import('../features/checks/invariants-panel.tsx');
+const loadChecks = () => import('../features/checks/checks-panel.tsx');
 
 const checksPanel: Panel = {
   id: 'invariants',
   title: 'Checks',
   question: 'Does the run follow the rules?',
-  Content: lazyPart('The checks', async () => (await loadChecks()).InvariantsPanel),
+  Content: lazyPart('The checks', async () => (await loadChecks()).ChecksPanel),
   Mark: lazyPart('The mark of a violation', async () => (await loadChecks()).ViolationMark),
   request: 'invariants',
 };

@@ -1,8 +1,5 @@
 import { sabotageCatalog, type SabotageNeed } from '../../../raft/sabotage.ts';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
-import { Popover } from 'radix-ui';
-import { keepMovedFocus } from '../../shell/hooks.ts';
-import './sabotage.css';
 
 /** The conditions under which a sabotage has a visible effect. */
 const needs: Readonly<Record<SabotageNeed, string>> = {
@@ -65,42 +62,5 @@ export function SabotageSwitches({ selected, onChange }: SabotageSwitchesProps) 
         </fieldset>
       ))}
     </>
-  );
-}
-
-/** Says that this cluster breaks rules on purpose; a click lists them. */
-export function SabotageMark({ names }: { readonly names: readonly SabotageName[] }) {
-  return (
-    <Popover.Root>
-      <Popover.Trigger asChild>
-        <button type="button" className="sabotage-mark">
-          Broken on purpose: {names[0]}
-          {names.length > 1 && ` and ${names.length - 1} more`}
-        </button>
-      </Popover.Trigger>
-      <Popover.Portal>
-        <Popover.Content
-          className="popover"
-          onCloseAutoFocus={keepMovedFocus}
-          side="bottom"
-          align="start"
-          sideOffset={6}
-          collisionPadding={8}
-        >
-          <h2>Broken on purpose</h2>
-          <p className="lead">Every node of this cluster breaks {names.length === 1 ? 'this rule' : 'these rules'}.</p>
-          <ul className="sabotage-list">
-            {names.map((name) => (
-              <li key={name}>
-                {sabotageCatalog[name].description}{' '}
-                <span className="note">
-                  <code>{name}</code>, {sabotageCatalog[name].section}
-                </span>
-              </li>
-            ))}
-          </ul>
-        </Popover.Content>
-      </Popover.Portal>
-    </Popover.Root>
   );
 }

@@ -11,7 +11,7 @@ import { keepMovedFocus, useActions, usePlayground, usePlaygroundStore } from '.
 import { type EventFilter, type EventIndex, everything } from '../events/event-index.ts';
 import { eventBreakpoints, useEventIndex } from '../events/event-list.tsx';
 import { WatchAgain } from '../events/leader-change.tsx';
-import { EventFilters } from '../events/timeline-panel.tsx';
+import { EventFilters } from '../events/event-filters.tsx';
 import { WhatIfButton } from '../actions/branch-items.tsx';
 import { Diagram } from './diagram.tsx';
 import { createTimeWindow, latest, reveal, type TimeWindowStore, wholeRun, windowAround } from './time-window.ts';

@@ -1,17 +1,17 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { playRun } from '../../src/sim/simulator.ts';
-import { defaultRunConfig, RUN_VERSION } from '../../src/timeline/run.ts';
-import { Timeline } from '../../src/timeline/timeline.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import { noOp } from '../timeline/samples.ts';
+import { playRun } from '../../../../src/sim/simulator.ts';
+import { defaultRunConfig, RUN_VERSION } from '../../../../src/timeline/run.ts';
+import { Timeline } from '../../../../src/timeline/timeline.ts';
+import type { TimelineEvent } from '../../../../src/timeline/event.ts';
+import { noOp } from '../../../timeline/samples.ts';
 import {
   type EventFilter,
   EventIndex,
   type EventSource,
   everything,
   judge,
-} from '../../src/ui/views/events/event-index.ts';
+} from '../../../../src/ui/views/events/event-index.ts';
 
 const heartbeat: TimelineEvent['event'] = { type: 'timer-set', deadlineUs: 5 };
 const leads: TimelineEvent['event'] = {

@@ -1,24 +1,7 @@
-import { memo, useId, useMemo, useState } from 'react';
-import { usePlayground } from '../../shell/hooks.ts';
-import { type EventFilter, everything } from './event-index.ts';
-import { EventList, useEventIndex } from './event-list.tsx';
-import './events.css';
+import { memo, useId, useState } from 'react';
 import { eventKinds } from '../../../timeline/describe.ts';
 import { countOf } from '../../../timeline/words.ts';
-
-export function TimelinePanel() {
-  const [filter, setFilter] = useState(everything);
-  const nodes = usePlayground((playground) => playground.view.world.nodes);
-  const client = usePlayground((playground) => playground.view.requests.last()?.client);
-  const actors = useMemo(() => [...nodes, client ?? 'c1', 'cluster'], [nodes, client]);
-  const index = useEventIndex(filter);
-  return (
-    <section className="panel timeline" aria-label="Timeline">
-      <EventFilters filter={filter} actors={actors} folded={index.folded} setFilter={setFilter} />
-      <EventList index={index} />
-    </section>
-  );
-}
+import type { EventFilter } from './event-index.ts';
 
 export interface EventFiltersProps {
   readonly filter: EventFilter;

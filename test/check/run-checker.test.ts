@@ -6,7 +6,8 @@ import type { Operation } from '../../src/kv/command.ts';
 import type { TimelineEvent } from '../../src/timeline/event.ts';
 import { defaultRunConfig, type RunConfig } from '../../src/timeline/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
-import { RealInvariantChecker, RunChecker } from '../../src/ui/shell/runs/run-monitor.ts';
+import { RealInvariantChecker } from '../../src/check/invariants/real-invariant-checker.ts';
+import { RunChecker } from '../../src/check/run-checker.ts';
 
 async function startCluster(config: Partial<RunConfig> = {}): Promise<ClusterControl> {
   const control = createSimulatedCluster({ seed: 3 });

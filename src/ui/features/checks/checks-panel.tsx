@@ -3,11 +3,12 @@ import { type EventRef, invariantCatalog, type Violation } from '../../../check/
 import { describe } from '../../../timeline/describe.ts';
 import { countOf, pluralize, secondsOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground } from '../../shell/hooks.ts';
-import './invariants.css';
-import { type RunChecker, type RunReport, useRunMonitor } from '../../shell/runs/run-monitor.ts';
+import './checks.css';
+import type { RunChecker, RunReport } from '../../../check/run-checker.ts';
+import { useRunMonitor } from '../../shell/runs/run-monitor.ts';
 
 /** Lists every invariant with its result, and the evidence of a violation. It fills its box. */
-export function InvariantsPanel() {
+export function ChecksPanel() {
   const { run } = useRunMonitor();
   return (
     <section className="panel invariants" aria-label="Invariants">

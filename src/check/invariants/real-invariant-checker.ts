@@ -1,0 +1,67 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
+import type { RunConfig } from '../../timeline/run.ts';
+import type { InvariantName, Violation } from './invariant-catalog.ts';
+import { InvariantChecker } from './invariant-checker.ts';
+
+/** The invariants that need neither the order of events on different nodes nor events before the page attached. */
+export const realInvariantNames: readonly InvariantName[] = ['election-safety', 'state-machine-safety', 'no-halt'];
+
+/** These events suffice to check them. */
+const realEventTypes: ReadonlySet<EventBody['type']> = new Set(['became-leader', 'applied', 'started', 'halted']);
+
+/** The least term and applied index that a node has while it keeps its disk. */
+interface Progress {
+  readonly term: number;
+  readonly applied: number;
+}
+
+/** Checks {@link realInvariantNames} on the events that the nodes of a real cluster report. */
+export class RealInvariantChecker {
+  readonly #config: RunConfig;
+  readonly #progress = new Map<NodeId, Progress>();
+  #checker: InvariantChecker;
+  #index: number;
+
+  /** `first` is the timeline's index of the first event to come. */
+  constructor(config: RunConfig, first: number) {
+    this.#config = config;
+    this.#index = first;
+    this.#checker = this.#createChecker();
+  }
+
+  get violation(): Violation | undefined {
+    return this.#checker.violation;
+  }
+
+  checkCount(name: InvariantName): number {
+    return this.#checker.checkCount(name);
+  }
+
+  see(event: TimelineEvent): void {
+    this.#recordProgress(event);
+    if (realEventTypes.has(event.event.type)) this.#checker.see(event);
+    else this.#checker.skip();
+    this.#index += 1;
+  }
+
+  #createChecker(): InvariantChecker {
+    return new InvariantChecker(this.#config, { dropped: this.#index, only: realInvariantNames });
+  }
+
+  #recordProgress({ actor, event }: TimelineEvent): void {
+    const known = this.#progress.get(actor) ?? { term: 0, applied: 0 };
+    if (event.type === 'became-leader') this.#progress.set(actor, { ...known, term: event.term });
+    else if (event.type === 'applied') this.#progress.set(actor, { ...known, applied: event.entry.index });
+    else if (event.type === 'state-report') {
+      const { term, base, entries } = event.report;
+      // A node that knows less than before has lost its disk: this is another cluster with the same name.
+      const hasLostDisk = term < known.term || base.index + entries.length < known.applied;
+      if (hasLostDisk && this.violation === undefined) {
+        this.#progress.clear();
+        this.#checker = this.#createChecker();
+      }
+      this.#progress.set(actor, { term, applied: 0 });
+    }
+  }
+}

@@ -1,0 +1,185 @@
+import type { TimelineEvent } from '../timeline/event.ts';
+import type { RunConfig } from '../timeline/run.ts';
+import type { Timeline } from '../timeline/timeline.ts';
+import { type InvariantName, invariantNames, type Violation } from './invariants/invariant-catalog.ts';
+import { InvariantChecker } from './invariants/invariant-checker.ts';
+import { RealInvariantChecker, realInvariantNames } from './invariants/real-invariant-checker.ts';
+import type { HistoryOperation } from './linearizability/compiled-history.ts';
+import {
+  DEFAULT_SEARCH_LIMITS,
+  LinearizabilityChecker,
+  type Verdict,
+} from './linearizability/linearizability-checker.ts';
+
+/** The number of events between two looks at the real clock. */
+const SLICE_EVENTS = 512;
+/** A longer search ends with the verdict "unknown", so that the page does not freeze. */
+const LIVE_LIMITS = { ...DEFAULT_SEARCH_LIMITS, maxConfigurations: 50_000 };
+
+type Checker = Pick<InvariantChecker, 'violation' | 'checkCount'> & { readonly see: (event: TimelineEvent) => unknown };
+
+/** Where a timeline comes from. A simulated run has neither field. */
+interface RunOrigin {
+  /** Set for a real cluster. */
+  readonly real?: object | undefined;
+  /** Set for an opened file, with the invariants that its events allow to check. */
+  readonly file?:
+    | { readonly invariants?: readonly InvariantName[] | undefined; readonly isPartial?: boolean | undefined }
+    | undefined;
+}
+
+export interface RunReport {
+  /** The index of the first event checked, counted from the start of the run. */
+  readonly from: number;
+  /** The number of events checked. */
+  readonly events: number;
+  /** The virtual time of the last event checked, microseconds. */
+  readonly atUs: number;
+  readonly violation: Violation | undefined;
+  /** Covers the whole run: clients are not judged if `from` is above 0. */
+  readonly verdict: Verdict;
+  /** The operation that no order explains. Its moments are indexes of the timeline. */
+  readonly culprit: HistoryOperation | undefined;
+  /** The number of requests that ended. */
+  readonly ended: number;
+}
+
+/**
+ * Checks the invariants and the linearizability of one run as its timeline grows. Events that came earlier are checked a slice at
+ * a time. If the timeline has dropped some of them, checking starts with the first one that it holds.
+ */
+export class RunChecker {
+  readonly #timeline: Timeline;
+  readonly #config: RunConfig;
+  readonly isReal: boolean;
+  readonly #file: RunOrigin['file'];
+  #from: number;
+  #seen = 0;
+  #invariants: Checker;
+  #clients: LinearizabilityChecker;
+  #verdict: Verdict = { type: 'linearizable', configurations: 0 };
+  #culprit: HistoryOperation | undefined;
+  #ended = 0;
+  #judged = 0;
+  #atUs = 0;
+
+  constructor(timeline: Timeline, config: RunConfig, { real, file }: RunOrigin = {}) {
+    this.#timeline = timeline;
+    this.#config = config;
+    this.isReal = real !== undefined;
+    this.#file = file;
+    this.#from = timeline.first;
+    this.#invariants = this.#createInvariantChecker();
+    this.#clients = this.#createClientChecker();
+  }
+
+  get report(): RunReport {
+    return {
+      from: this.#from,
+      events: this.#seen,
+      atUs: this.#atUs,
+      violation: this.#invariants.violation,
+      verdict: this.#verdict,
+      culprit: this.#culprit,
+      ended: this.#ended,
+    };
+  }
+
+  get names(): readonly InvariantName[] {
+    return this.isReal ? realInvariantNames : (this.#file?.invariants ?? invariantNames);
+  }
+
+  /** Returns how often an invariant was put to the test. */
+  checkCount(name: InvariantName): number {
+    return this.#invariants.checkCount(name);
+  }
+
+  /** False for a real cluster, because this page does not hear of all its clients, and for a file that lacks events. */
+  get judgesClients(): boolean {
+    return !this.isReal && this.#file?.isPartial !== true;
+  }
+
+  get isBehind(): boolean {
+    return this.#next < this.#timeline.length;
+  }
+
+  get #next(): number {
+    return this.#from + this.#seen;
+  }
+
+  /** Checks new events at the end of the timeline, unless earlier ones have to be checked first. */
+  take(events: readonly TimelineEvent[]): void {
+    if (this.#next !== this.#timeline.length - events.length) return;
+    for (const event of events) this.#see(event);
+  }
+
+  /** Catches up for `budgetMs` at most. */
+  advance(budgetMs: number, nowMs: () => number): void {
+    const untilMs = nowMs() + budgetMs;
+    while (this.isBehind) {
+      if (this.#timeline.first > this.#next) this.#restart();
+      for (const event of this.#timeline.slice(this.#next, this.#next + SLICE_EVENTS)) this.#see(event);
+      if (nowMs() >= untilMs) return;
+    }
+  }
+
+  /** Checks the linearizability of the clients' history if a request has ended since the last call. */
+  judge(): void {
+    if (!this.#canJudgeClients || this.#ended === this.#judged) return;
+    this.#judged = this.#ended;
+    this.#verdict = this.#clients.verdict();
+    if (this.#verdict.type !== 'not-linearizable' || this.#culprit !== undefined) return;
+    this.#culprit = this.#clients.explain()?.culprit;
+    const { invokedAt, returnedAt } = this.#culprit ?? { invokedAt: -1, returnedAt: -1 };
+    const index = returnedAt === Infinity ? invokedAt : returnedAt;
+    const answer = this.#timeline.at(index);
+    if (answer !== undefined) this.#mark(index, answer.atUs, 'No order of the requests explains this answer.');
+  }
+
+  #mark(index: number, atUs: number, description: string): void {
+    this.#timeline.outline.addViolation({ atUs, index, description });
+  }
+
+  /** Without the first requests, the value of a key and the pending writes are unknown. */
+  get #canJudgeClients(): boolean {
+    return this.judgesClients && this.#from === 0;
+  }
+
+  #createInvariantChecker(): Checker {
+    if (this.isReal) return new RealInvariantChecker(this.#config, this.#from);
+    const { world } = this.#timeline.viewAfter(this.#from - 1);
+    const isPartial = this.#from > 0 || this.#file?.isPartial === true;
+    const findEvent = (index: number): TimelineEvent | undefined => this.#timeline.at(index);
+    return new InvariantChecker(this.#config, { dropped: this.#from, world, only: this.names, isPartial, findEvent });
+  }
+
+  /** Skips stale reads, because they promise nothing. */
+  #createClientChecker(): LinearizabilityChecker {
+    const { reads } = this.#config;
+    return new LinearizabilityChecker(
+      LIVE_LIMITS,
+      (operation) => operation.type !== 'get' || (operation.mode ?? reads) !== 'stale',
+    );
+  }
+
+  #see(event: TimelineEvent): void {
+    this.#seen += 1;
+    this.#atUs = event.atUs;
+    const hadViolation = this.#invariants.violation !== undefined;
+    this.#invariants.see(event);
+    const { violation } = this.#invariants;
+    if (!hadViolation && violation !== undefined) this.#mark(this.#next - 1, event.atUs, violation.description);
+    if (this.#canJudgeClients) this.#clients.see(event);
+    if (event.event.type === 'request-ended') this.#ended += 1;
+  }
+
+  /** The timeline has dropped events that were not checked yet. */
+  #restart(): void {
+    this.#from = this.#timeline.first;
+    this.#seen = 0;
+    this.#ended = 0;
+    this.#judged = 0;
+    if (this.#invariants.violation === undefined) this.#invariants = this.#createInvariantChecker();
+    if (this.#verdict.type !== 'not-linearizable') this.#clients = this.#createClientChecker();
+  }
+}

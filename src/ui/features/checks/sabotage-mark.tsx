@@ -1,0 +1,42 @@
+import { Popover } from 'radix-ui';
+import type { SabotageName } from '../../../raft/rules.ts';
+import { sabotageCatalog } from '../../../raft/sabotage.ts';
+import { keepMovedFocus } from '../../shell/hooks.ts';
+import './sabotage.css';
+
+/** Says that this cluster breaks rules on purpose; a click lists them. */
+export function SabotageMark({ names }: { readonly names: readonly SabotageName[] }) {
+  return (
+    <Popover.Root>
+      <Popover.Trigger asChild>
+        <button type="button" className="sabotage-mark">
+          Broken on purpose: {names[0]}
+          {names.length > 1 && ` and ${names.length - 1} more`}
+        </button>
+      </Popover.Trigger>
+      <Popover.Portal>
+        <Popover.Content
+          className="popover"
+          onCloseAutoFocus={keepMovedFocus}
+          side="bottom"
+          align="start"
+          sideOffset={6}
+          collisionPadding={8}
+        >
+          <h2>Broken on purpose</h2>
+          <p className="lead">Every node of this cluster breaks {names.length === 1 ? 'this rule' : 'these rules'}.</p>
+          <ul className="sabotage-list">
+            {names.map((name) => (
+              <li key={name}>
+                {sabotageCatalog[name].description}{' '}
+                <span className="note">
+                  <code>{name}</code>, {sabotageCatalog[name].section}
+                </span>
+              </li>
+            ))}
+          </ul>
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  );
+}
