@@ -3,6 +3,7 @@ import { MAX_FRAME_MS } from '../../cluster/run/clock.ts';
 import { findMoment, type Moment, type Timeline } from '../../timeline/timeline.ts';
 import { stepEnd, stepStart } from '../../timeline/step.ts';
 import type { FoundMoment, OlderEvents } from '../../cluster/run/older-events.ts';
+import { findJump } from './jumps.ts';
 import type { Playback, PlaybackActions, Playground, PlaygroundActions, PlaygroundStore } from './store.ts';
 
 /** Returns the playground with the `view` and `shownUs` of its cursor. */
@@ -157,13 +158,11 @@ export function createPlayback(
         else setPlayback({ speed });
       },
       goTo: (atUs) => show({ atUs }),
-      jump: (kind, direction) =>
-        attempt(async () => {
-          const { findJump } = await loadChunk(import('../features/clock/scrubber.tsx'));
-          const index = findJump(store.getState(), kind, direction);
-          if (index === undefined) notify('info', `There is no ${direction === 1 ? 'later' : 'earlier'} ${kind}.`);
-          else show({ index });
-        }),
+      jump(kind, direction) {
+        const index = findJump(store.getState(), kind, direction);
+        if (index === undefined) notify('info', `There is no ${direction === 1 ? 'later' : 'earlier'} ${kind}.`);
+        else show({ index });
+      },
       watch: ({ fromUs, untilUs, speed }) => show({ atUs: fromUs }, { isPlaying: true, speed, untilUs }),
       stopReplay() {
         request += 1;

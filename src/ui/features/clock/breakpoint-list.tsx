@@ -1,35 +1,41 @@
-import { Button } from '../../widgets/button.tsx';
-import { describeBreakpoint } from '../../../timeline/breakpoint.ts';
+import { type Breakpoint, describeBreakpoint, withBreakpoint } from '../../../timeline/breakpoint.ts';
 import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
+import { Checkbox } from '../../widgets/checkbox.tsx';
 
-/** The events at which the clock pauses, each with a button that removes it. */
+const usual: readonly Breakpoint[] = [
+  { event: 'became-leader' },
+  { event: 'vote-cast' },
+  { event: 'entries-appended' },
+  { event: 'commit-advanced' },
+  { event: 'entries-truncated' },
+];
+
+/** The events at which the clock can pause: the usual ones, and all others that are set. */
 export function BreakpointList() {
   const control = useControl();
   const actions = useActions();
   const breakpoints = usePlayground(({ clock }) => clock.breakpoints) ?? [];
-  if (breakpoints.length === 0) return null;
   return (
     <section className="breakpoints" aria-label="Breakpoints">
       <h2>Pause when</h2>
       <ul>
-        {breakpoints.map((breakpoint) => {
-          const text = describeBreakpoint(breakpoint);
-          const others = breakpoints.filter((one) => one !== breakpoint);
-          return (
-            <li key={text}>
-              {text}
-              <Button
-                look="quiet"
-                aria-label={`Remove the breakpoint: ${text}`}
-                title="Remove"
-                onClick={() => actions.attempt(() => control.setBreakpoints(others))}
-              >
-                ×
-              </Button>
-            </li>
-          );
-        })}
+        {breakpoints
+          .reduce((all, one) => withBreakpoint(all, one), usual)
+          .map((breakpoint) => {
+            const text = describeBreakpoint(breakpoint);
+            const others = breakpoints.filter((one) => describeBreakpoint(one) !== text);
+            const toggle = (isSet: boolean): void =>
+              actions.attempt(() => control.setBreakpoints(isSet ? [...others, breakpoint] : others));
+            return (
+              <li key={text}>
+                <Checkbox checked={others.length < breakpoints.length} onChange={toggle}>
+                  {text}
+                </Checkbox>
+              </li>
+            );
+          })}
       </ul>
+      <p className="note">The menus of a node, an entry and an event offer more.</p>
     </section>
   );
 }

@@ -4,7 +4,7 @@ import { type DiagramMarks, drawDiagram } from './draw.ts';
 import type { EventTables } from './event-tables.ts';
 import { AXIS_PX, describePlace, LABEL_PX, type Lanes, layOutLanes } from './lanes.ts';
 import { hueIndex, type Palette, type Pen, readPalette, scaleOf, Targets } from './pen.ts';
-import { followEnd, limitWindow, MARGIN, panWindow, type TimeWindow, type TimeWindowStore } from './time-window.ts';
+import { followEnd, limitWindow, panWindow, type TimeWindow, type TimeWindowStore } from './time-window.ts';
 
 /** The state of a canvas besides the run. */
 interface DiagramState extends DiagramMarks {
@@ -129,7 +129,6 @@ export class DiagramCanvas {
   /** Moves the window on if it follows the run and the run has reached its border. */
   #follow(endUs: number): TimeWindow {
     const window = this.#window.getState();
-    if (!window.follows || endUs <= window.toUs - (window.toUs - window.fromUs) * MARGIN + 1) return window;
     const next = followEnd(window, endUs);
     this.#window.setState(next);
     return next;

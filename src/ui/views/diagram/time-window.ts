@@ -14,10 +14,14 @@ export type TimeWindowStore = StoreApi<TimeWindow>;
 export const MIN_WINDOW_US = 10;
 
 /** The part of a window after the end of the run, so that what happens there does not stick to the border. */
-export const MARGIN = 0.02;
+const MARGIN = 0.015;
+/** The free part of a window that has just made room for the run. The picture stands still until the run has filled it. */
+const AHEAD = 0.2;
 
-/** The length of the window when a run starts, and of the window that {@link latest} returns. */
-const FIRST_WINDOW_US = 3_000_000;
+/** The length of the window when a run starts. */
+const FIRST_WINDOW_US = 1_000_000;
+/** The length of the window that {@link latest} returns. */
+const LATEST_US = 3_000_000;
 
 export function createTimeWindow(window: Partial<TimeWindow> = {}): TimeWindowStore {
   return createStore<TimeWindow>()(() => ({ fromUs: 0, toUs: FIRST_WINDOW_US, follows: true, ...window }));
@@ -25,15 +29,19 @@ export function createTimeWindow(window: Partial<TimeWindow> = {}): TimeWindowSt
 
 /** Keeps the stretch within the run. It stops following when it no longer shows the end. */
 export function limitWindow({ fromUs, toUs }: Omit<TimeWindow, 'follows'>, endUs: number): TimeWindow {
-  const lengthUs = Math.max(MIN_WINDOW_US, Math.min(toUs - fromUs, Math.max(endUs, FIRST_WINDOW_US) / (1 - MARGIN)));
-  const marginUs = lengthUs * MARGIN;
-  const lastUs = Math.max(endUs + marginUs - lengthUs, 0);
+  const lengthUs = Math.max(MIN_WINDOW_US, Math.min(toUs - fromUs, Math.max(endUs / (1 - AHEAD), FIRST_WINDOW_US)));
+  // Rounding must not move the whole run away from its start.
+  const lastUs = Math.max(Math.floor(endUs - lengthUs * (1 - AHEAD)), 0);
   const startUs = Math.max(Math.min(fromUs, lastUs), 0);
   return { fromUs: startUs, toUs: startUs + lengthUs, follows: startUs + lengthUs >= endUs };
 }
 
 export function wholeRun(endUs: number): TimeWindow {
-  return limitWindow({ fromUs: 0, toUs: Infinity }, endUs);
+  return { fromUs: 0, toUs: Math.max(endUs / (1 - MARGIN), FIRST_WINDOW_US), follows: true };
+}
+
+export function isZoomed({ fromUs, follows }: TimeWindow): boolean {
+  return fromUs > 0 || !follows;
 }
 
 /** A stretch that shows all these moments, with a little room around them. */
@@ -57,12 +65,18 @@ export function panWindow({ fromUs, toUs }: TimeWindow, byUs: number, endUs: num
 
 /** The last seconds of the run. */
 export function latest(endUs: number): TimeWindow {
-  return limitWindow({ fromUs: endUs, toUs: endUs + FIRST_WINDOW_US }, endUs);
+  return limitWindow({ fromUs: endUs, toUs: endUs + LATEST_US }, endUs);
 }
 
-/** A window that begins at the start of the run grows with it. Any other window keeps its length and moves with time. */
+/**
+ * Makes room when the run reaches the border of a window that follows it. A window that begins at the start of the run grows. Any
+ * other window keeps its length and moves on. After a jump the clock usually stands still, so the run then gets the whole width.
+ */
 export function followEnd(window: TimeWindow, endUs: number): TimeWindow {
-  return window.fromUs === 0 ? wholeRun(endUs) : panWindow(window, endUs, endUs);
+  const { fromUs, toUs, follows } = window;
+  if (!follows || endUs <= toUs - (toUs - fromUs) * MARGIN + 1) return window;
+  if (fromUs > 0) return panWindow(window, endUs, endUs);
+  return endUs > toUs * (1 + MARGIN) ? wholeRun(endUs) : limitWindow({ fromUs, toUs: Infinity }, endUs);
 }
 
 /** Moves the stretch only if it does not show the moment. */
@@ -70,4 +84,10 @@ export function reveal(window: TimeWindow, atUs: number, endUs: number): TimeWin
   const { fromUs, toUs } = window;
   if (atUs >= fromUs && atUs <= toUs) return window;
   return panWindow(window, atUs - (fromUs + toUs) / 2, endUs);
+}
+
+/** Zooms around the moment shown, or around the middle if the stretch does not show that moment. */
+export function zoomAround(window: TimeWindow, factor: number, shownUs: number, endUs: number): TimeWindow {
+  const { fromUs, toUs } = window;
+  return zoomWindow(window, factor, shownUs >= fromUs && shownUs <= toUs ? shownUs : (fromUs + toUs) / 2, endUs);
 }

@@ -1,5 +1,5 @@
 import { Popover } from 'radix-ui';
-import { memo, useCallback, useState } from 'react';
+import { memo, useCallback } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import {
   type AffectedRequest,
@@ -16,7 +16,7 @@ import { describeUnsent, estimateAffected } from '../../../timeline/unsent-reque
 import type { Interruption, LeaderChange } from '../../../timeline/view.ts';
 import { countOf, durationOf, pluralize, secondsOf } from '../../../timeline/words.ts';
 import { changeWorld, initialWorld, isSameData } from '../../../timeline/world.ts';
-import { keepMovedFocus, useActions, usePlayground, useShown, useThrottledSelector } from '../../shell/hooks.ts';
+import { keepMovedFocus, useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { describeCause, describeInterruption } from './leader-change.tsx';
 import { OVERWRITTEN, wasOverwritten } from '../requests/request-list.tsx';
@@ -28,11 +28,10 @@ const DRAW_EVERY_MS = 500;
 
 interface AffectedRequestsProps {
   readonly change: OutageCost;
-  readonly onOpenChange?: (term: number, isOpen: boolean) => void;
 }
 
 /** A button that lists the requests that an outage delayed or failed, if there are any. */
-export const AffectedRequests = memo(function AffectedRequests({ change, onOpenChange }: AffectedRequestsProps) {
+export const AffectedRequests = memo(function AffectedRequests({ change }: AffectedRequestsProps) {
   const selectEstimate = useCallback(
     ({ liveTimeline }: Playground) => estimateAffected(liveTimeline, change),
     [change],
@@ -47,7 +46,7 @@ export const AffectedRequests = memo(function AffectedRequests({ change, onOpenC
   const { term } = change;
   const name = term === undefined ? `the outage at ${secondsOf(change.lostUs)} s` : `the change to term ${term}`;
   return (
-    <Popover.Root onOpenChange={(isOpen) => term !== undefined && onOpenChange?.(term, isOpen)}>
+    <Popover.Root>
       <Popover.Trigger className="affected-button" title={`List the requests that ${name} delayed or failed`}>
         {estimate === undefined ? pluralize(count, 'request') : `~${countOf(estimate)} requests`}
       </Popover.Trigger>
@@ -91,38 +90,22 @@ function CostSummary({ change }: AffectedRequestsProps) {
   );
 }
 
-/** A button that lists all changes of leader, because the scrubber has room for only a few. */
+/** Lists all changes of leader with their costs. */
 export function LeaderChangeList() {
   const actions = useActions();
-  const [isOpen, setOpen] = useState(false);
-  useShown('leader-changes', () => setOpen(true));
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   return (
-    <Popover.Root open={isOpen} onOpenChange={setOpen}>
-      <Popover.Trigger className="leader-changes-button" title="List each change of leader with its cost">
-        Leader changes
-      </Popover.Trigger>
-      <Popover.Portal>
-        <Popover.Content
-          className="popover affected leader-changes"
-          onCloseAutoFocus={keepMovedFocus}
-          aria-label="Leader changes"
-          align="start"
-          sideOffset={4}
-          collisionPadding={8}
-        >
-          <header>
-            <h2>Leader changes</h2>
-            {!isFile && (
-              <button type="button" onClick={() => actions.show('timing')}>
-                Timeouts…
-              </button>
-            )}
-          </header>
-          <LeaderChangeRows />
-        </Popover.Content>
-      </Popover.Portal>
-    </Popover.Root>
+    <div className="affected leader-changes">
+      <header>
+        <h2>Leader changes</h2>
+        {!isFile && (
+          <button type="button" onClick={() => actions.show('timing')}>
+            Timeouts…
+          </button>
+        )}
+      </header>
+      <LeaderChangeRows />
+    </div>
   );
 }
 

@@ -1,0 +1,38 @@
+import type { ClockStatus } from '../../../cluster/cluster-control.ts';
+import { describeBreakpoint, findBreakpoint } from '../../../timeline/breakpoint.ts';
+import type { Playground } from '../../shell/store.ts';
+
+/** Describes what the screen shows in one short phrase, which is empty while the cluster runs as chosen. */
+export function statePhrase({ clock, playback, replayedShare, liveTimeline }: Playground): string {
+  if (replayedShare !== undefined) return `playing the run again up to there: ${Math.round(replayedShare * 100)} %`;
+  if (playback?.isPlaying === true) return 'playing the past';
+  if (playback === undefined && !clock.playing && clock.busy === undefined) {
+    // At a breakpoint its event is the last one, and no time has passed since.
+    const last = liveTimeline.at(liveTimeline.length - 1);
+    const reached = last && last.atUs >= clock.nowUs ? findBreakpoint(clock.breakpoints ?? [], last) : undefined;
+    if (reached !== undefined) return `paused at a breakpoint: ${describeBreakpoint(reached)}`;
+  }
+  return clockPhrase(clock, playback !== undefined);
+}
+
+/** Below this share of the chosen speed the clock reports that it is slow. */
+const MIN_PACE = 0.9;
+
+/** Describes the state of the clock in one short phrase, which is empty while it runs as chosen. */
+export function clockPhrase(clock: ClockStatus, isRewound: boolean): string {
+  const { busy, progress, real, replay, playing, pace, speed } = clock;
+  if (busy !== undefined) return progress === undefined ? `${busy}…` : `${busy}: ${Math.round(progress.share * 100)} %`;
+  if (isRewound) return 'showing a past state';
+  if (real !== undefined) {
+    if (!playing) return 'view paused; the cluster keeps running';
+    const behind = Math.round(real.behindUs / 1_000_000);
+    return speed < 1 ? `slow motion, ${behind} s behind the cluster` : 'live, in real time';
+  }
+  if (replay !== undefined) {
+    const { actionsLeft } = replay;
+    if (actionsLeft === 0) return 'replaying: after the last action';
+    return `replaying: ${actionsLeft} ${actionsLeft === 1 ? 'action' : 'actions'} left`;
+  }
+  if (!playing) return 'paused';
+  return pace < MIN_PACE ? `slower than chosen: this machine reaches ${Number((pace * speed).toPrecision(1))}×` : '';
+}

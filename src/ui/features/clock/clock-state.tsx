@@ -1,0 +1,84 @@
+import { GitBranch, Scan } from 'lucide-react';
+import { memo } from 'react';
+import { useStore } from 'zustand';
+import { hasRun } from '../../../cluster/cluster-control.ts';
+import { capitalize } from '../../../timeline/words.ts';
+import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
+import { isZoomed, wholeRun } from '../../views/diagram/time-window.ts';
+import { Button } from '../../widgets/button.tsx';
+import { statePhrase } from './clock-phrase.ts';
+
+/** Says what is unusual about the clock, and offers the way back. */
+export const ClockState = memo(function ClockState() {
+  const phrase = capitalize(usePlayground(statePhrase));
+  const share = usePlayground(({ clock, replayedShare }) => clock.progress?.share ?? replayedShare);
+  return (
+    <div className="clock-state">
+      <span className="one-line" role="status" title={phrase}>
+        {phrase}
+      </span>
+      {share !== undefined && <progress value={share} aria-label={phrase} />}
+      <StateButton />
+      <ContinueButton />
+      <WholeRunButton />
+    </div>
+  );
+});
+
+function StateButton() {
+  const control = useControl();
+  const actions = useActions();
+  const isRewound = usePlayground(({ cursor }) => cursor !== undefined);
+  const isReplaying = usePlayground(({ replayedShare }) => replayedShare !== undefined);
+  const canStop = usePlayground(({ clock }) => clock.progress?.canStop === true);
+  const replayEndUs = usePlayground(({ clock }) => (clock.busy === undefined ? clock.replay?.untilUs : undefined));
+  if (isReplaying) return <Button onClick={actions.playback.stopReplay}>Stop</Button>;
+  if (canStop) return <Button onClick={() => actions.attempt(() => control.pause())}>Stop</Button>;
+  if (isRewound) return <Button onClick={() => actions.rewind(undefined)}>Back to live</Button>;
+  if (replayEndUs === undefined) return null;
+  return (
+    <Button look="quiet" onClick={() => actions.attempt(() => control.advanceTo(replayEndUs / 1_000))}>
+      Skip to end
+    </Button>
+  );
+}
+
+/** Starts a branch at the moment shown. Absent at the live end. */
+export function ContinueButton() {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const canBranch = usePlayground(({ clock, cursor }) => cursor !== undefined && hasRun(clock));
+  if (!canBranch) return null;
+  const branch = (): void => {
+    const { cursor, shownUs } = store.getState();
+    if (cursor !== undefined) actions.branch({ index: cursor, atUs: shownUs });
+  };
+  return (
+    <Button
+      look="quiet"
+      className="clock-continue"
+      icon={GitBranch}
+      title="Starts a new run that is the same up to here. The present run is saved."
+      onClick={branch}
+    >
+      Continue from here
+    </Button>
+  );
+}
+
+function WholeRunButton() {
+  const store = usePlaygroundStore();
+  const { timeWindow } = useRunDiagram();
+  if (!useStore(timeWindow, isZoomed)) return null;
+  return (
+    <Button
+      look="quiet"
+      className="clock-whole-run"
+      icon={Scan}
+      onClick={() => timeWindow.setState(wholeRun(store.getState().clock.nowUs))}
+    >
+      Zoom to fit
+    </Button>
+  );
+}

@@ -1,0 +1,51 @@
+import { Check, ChevronDown } from 'lucide-react';
+import { DropdownMenu } from 'radix-ui';
+import { speedInWords } from '../../../cluster/cluster-control.ts';
+import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+
+/** Virtual time per real time. */
+const speeds = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.125, 0.2, 0.5, 1, 2, 5, 10, 20];
+
+/** `1/8`, `1×`, `20×`. */
+function formatSpeed(speed: number): string {
+  return speed < 0.995 ? `1/${Number((1 / speed).toPrecision(2))}` : `${Number(speed.toPrecision(2))}×`;
+}
+
+/** Chooses the speed of the cluster, or of its past while that is shown. */
+export function SpeedMenu() {
+  const { playback } = useActions();
+  const speed = usePlayground((playground) => (playground.playback ?? playground.clock).speed);
+  return (
+    <DropdownMenu.Root modal={false}>
+      <DropdownMenu.Trigger asChild>
+        <Button look="quiet" className="clock-speed" title={`Speed: ${speedInWords(speed)}`}>
+          <span>
+            {formatSpeed(speed)}
+            <span className="clock-word"> speed</span>
+          </span>
+          <ChevronDown size={16} aria-hidden="true" />
+        </Button>
+      </DropdownMenu.Trigger>
+      <DropdownMenu.Portal>
+        <DropdownMenu.Content className="menu" side="top" align="start" sideOffset={4} collisionPadding={8}>
+          <DropdownMenu.Label className="menu-label">Speed. 1× is real time.</DropdownMenu.Label>
+          <DropdownMenu.RadioGroup
+            className="speed-choices"
+            value={String(speed)}
+            onValueChange={(value) => playback.setSpeed(Number(value))}
+          >
+            {speeds.map((choice) => (
+              <DropdownMenu.RadioItem key={choice} className="menu-item" value={String(choice)}>
+                {formatSpeed(choice)}
+                <DropdownMenu.ItemIndicator asChild>
+                  <Check size={16} aria-hidden="true" />
+                </DropdownMenu.ItemIndicator>
+              </DropdownMenu.RadioItem>
+            ))}
+          </DropdownMenu.RadioGroup>
+        </DropdownMenu.Content>
+      </DropdownMenu.Portal>
+    </DropdownMenu.Root>
+  );
+}

@@ -1,0 +1,23 @@
+import { Undo2 } from 'lucide-react';
+import { describeUndo } from '../../../timeline/describe-action.ts';
+import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { commandKey } from '../../shell/shortcuts.ts';
+import { Button } from '../../widgets/button.tsx';
+
+/** Undoes the last action, and names it. Absent while there is nothing to undo. */
+export function UndoButton() {
+  const actions = useActions();
+  const name = usePlayground(({ clock }) => clock.undoable && describeUndo(clock.undoable, clock.undoBackToUs));
+  if (name === undefined) return null;
+  return (
+    <Button
+      look="quiet"
+      className="undo"
+      icon={Undo2}
+      title={`Undo ${name} (${commandKey('Z')})`}
+      onClick={actions.undo}
+    >
+      <span className="one-line clock-word">{`Undo ${name}`}</span>
+    </Button>
+  );
+}

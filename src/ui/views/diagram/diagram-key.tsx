@@ -1,0 +1,38 @@
+import './diagram-key.css';
+
+/** Samples of the marks, 28 by 14 pixels. */
+const marks = [
+  { name: 'leader', meaning: 'The leader. Colour is the term.', path: 'M5 7H23' },
+  { name: 'replaced', meaning: 'An old leader that has been replaced', path: 'M5 7H23' },
+  { name: 'candidate', meaning: 'A candidate', path: 'M0 7H28' },
+  { name: 'follower', meaning: 'A follower', path: 'M0 7H28' },
+  { name: 'crash', meaning: 'A crash. The gap lasts until the restart.', path: 'M10 3l8 8M18 3l-8 8' },
+  { name: 'paused', meaning: 'A paused node', path: 'M0 7H28' },
+  { name: 'split', meaning: 'A split network, with its borders', path: 'M0 7H28' },
+  { name: 'outage', meaning: 'No write could commit', path: 'M0 7H28' },
+  { name: 'rate', meaning: 'Commits over time', path: 'M0 14V6H12V12H18V4H28V14z' },
+  { name: 'message', meaning: 'A message', path: 'M6 1L22 13' },
+  { name: 'reply', meaning: 'A reply', path: 'M6 13L22 1' },
+  { name: 'lost', meaning: 'A lost message', path: 'M2 2L16 8M13 5l6 6M19 5l-6 6' },
+  { name: 'commit', meaning: 'The node commits up to an index', path: 'M14 4l4 7h-8z' },
+] as const;
+
+/** The meaning of the marks of the diagram. */
+export function DiagramKey() {
+  return (
+    <div className="diagram-key">
+      <h2>Key</h2>
+      <ul>
+        {marks.map(({ name, meaning, path }) => (
+          <li key={name}>
+            <svg viewBox="0 0 28 14" width="28" height="14" aria-hidden="true" data-mark={name}>
+              <path d={path} />
+            </svg>
+            {meaning}
+          </li>
+        ))}
+      </ul>
+      <p className="note">Zoom in, or drag the diagram larger, to see every message. Click a mark to see its causes.</p>
+    </div>
+  );
+}

@@ -1,0 +1,23 @@
+import { createStore, type StoreApi } from 'zustand/vanilla';
+import type { Timeline } from '../../../timeline/timeline.ts';
+import { usePlayground } from '../../shell/hooks.ts';
+import { createTimeWindow, type TimeWindowStore, wholeRun } from './time-window.ts';
+
+/** How the diagram shows a run. The diagram and the tools of the clock share it. */
+interface RunDiagram {
+  readonly timeWindow: TimeWindowStore;
+  readonly search: StoreApi<{ readonly isOpen: boolean }>;
+}
+
+const diagrams = new WeakMap<Timeline, RunDiagram>();
+
+/** The state of the diagram of the run on the screen. Another run starts with its own. */
+export function useRunDiagram(): RunDiagram {
+  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  const known = diagrams.get(timeline) ?? {
+    timeWindow: createTimeWindow(wholeRun(timeline.view.atUs)),
+    search: createStore(() => ({ isOpen: false })),
+  };
+  diagrams.set(timeline, known);
+  return known;
+}
