@@ -1,17 +1,29 @@
-import { expose } from 'comlink';
+import { expose, type Remote, wrap } from 'comlink';
 import { deleteBrowserStorage, openBrowserStorage } from '../src/storage/browser-storage.ts';
 import { NodeWorkerService } from './node-worker-service.ts';
 import { StorageError } from '../src/host/ports.ts';
-import type { LevelStorage } from '../src/storage/level-storage.ts';
+import { LevelStorage } from '../src/storage/level-storage.ts';
+import { connectToPageDisk, type PageDisks, type UsePageDisks } from './page-disks.ts';
 
 /** How long the browser may take to open a database, in real milliseconds. */
 const OPEN_TIMEOUT_MS = 5_000;
+
+/** Replaces IndexedDB if the browser blocks that. */
+let pageDisks: Remote<PageDisks> | undefined;
+addEventListener(
+  'message',
+  ({ data }: MessageEvent<Partial<UsePageDisks>>) => {
+    if (data.pageDisks !== undefined) pageDisks = wrap<PageDisks>(data.pageDisks);
+  },
+  { once: true },
+);
 
 /**
  * Opens a node's database. While another page upgrades or deletes it, IndexedDB would wait for ever. So this rejects
  * after {@link OPEN_TIMEOUT_MS} with a {@link StorageError}.
  */
 function openStorage(databaseName: string, cluster: string, node: string): Promise<LevelStorage> {
+  if (pageDisks !== undefined) return LevelStorage.open(connectToPageDisk(pageDisks, databaseName), { cluster, node });
   const opening = openBrowserStorage(databaseName, { cluster, node });
   return new Promise((resolve, reject) => {
     const timeout = setTimeout(() => {
@@ -36,7 +48,7 @@ expose(
         fill: (disk) => storage.fill(disk.records({ cluster, node: id })),
       };
     },
-    deleteDatabase: deleteBrowserStorage,
+    deleteDatabase: (name) => pageDisks?.delete(name) ?? deleteBrowserStorage(name),
     copyDatabase: async ({ from, to, cluster, id }) => {
       const target = await openStorage(to, cluster, id);
       await target.copyFrom(await openStorage(from, cluster, id));

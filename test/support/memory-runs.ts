@@ -1,4 +1,4 @@
-import { RunList, type RunRecords } from '../../src/cluster/run/run-list.ts';
+import { createMemoryRecords, RunList } from '../../src/cluster/run/run-list.ts';
 
 let count = 0;
 
@@ -7,19 +7,7 @@ export function memoryRuns(stored = new Map<string, unknown>()): {
   readonly list: RunList;
   readonly stored: Map<string, unknown>;
 } {
-  const records: RunRecords = {
-    entries: () => Promise.resolve([...stored]),
-    update: (id, change) => {
-      const next = change(stored.get(id));
-      // A browser stores a copy.
-      if (next !== undefined) stored.set(id, structuredClone(next));
-      return Promise.resolve();
-    },
-    delete: (id) => {
-      stored.delete(id);
-      return Promise.resolve();
-    },
-  };
+  const records = createMemoryRecords(stored);
   const list = new RunList({ records, nowMs: () => (count += 1), createId: () => `run-${(count += 1)}` });
   return { list, stored };
 }

@@ -1,3 +1,4 @@
+import { readItem, writeItem } from '../browser/web-storage.ts';
 import { SERVED_PAGE_MARK } from './served-page-mark.ts';
 import { splitFragment } from './token-source.ts';
 
@@ -9,24 +10,13 @@ export function isServedPage(): boolean {
 /** The prefix of the session storage keys for tokens. Other tabs, and later sessions, cannot read session storage. */
 const PREFIX = 'whitewater.token.';
 
-/** The tokens in browsers that forbid storage. A reload forgets them. */
-const unsaved = new Map<string, string>();
-
 /** The token that this tab has for the cluster at an address such as `ws://127.0.0.1:4101`. */
 export function readPageToken(address: string): string | undefined {
-  try {
-    return sessionStorage.getItem(PREFIX + address) ?? undefined;
-  } catch {
-    return unsaved.get(address);
-  }
+  return readItem('sessionStorage', PREFIX + address);
 }
 
 export function savePageToken(address: string, token: string): void {
-  try {
-    sessionStorage.setItem(PREFIX + address, token);
-  } catch {
-    unsaved.set(address, token);
-  }
+  writeItem('sessionStorage', PREFIX + address, token);
 }
 
 /**

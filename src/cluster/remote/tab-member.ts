@@ -3,11 +3,16 @@ import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { TimelineEvent } from '../../timeline/event.ts';
 import type { RunConfig } from '../../timeline/run.ts';
+import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
+import { takeLock } from '../browser/locks.ts';
+import { readItem, writeItem } from '../browser/web-storage.ts';
 import { ClusterError } from '../cluster-control.ts';
-import { deleteDatabase, takeLock } from '../workers/node-database.ts';
+import { deleteDatabase } from '../workers/node-database.ts';
 
 /** The prefix of the session storage key under which a tab remembers its node in a cluster. */
 const STORAGE_PREFIX = 'whitewater.member.';
+
+const NO_STORAGE = 'This tab cannot be a member, because the browser blocks the storage for its log.';
 
 export interface MemberPorts {
   readonly onSend: (envelope: NodeEnvelope) => void;
@@ -42,14 +47,18 @@ export class TabMember {
 
   /** The node of that cluster that runs, or ran, in this tab. */
   static remembered(cluster: string): NodeId | undefined {
-    return sessionStorage.getItem(STORAGE_PREFIX + cluster) ?? undefined;
+    const node = readItem('sessionStorage', STORAGE_PREFIX + cluster);
+    return node === '' ? undefined : node;
   }
 
   /** Rejects with a ClusterError if the node cannot start. */
   static async start(node: NodeId, cluster: string, config: RunConfig, ports: MemberPorts): Promise<TabMember> {
     const database = databaseName(cluster, node);
+    if (!(await canUseIndexedDb())) throw new ClusterError(NO_STORAGE);
     // A duplicated tab remembers the same node.
-    const releaseLock = await takeLock(database);
+    const releaseLock = await takeLock(database).catch(() => {
+ throw new ClusterError(NO_STORAGE);
+});
     if (releaseLock === undefined) throw new ClusterError(`${node} runs in another tab already.`);
     const hasBegun = TabMember.remembered(cluster) === node;
     const worker = new Worker(new URL('../../../workers/member-worker.ts', import.meta.url), {
@@ -63,7 +72,7 @@ export class TabMember {
       member.#terminate();
       throw error;
     }
-    sessionStorage.setItem(STORAGE_PREFIX + cluster, node);
+    writeItem('sessionStorage', STORAGE_PREFIX + cluster, node);
     return member;
   }
 
@@ -83,7 +92,7 @@ export class TabMember {
 
   async forget(): Promise<void> {
     await this.stop();
-    sessionStorage.removeItem(STORAGE_PREFIX + this.#cluster);
+    writeItem('sessionStorage', STORAGE_PREFIX + this.#cluster, '');
     await deleteDatabase(databaseName(this.#cluster, this.node));
   }
 

@@ -4,6 +4,8 @@ import { describeAction } from '../../timeline/describe-action.ts';
 import { checkRun } from '../../timeline/run-file.ts';
 import type { Run } from '../../timeline/run.ts';
 import { capitalize, errorMessage, pluralize } from '../../timeline/words.ts';
+import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
+import { createRandomId } from '../browser/random-id.ts';
 import { ClusterError } from '../cluster-control.ts';
 import { createStore, del, entries, promisifyRequest } from 'idb-keyval';
 
@@ -172,10 +174,22 @@ export function hasOwnActions({ actions }: Run): boolean {
   return actions.some(({ action }) => !machineActions.has(action.type));
 }
 
-/** The saved runs of this browser, in an IndexedDB database that all its tabs share. */
+/** The saved runs of this browser, in an IndexedDB database that all its tabs share. If that is blocked, they last as long as the page. */
 export function openRunList(): RunList {
-  const store = createStore('whitewater/runs', 'runs');
+  let opened: Promise<RunRecords> | undefined;
+  const open = (): Promise<RunRecords> =>
+    (opened ??= canUseIndexedDb().then((canUse) => (canUse ? openStoredRecords() : createMemoryRecords())));
   const records: RunRecords = {
+    entries: async () => (await open()).entries(),
+    update: async (id, change) => (await open()).update(id, change),
+    delete: async (id) => (await open()).delete(id),
+  };
+  return new RunList({ records, nowMs: () => Date.now(), createId: createRandomId });
+}
+
+function openStoredRecords(): RunRecords {
+  const store = createStore('whitewater/runs', 'runs');
+  return {
     entries: () => entries<string, unknown>(store),
     update: (id, change) =>
       store('readwrite', async (runs) => {
@@ -185,5 +199,16 @@ export function openRunList(): RunList {
       }),
     delete: (id) => del(id, store),
   };
-  return new RunList({ records, nowMs: () => Date.now(), createId: () => crypto.randomUUID() });
+}
+
+export function createMemoryRecords(stored = new Map<string, unknown>()): RunRecords {
+  return {
+    entries: async () => [...stored],
+    update: async (id, change) => {
+      const next = change(stored.get(id));
+      // IndexedDB stores a copy too.
+      if (next !== undefined) stored.set(id, structuredClone(next));
+    },
+    delete: async (id) => void stored.delete(id),
+  };
 }

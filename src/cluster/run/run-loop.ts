@@ -32,6 +32,8 @@ export interface RunLoopOptions {
   readonly wallMs: () => number;
   /** The moment of {@link wallMs} from which virtual time passes in a first cluster. By default its first frame. */
   readonly openedAtMs?: number;
+  /** Runs before the first cluster starts. Resolves to a problem that the person should know of, if there is one. */
+  readonly prepare?: () => Promise<string | undefined>;
   /** `cluster` names the databases of the engine's nodes. */
   readonly createEngine: (seed: number, config: RunConfig, cluster: string) => Engine;
   /** Prepares simulators for a jump to `untilUs`. Resolves to undefined if they are slower or impossible. */
@@ -203,8 +205,10 @@ export class RunLoop {
   }
 
   async restoreOrStart(): Promise<void> {
-    const { journal, openedAtMs, recording } = this.#options;
+    const { journal, openedAtMs, prepare, recording } = this.#options;
     try {
+      const problem = prepare && (await prepare());
+      if (problem !== undefined) this.notify('problem', problem);
       const loaded = recording === undefined ? await journal?.load() : undefined;
       if (loaded?.problem !== undefined) this.notify('problem', loaded.problem);
       const saved = loaded?.saved;

@@ -2,6 +2,9 @@ import type { OpenResult } from '../../../workers/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/action.ts';
 import { errorMessage } from '../../timeline/words.ts';
+import { takeLock } from '../browser/locks.ts';
+import { readItem, writeItem } from '../browser/web-storage.ts';
+import { ClusterError } from '../cluster-control.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import { promisifyRequest } from 'idb-keyval';
 
@@ -93,24 +96,6 @@ export async function deleteDatabase(name: string): Promise<void> {
   await promisifyRequest(indexedDB.deleteDatabase(name));
 }
 
-/**
- * Takes a web lock. Resolves to the function that releases it, or to undefined if the lock is not available. Unless
- * released, the browser holds it until the page is closed.
- */
-export function takeLock(
-  name: string,
-  options: LockOptions = { ifAvailable: true },
-): Promise<(() => void) | undefined> {
-  return new Promise((resolve) => {
-    navigator.locks
-      .request(name, options, (lock) => {
-        if (lock === null) return resolve(undefined);
-        return new Promise<void>((release) => resolve(release));
-      })
-      .catch(() => resolve(undefined));
-  });
-}
-
 /** The lock of the page that uses the databases of that cluster. */
 export function lockOfCluster(cluster: string): string {
   return `whitewater/cluster/${cluster}`;
@@ -118,7 +103,8 @@ export function lockOfCluster(cluster: string): string {
 
 /** Keeps other pages from deleting the databases of that cluster. Call it before the first of them is opened. */
 export function claimCluster(cluster: string): void {
-  void takeLock(lockOfCluster(cluster), {});
+  // Without locks no page stores or deletes databases.
+  takeLock(lockOfCluster(cluster), {}).catch(() => undefined);
 }
 
 /** How long a reloaded page waits until its former self releases the slot, in real milliseconds. */
@@ -147,14 +133,14 @@ export async function takeSlot(kind: SlotKind): Promise<string> {
 
 async function findSlot(kind: SlotKind): Promise<string> {
   const key = `whitewater/${kind}`;
-  const own = sessionStorage.getItem(key);
+  const own = readItem('sessionStorage', key);
   const signal = AbortSignal.timeout(RELEASE_TIMEOUT_MS);
-  if (own !== null && (await takeLock(`whitewater/${own}`, { signal })) !== undefined) return own;
+  if (own !== undefined && (await takeLock(`whitewater/${own}`, { signal })) !== undefined) return own;
   for (let number = 1; number <= MAX_SLOTS; number += 1) {
     const slot = `${kind}-${number}`;
     if ((await takeLock(`whitewater/${slot}`)) === undefined) continue;
-    sessionStorage.setItem(key, slot);
+    writeItem('sessionStorage', key, slot);
     return slot;
   }
-  throw new Error(`${MAX_SLOTS} playgrounds are open already: close one of them.`);
+  throw new ClusterError(`${MAX_SLOTS} playgrounds are open already: close one of them.`);
 }

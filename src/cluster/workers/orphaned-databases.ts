@@ -1,5 +1,6 @@
 import { promisifyRequest } from 'idb-keyval';
-import { deleteDatabase, lockOfCluster, takeLock } from './node-database.ts';
+import { takeLock } from '../browser/locks.ts';
+import { deleteDatabase, lockOfCluster } from './node-database.ts';
 
 /** The database of a node, or its backup. The group is the name of the cluster. */
 const NODE_DATABASE = /^whitewater\/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\/n\d+(?:\/copy)?$/;

@@ -187,7 +187,7 @@ export class SavedRuns {
 
 /** Remembers which saved run the page continues. A later page with the same slot restores the same cluster. */
 function savedRunOf(kind: SlotKind): { id: string | undefined } {
-  const key = `saved-run/${slotsOfPage.get(kind)}`;
+  const key = `saved-run/${slotsOfPage.get(kind) ?? kind}`;
   return {
     get id() {
       const id = recall(key);

@@ -1,0 +1,23 @@
+export type WebStorageName = 'localStorage' | 'sessionStorage';
+
+/** The items that the browser has refused to store. A reload forgets them. */
+const unsaved = new Map<string, string>();
+
+/** Returns undefined if there is no such item. Never throws. */
+export function readItem(storage: WebStorageName, key: string): string | undefined {
+  try {
+    return unsaved.get(`${storage}/${key}`) ?? globalThis[storage].getItem(key) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Stores an item. If the browser blocks the storage or it is full, the item lasts as long as the page. */
+export function writeItem(storage: WebStorageName, key: string, value: string): void {
+  try {
+    globalThis[storage].setItem(key, value);
+    unsaved.delete(`${storage}/${key}`);
+  } catch {
+    if ('document' in globalThis) unsaved.set(`${storage}/${key}`, value);
+  }
+}

@@ -1,0 +1,52 @@
+import { expose } from 'comlink';
+import { PageDisks, type UsePageDisks } from '../../../workers/page-disks.ts';
+import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
+import { ClusterError } from '../cluster-control.ts';
+import { deleteDatabase, type SlotKind, takeSlot } from './node-database.ts';
+
+const BLOCKED = 'This browser blocks storage, so a reload loses your cluster and your saved runs.';
+
+/** Decides where the simulated clusters of this page are stored: in IndexedDB, or in memory if the browser does not allow that. */
+export class PageStorage {
+  /** Resolves to the reason why the page stores nothing, if it does not. */
+  #decided: Promise<string | undefined> | undefined;
+  #disks: PageDisks | undefined;
+  #isProblemTaken = false;
+
+  /** Resolves to the slot of a journal, or to undefined if the page stores nothing. The first call starts the decision. */
+  async takeSlot(kind: SlotKind): Promise<string | undefined> {
+    this.#decided ??= this.#decide(kind);
+    return (await this.#decided) === undefined ? takeSlot(kind) : undefined;
+  }
+
+  /** Waits for the decision. Only the first caller gets the sentence about a page that stores nothing. */
+  async takeProblem(): Promise<string | undefined> {
+    const problem = await this.#decided;
+    if (this.#isProblemTaken) return undefined;
+    this.#isProblemTaken = true;
+    return problem;
+  }
+
+  /** Tells a new worker where its database is. Call it after the decision, and before any other message to the worker. */
+  connect(worker: Worker): void {
+    if (this.#disks === undefined) return;
+    const { port1, port2 } = new MessageChannel();
+    expose(this.#disks, port1);
+    worker.postMessage({ pageDisks: port2 } satisfies UsePageDisks, [port2]);
+  }
+
+  async deleteDatabase(name: string): Promise<void> {
+    if (this.#disks === undefined) await deleteDatabase(name);
+    else this.#disks.delete(name);
+  }
+
+  async #decide(kind: SlotKind): Promise<string | undefined> {
+    // Without a slot, two tabs could write to the same databases.
+    const problem = await Promise.all([canUseIndexedDb(), takeSlot(kind)]).then(
+      ([canUse]) => (canUse ? undefined : BLOCKED),
+      (error: unknown) => (error instanceof ClusterError ? `A reload loses this cluster, because ${error.message}` : BLOCKED),
+    );
+    if (problem !== undefined) this.#disks = new PageDisks();
+    return problem;
+  }
+}
