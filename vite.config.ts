@@ -3,6 +3,7 @@ import react from '@vitejs/plugin-react';
 import { defineConfig, type Plugin } from 'vite';
 import { keepByteOrderMarks } from './.ci/byte-order-mark.mjs';
 import { completeLicenses } from './.ci/licenses.mjs';
+import { linkPreview } from './.ci/link-preview.mjs';
 
 /**
  * The resources that the built page may load: its own files, and the sockets and addresses of clusters elsewhere,
@@ -53,6 +54,9 @@ function contentSecurityPolicyTag(): Plugin {
   };
 }
 
+/** Scripts, styles and the fonts for Latin letters. Other letters fall back to the fonts of the system. */
+const PART = /\.(?:js|css)$|-latin-(?!ext-).*\.woff2$/;
+
 /** Names all files of the site that the page may need later: one that a node serves gets them while the node is there. */
 function partsList(): Plugin {
   return {
@@ -63,7 +67,7 @@ function partsList(): Plugin {
       // Until then there are chunks that hold styles alone, and are taken out.
       order: 'post',
       handler(_options, bundle) {
-        const parts = Object.keys(bundle).filter((name) => /\.(?:js|css)$/.test(name));
+        const parts = Object.keys(bundle).filter((name) => PART.test(name));
         this.emitFile({ type: 'asset', fileName: 'parts.json', source: JSON.stringify(parts.sort()) });
       },
     },
@@ -101,7 +105,15 @@ function licenseTexts(): Plugin {
 export default defineConfig({
   // Relative addresses: the site works from any folder of any server.
   base: './',
-  plugins: [react(), contentSecurityPolicyTag(), partsList(), lazyImportCheck(), licenseTexts(), keepByteOrderMarks()],
+  plugins: [
+    react(),
+    contentSecurityPolicyTag(),
+    linkPreview(process.env['SITE_URL']),
+    partsList(),
+    lazyImportCheck(),
+    licenseTexts(),
+    keepByteOrderMarks(),
+  ],
   resolve: {
     // The policy forbids eval, and this build of msgpackr does not try it.
     alias: [{ find: /^msgpackr$/, replacement: 'msgpackr/index-no-eval' }],

@@ -9,6 +9,8 @@ import { root } from './root.mjs';
 if (existsSync(`${root}node_modules/vite`)) {
   if (!(await isBundleFresh())) await buildBundle();
   if (!existsSync(`${root}dist/index.html`)) {
+    // The variable may belong to the program that installs this package.
+    delete process.env['SITE_URL'];
     const { build } = await import('vite');
     await build({ root, logLevel: 'error' });
   }
