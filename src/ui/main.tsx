@@ -7,6 +7,7 @@ import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';
 import { recall, remember } from './widgets/memory.ts';
 import { type WiredPlayground, wirePlayground } from './shell/playground.ts';
+import { showFailure } from './shell/failure.ts';
 import { createFrameScheduler } from './shell/hooks.ts';
 import { startPlaces } from './shell/places.ts';
 import { startTheme } from './widgets/theme.ts';
@@ -24,7 +25,7 @@ startPlaces();
 
 const root = document.querySelector('#root');
 if (root === null) throw new Error('The page has no #root element.');
-const reactRoot = createRoot(root);
+const reactRoot = createRoot(root, { onUncaughtError: showFailure });
 
 interface StartOptions {
   readonly real?: AttachedCluster;
@@ -137,18 +138,21 @@ async function startLinked(): Promise<void> {
 }
 
 /** Shows the reports of the `whitewater open --follow` that serves this page. */
-async function startReports(): Promise<void> {
+function startReports(): void {
   const { actions, store } = start(createWorkerCluster());
-  const { followReports } = await import('./features/inspect/report-dialog.tsx');
-  actions.attempt(() => followReports(store, actions));
+  actions.attempt(async () => (await import('./features/inspect/report-dialog.tsx')).followReports(store, actions));
 }
 
-/** The title of the run that this tab had opened before it was reloaded. */
-const openedBefore = recall('link', 'sessionStorage') ?? '';
-if (new URLSearchParams(location.search).has('embed')) {
-  void import('./shell/embed.tsx').then(({ startEmbed }) => startEmbed(reactRoot));
-} else if (isServedPage()) void startServed();
-else if (document.querySelector(`meta[name="${REPORT_PAGE_MARK}"]`) !== null) void startReports();
-else if (location.hash.startsWith('#run=')) void startLinked();
-else if (openedBefore !== '') start(createWorkerCluster('last'), { opened: openedBefore });
-else start(createWorkerCluster());
+async function startPage(): Promise<void> {
+  /** The title of the run that this tab had opened before it was reloaded. */
+  const openedBefore = recall('link', 'sessionStorage') ?? '';
+  if (new URLSearchParams(location.search).has('embed')) {
+    await (await import('./shell/embed.tsx')).startEmbed(reactRoot);
+  } else if (isServedPage()) await startServed();
+  else if (document.querySelector(`meta[name="${REPORT_PAGE_MARK}"]`) !== null) startReports();
+  else if (location.hash.startsWith('#run=')) await startLinked();
+  else if (openedBefore !== '') start(createWorkerCluster('last'), { opened: openedBefore });
+  else start(createWorkerCluster());
+}
+
+startPage().catch(showFailure);

@@ -21,6 +21,8 @@ export interface OpenPageOptions {
   readonly reducedMotion?: 'reduce' | 'no-preference';
   /** Relative to the site, without a slash at its start: '#run=...' or 'index.html?x=1'. */
   readonly path?: string;
+  /** Runs in the page before its own scripts, also after a reload. */
+  readonly initScript?: string;
   /** The context of an earlier page, so that both share their storage. The viewport and similar options of that page apply. */
   readonly context?: BrowserContext;
 }
@@ -83,6 +85,7 @@ export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPag
   page.on('pageerror', (error) => {
     pageErrors.push(error.stack ?? error.message);
   });
+  if (options.initScript !== undefined) await page.addInitScript(options.initScript);
   await page.goto(new URL(options.path ?? '', inject('siteUrl')).href);
   return { page, context, consoleErrors, pageErrors };
 }

@@ -57,8 +57,8 @@ export class TabMember {
     if (!(await canUseIndexedDb())) throw new ClusterError(NO_STORAGE);
     // A duplicated tab remembers the same node.
     const releaseLock = await takeLock(database).catch(() => {
- throw new ClusterError(NO_STORAGE);
-});
+      throw new ClusterError(NO_STORAGE);
+    });
     if (releaseLock === undefined) throw new ClusterError(`${node} runs in another tab already.`);
     const hasBegun = TabMember.remembered(cluster) === node;
     const worker = new Worker(new URL('../../../workers/member-worker.ts', import.meta.url), {

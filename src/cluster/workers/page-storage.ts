@@ -44,7 +44,8 @@ export class PageStorage {
     // Without a slot, two tabs could write to the same databases.
     const problem = await Promise.all([canUseIndexedDb(), takeSlot(kind)]).then(
       ([canUse]) => (canUse ? undefined : BLOCKED),
-      (error: unknown) => (error instanceof ClusterError ? `A reload loses this cluster, because ${error.message}` : BLOCKED),
+      (error: unknown) =>
+        error instanceof ClusterError ? `A reload loses this cluster, because ${error.message}` : BLOCKED,
     );
     if (problem !== undefined) this.#disks = new PageDisks();
     return problem;
