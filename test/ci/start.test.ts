@@ -75,7 +75,7 @@ describe('npm start without packages and without a network', () => {
     await symlink(join(root, 'node_modules/sirv'), join(checkout, 'node_modules/sirv'));
     const port = await reservePorts(1);
     const { output, stop } = await start(['--port', String(port)]);
-    onTestFinished(() => void stop());
+    onTestFinished(stop);
     await expect.poll(output).toContain(`Whitewater runs at http://localhost:${port}/\n`);
     const readType = async (name: string): Promise<string | null> =>
       (await fetch(`http://127.0.0.1:${port}/${name}`)).headers.get('content-type');
