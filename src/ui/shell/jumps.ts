@@ -6,7 +6,7 @@ export function findJump(playground: Playground, kind: JumpKind, direction: 1 | 
   if (kind === 'commit') return findCommit(playground, cursor, direction);
   const { leaders, actions, violations } = liveTimeline.outline;
   const indexes = { election: leaders, fault: actions, violation: violations }[kind].map(({ index }) => index);
-  return direction === 1 ? indexes.find((index) => index > cursor) : indexes.findLast((index) => index < cursor);
+  return direction === 1 ? indexes.find((index) => index > cursor) : indexes.filter((index) => index < cursor).at(-1);
 }
 
 /** Commits are too many for the outline. They are searched among the events that the page holds. */
