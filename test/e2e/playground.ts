@@ -137,12 +137,10 @@ export async function playInWorkers(page: Page, run: Run): Promise<void> {
   while ((await getStatus(page)).clock.nowUs < run.untilUs);
 }
 
-/** Types a command into the client's command line and runs it. */
+/** Types a command into the write box and runs it. */
 export async function runCommand(page: Page, command: string): Promise<void> {
   const line = page.getByRole('combobox', { name: /^Command line/ });
   await line.fill(command);
-  // Escape closes the completions, so that Enter runs the command.
-  await line.press('Escape');
   await line.press('Enter');
 }
 

@@ -13,7 +13,7 @@ import {
   stepToSpeed,
 } from '../../src/ui/features/clock/clock-bar.tsx';
 import { storeRows } from '../../src/ui/views/logs/state-panel.tsx';
-import { MAX_HISTORY, remembered } from '../../src/ui/features/client/command-input.tsx';
+import { MAX_HISTORY, remembered } from '../../src/ui/features/client/use-line-editing.ts';
 
 test('the command line remembers the last hundred lines, each once', () => {
   let lines: readonly string[] = [];

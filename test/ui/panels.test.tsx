@@ -8,7 +8,7 @@ import { Scrubber } from '../../src/ui/features/clock/scrubber.tsx';
 import { MAX_LISTED } from '../../src/ui/features/palette/command-palette.tsx';
 import { ClientPanel } from '../../src/ui/features/client/client-panel.tsx';
 import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
-import { describeOutcome } from '../../src/ui/views/requests/request-list.tsx';
+import { describeOutcome } from '../../src/ui/views/requests/request-words.ts';
 import { StatePanel } from '../../src/ui/views/logs/state-panel.tsx';
 import { EventsPanel } from '../../src/ui/views/events/events-panel.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';

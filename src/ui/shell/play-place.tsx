@@ -2,7 +2,7 @@ import { useEffect, useMemo } from 'react';
 import { PlaygroundContext, usePlayground } from './hooks.ts';
 import { lazyPart } from './lazy-part.tsx';
 import type { WiredPlayground } from './playground.ts';
-import { ClockBar, clientPanel, diagramPanel, FilePanel, Learn, RealPanel } from './registry.ts';
+import { ClockBar, diagramPanel, FilePanel, Learn, RealPanel, WriteBox } from './registry.ts';
 import { Splitter } from './splitter.tsx';
 import { StageArea } from './stage-area.tsx';
 import './play.css';
@@ -30,7 +30,7 @@ export function PlayPlace({ playground }: { readonly playground: WiredPlayground
         <div className="side">
           <Guide />
           <div className="side-client">
-            <clientPanel.Content showsLoadFailure />
+            <WriteBox showsLoadFailure />
           </div>
           <SideTabs showsLoadFailure />
           <Splitter track="side" />

@@ -20,11 +20,15 @@ export interface Panel {
   readonly request?: ScreenRequest;
 }
 
-export const clientPanel: Panel = {
+const loadClient = () => import('../features/client/client-panel.tsx');
+
+export const WriteBox = lazyPart('The write box', async () => (await loadClient()).WriteBox);
+
+const clientPanel: Panel = {
   id: 'client',
   title: 'Client',
   question: 'What did I ask, and what happened?',
-  Content: lazyPart('The write box', async () => (await import('../features/client/client-panel.tsx')).ClientPanel),
+  Content: lazyPart('The write box', async () => (await loadClient()).ClientPanel),
 };
 
 const logsPanel: Panel = {

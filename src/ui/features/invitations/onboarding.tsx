@@ -12,7 +12,7 @@ import { useActions, useControl, usePlayground, usePlaygroundStore, useShown } f
 import type { Playground, PlaygroundActions } from '../../shell/store.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 import { WatchAgain } from '../../views/events/leader-change.tsx';
-import { wasOverwritten } from '../../views/requests/request-list.tsx';
+import { wasOverwritten } from '../../views/requests/request-entries.ts';
 import { majorityOf } from '../../views/stage/node-mark.tsx';
 import { writeLineFor } from '../../views/stage/use-node-keys.ts';
 

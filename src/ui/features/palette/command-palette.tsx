@@ -10,7 +10,7 @@ import { addNodeItems, leaveJointAction, nodeActions } from '../../views/actions
 import { type ActionItem, clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
 import { glossary } from '../../widgets/explained-text.tsx';
 import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
-import { runOnPage } from '../client/command-input.tsx';
+import { runOnPage } from '../../shell/run-on-page.ts';
 import { jumpKinds } from '../../shell/shortcuts.ts';
 import type { PlaybackActions, Playground, PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
 import './palette.css';

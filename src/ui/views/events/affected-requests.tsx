@@ -19,7 +19,8 @@ import { changeWorld, initialWorld, isSameData } from '../../../timeline/world.t
 import { keepMovedFocus, useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { describeCause, describeInterruption } from './leader-change.tsx';
-import { OVERWRITTEN, wasOverwritten } from '../requests/request-list.tsx';
+import { wasOverwritten } from '../requests/request-entries.ts';
+import { OVERWRITTEN } from '../requests/request-words.ts';
 import './affected-requests.css';
 
 const MAX_ROWS = 500;

@@ -1,117 +1,10 @@
-import { useMemo, useRef, useState } from 'react';
-import { defaultLoad, type Load, MAX_LOAD_CLIENTS, MAX_LOAD_INTERVAL_MS } from '../../../timeline/load.ts';
-import { numbersOf } from '../../widgets/number-field.tsx';
-import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
-import { outagesIn, type View } from '../../../timeline/view.ts';
-import { isSameData } from '../../../timeline/world.ts';
-import { countOf, durationOf, secondsOf } from '../../../timeline/words.ts';
+import { useMemo, useState } from 'react';
 import { termColor } from '../../../timeline/term-hues.ts';
-import { medianOf, RequestHistory, type RequestSpan } from '../../views/requests/request-list.tsx';
-
-/** Starts and stops a steady load, and changes its numbers. */
-export function LoadControl() {
-  const actions = useActions();
-  const load = usePlayground(({ view }) => view.world.load);
-  const unsupported = usePlayground(({ clock }) => clock.real?.unsupported.others?.['set-load']);
-  const form = useRef<HTMLFormElement>(null);
-  const { clients, intervalMs, readShare } = load ?? defaultLoad;
-  const apply = (): void => {
-    if (form.current?.reportValidity() !== true) return;
-    const wanted = loadIn(form.current);
-    if (!isSameData(load, wanted)) actions.act({ type: 'set-load', load: wanted });
-  };
-  const applyIfRunning = (): void => {
-    if (load !== undefined) apply();
-  };
-  return (
-    <form
-      ref={form}
-      className="load"
-      aria-label="Load"
-      onSubmit={(event) => {
-        event.preventDefault();
-        applyIfRunning();
-      }}
-    >
-      <button
-        type="button"
-        role="switch"
-        aria-checked={load !== undefined}
-        aria-disabled={unsupported !== undefined}
-        title={unsupported ?? 'Clients send requests steadily, so that faults show what they cost'}
-        onClick={() => (load === undefined ? apply() : actions.act({ type: 'set-load' }))}
-      >
-        Load
-      </button>
-      {/* New fields when the load changes, so that they follow commands and undo. */}
-      <p key={`${clients} ${intervalMs} ${readShare}`}>
-        <LoadField
-          name="clients"
-          label="Clients"
-          initial={clients}
-          min={1}
-          max={MAX_LOAD_CLIENTS}
-          onBlur={applyIfRunning}
-        />
-        clients every
-        <LoadField
-          name="interval"
-          label="Milliseconds between two requests of a client"
-          initial={intervalMs}
-          min={1}
-          max={MAX_LOAD_INTERVAL_MS}
-          onBlur={applyIfRunning}
-        />
-        ms
-        <LoadField
-          name="reads"
-          label="Reads in percent"
-          initial={Math.round(readShare * 100)}
-          min={0}
-          max={100}
-          onBlur={applyIfRunning}
-        />
-        % reads
-      </p>
-    </form>
-  );
-}
-
-interface LoadFieldProps {
-  readonly name: string;
-  readonly label: string;
-  readonly initial: number;
-  readonly min: number;
-  readonly max: number;
-  readonly onBlur: () => void;
-}
-
-function LoadField({ name, label, initial, min, max, onBlur }: LoadFieldProps) {
-  return (
-    <input
-      type="number"
-      name={name}
-      aria-label={label}
-      title={label}
-      inputMode="numeric"
-      required
-      min={min}
-      max={max}
-      step="any"
-      defaultValue={initial}
-      onBlur={onBlur}
-    />
-  );
-}
-
-function loadIn(form: HTMLFormElement): Load {
-  const number = numbersOf(form);
-  return {
-    clients: number('clients') ?? defaultLoad.clients,
-    intervalMs: number('interval') ?? defaultLoad.intervalMs,
-    readShare: (number('reads') ?? 0) / 100,
-  };
-}
+import { outagesIn, type View } from '../../../timeline/view.ts';
+import { countOf, durationOf, secondsOf } from '../../../timeline/words.ts';
+import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
+import { medianOf, RequestHistory, type RequestSpan } from '../../views/requests/request-history.ts';
+import './load-plot.css';
 
 /** The virtual time of one column, microseconds, and the number of columns. */
 const SPAN_US = 50_000;
@@ -122,7 +15,7 @@ const HEIGHT = 44;
 const DRAW_EVERY_MS = 250;
 
 /** The latency of all requests over virtual time, so that a fault shows its cost. Appears with the first load. */
-export function LoadStrip() {
+export function LoadPlot() {
   const timeline = usePlayground((playground) => playground.timeline);
   useThrottledSelector(({ clock, shownUs }) => clock.nowUs + shownUs, DRAW_EVERY_MS);
   const { shownUs, clock, cursor } = usePlaygroundStore().getState();
@@ -163,7 +56,7 @@ export function LoadStrip() {
   );
 }
 
-/** The time of the column under the pointer, or what the strip shows. `fromUs` is its start if that is a past moment. */
+/** The time of the column under the pointer, or what the plot shows. `fromUs` is its start if that is a past moment. */
 function timeOf(column: RequestSpan | undefined, fromUs: number | undefined): string {
   if (column !== undefined) return `at ${secondsOf(column.fromUs)} s`;
   return fromUs === undefined ? 'in the last 5 s' : `from ${secondsOf(Math.max(0, fromUs))} s`;

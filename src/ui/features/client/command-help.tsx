@@ -1,0 +1,38 @@
+import { readHelp } from '../../../cluster/commands/arguments.ts';
+import { commandHelp } from '../../../cluster/commands/help.ts';
+import { Button } from '../../widgets/button.tsx';
+
+interface CommandHelpProps {
+  /** The name of one command; undefined for all. */
+  readonly topic: string | undefined;
+  readonly runLine: (line: string) => void;
+}
+
+/** The commands, each with an example to run. */
+export function CommandHelp({ topic, runLine }: CommandHelpProps) {
+  const listed = topic === undefined ? commandHelp : commandHelp.filter(({ name }) => name === topic);
+  return (
+    <div className="command-help" role="region" aria-label="Commands">
+      <ul>
+        {listed.map(({ name, usage, example, summary }) => (
+          <li key={name}>
+            <code>{usage}</code>
+            <span className="note">
+              {`${summary}: `}
+              <Button look="link" onClick={() => runLine(example)} title={`Run ${example}`}>
+                {example}
+              </Button>
+            </span>
+          </li>
+        ))}
+        {topic === 'get' &&
+          readHelp.map(([way, meaning]) => (
+            <li key={way}>
+              <code>{way}</code>
+              <span className="note">{meaning}</span>
+            </li>
+          ))}
+      </ul>
+    </div>
+  );
+}

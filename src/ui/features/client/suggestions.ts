@@ -1,0 +1,87 @@
+import { leaderOf, READ_ONLY } from '../../../cluster/cluster-control.ts';
+import { quoteWord } from '../../../cluster/commands/arguments.ts';
+import { type Completion, completeLine } from '../../../cluster/commands/complete.ts';
+import { defaultLoad } from '../../../timeline/load.ts';
+import type { View } from '../../../timeline/view.ts';
+import type { Playground } from '../../shell/store.ts';
+import { actionItem, clusterActions, halves, reviveItem, withLimits } from '../../views/actions/cluster-actions.ts';
+
+/** A line that the write box offers. */
+export interface Suggestion extends Completion {
+  /** True if choosing it runs the line. Otherwise it fills the box. */
+  readonly isImmediate?: boolean;
+  /** Why it is not possible now. */
+  readonly reason?: string | undefined;
+}
+
+/** Completion offers only the first keys of a store. */
+const MAX_KEYS = 200;
+
+function keysIn(view: View): readonly string[] {
+  const node = view.nodes[leaderOf(view) ?? view.world.nodes[0] ?? ''];
+  return node?.store.keySeq().take(MAX_KEYS).toArray() ?? [];
+}
+
+/** The completions of a typed line. */
+export function suggestCompletions(line: string, { view }: Playground): readonly Suggestion[] {
+  return completeLine(line, view.world.nodes, { leader: leaderOf(view), keys: keysIn(view) });
+}
+
+/** The suggestions for an empty box: examples of requests to edit, then faults that run at once. */
+export function suggestStarters(playground: Playground): readonly Suggestion[] {
+  return [
+    ...suggestRequests(playground),
+    ...suggestFaults(playground),
+    { line: 'help', label: 'help', detail: 'List all commands', isImmediate: true },
+  ];
+}
+
+/** A longer key would hide the rest of an example. */
+const MAX_EXAMPLE_KEY = 12;
+
+function suggestRequests({ view, clock }: Playground): readonly Suggestion[] {
+  const last = view.requests.last()?.operation.key ?? 'x';
+  const key = last.length > MAX_EXAMPLE_KEY ? 'x' : quoteWord(last);
+  const { clients, intervalMs, readShare } = view.world.load ?? defaultLoad;
+  const load = `load ${clients} every ${intervalMs} reads ${Math.round(readShare * 100)}%`;
+  const examples = [
+    ['set', `${key} = 5`, 'Write a value'],
+    ['get', `get ${key}`, 'Read a key'],
+    ['delete', `del ${key}`, 'Delete a key'],
+    ['append', `append ${key} 7`, 'Add to a value'],
+    ['compare-and-set', `cas ${key} 5 6`, 'Write 6 only if it is 5'],
+    ['set-load', load, view.world.load === undefined ? 'Start a load' : 'Change the load'],
+  ] as const;
+  return examples.map(([type, line, detail]) => ({
+    line,
+    label: line,
+    detail,
+    reason: clock.file === undefined ? clock.real?.unsupported.others?.[type] : READ_ONLY,
+  }));
+}
+
+function suggestFaults({ view, clock }: Playground): readonly Suggestion[] {
+  const leader = leaderOf(view);
+  const [kill] = withLimits(leader === undefined ? [] : [actionItem(view, '', { type: 'kill', node: leader })], clock);
+  const revive = reviveItem(view, clock);
+  const revived = revive?.action.type === 'revive' ? revive.action.node : undefined;
+  const [split, heal] = withLimits(clusterActions(view), clock);
+  const groups = halves(view).map((group) => group.join(' '));
+  const fault = (line: string, detail: string, reason: string | undefined): Suggestion => {
+    return { line, label: line, detail, reason, isImmediate: true };
+  };
+  return [
+    fault('kill leader', `Kill ${leader ?? 'the leader'}`, kill === undefined ? 'No leader.' : kill.reason),
+    fault(
+      `revive ${revived ?? ''}`.trim(),
+      'Start it again',
+      revive === undefined ? 'No node is down.' : revive.reason,
+    ),
+    fault(`split ${groups.join(' | ')}`, 'Split the network', split?.reason),
+    fault(
+      'heal',
+      'Heal all cuts',
+      view.world.cuts.size === 0 && heal?.reason !== undefined ? 'No link is cut.' : heal?.reason,
+    ),
+  ];
+}

@@ -1,0 +1,120 @@
+import { useCallback, useEffect, useRef, useState } from 'react';
+import { leaderOf } from '../../../cluster/cluster-control.ts';
+import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
+import { nameOf } from '../../../cluster/commands/run.ts';
+import { errorMessage } from '../../../timeline/words.ts';
+import { isSameData } from '../../../timeline/world.ts';
+import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { runOnPage } from '../../shell/run-on-page.ts';
+import type { Playground } from '../../shell/store.ts';
+import { wasOverwritten } from '../../views/requests/request-entries.ts';
+
+/** The answer to a typed line. */
+export interface Answer {
+  readonly tone: 'info' | 'problem';
+  readonly text: string;
+  /** Absent if the line is not a valid command. */
+  readonly command?: Command;
+}
+
+interface Commands {
+  readonly answer: Answer | undefined;
+  /** Returns false if the line is not a valid command. */
+  readonly runLine: (line: string) => boolean;
+}
+
+/** Runs lines on the cluster, and keeps the answer to the last one while it is true. `onRun` shows the help. */
+export function useCommands(onRun: (command: Command) => void): Commands {
+  const control = useControl();
+  const actions = useActions();
+  const store = usePlaygroundStore();
+  const [answer, setAnswer] = useState<Answer>();
+  const latest = useRef(0);
+  // The answer is about the previous run.
+  useEffect(() => control.subscribe(({ type }) => type === 'started' && setAnswer(undefined)), [control]);
+  useEffect(() => {
+    if (answer === undefined) return undefined;
+    return store.subscribe((now, before) => {
+      if (isOutdated(answer, now, before)) setAnswer(undefined);
+    });
+  }, [store, answer]);
+
+  const run = useCallback(
+    (command: Command, say: (answer: Answer) => void): void => {
+      if (command.type === 'help') return;
+      if (command.type === 'fuzz' || command.type === 'runs') return actions.show(command.type);
+      if (command.type === 'branch') {
+        const { timeline, cursor } = store.getState();
+        const index = command.atUs === undefined ? cursor : timeline.indexAt(command.atUs);
+        return actions.branch({ index: index ?? timeline.length - 1 });
+      }
+      // A command acts on the present cluster, so the screen returns to it.
+      if (command.type !== 'pause' && command.type !== 'speed') actions.rewind(undefined);
+      else if (store.getState().cursor !== undefined) {
+        if (command.type === 'speed') actions.playback.setSpeed(command.timesRealTime);
+        else actions.playback.pause();
+      }
+      runOnPage(control, actions, command).then(
+        (text) => say({ tone: 'info', text, command }),
+        (error: unknown) => say({ tone: 'problem', text: errorMessage(error), command }),
+      );
+    },
+    [control, actions, store],
+  );
+
+  const runLine = (line: string): boolean => {
+    const { view } = store.getState();
+    const parsed = parseCommandLine(line, view.world.nodes, leaderOf(view));
+    latest.current += 1;
+    const mine = latest.current;
+    setAnswer('error' in parsed ? { tone: 'problem', text: parsed.error } : undefined);
+    if ('error' in parsed) return false;
+    onRun(parsed.command);
+    run(parsed.command, (next) => latest.current === mine && setAnswer(next));
+    return true;
+  };
+  const correction = usePlayground(
+    (playground) => describeFailedTransfer(answer, playground) ?? describeLostWrite(answer, playground),
+  );
+  return { answer: answer && { ...answer, text: correction ?? answer.text }, runLine };
+}
+
+/** Returns true if this change of the playground makes the answer untrue, or brings something newer to show. */
+function isOutdated({ command }: Answer, now: Playground, before: Playground): boolean {
+  if (now.cursor !== undefined && before.cursor === undefined) return true;
+  const newest = now.view.requests.last();
+  const isNewRequest = newest?.requestId !== before.view.requests.last()?.requestId;
+  if (isNewRequest && command?.type !== 'operation') return true;
+  const isPlaying = ({ playback, clock }: Playground): boolean => playback?.isPlaying ?? clock.playing;
+  switch (command?.type) {
+    case 'action': {
+      const [last, previous] = [now.clock.undoable, before.clock.undoable];
+      return last !== previous && isSameData(previous, command.action) && !isSameData(last, command.action);
+    }
+    case 'pause':
+    case 'step':
+      return isPlaying(now) && !isPlaying(before);
+    case 'play':
+      return !isPlaying(now) && isPlaying(before);
+    case 'speed':
+      return now.clock.speed !== before.clock.speed && now.clock.speed !== command.timesRealTime;
+    default:
+      return false;
+  }
+}
+
+function describeFailedTransfer(answer: Answer | undefined, { view, timeline }: Playground): string | undefined {
+  if (answer?.command?.type !== 'transfer' || answer.tone === 'problem') return undefined;
+  const { transferTo, toUs = 0 } = view.interruptions.at(-1) ?? {};
+  const startedUs =
+    timeline.outline.actions.filter(({ action }) => action.type === 'transfer').at(-1)?.atUs ?? Infinity;
+  const hasTimedOut = transferTo === answer.command.to && toUs > startedUs;
+  return hasTimedOut ? `The transfer to ${transferTo} timed out. The leader did not change.` : undefined;
+}
+
+function describeLostWrite(answer: Answer | undefined, { view, timeline }: Playground): string | undefined {
+  if (answer?.command?.type !== 'operation' || answer.tone === 'problem') return undefined;
+  const name = nameOf(answer.command.operation);
+  const request = view.requests.findLast(({ operation }) => nameOf(operation) === name);
+  return request && wasOverwritten(request, view, timeline) ? `The entry of ${name} was overwritten.` : undefined;
+}

@@ -1,0 +1,84 @@
+import { CircleCheck, CircleHelp, CircleMinus, CircleX, Hourglass, type LucideIcon } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { nameOf } from '../../../cluster/commands/run.ts';
+import { termColor } from '../../../timeline/term-hues.ts';
+import type { RequestView } from '../../../timeline/view.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import type { Playground } from '../../shell/store.ts';
+import { findDeletion, findLoggedEntry } from './request-entries.ts';
+import { describeDetails, describeProgress, nameBriefly, OVERWRITTEN } from './request-words.ts';
+import './requests.css';
+
+const MAX_TITLE_VALUE = 500;
+
+/** How far a request has come at the moment shown. */
+export function progressOf(request: RequestView, { view, timeline, clock, cursor }: Playground): string {
+  return describeProgress(request, view, timeline, !clock.playing && cursor === undefined && clock.file === undefined);
+}
+
+interface RequestLineProps {
+  readonly request: RequestView;
+  /** More facts, which the same click leads to. */
+  readonly children?: ReactNode;
+}
+
+/** A request as one sentence. A click shows the moment of its outcome. */
+export function RequestLine({ request, children }: RequestLineProps) {
+  const { outcome, operation, submittedUs, endedUs } = request;
+  const actions = useActions();
+  const store = usePlaygroundStore();
+  const progress = usePlayground((playground) => progressOf(request, playground));
+  const color = usePlayground((playground) => findColor(request, playground));
+  const details = usePlayground(({ timeline }) => describeDetails(request, timeline));
+  const showMoment = (): void => {
+    const { view, timeline } = store.getState();
+    const deletion = findDeletion(request, view, timeline);
+    if (deletion === undefined) actions.playback.goTo(endedUs ?? submittedUs);
+    else actions.rewind(deletion);
+  };
+  const result = outcome?.type === 'committed' ? outcome.result : undefined;
+  // The line may cut these texts.
+  const title = [
+    nameOf(operation),
+    details,
+    result?.type === 'ok' && operation.type !== 'set' && result.value?.slice(0, MAX_TITLE_VALUE),
+    result?.type !== 'ok' && result !== undefined && progress,
+    progress === OVERWRITTEN && 'Its entry was overwritten. The client cannot know that.',
+    'Click to see that moment.',
+  ];
+  const Icon = iconOf(request);
+  return (
+    <button
+      type="button"
+      className={`request ${outcome?.type ?? 'pending'}`}
+      title={title.filter(Boolean).join('\n')}
+      onClick={showMoment}
+    >
+      <Icon size={16} style={{ color }} aria-hidden="true" />
+      <span className="request-text">
+        <code className="request-name">{nameBriefly(operation)}</code>{' '}
+        <span className="request-outcome">{progress}</span>
+      </span>
+      {children}
+    </button>
+  );
+}
+
+function iconOf({ outcome }: RequestView): LucideIcon {
+  if (outcome === undefined) return Hourglass;
+  if (outcome.type !== 'committed') return outcome.type === 'failed' ? CircleX : CircleHelp;
+  if (outcome.result.type === 'ok') return CircleCheck;
+  return outcome.result.type === 'mismatch' ? CircleMinus : CircleX;
+}
+
+/** Red for a refusal, otherwise the hue of the term of the request's entry, if it has one. */
+function findColor(request: RequestView, { view, timeline }: Playground): string | undefined {
+  const { outcome } = request;
+  if (iconOf(request) === CircleX) return 'var(--broken)';
+  let term: number | undefined;
+  if (outcome === undefined) term = findLoggedEntry(request, view, timeline)?.term;
+  else if (outcome.type === 'committed' && outcome.via === undefined) {
+    term = view.committed.find(({ from, to }) => from <= outcome.index && outcome.index <= to)?.term;
+  }
+  return term === undefined ? undefined : termColor(term, view.termHues);
+}
