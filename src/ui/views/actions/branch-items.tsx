@@ -1,5 +1,6 @@
+import { Check, ChevronDown, GitBranch } from 'lucide-react';
 import { type ContextMenu, DropdownMenu } from 'radix-ui';
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { type BranchPoint, findSending, messageOf } from '../../../timeline/branch.ts';
@@ -7,6 +8,7 @@ import { describeAction } from '../../../timeline/describe-action.ts';
 import type { Action, MessageChange } from '../../../timeline/action.ts';
 import type { ActorId } from '../../../timeline/event.ts';
 import type { Steps } from '../../../timeline/step.ts';
+import { Button } from '../../widgets/button.tsx';
 
 interface BranchItemsProps {
   readonly index: number;
@@ -39,28 +41,58 @@ export function BranchItems({ index, menu: { Label, Item, CheckboxItem } }: Bran
           onCheckedChange={setKeepsLater}
           onSelect={(event) => event.preventDefault()}
         >
-          <span className="menu-item-label">{keepsLater ? '☑' : '☐'} Repeat my later actions, too</span>
+          <span className="menu-item-label">Repeat my later actions, too</span>
+          {keepsLater && <Check size={16} aria-hidden="true" />}
         </CheckboxItem>
       )}
     </>
   );
 }
 
-/** The same for the selected event, as a button with a menu. */
+/** Offers the most telling change of an event as one button, and its other branches in a menu. */
+export function WhatIfOffer({ index }: { readonly index: number }) {
+  const actions = useActions();
+  const timeline = usePlayground((playground) => playground.timeline);
+  const canBranch = usePlayground(({ clock }) => hasRun(clock));
+  const offer = canBranch ? branchOffers(timeline, index).find(({ point }) => point.change !== undefined) : undefined;
+  if (offer === undefined) return null;
+  return (
+    <>
+      <Button
+        icon={GitBranch}
+        title="Goes back and continues with this change. The present run is saved."
+        onClick={() => actions.branch(offer.point)}
+      >
+        {offer.label}
+      </Button>
+      <BranchMenu index={index}>
+        <Button look="quiet" aria-label="More branches">
+          More
+          <ChevronDown size={16} aria-hidden="true" />
+        </Button>
+      </BranchMenu>
+    </>
+  );
+}
+
+/** All branches of the selected event, as a button with a menu. */
 export function WhatIfButton({ index }: { readonly index: number }) {
   const canBranch = usePlayground(({ clock }) => hasRun(clock));
   if (!canBranch) return null;
   return (
+    <BranchMenu index={index}>
+      <Button className="what-if" title="Go back to this event, change something, and continue from there">
+        What if…
+      </Button>
+    </BranchMenu>
+  );
+}
+
+/** `children` is the button that opens the menu. */
+function BranchMenu({ index, children }: { readonly index: number; readonly children: ReactNode }) {
+  return (
     <DropdownMenu.Root modal={false}>
-      <DropdownMenu.Trigger asChild>
-        <button
-          type="button"
-          className="what-if"
-          title="Go back to this event, change something, and continue from there"
-        >
-          What if…
-        </button>
-      </DropdownMenu.Trigger>
+      <DropdownMenu.Trigger asChild>{children}</DropdownMenu.Trigger>
       <DropdownMenu.Portal>
         <DropdownMenu.Content className="menu" align="start" sideOffset={4} collisionPadding={8}>
           <BranchItems index={index} menu={DropdownMenu} />

@@ -1,50 +1,99 @@
-import { select } from 'd3-selection';
-import { type D3ZoomEvent, zoom, zoomIdentity } from 'd3-zoom';
-import { type DiagramMarks, drawDiagram } from './draw.ts';
-import type { EventTables } from './event-tables.ts';
-import { AXIS_PX, describePlace, LABEL_PX, type Lanes, layOutLanes } from './lanes.ts';
-import { hueIndex, type Palette, type Pen, readPalette, scaleOf, Targets } from './pen.ts';
-import { followEnd, limitWindow, panWindow, type TimeWindow, type TimeWindowStore } from './time-window.ts';
+import type { EventTrace } from '../../../timeline/causes.ts';
+import type { Timeline } from '../../../timeline/timeline.ts';
+import { themeStore } from '../../widgets/theme.ts';
+import type { EventIndex } from '../events/event-index.ts';
+import { drawOverview, OVERVIEW_PX } from './draw-overview.ts';
+import { drawDiagram } from './draw.ts';
+import { EventTables } from './event-tables.ts';
+import { type Lanes, layOutLanes, TALL_PX } from './lanes.ts';
+import { forgetWidths, type Palette, readPalette, scaleOf, Targets } from './pen.ts';
+import { followEnd, isZoomed, type TimeWindow, type TimeWindowStore } from './time-window.ts';
+import { listenToGestures } from './zoom-gestures.ts';
 
-/** The state of a canvas besides the run. */
-interface DiagramState extends DiagramMarks {
+/** The state of a canvas besides the run. Moments are virtual microseconds. */
+interface DiagramState {
   readonly width: number;
   readonly height: number;
-  readonly isDark: boolean;
-  /** The end of the run so far, virtual microseconds. */
+  /** The end of the run so far. */
   readonly endUs: () => number;
+  /** The moment of the playhead. Undefined at the live end. */
+  readonly shownUs: () => number | undefined;
+  /** The moment that the moment shown is compared with. */
+  readonly comparedUs: number | undefined;
+  readonly trace: EventTrace | undefined;
+  readonly found: EventIndex | undefined;
 }
 
-/** The height of the overview. diagram.css has the same. */
-const OVERVIEW_PX = 22;
+/** The elements of a diagram. `box` contains the others. */
+interface DiagramElements {
+  readonly box: HTMLElement;
+  readonly canvas: HTMLCanvasElement;
+  readonly overview: HTMLCanvasElement;
+  readonly playhead: HTMLElement;
+  readonly compared: HTMLElement;
+}
 
-/** Time per frame for reading new events. Before the first drawing nothing moves yet, so that it can take longer. */
-const BUDGET_MS = 12;
-const FIRST_BUDGET_MS = 40;
+/** What the canvas shows. */
+interface Drawn {
+  readonly window: TimeWindow;
+  readonly endUs: number;
+  readonly revision: number;
+  readonly milestones: number;
+  readonly isAhead: boolean;
+  readonly frameMs: number;
+}
+
+/** Time per frame for reading events. A person waits for the detail, but the summary catches up in the background. */
+const DETAIL_BUDGET_MS = 12;
+const SUMMARY_BUDGET_MS = 4;
+/** Real time between two drawings while time passes. Without a load they are cheap, and messages then appear promptly. */
+const CALM_INTERVAL_MS = 100;
+const LOADED_INTERVAL_MS = 400;
+/** How long the window takes to make room for the run. */
+const GLIDE_MS = 280;
 
 const wallMs = (): number => performance.now();
 
-/** Draws the diagram outside of React, in the frames in which something has changed, and lets a person move and zoom it. */
+/**
+ * Draws the diagram outside of React. While time passes it draws a few times a second, with the lanes ahead of the run. In between
+ * only the playhead moves, and uncovers them.
+ */
 export class DiagramCanvas {
-  readonly #canvas: HTMLCanvasElement;
-  readonly #overview: HTMLCanvasElement;
+  lanes: Lanes | undefined;
+  /** The moment at which a person holds the playhead. The window stands still meanwhile. */
+  heldUs: number | undefined;
+  readonly #elements: DiagramElements;
   readonly #window: TimeWindowStore;
-  readonly #tables: EventTables;
+  readonly #summary: EventTables;
   readonly #targets = new Targets();
   readonly #dispose: () => void;
+  /** The tables of all events. They exist only while they are shown. */
+  #detail: EventTables | undefined;
   #state: DiagramState | undefined;
   #palette: Palette | undefined;
-  #lanes: Lanes | undefined;
-  /** The state that was drawn last; undefined if it must be drawn again. */
-  #drawn: { readonly window: TimeWindow; readonly endUs: number } | undefined;
+  #drawn: Drawn | undefined;
+  #glide: { readonly from: TimeWindow; readonly to: TimeWindow; readonly startMs: number } | undefined;
+  readonly #places = new Map<HTMLElement, number>();
 
-  /** The whole run is on the canvas `overview`. */
-  constructor(canvas: HTMLCanvasElement, overview: HTMLCanvasElement, tables: EventTables, window: TimeWindowStore) {
-    this.#canvas = canvas;
-    this.#overview = overview;
+  /** `whole` is the timeline of the whole run, if `timeline` is only an older stretch of it. */
+  constructor(elements: DiagramElements, timeline: Timeline, whole: Timeline, window: TimeWindowStore) {
+    this.#elements = elements;
     this.#window = window;
-    this.#tables = tables;
-    this.#dispose = this.#listen();
+    this.#summary = new EventTables(timeline, whole, 'summary');
+    const restyle = (): void => {
+      forgetWidths();
+      this.#palette = undefined;
+      this.#drawn = undefined;
+    };
+    const stopGestures = listenToGestures(elements.canvas, window, this);
+    const unsubscribe = themeStore.subscribe(restyle);
+    const fonts = 'fonts' in document ? document.fonts : undefined;
+    fonts?.addEventListener('loadingdone', restyle);
+    this.#dispose = () => {
+      stopGestures();
+      unsubscribe();
+      fonts?.removeEventListener('loadingdone', restyle);
+    };
   }
 
   dispose(): void {
@@ -52,23 +101,15 @@ export class DiagramCanvas {
   }
 
   get endUs(): number {
-    return Math.max(this.#tables.whole.view.atUs, this.#state?.endUs() ?? 0);
+    return Math.max(this.#summary.whole.view.atUs, this.#state?.endUs() ?? 0);
   }
 
   update(state: DiagramState): void {
     const before = this.#state;
-    if (before !== undefined && hasSameParts(before, state)) return;
     this.#state = state;
-    const { width, height, isDark } = state;
-    if (before?.width !== width || before.height !== height || before.isDark !== isDark) {
-      this.#canvas.width = width * devicePixelRatio;
-      this.#canvas.height = height * devicePixelRatio;
-      this.#overview.width = Math.max(0, width - LABEL_PX) * devicePixelRatio;
-      this.#overview.height = OVERVIEW_PX * devicePixelRatio;
-      this.#palette = readPalette(this.#canvas);
-      this.#lanes = undefined;
-    }
-    this.#drawn = undefined;
+    const parts = ['width', 'height', 'trace', 'found'] as const;
+    // A search adds to what it has found.
+    if (state.found !== undefined || parts.some((part) => before?.[part] !== state[part])) this.#drawn = undefined;
   }
 
   /** The index of the event whose mark is near that place. */
@@ -78,160 +119,120 @@ export class DiagramCanvas {
 
   /** How long the request took that was submitted with that event. */
   describeRequest(submitted: number): string | undefined {
-    return this.#tables.describeRequest(submitted);
+    return this.#detail?.describeRequest(submitted);
   }
 
-  /** Describes the lane at that place, if no mark is there. */
-  describe(x: number, y: number): string | undefined {
-    const { outline } = this.#tables.whole;
-    const atUs = this.momentAt(x);
-    if (this.#lanes === undefined || atUs > this.endUs || x < this.#lanes.left) return undefined;
-    return describePlace(this.#lanes, outline, atUs, y);
-  }
-
+  /** The moment at a place, within the window. */
   momentAt(x: number): number {
-    return this.#lanes === undefined ? 0 : scaleOf(this.#window.getState(), this.#lanes).invert(x);
+    if (this.lanes === undefined) return 0;
+    return Math.round(scaleOf(this.#window.getState(), this.lanes).clamp(true).invert(x));
   }
 
   /** The moment at a place of the overview. */
   overviewMomentAt(x: number): number {
-    const lastUs = Math.max(this.endUs, this.#window.getState().toUs);
-    return (x / Math.max(1, this.#width - LABEL_PX)) * lastUs;
+    const { left = 0, right = 1 } = this.lanes ?? {};
+    return ((x - left) / (right - left)) * Math.max(this.endUs, this.#window.getState().toUs);
   }
 
-  frame(): void {
+  frame(frameMs: number): void {
+    const state = this.#state;
+    if (state === undefined || state.width === 0 || state.height === 0) return;
     const { endUs } = this;
-    const isFirst = this.#lanes === undefined;
-    const hasNews = this.#tables.advance(isFirst ? FIRST_BUDGET_MS : BUDGET_MS, wallMs);
-    const window = this.#follow(endUs);
-    const [context, overview] = [this.#canvas.getContext('2d'), this.#overview.getContext('2d')];
-    const palette = this.#palette;
-    if (this.#state === undefined || palette === undefined || context === null || this.#canvas.width === 0) return;
-    const { width, height, shownUs, trace, found } = this.#state;
+    const shownUs = this.heldUs ?? state.shownUs();
+    const window = this.#follow(endUs, frameMs);
+    const { whole } = this.#summary;
+    const { leaders, actions, violations } = whole.outline;
+    const milestones = leaders.length + actions.length + violations.length;
     const drawn = this.#drawn;
-    const movedPx = (Math.abs(endUs - (drawn?.endUs ?? 0)) * width) / (window.toUs - window.fromUs);
-    if (!hasNews && drawn?.window === window && movedPx < 0.5) return;
-    this.#drawn = { window, endUs };
-    const tables = this.#tables;
-    if (hasNews || this.#lanes === undefined) this.#lanes = layOutLanes(tables, width, height);
-    const lanes = this.#lanes;
-    context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
+    const hasMoved = drawn !== undefined && drawn.endUs !== endUs;
+    const intervalMs = whole.view.world.load === undefined ? CALM_INTERVAL_MS : LOADED_INTERVAL_MS;
+    const isDue =
+      drawn?.window !== window ||
+      drawn.milestones !== milestones ||
+      (drawn.isAhead && shownUs !== undefined) ||
+      ((hasMoved || drawn.isAhead || drawn.revision !== whole.revision) && frameMs - drawn.frameMs >= intervalMs);
+    if (isDue) {
+      const isAhead = hasMoved && shownUs === undefined;
+      this.#draw(state, { window, endUs, revision: whole.revision, milestones, isAhead, frameMs });
+    }
+    this.#place(this.#elements.playhead, shownUs ?? endUs, window);
+    if (state.comparedUs !== undefined) this.#place(this.#elements.compared, state.comparedUs, window);
+  }
+
+  /** Makes room for the run if the window follows it. Returns the window to draw, which may be on its way there. */
+  #follow(endUs: number, frameMs: number): TimeWindow {
+    const window = this.#window.getState();
+    const next = this.heldUs === undefined ? followEnd(window, endUs) : window;
+    if (next !== window) {
+      this.#window.setState(next, true);
+      const isCalm = this.#summary.whole.view.world.load === undefined && endUs <= window.toUs;
+      const canGlide = isCalm && !matchMedia('(prefers-reduced-motion: reduce)').matches;
+      this.#glide = canGlide ? { from: this.#drawn?.window ?? window, to: next, startMs: frameMs } : undefined;
+    }
+    const glide = this.#glide;
+    if (glide?.to !== next || frameMs >= glide.startMs + GLIDE_MS) return next;
+    const share = 1 - (1 - (frameMs - glide.startMs) / GLIDE_MS) ** 3;
+    const between = (from: number, to: number): number => from + (to - from) * share;
+    return { ...next, fromUs: between(glide.from.fromUs, next.fromUs), toUs: between(glide.from.toUs, next.toUs) };
+  }
+
+  /** Takes in new events. Returns the tables to draw. */
+  #read({ height, found }: DiagramState, window: TimeWindow): EventTables {
+    const { timeline, whole } = this.#summary;
+    const isDetailed = height >= TALL_PX || isZoomed(window) || found !== undefined;
+    this.#detail = isDetailed ? (this.#detail ?? new EventTables(timeline, whole)) : undefined;
+    const tables = this.#detail ?? this.#summary;
+    tables.advance(isDetailed ? DETAIL_BUDGET_MS : SUMMARY_BUDGET_MS, wallMs);
+    return tables;
+  }
+
+  #draw(state: DiagramState, drawn: Drawn): void {
+    const { box, canvas, overview } = this.#elements;
+    const { width, height, trace, found } = state;
+    const { window, endUs, isAhead } = drawn;
+    const tables = this.#read(state, window);
+    this.#drawn = tables.isComplete ? drawn : undefined;
+    const lanes = layOutLanes(tables, width, height);
+    this.lanes = lanes;
+    setStyle(box, '--lanes-top', `${lanes.top}px`);
+    setStyle(box, '--lanes-bottom', `${height - lanes.bottom}px`);
+    box.toggleAttribute('data-ahead', isAhead);
+    box.toggleAttribute('data-zoomed', isZoomed(window));
+    box.toggleAttribute('data-detailed', !tables.isSummary);
+    const context = contextOf(canvas, width, height);
+    if (context === undefined) return;
+    const palette = (this.#palette ??= readPalette(canvas));
     const isFaint = trace !== undefined || found !== undefined;
     const x = scaleOf(window, lanes);
-    const pen = { context, tables, window, lanes, palette, targets: this.#targets, endUs, x, isFaint };
-    drawDiagram(pen, { shownUs, trace, found });
-    if (overview === null) return;
-    overview.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
-    const size = { width: width - lanes.left, height: OVERVIEW_PX };
-    drawOverview({ ...pen, context: overview, lanes: { ...lanes, ...size } });
+    const pen = { context, tables, window, lanes, palette, targets: this.#targets, endUs, x, isFaint, isAhead };
+    drawDiagram(pen, { shownUs: undefined, trace, found });
+    const strip = isZoomed(window) ? contextOf(overview, width, OVERVIEW_PX) : undefined;
+    if (strip !== undefined) drawOverview({ ...pen, context: strip });
   }
 
-  /** Moves the window on if it follows the run and the run has reached its border. */
-  #follow(endUs: number): TimeWindow {
-    const window = this.#window.getState();
-    const next = followEnd(window, endUs);
-    this.#window.setState(next);
-    return next;
-  }
-
-  get #left(): number {
-    return this.#lanes?.left ?? 0;
-  }
-
-  get #width(): number {
-    return this.#state?.width ?? 1;
-  }
-
-  /** Wheel, pinch and drag change the window. A sideways wheel moves it. */
-  #listen(): () => void {
-    const window = this.#window;
-    const selection = select(this.#canvas);
-    // The transform counts in seconds: at a factor of 1 a second is one pixel wide.
-    const keepTransform = (): void => {
-      const { fromUs, toUs } = window.getState();
-      const factor = ((this.#width - this.#left) / (toUs - fromUs)) * 1e6;
-      selection.property('__zoom', zoomIdentity.translate(this.#left - (fromUs / 1e6) * factor, 0).scale(factor));
-    };
-    const behavior = zoom<HTMLCanvasElement, unknown>()
-      .filter((event: MouseEvent | TouchEvent) => {
-        // The axis moves the moment shown.
-        const { clientY } = 'touches' in event ? (event.touches[0] ?? { clientY: 0 }) : event;
-        const isOnAxis = event.type !== 'wheel' && clientY - this.#canvas.getBoundingClientRect().top < AXIS_PX;
-        return !isOnAxis && ('touches' in event || event.button === 0) && !isSideways(event);
-      })
-      .clickDistance(4)
-      .on('zoom', ({ transform, sourceEvent }: D3ZoomEvent<HTMLCanvasElement, unknown>) => {
-        if (sourceEvent === null) return;
-        const fromUs = transform.invertX(this.#left) * 1e6;
-        const toUs = transform.invertX(this.#width) * 1e6;
-        window.setState(limitWindow({ fromUs, toUs }, this.endUs));
-      });
-    const pan = (event: WheelEvent): void => {
-      if (!isSideways(event)) return;
-      event.preventDefault();
-      const shown = window.getState();
-      const byPx = event.deltaX === 0 ? event.deltaY : event.deltaX;
-      const byUs = (byPx / (this.#width - this.#left)) * (shown.toUs - shown.fromUs);
-      window.setState(panWindow(shown, byUs, this.endUs));
-    };
-    // Before the behavior, which starts from this transform. The width can have changed since the last gesture.
-    const starts = ['wheel', 'mousedown', 'touchstart', 'dblclick'] as const;
-    for (const type of starts) this.#canvas.addEventListener(type, keepTransform, { capture: true, passive: true });
-    selection.call(behavior);
-    const unsubscribe = window.subscribe(keepTransform);
-    this.#canvas.addEventListener('wheel', pan, { passive: false });
-    return () => {
-      selection.on('.zoom', null);
-      unsubscribe();
-      for (const type of starts) this.#canvas.removeEventListener(type, keepTransform, { capture: true });
-      this.#canvas.removeEventListener('wheel', pan);
-    };
+  /** Moves an element to a moment, or to the border beyond which that moment is. */
+  #place(element: HTMLElement, atUs: number, { fromUs, toUs }: TimeWindow): void {
+    const { left = 0, right = 0 } = this.lanes ?? {};
+    const share = (atUs - fromUs) / (toUs - fromUs);
+    const inside = Math.max(0, Math.min(1, share));
+    const x = Math.round(left + inside * (right - left));
+    const place = inside === share ? x : -x;
+    if (this.#places.get(element) === place) return;
+    this.#places.set(element, place);
+    element.style.transform = `translateX(${x}px)`;
+    element.toggleAttribute('data-outside', inside !== share);
   }
 }
 
-/** A search adds to what it has found. */
-function hasSameParts(one: DiagramState, other: DiagramState): boolean {
-  const parts = ['width', 'height', 'isDark', 'endUs', 'shownUs', 'trace', 'found'] as const;
-  return other.found === undefined && parts.every((part) => one[part] === other[part]);
+function setStyle({ style }: HTMLElement, name: string, value: string): void {
+  if (style.getPropertyValue(name) !== value) style.setProperty(name, value);
 }
 
-function isSideways(event: Event): boolean {
-  if (!(event instanceof WheelEvent) || event.ctrlKey) return false;
-  return event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);
-}
-
-/** The whole run in one narrow strip, with the part that the diagram shows. */
-function drawOverview({ context, tables, window, palette, endUs, lanes: { width, height } }: Pen): void {
-  const { outline, view } = tables.whole;
-  const lastUs = Math.max(endUs, window.toUs);
-  const x = (us: number): number => (Math.min(us, lastUs) / lastUs) * width;
-  const [top, bar] = [6, height - 12];
-  context.clearRect(0, 0, width, height);
-  context.fillStyle = outline.knowsRoles ? palette.brokenWash : palette.line;
-  context.fillRect(0, top, x(endUs), bar);
-  let lastX = -1;
-  for (const { fromUs, toUs, term } of outline.leaders) {
-    const [fromX, toX] = [x(fromUs), x(Math.min(toUs, endUs))];
-    if (toX - fromX < 0.5 && fromX < lastX + 0.5) continue;
-    lastX = fromX;
-    context.fillStyle = palette.terms[hueIndex(term, view.termHues)] ?? palette.ink;
-    context.fillRect(fromX, top, Math.max(0.5, toX - fromX), bar);
-  }
-  context.fillStyle = palette.broken;
-  lastX = -2;
-  for (const { atUs } of [...outline.actions, ...outline.violations]) {
-    const place = x(atUs);
-    if (place < lastX + 2 && place >= lastX) continue;
-    lastX = place;
-    context.fillRect(place, 1, 1, 4);
-  }
-  const [fromX, toX] = [x(window.fromUs), Math.max(x(window.fromUs) + 3, x(window.toUs))];
-  context.fillStyle = palette.paper;
-  context.globalAlpha = 0.6;
-  context.fillRect(0, 0, fromX, height);
-  context.fillRect(toX, 0, width - toX, height);
-  context.globalAlpha = 1;
-  context.strokeStyle = palette.accent;
-  context.lineWidth = 1.5;
-  context.strokeRect(fromX + 0.75, 1.5, Math.max(2, toX - fromX - 1.5), height - 3);
+/** Returns the context of a canvas of that size in CSS pixels. */
+function contextOf(canvas: HTMLCanvasElement, width: number, height: number): CanvasRenderingContext2D | undefined {
+  const [columns, rows] = [Math.round(width * devicePixelRatio), Math.round(height * devicePixelRatio)];
+  if (canvas.width !== columns || canvas.height !== rows) Object.assign(canvas, { width: columns, height: rows });
+  const context = canvas.getContext('2d') ?? undefined;
+  context?.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
+  return context;
 }

@@ -1,177 +1,236 @@
-import { type KeyboardEvent, type PointerEvent, type ReactNode, useEffect, useRef, useState } from 'react';
+import { type KeyboardEvent, type MouseEvent, type PointerEvent, useEffect, useRef, useState } from 'react';
 import type { EventTrace } from '../../../timeline/causes.ts';
-import type { Outline } from '../../../timeline/outline.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
+import { secondsOf } from '../../../timeline/words.ts';
 import { useBoxSize, useScheduler } from '../../shell/hooks.ts';
+import { Tip } from '../../widgets/explained-text.tsx';
 import type { EventIndex } from '../events/event-index.ts';
-import { explainEvent } from '../events/event-list.tsx';
-import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
+import { summarizeWindow } from './describe-window.ts';
 import { DiagramCanvas } from './diagram-canvas.ts';
-import { EventTables } from './event-tables.ts';
-import { AXIS_PX, summarizeWindow } from './lanes.ts';
-import { latest, panWindow, type TimeWindow, type TimeWindowStore, wholeRun, zoomWindow } from './time-window.ts';
-import { useTheme } from '../../widgets/theme.ts';
+import { panWindow, type TimeWindow, type TimeWindowStore, wholeRun, zoomAround } from './time-window.ts';
+import { REACH_PX, usePointing } from './use-pointing.tsx';
+import { useScrubbing } from './use-scrubbing.ts';
+import { isPanning } from './zoom-gestures.ts';
 import './diagram.css';
 
-export interface DiagramProps {
+/** Moments are virtual microseconds. */
+interface DiagramProps {
   readonly timeline: Timeline;
   /** The timeline of the whole run, if `timeline` is only an older stretch of it. */
   readonly whole?: Timeline;
-  /** The end of the run so far, virtual microseconds. Left out: the last event. */
+  /** The end of the run so far. Left out: the last event. */
   readonly endUs?: () => number;
   /** The stretch of time shown. Diagrams with the same one move together. */
   readonly timeWindow: TimeWindowStore;
   /** The moment that the rest of the screen shows. Undefined at the live end. */
   readonly shownUs: number | undefined;
+  /** Reads that moment in each frame, if it changes more often than this component is drawn. */
+  readonly readShownUs?: () => number | undefined;
+  /** A second moment, which a person can drag, too. */
+  readonly compared?: { readonly atUs: number; readonly move: (atUs: number) => void } | undefined;
   /** The chosen event, whose causes and consequences are marked; see `traceEvent`. */
   readonly trace?: EventTrace | undefined;
   /** The events that a search found. Left out: there is no search. */
   readonly found?: EventIndex | undefined;
-  /** Called with the index of the event that a person chose; undefined if the click was beside all marks. */
+  /** Called with the index of the event that a person chose; undefined if a click beside all marks ends the choice. */
   readonly onSelect: (index: number | undefined) => void;
   /** Called before a menu opens, with the index of the event under the pointer. */
   readonly onMenu?: (index: number | undefined) => void;
-  /** Called with a virtual moment when a person drags the mark on the time axis. */
-  readonly onMoment?: (atUs: number) => void;
+  /** Called when a person moves the playhead. `isDragged` is true while the pointer still holds it. */
+  readonly onMoment: (atUs: number, isDragged: boolean) => void;
+  /** Called when a key moves the playhead by one event. */
+  readonly onStep?: (direction: 1 | -1) => void;
   readonly label?: string;
 }
 
 const startOfTime = (): number => 0;
+/** How near to a mark a finger must be. */
+const TOUCH_REACH_PX = 14;
 
-/** The events of a run over time, with a lane for each node and client. */
+/** The events of a run over time, with a lane for each node, and a playhead at the moment shown. */
 export function Diagram(props: DiagramProps) {
-  const {
-    timeline,
-    whole = timeline,
-    endUs = startOfTime,
-    timeWindow,
-    shownUs,
-    trace,
-    found,
-    onSelect,
-    onMoment,
-  } = props;
-  const box = useRef<HTMLDivElement>(null);
-  const canvas = useRef<HTMLCanvasElement>(null);
-  const overview = useRef<HTMLCanvasElement>(null);
-  const drawing = useRef<DiagramCanvas>(undefined);
-  const scheduler = useScheduler();
-  const { width, height } = useBoxSize(box);
-  const isDark = useTheme().theme === 'dark';
-  useEffect(() => {
-    if (canvas.current === null || overview.current === null) return undefined;
-    const created = new DiagramCanvas(canvas.current, overview.current, new EventTables(timeline, whole), timeWindow);
-    drawing.current = created;
-    const stop = scheduler.add('draw', () => created.frame());
-    return () => {
-      stop();
-      created.dispose();
-    };
-  }, [timeline, whole, timeWindow, scheduler]);
-  useEffect(() => {
-    drawing.current?.update({ width, height, isDark, shownUs, trace, found, endUs });
-  });
-
-  const pointing = usePointing(timeline, whole.outline, drawing);
-  const scrubbing = useRef(false);
-  const scrub = ({ nativeEvent: { offsetX } }: PointerEvent): void => {
-    if (scrubbing.current) onMoment?.(drawing.current?.momentAt(offsetX) ?? 0);
+  const { timeline, whole = timeline, timeWindow, shownUs, compared, trace, onSelect, onMoment, label } = props;
+  const { drawing, box, canvas, overview, playhead, comparedMark } = useDrawing(props);
+  const pointing = usePointing(timeline, whole, drawing);
+  const scrubbing = useScrubbing(drawing, onMoment);
+  const reachPx = useRef(REACH_PX);
+  const onClick = ({ nativeEvent: { offsetX, offsetY } }: MouseEvent): void => {
+    if (scrubbing.wasDragged() || drawing.current === undefined) return;
+    const index = drawing.current.find(offsetX, offsetY, reachPx.current);
+    if (index !== undefined || trace !== undefined) onSelect(index);
+    else onMoment(drawing.current.momentAt(offsetX), false);
   };
-  const onKeyDown = (event: KeyboardEvent): void => {
-    if (event.key === 'Enter') onSelect(timeline.indexAt(shownUs ?? Infinity));
-    const next = windowAfterKey(event, timeWindow.getState(), drawing.current?.endUs ?? 0);
-    if (next === undefined) return;
-    event.preventDefault();
-    timeWindow.setState(next);
+  const moveCompared = ({ clientX, buttons }: PointerEvent): void => {
+    const x = clientX - (box.current?.getBoundingClientRect().left ?? 0);
+    if (buttons > 0) compared?.move(drawing.current?.momentAt(x) ?? 0);
   };
+  const moveWindow = ({ nativeEvent: { offsetX }, buttons }: PointerEvent): void => {
+    if (buttons === 0 || drawing.current === undefined) return;
+    const shown = timeWindow.getState();
+    const byUs = drawing.current.overviewMomentAt(offsetX) - (shown.fromUs + shown.toUs) / 2;
+    timeWindow.setState(panWindow(shown, byUs, drawing.current.endUs));
+  };
+  const endUs = Math.max(1, whole.view.atUs, props.endUs?.() ?? 0);
   return (
     <div className="diagram">
-      <div ref={box} className="diagram-lanes">
+      <div
+        ref={box}
+        className="diagram-lanes"
+        data-past={shownUs !== undefined && trace === undefined ? '' : undefined}
+      >
         <canvas
           ref={canvas}
           role="img"
-          aria-label={`${props.label ?? 'Space-time diagram'}. The arrow keys move and zoom.`}
-          tabIndex={0}
-          onKeyDown={onKeyDown}
+          aria-label={label ?? 'Space-time diagram'}
           onPointerDown={(event) => {
             pointing.hide();
-            scrubbing.current = onMoment !== undefined && event.nativeEvent.offsetY < AXIS_PX;
-            if (scrubbing.current) event.currentTarget.setPointerCapture(event.pointerId);
-            scrub(event);
+            reachPx.current = event.pointerType === 'touch' ? TOUCH_REACH_PX : REACH_PX;
+            scrubbing.start(event, !isPanning(timeWindow, drawing.current?.lanes, event.nativeEvent.offsetY));
           }}
           onPointerMove={(event) => {
             pointing.onPointerMove(event);
-            scrub(event);
+            scrubbing.move(event);
           }}
-          onPointerUp={() => {
-            scrubbing.current = false;
-          }}
+          onLostPointerCapture={scrubbing.end}
           onPointerLeave={pointing.hide}
           onWheel={pointing.hide}
           onContextMenu={({ nativeEvent: { offsetX, offsetY } }) => {
             pointing.hide();
-            props.onMenu?.(drawing.current?.find(offsetX, offsetY, CLICK_PX));
+            props.onMenu?.(drawing.current?.find(offsetX, offsetY, reachPx.current));
           }}
-          onClick={({ nativeEvent: { offsetX, offsetY } }) => {
-            if (offsetY >= AXIS_PX) onSelect(drawing.current?.find(offsetX, offsetY, CLICK_PX));
-          }}
+          onClick={onClick}
+        />
+        <div ref={playhead} className="playhead">
+          <div
+            className="playhead-knob"
+            role="slider"
+            tabIndex={0}
+            aria-label={label === undefined ? 'Moment shown' : `Playhead: ${label}`}
+            aria-description="Plus and minus zoom. Enter selects the event at this moment."
+            aria-valuemin={0}
+            aria-valuemax={100}
+            aria-valuenow={Math.min(100, Math.round((100 * (shownUs ?? endUs)) / endUs))}
+            aria-valuetext={shownUs === undefined ? 'live' : `${secondsOf(shownUs)} virtual seconds`}
+            title="Drag to go back in time"
+            onKeyDown={(event) => pressKey(event, props, drawing.current?.endUs ?? 0)}
+            onPointerDown={(event) => scrubbing.start(event, true)}
+            onPointerMove={scrubbing.move}
+            onLostPointerCapture={scrubbing.end}
+          />
+        </div>
+        <div
+          ref={comparedMark}
+          className="compared"
+          hidden={compared === undefined}
+          title={
+            compared && `Compared with the moment shown: ${secondsOf(compared.atUs)} s. Drag it to another moment.`
+          }
+          onPointerDown={capture}
+          onPointerMove={moveCompared}
         />
       </div>
-      <Overview canvas={overview} drawing={drawing} timeWindow={timeWindow} />
+      <canvas
+        ref={overview}
+        className="diagram-overview"
+        aria-hidden="true"
+        onPointerDown={(event) => {
+          capture(event);
+          moveWindow(event);
+        }}
+        onPointerMove={moveWindow}
+      />
       <WindowSummary timeline={whole} timeWindow={timeWindow} />
       <Tip tip={pointing.tip} />
     </div>
   );
 }
 
+function capture({ currentTarget, pointerId }: PointerEvent): void {
+  currentTarget.setPointerCapture(pointerId);
+}
+
+/** Keeps a {@link DiagramCanvas} on the elements that get the returned references. */
+function useDrawing(props: DiagramProps) {
+  const { timeline, whole = timeline, endUs = startOfTime, timeWindow, shownUs, compared, trace, found } = props;
+  const box = useRef<HTMLDivElement>(null);
+  const canvas = useRef<HTMLCanvasElement>(null);
+  const overview = useRef<HTMLCanvasElement>(null);
+  const playhead = useRef<HTMLDivElement>(null);
+  const comparedMark = useRef<HTMLDivElement>(null);
+  const drawing = useRef<DiagramCanvas>(undefined);
+  const scheduler = useScheduler();
+  const { width, height } = useBoxSize(box);
+  useEffect(() => {
+    if (!box.current || !canvas.current || !overview.current || !playhead.current || !comparedMark.current) {
+      return undefined;
+    }
+    const elements = {
+      box: box.current,
+      canvas: canvas.current,
+      overview: overview.current,
+      playhead: playhead.current,
+      compared: comparedMark.current,
+    };
+    const created = new DiagramCanvas(elements, timeline, whole, timeWindow);
+    // A drag can lead from an older stretch back to the live timeline.
+    created.heldUs = drawing.current?.heldUs;
+    drawing.current = created;
+    const stop = scheduler.add('draw', (frameMs) => created.frame(frameMs));
+    return () => {
+      stop();
+      created.dispose();
+    };
+  }, [timeline, whole, timeWindow, scheduler]);
+  useEffect(() => {
+    const { readShownUs = () => shownUs } = props;
+    drawing.current?.update({ width, height, shownUs: readShownUs, comparedUs: compared?.atUs, trace, found, endUs });
+  });
+  return { drawing, box, canvas, overview, playhead, comparedMark };
+}
+
+/** The shares of the window by which keys move the playhead. */
+const strides: Readonly<Record<string, number | undefined>> = {
+  ArrowLeft: -0.01,
+  ArrowRight: 0.01,
+  ArrowDown: -0.01,
+  ArrowUp: 0.01,
+  PageDown: -0.1,
+  PageUp: 0.1,
+  Home: -Infinity,
+  End: Infinity,
+};
+
+function pressKey(event: KeyboardEvent, props: DiagramProps, endUs: number): void {
+  const { timeline, timeWindow, readShownUs = () => props.shownUs, onSelect, onMoment, onStep } = props;
+  const { key, ctrlKey, metaKey, altKey } = event;
+  if (ctrlKey || metaKey || altKey) return;
+  const shown = timeWindow.getState();
+  const atUs = readShownUs() ?? endUs;
+  const next = windowAfterKey(event, shown, atUs, endUs);
+  const stride = strides[key];
+  if (next !== undefined) timeWindow.setState(next);
+  else if (key === 'Enter') onSelect(timeline.indexAt(atUs));
+  else if (onStep !== undefined && (key === 'ArrowUp' || key === 'ArrowDown')) onStep(key === 'ArrowUp' ? 1 : -1);
+  else if (stride === undefined) return;
+  else {
+    const byUs = Math.sign(stride) * Math.ceil(Math.abs(stride) * (shown.toUs - shown.fromUs));
+    onMoment(Math.max(0, Math.min(endUs, atUs + byUs)), false);
+  }
+  event.preventDefault();
+}
+
 function windowAfterKey(
-  { key, ctrlKey, metaKey, altKey }: KeyboardEvent,
+  { key, shiftKey }: KeyboardEvent,
   shown: TimeWindow,
+  atUs: number,
   endUs: number,
 ): TimeWindow | undefined {
-  if (ctrlKey || metaKey || altKey) return undefined;
   const lengthUs = shown.toUs - shown.fromUs;
-  const middleUs = (shown.fromUs + shown.toUs) / 2;
-  const next: Readonly<Record<string, TimeWindow>> = {
-    ArrowLeft: panWindow(shown, -lengthUs / 5, endUs),
-    ArrowRight: panWindow(shown, lengthUs / 5, endUs),
-    ArrowUp: zoomWindow(shown, 2 / 3, middleUs, endUs),
-    '+': zoomWindow(shown, 2 / 3, middleUs, endUs),
-    ArrowDown: zoomWindow(shown, 3 / 2, middleUs, endUs),
-    '-': zoomWindow(shown, 3 / 2, middleUs, endUs),
-    Home: wholeRun(endUs),
-    End: latest(endUs),
-  };
-  return next[key];
-}
-
-interface OverviewProps {
-  readonly canvas: { current: HTMLCanvasElement | null };
-  readonly drawing: { readonly current: DiagramCanvas | undefined };
-  readonly timeWindow: TimeWindowStore;
-}
-
-/** The whole run. A drag moves the part that the diagram shows. The keys of the diagram do the same. */
-function Overview({ canvas, drawing, timeWindow }: OverviewProps) {
-  const move = ({ nativeEvent: { offsetX }, buttons }: PointerEvent): void => {
-    if (buttons === 0 || drawing.current === undefined) return;
-    const shown = timeWindow.getState();
-    const middleUs = (shown.fromUs + shown.toUs) / 2;
-    const byUs = drawing.current.overviewMomentAt(offsetX) - middleUs;
-    timeWindow.setState(panWindow(shown, byUs, drawing.current.endUs));
-  };
-  return (
-    <canvas
-      ref={canvas}
-      className="diagram-overview"
-      aria-hidden="true"
-      onPointerDown={(event) => {
-        event.currentTarget.setPointerCapture(event.pointerId);
-        move(event);
-      }}
-      onPointerMove={move}
-    />
-  );
+  if (key === '+' || key === '=') return zoomAround(shown, 2 / 3, atUs, endUs);
+  if (key === '-') return zoomAround(shown, 3 / 2, atUs, endUs);
+  if (key === '0') return wholeRun(endUs);
+  if (!shiftKey || (key !== 'ArrowLeft' && key !== 'ArrowRight')) return undefined;
+  return panWindow(shown, (key === 'ArrowLeft' ? -lengthUs : lengthUs) / 5, endUs);
 }
 
 interface WindowSummaryProps {
@@ -181,14 +240,16 @@ interface WindowSummaryProps {
 
 const SUMMARY_DELAY_MS = 600;
 
-/** Describes the window to screen readers once it has stopped moving. */
+/** Describes the window to screen readers once it has stopped moving. It does not interrupt them while it follows the run. */
 function WindowSummary({ timeline, timeWindow }: WindowSummaryProps) {
-  const [summary, setSummary] = useState('');
+  const [summary, setSummary] = useState({ text: '', isQuiet: true });
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const unsubscribe = timeWindow.subscribe((shown) => {
+    const unsubscribe = timeWindow.subscribe((shown, before) => {
       clearTimeout(timer);
-      const update = (): void => setSummary(summarizeWindow(timeline.outline, shown, timeline.view.atUs));
+      const isQuiet = shown.follows && before.follows;
+      const update = (): void =>
+        setSummary({ text: summarizeWindow(timeline.outline, shown, timeline.view.atUs), isQuiet });
       timer = setTimeout(update, SUMMARY_DELAY_MS);
     });
     return () => {
@@ -197,51 +258,8 @@ function WindowSummary({ timeline, timeWindow }: WindowSummaryProps) {
     };
   }, [timeline, timeWindow]);
   return (
-    <p className="visually-hidden" role="status">
-      {summary}
+    <p className="visually-hidden" role="status" aria-live={summary.isQuiet ? 'off' : 'polite'}>
+      {summary.text}
     </p>
   );
-}
-
-/** How near to a mark the pointer must be. */
-const HOVER_PX = 7;
-const CLICK_PX = 12;
-const TIP_DELAY_MS = 120;
-
-/** Explains the mark or the lane under the pointer. */
-function usePointing(timeline: Timeline, outline: Outline, drawing: { readonly current: DiagramCanvas | undefined }) {
-  const [tip, setTip] = useState<TipContent>();
-  const waiting = useRef<ReturnType<typeof setTimeout>>(undefined);
-  const hide = (): void => {
-    clearTimeout(waiting.current);
-    setTip(undefined);
-  };
-  useEffect(() => () => clearTimeout(waiting.current), []);
-  const explain = (x: number, y: number): ReactNode => {
-    const index = drawing.current?.find(x, y, HOVER_PX);
-    const violation = outline.violations.find((mark) => mark.index === index);
-    const event = index === undefined ? undefined : explainEvent(timeline, index);
-    const place = drawing.current?.describe(x, y);
-    const request = index === undefined ? undefined : drawing.current?.describeRequest(index);
-    if (violation === undefined && event === undefined) {
-      return place === undefined ? undefined : <span>{`${place}.`}</span>;
-    }
-    return (
-      <>
-        {violation !== undefined && <strong className="broken">{violation.description}</strong>}
-        {request !== undefined && <strong>{request}</strong>}
-        {event}
-      </>
-    );
-  };
-  const onPointerMove = ({ nativeEvent, buttons, pointerType, clientX, clientY }: PointerEvent): void => {
-    hide();
-    if (buttons > 0 || pointerType === 'touch') return;
-    waiting.current = setTimeout(() => {
-      const content = explain(nativeEvent.offsetX, nativeEvent.offsetY);
-      if (content === undefined) return;
-      setTip({ anchor: { left: clientX, width: 0, top: clientY - 4, bottom: clientY + 12 }, content });
-    }, TIP_DELAY_MS);
-  };
-  return { tip, hide, onPointerMove };
 }

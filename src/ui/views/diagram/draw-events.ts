@@ -1,12 +1,11 @@
 import type { Action } from '../../../timeline/action.ts';
 import type { EventTrace } from '../../../timeline/causes.ts';
 import type { ActorId } from '../../../timeline/event.ts';
-import type { DrawingContext } from '../../widgets/standalone-svg.ts';
 import { isLoadClient } from '../../../timeline/load.ts';
 import type { EventIndex } from '../events/event-index.ts';
 import { LOAD_LANE } from './event-tables.ts';
-import { fillHeads, strokeLines } from './draw-messages.ts';
-import { hueIndex, type Pen } from './pen.ts';
+import { fillDots, fillHeads, strokeLines } from './draw-messages.ts';
+import { colorOfTerm, type Pen } from './pen.ts';
 
 /** Finds the places of single events, for marks above all others. */
 class EventPlaces {
@@ -27,7 +26,7 @@ class EventPlaces {
     const { actor, event, atUs } = timed;
     const lane = event.type === 'action' ? nodeOf(event.action) : actor;
     const height = this.#heights.get(lane) ?? this.#heights.get(isLoadClient(lane) ? LOAD_LANE : '');
-    return [x(atUs), height ?? lanes.actions.y];
+    return [x(atUs), height ?? lanes.top];
   }
 
   /** The line of a message, by the event that sent it. */
@@ -86,7 +85,7 @@ export function drawTrace(pen: Pen, { index, causes, links }: EventTrace): void 
     context.lineWidth = width;
     strokeLines(context, groups[group]);
     fillHeads(context, arrows[group]);
-    fillDots(context, dots[group]);
+    fillDots(context, dots[group], DOT_PX);
   }
   const line = places.findMessage(index);
   if (line !== undefined) {
@@ -102,16 +101,6 @@ export function drawTrace(pen: Pen, { index, causes, links }: EventTrace): void 
   context.lineWidth = 2;
   context.strokeStyle = palette.paper;
   context.stroke();
-}
-
-function fillDots(context: DrawingContext, places: readonly number[], radius = DOT_PX): void {
-  context.beginPath();
-  for (let at = 0; at < places.length; at += 2) {
-    const [x = 0, y = 0] = [places[at], places[at + 1]];
-    context.moveTo(x + radius, y);
-    context.arc(x, y, radius, 0, 2 * Math.PI);
-  }
-  context.fill();
 }
 
 /** The most events that are marked at once. With more, neighbours are left out. */
@@ -139,7 +128,7 @@ export function drawFound(pen: Pen, found: EventIndex): void {
       continue;
     }
     const term = 'term' in event.message ? event.message.term : 0;
-    context.strokeStyle = palette.terms[hueIndex(term, tables.whole.view.termHues)] ?? palette.ink;
+    context.strokeStyle = colorOfTerm(pen, term);
     context.fillStyle = context.strokeStyle;
     context.lineWidth = 1.25;
     strokeLines(context, [...line]);
@@ -147,7 +136,7 @@ export function drawFound(pen: Pen, found: EventIndex): void {
     targets.add(index, ...line);
   }
   context.fillStyle = palette.accent;
-  fillDots(context, dots);
+  fillDots(context, dots, DOT_PX);
 }
 
 /** Closer than that, each step of each actor gets a dot. */

@@ -44,11 +44,11 @@ export function drawMessages(pen: Pen): void {
     end: table.rowAt('sentUs', window.toUs) - table.offset,
   }));
   const counts = rows.map(({ first, end }) => end - first);
-  const detail = detailOf(counts, lanes.width - lanes.left);
+  const detail = detailOf(counts, lanes.right - lanes.left);
   const actors = tables.actors.length;
   const places = new Float64Array(actors).fill(NaN);
   for (const lane of [...lanes.clients, ...lanes.nodes]) places[tables.numberOf(lane.actor)] = lane.y;
-  const edge = Math.min(thicknessOf(lanes.nodes[0] ?? { ...lanes.leader, actor: '' }) / 2, 4);
+  const edge = Math.min(thicknessOf(lanes.nodes[0] ?? lanes.commits) / 2, 3);
   const hues = palette.terms.length;
   const lines = new Map<number, Lines>();
   const heads = new Map<number, Lines>();
@@ -121,7 +121,7 @@ export function drawMessages(pen: Pen): void {
   context.globalAlpha = 1;
 }
 
-function linesOf(groups: Map<number, Lines>, style: number): Lines {
+export function linesOf(groups: Map<number, Lines>, style: number): Lines {
   const lines = groups.get(style) ?? [];
   if (lines.length === 0) groups.set(style, lines);
   return lines;
@@ -151,7 +151,7 @@ export function fillHeads(context: DrawingContext, lines: Lines): void {
 }
 
 /** Draws a cross at the end of each line. */
-function strokeCrosses(context: DrawingContext, lines: Lines): void {
+export function strokeCrosses(context: DrawingContext, lines: Lines): void {
   context.beginPath();
   for (let at = 0; at < lines.length; at += 4) {
     const [x = 0, y = 0] = [lines[at + 2], lines[at + 3]];
@@ -161,4 +161,14 @@ function strokeCrosses(context: DrawingContext, lines: Lines): void {
     context.lineTo(x - 3, y + 3);
   }
   context.stroke();
+}
+
+export function fillDots(context: DrawingContext, places: readonly number[], radius: number): void {
+  context.beginPath();
+  for (let at = 0; at < places.length; at += 2) {
+    const [x = 0, y = 0] = [places[at], places[at + 1]];
+    context.moveTo(x + radius, y);
+    context.arc(x, y, radius, 0, 2 * Math.PI);
+  }
+  context.fill();
 }

@@ -1,10 +1,12 @@
-import type { ActorId, AnyMessage, TimelineEvent } from '../../../timeline/event.ts';
+import type { ActorId, AnyMessage, EventBody, TimelineEvent } from '../../../timeline/event.ts';
+import { describeOperation } from '../../../timeline/describe-message.ts';
 import { isLoadClient } from '../../../timeline/load.ts';
 import { linkKey } from '../../../timeline/links.ts';
-import { spanAt } from '../../../timeline/outline.ts';
+import { type OutlineMark, spanAt } from '../../../timeline/outline.ts';
 import { isHeartbeat } from '../../../timeline/step.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { durationOf } from '../../../timeline/words.ts';
+import { Table } from './table.ts';
 
 /** How much a message matters. Zoomed out, only votes are drawn, and messages of traces that do not say what theirs are for. */
 export const messageRanks = { vote: 0, entries: 1, answer: 2, heartbeat: 3, other: 4 } as const;
@@ -24,6 +26,8 @@ const createMessageTable = () =>
 
 export type MessageTable = ReturnType<typeof createMessageTable>;
 
+type MessageSent = Extract<EventBody, { readonly type: 'message-sent' }>;
+
 /** A message without an end. */
 interface OpenMessage {
   readonly table: MessageTable;
@@ -34,6 +38,17 @@ interface OpenMessage {
 const SLICE_EVENTS = 1_024;
 
 const MAX_SLOTS = 3;
+
+/** The most writes that a summary names. */
+const MAX_WRITES = 64;
+
+/** A write of a person. `index` is the action that made it, if there is one. */
+interface Write extends OutlineMark {
+  readonly text: string;
+}
+
+/** A summary has only the messages of elections and writes, so it stays small and cheap under any load. */
+type TableScope = 'all' | 'summary';
 
 /** The load has one lane, because it can have 50 clients. */
 export const LOAD_LANE = 'load';
@@ -46,12 +61,15 @@ export class EventTables {
   readonly timeline: Timeline;
   /** The timeline of the whole run, if `timeline` is only an older stretch of it; otherwise the same. */
   readonly whole: Timeline;
+  readonly isSummary: boolean;
   /** One table for each rank, sorted by `sentUs`. `endUs` is when a message was received or lost; Infinity while it is open. */
   readonly messages: readonly MessageTable[] = Array.from({ length: MESSAGE_RANKS }, createMessageTable);
   /** Sorted by `submittedUs`. */
   readonly requests = new Table(['submittedUs', 'endedUs', 'submitted', 'ended', 'client', 'outcome', 'slot']);
   /** Sorted by `atUs`. */
   readonly marks = new Table(['atUs', 'index', 'node', 'kind']);
+  /** The last writes, in a summary. */
+  readonly writes: Write[] = [];
   /** Nodes and clients by their number. */
   readonly actors: ActorId[] = [];
   /** The longest time that a message took to arrive. */
@@ -63,12 +81,22 @@ export class EventTables {
   /** The rows of messages and requests without an end. */
   readonly #flying = new Map<string, OpenMessage>();
   readonly #pending = new Map<string, number>();
-  #next: number;
+  /** The first event of each slice. To ask the timeline for an old event would unpack thousands. */
+  readonly #slices = new Table(['index', 'atUs']);
+  /** For each link the term and the last index of the entries that a summary has taken. */
+  readonly #replicated = new Map<string, string>();
+  #isLoaded = false;
+  #next = 0;
 
-  constructor(timeline: Timeline, whole: Timeline = timeline) {
+  constructor(timeline: Timeline, whole: Timeline = timeline, scope: TableScope = 'all') {
+    this.isSummary = scope === 'summary';
     this.timeline = timeline;
     this.whole = whole;
-    this.#next = timeline.first;
+  }
+
+  /** The moment of the oldest event that the timeline holds, roughly; 0 if it has dropped none. */
+  get heldFromUs(): number {
+    return this.timeline.first === 0 ? 0 : this.#slices.get(this.#slices.first, 'atUs') || 0;
   }
 
   /** True if it has taken in all events. */
@@ -81,20 +109,23 @@ export class EventTables {
     const { timeline } = this;
     const before = this.#next;
     const untilMs = nowMs() + budgetMs;
-    this.#next = Math.max(this.#next, timeline.first);
+    if (this.#next < timeline.first) this.#skipDropped();
     while (!this.isComplete) {
-      const end = Math.min(this.#next + SLICE_EVENTS, timeline.length);
-      for (const event of timeline.slice(this.#next, end)) {
-        this.#take(event, this.#next);
+      const end = Math.min(this.#next - (this.#next % SLICE_EVENTS) + SLICE_EVENTS, timeline.length);
+      const events = timeline.slice(this.#next, end);
+      if (this.#next % SLICE_EVENTS === 0) this.#slices.add({ index: this.#next, atUs: events[0]?.atUs ?? 0 });
+      for (const event of events) {
+        if (!this.isSummary || this.#sumUp(event, this.#next)) this.#take(event, this.#next);
         this.#next += 1;
       }
-      this.#endLost(timeline.at(end - 1)?.atUs ?? 0);
+      this.#endLost(events.at(-1)?.atUs ?? 0);
       if (nowMs() >= untilMs) break;
     }
     if (before === this.#next) return false;
     for (const table of this.messages) table.dropBelow('sent', timeline.first);
     this.requests.dropBelow('submitted', timeline.first);
     this.marks.dropBelow('index', timeline.first);
+    this.#slices.dropBelow('index', timeline.first);
     return true;
   }
 
@@ -121,6 +152,53 @@ export class EventTables {
   /** How many slots the requests of a client need, at most {@link MAX_SLOTS}. */
   slotsOf(client: number): number {
     return this.#slots[client]?.length ?? 1;
+  }
+
+  #skipDropped(): void {
+    this.#next = this.timeline.first;
+    for (const { index, action } of this.whole.outline.actions) {
+      if (index < this.#next && action.type === 'set-load') this.#isLoaded = action.load !== undefined;
+    }
+  }
+
+  /** Notes the writes and the load. Returns true if the event also belongs into the tables of a summary. */
+  #sumUp({ atUs, actor, event }: TimelineEvent, index: number): boolean {
+    switch (event.type) {
+      case 'message-sent':
+        return this.#isKeyMessage(actor, event, atUs);
+      case 'message-received':
+        return this.#flying.size > 0;
+      case 'action':
+        if (event.action.type === 'set-load') this.#isLoaded = event.action.load !== undefined;
+        return true;
+      case 'request-submitted': {
+        const { operation } = event;
+        if (operation.type === 'get' || isLoadClient(actor)) return false;
+        const text = operation.type === 'set' ? `${operation.key}=${operation.value}` : describeOperation(operation);
+        const isAction = this.timeline.at(index - 1)?.event.type === 'action';
+        this.writes.push({ atUs, index: isAction ? index - 1 : index, text });
+        if (this.writes.length > MAX_WRITES) this.writes.shift();
+        return false;
+      }
+      default:
+        return event.type === 'started' || event.type === 'entries-truncated';
+    }
+  }
+
+  /** True for a vote, a request for one, and the first copy of a write that can reach a node. A load has too many writes. */
+  #isKeyMessage(from: ActorId, { message, to, delivery }: MessageSent, atUs: number): boolean {
+    if (message.type === 'request-vote-reply') return message.granted;
+    if (delivery !== 'sent') return false;
+    if (message.type !== 'append-entries') {
+      return message.type === 'request-vote' || message.type === 'timeout-now' || message.type === 'named';
+    }
+    const last = message.entries.at(-1);
+    if (this.#isLoaded || last === undefined || message.entries.every(({ type }) => type === 'no-op')) return false;
+    if (spanAt(this.whole.outline.nodes.get(to) ?? [], atUs)?.status === 'down') return false;
+    const [link, entries] = [linkKey(from, to), `${message.term} ${last.index}`];
+    if (this.#replicated.get(link) === entries) return false;
+    this.#replicated.set(link, entries);
+    return true;
   }
 
   #takeSlot(client: number): number {
@@ -155,6 +233,11 @@ export class EventTables {
       }
       case 'message-received':
         this.#endMessage(event.messageId, atUs, index);
+        return;
+      case 'action':
+        if (event.action.type === 'change-message' && event.action.change.type === 'drop') {
+          this.#dropMessage(event.action.messageId);
+        }
         return;
       case 'started':
         // The messages to it got lost when it stopped.
@@ -191,6 +274,13 @@ export class EventTables {
     table.set(row, 'received', index);
     table.set(row, 'fate', fates.received);
     this.longestFlightUs = Math.max(this.longestFlightUs, atUs - table.get(row, 'sentUs'));
+  }
+
+  #dropMessage(messageId: string): void {
+    const message = this.#flying.get(messageId);
+    if (message === undefined) return;
+    const { table, row } = message;
+    this.#loseMessage(messageId, message, (table.get(row, 'sentUs') + table.get(row, 'dueUs')) / 2);
   }
 
   #endRequest(requestId: string, atUs: number, index: number, outcome: number): void {
@@ -257,96 +347,5 @@ function rankOf(message: AnyMessage): number {
       return messageRanks.entries;
     default:
       return messageRanks.answer;
-  }
-}
-
-/** The first size of the columns. */
-const FIRST_ROWS = 256;
-
-/**
- * Rows of numbers in columns, ordered by the first column. Reading a hundred thousand rows takes less than a millisecond, so a
- * drawing can look at all of them in each frame. A row keeps its number when older rows are dropped.
- */
-class Table<Column extends string> {
-  readonly #names: readonly [Column, ...Column[]];
-  #columns: Partial<Record<Column, Float64Array>> = {};
-  #capacity = FIRST_ROWS;
-  #dropped = 0;
-  #first = 0;
-  #end = 0;
-
-  constructor(names: readonly [Column, ...Column[]]) {
-    this.#names = names;
-    this.#columns = this.#copy();
-  }
-
-  /** The first row held, and the one after the last. */
-  get first(): number {
-    return this.#first;
-  }
-
-  get end(): number {
-    return this.#end;
-  }
-
-  /** The columns, in which row r is at r - {@link offset}. Valid until rows are added or dropped. */
-  get columns(): Readonly<Record<Column, Float64Array>> {
-    return this.#columns as Record<Column, Float64Array>;
-  }
-
-  get offset(): number {
-    return this.#dropped;
-  }
-
-  /** Returns the number of the new row. */
-  add(row: Readonly<Record<Column, number>>): number {
-    const position = this.#end - this.#dropped;
-    if (position === this.#capacity) {
-      // If half of the rows are dropped, their space is enough.
-      if (this.#first - this.#dropped < this.#capacity / 2) this.#capacity *= 2;
-      this.#columns = this.#copy();
-      this.#dropped = this.#first;
-    }
-    for (const name of this.#names) this.columns[name][this.#end - this.#dropped] = row[name];
-    this.#end += 1;
-    return this.#end - 1;
-  }
-
-  /** NaN if there is no such row. */
-  get(row: number, name: Column): number {
-    return this.columns[name][row - this.#dropped] ?? NaN;
-  }
-
-  set(row: number, name: Column, value: number): void {
-    if (row >= this.#first) this.columns[name][row - this.#dropped] = value;
-  }
-
-  /** Drops the rows before the first one whose value in that ordered column is at least `least`. */
-  dropBelow(name: Column, least: number): void {
-    this.#first = this.rowAt(name, least);
-  }
-
-  /** The first row whose value in that ordered column is at least `least`. */
-  rowAt(name: Column, least: number): number {
-    const column = this.columns[name];
-    let low = this.#first;
-    let high = this.#end;
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if ((column[middle - this.#dropped] ?? Infinity) < least) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
-
-  #copy(): Partial<Record<Column, Float64Array>> {
-    const columns: Partial<Record<Column, Float64Array>> = {};
-    for (const name of this.#names) {
-      const column = new Float64Array(this.#capacity);
-      const before = this.#columns[name];
-      if (before !== undefined) column.set(before.subarray(this.#first - this.#dropped, this.#end - this.#dropped));
-      columns[name] = column;
-    }
-    return columns;
   }
 }

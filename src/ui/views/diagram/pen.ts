@@ -10,7 +10,6 @@ export interface Palette {
   readonly ink: string;
   readonly inkSoft: string;
   readonly paper: string;
-  readonly paper2: string;
   readonly line: string;
   readonly lineSoft: string;
   readonly accent: string;
@@ -31,7 +30,6 @@ export function readPalette(element: Element): Palette {
     ink: read('ink'),
     inkSoft: read('ink-soft'),
     paper: read('paper'),
-    paper2: read('paper-2'),
     line: read('line'),
     lineSoft: read('line-soft'),
     accent: read('accent'),
@@ -54,14 +52,20 @@ export interface Pen {
   readonly targets: Targets;
   /** The end of the run so far. */
   readonly endUs: number;
+  /** True if the present states of the nodes go on to the border, where the screen uncovers them as time passes. */
+  readonly isAhead?: boolean;
   /** From a moment to its place. */
   readonly x: ScaleLinear<number, number>;
   /** Other marks are faint while the causes of an event are shown. */
   readonly isFaint: boolean;
 }
 
-export function scaleOf({ fromUs, toUs }: TimeWindow, { left, width }: Lanes): ScaleLinear<number, number> {
-  return scaleLinear([fromUs, toUs], [left, width]);
+export function scaleOf({ fromUs, toUs }: TimeWindow, { left, right }: Lanes): ScaleLinear<number, number> {
+  return scaleLinear([fromUs, toUs], [left, right]);
+}
+
+export function colorOfTerm({ palette, tables }: Pen, term: number): string {
+  return palette.terms[hueIndex(term, tables.whole.view.termHues)] ?? palette.ink;
 }
 
 /** The position of a term's colour in {@link Palette.terms}. */
@@ -71,6 +75,11 @@ export function hueIndex(term: number, hues: TermHues): number {
 
 const widths = new Map<string, number>();
 const MAX_WIDTHS = 4_096;
+
+/** The widths change when a typeface has loaded. */
+export function forgetWidths(): void {
+  widths.clear();
+}
 
 /** Measuring a text takes longer than drawing it, so its width is kept. */
 export function widthOf(context: DrawingContext, text: string): number {

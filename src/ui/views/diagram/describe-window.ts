@@ -1,0 +1,44 @@
+import { describeAction } from '../../../timeline/describe-action.ts';
+import { type NodeSpan, type Outline, spanAt } from '../../../timeline/outline.ts';
+import { capitalize, durationOf, listed, pluralize, secondsOf } from '../../../timeline/words.ts';
+import type { Lanes } from './lanes.ts';
+import type { TimeWindow } from './time-window.ts';
+
+/** `n3 is a candidate in term 4, from 1.143 s for 190 ms`. */
+function describeSpan(node: string, { role, term, status, fromUs, toUs }: NodeSpan): string {
+  const state = status === 'up' ? `${role === 'leader' ? 'the' : 'a'} ${role} in term ${term}` : status;
+  const lasts = toUs === Infinity ? '' : ` for ${durationOf(toUs - fromUs)}`;
+  return `${node} is ${state}, from ${secondsOf(fromUs)} s${lasts}`;
+}
+
+/** Describes the state of a node at a point of its lane. Undefined if there is no node at that point. */
+export function describePlace({ nodes }: Lanes, outline: Outline, atUs: number, y: number): string | undefined {
+  const lane = nodes.find((one) => Math.abs(one.y - y) <= one.height / 2);
+  const span = lane && spanAt(outline.nodes.get(lane.actor) ?? [], atUs);
+  return lane && span && describeSpan(lane.actor, span);
+}
+
+const MAX_NAMED = 5;
+
+/** Says in words what a window shows, for people who do not see it. */
+export function summarizeWindow(outline: Outline, { fromUs, toUs }: TimeWindow, endUs: number): string {
+  if (fromUs > endUs) return `No events after ${secondsOf(endUs)} s.`;
+  const untilUs = Math.min(toUs, endUs);
+  const leaders = outline.leaders.filter((span) => span.toUs > fromUs && span.fromUs <= untilUs);
+  const names = leaders.slice(0, MAX_NAMED).map(({ node, term, fromUs: sinceUs, toUs: lastUs }) => {
+    const since = sinceUs > fromUs ? ` from ${secondsOf(sinceUs)} s` : '';
+    return `${node} in term ${term}${since}${lastUs < untilUs ? ` to ${secondsOf(lastUs)} s` : ''}`;
+  });
+  const actions = outline.actions.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
+  const named = actions
+    .slice(0, MAX_NAMED)
+    .map(({ action, atUs }) => `${capitalize(describeAction(action))} at ${secondsOf(atUs)} s.`);
+  return [
+    `From ${secondsOf(fromUs)} s to ${secondsOf(untilUs)} s.`,
+    leaders.length === 0 ? 'No leader.' : `${pluralize(leaders.length, 'leader')}: ${listed(names)}.`,
+    ...named,
+    actions.length > MAX_NAMED && `${pluralize(actions.length - MAX_NAMED, 'more action')}.`,
+  ]
+    .filter((part) => part !== false)
+    .join(' ');
+}

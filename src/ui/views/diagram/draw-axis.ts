@@ -1,0 +1,39 @@
+import { type Pen, widthOf } from './pen.ts';
+
+const TICK_PX = 150;
+const MIN_TICKS = 4;
+const MINUTE_US = 60_000_000;
+/** The least distance between two labels. */
+const GAP_PX = 12;
+
+/** Round moments below the lanes. */
+export function drawAxis({ context, lanes, palette, window, x }: Pen): void {
+  const { left, right, width, bottom } = lanes;
+  // Round numbers of seconds are no round numbers of minutes.
+  const unitUs = window.toUs - window.fromUs > 10 * MINUTE_US ? MINUTE_US : 1;
+  const inUnits = x.copy().domain([window.fromUs / unitUs, window.toUs / unitUs]);
+  const ticks = inUnits.ticks(Math.max(MIN_TICKS, (right - left) / TICK_PX)).map((value) => value * unitUs);
+  const stepUs = (ticks[1] ?? 0) - (ticks[0] ?? 0);
+  const texts = ticks.map((us) => formatMoment(us, stepUs));
+  const widest = Math.max(...texts.map((text) => widthOf(context, text)));
+  const every = Math.max(1, Math.ceil((widest + GAP_PX) / Math.max(1, x(stepUs) - x(0))));
+  context.textAlign = 'center';
+  for (const [place, us] of ticks.entries()) {
+    const text = texts[place] ?? '';
+    context.fillStyle = palette.line;
+    context.fillRect(Math.round(x(us)), bottom, 1, 3);
+    context.fillStyle = palette.inkSoft;
+    if (place % every === 0 && x(us) + widthOf(context, text) / 2 <= width) context.fillText(text, x(us), bottom + 11);
+  }
+  context.textAlign = 'left';
+}
+
+/** Formats a moment with the decimals that a step needs: `1.2 s`, `12:03 min`, `25 min`. */
+export function formatMoment(us: number, stepUs: number): string {
+  if (stepUs >= MINUTE_US) return `${Math.round(us / MINUTE_US)} min`;
+  const decimals = Math.max(0, Math.min(6, Math.ceil(6 - Math.log10(Math.max(1, stepUs)) - 1e-9)));
+  const minutes = Math.floor(us / MINUTE_US);
+  const seconds = (us / 1_000_000 - minutes * 60).toFixed(decimals);
+  if (minutes > 0) return `${minutes}:${seconds.padStart(decimals === 0 ? 2 : decimals + 3, '0')} min`;
+  return `${decimals === 1 || us === 0 ? Number(seconds) : seconds} s`;
+}

@@ -1,0 +1,89 @@
+import { ChevronDown, ChevronRight } from 'lucide-react';
+import { useState } from 'react';
+import type { EventTrace } from '../../../timeline/causes.ts';
+import { describe, kindOf } from '../../../timeline/describe.ts';
+import { leaderChangeAt } from '../../../timeline/view.ts';
+import { durationOf, pluralize } from '../../../timeline/words.ts';
+import { usePlayground } from '../../shell/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { WhatIfOffer } from '../actions/branch-items.tsx';
+import { AffectedRequests } from '../events/affected-requests.tsx';
+import { WatchAgain } from '../events/leader-change.tsx';
+import { useRunDiagram } from './run-diagram.ts';
+import { windowAround } from './time-window.ts';
+
+interface SelectedEventProps {
+  readonly trace: EventTrace;
+  readonly onSelect: (index: number) => void;
+}
+
+/** The selected event with its reason, what could have happened in its place, and the steps that led to it. */
+export function SelectedEvent({ trace, onSelect }: SelectedEventProps) {
+  const timeline = usePlayground((playground) => playground.timeline);
+  const event = timeline.at(trace.index);
+  if (event === undefined) return null;
+  const { text, why = '', section } = describe(event);
+  const change = leaderChangeAt(timeline.view, event);
+  return (
+    <div className="diagram-selected">
+      <div role="status">
+        <h2>{text}</h2>
+        <p className="lead">
+          <ExplainedText text={section === undefined ? why : `${section}: ${why}`} />
+        </p>
+      </div>
+      <div className="diagram-offers">
+        <WhatIfOffer index={trace.index} />
+        {change !== undefined && <WatchAgain change={change} />}
+        {change !== undefined && <AffectedRequests change={change} />}
+      </div>
+      <Causes trace={trace} onSelect={onSelect} />
+    </div>
+  );
+}
+
+/** Types of events that show how one step led to the next, but not why. */
+const transport: ReadonlySet<string> = new Set(['message', 'disk', 'timer']);
+
+function Causes({ trace: { index: selected, causes, consequences }, onSelect }: SelectedEventProps) {
+  const timeline = usePlayground((playground) => playground.timeline);
+  const { timeWindow } = useRunDiagram();
+  const [isOpen, setOpen] = useState(false);
+  const atUs = timeline.at(selected)?.atUs ?? 0;
+  const steps = causes.flatMap((index) => {
+    const cause = timeline.at(index);
+    return cause === undefined || transport.has(kindOf(cause.event)) ? [] : [{ index, cause }];
+  });
+  const moments = [causes[0], selected, consequences.at(-1)].flatMap((index) => timeline.at(index ?? -1)?.atUs ?? []);
+  return (
+    <>
+      <div className="diagram-counts">
+        <Button
+          look="quiet"
+          icon={isOpen ? ChevronDown : ChevronRight}
+          aria-expanded={isOpen}
+          disabled={steps.length === 0}
+          onClick={() => setOpen(!isOpen)}
+        >
+          {`${pluralize(causes.length, 'cause')}, ${pluralize(consequences.length, 'effect')}`}
+        </Button>
+        <Button look="link" onClick={() => timeWindow.setState(windowAround(moments, timeline.view.atUs))}>
+          Zoom to them
+        </Button>
+      </div>
+      {isOpen && (
+        <ol className="diagram-causes">
+          {steps.map(({ index, cause }) => (
+            <li key={index}>
+              <Button look="quiet" onClick={() => onSelect(index)}>
+                <span className="note">{`${durationOf(atUs - cause.atUs)} earlier`}</span>
+                <span>{describe(cause).text}</span>
+              </Button>
+            </li>
+          ))}
+        </ol>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,98 @@
+import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react';
+import { describeAction } from '../../../timeline/describe-action.ts';
+import type { Timeline } from '../../../timeline/timeline.ts';
+import { capitalize, countOf, secondsOf } from '../../../timeline/words.ts';
+import type { TipContent } from '../../widgets/explained-text.tsx';
+import { explainEvent } from '../events/event-list.tsx';
+import { LeaderChangeCost } from '../events/leader-change.tsx';
+import { describePlace } from './describe-window.ts';
+import type { DiagramCanvas } from './diagram-canvas.ts';
+
+/** How near to a mark the mouse must be. */
+export const REACH_PX = 7;
+const TIP_DELAY_MS = 120;
+/** The most other actions that a tip lists. */
+const MAX_LISTED = 4;
+
+/** Explains the mark, the lane or the moment under the pointer. */
+export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObject<DiagramCanvas | undefined>) {
+  const [tip, setTip] = useState<TipContent>();
+  const waiting = useRef<ReturnType<typeof setTimeout>>(undefined);
+  const hide = (): void => {
+    clearTimeout(waiting.current);
+    setTip(undefined);
+  };
+  useEffect(() => () => clearTimeout(waiting.current), []);
+  const onPointerMove = (event: PointerEvent<HTMLElement>): void => {
+    const { nativeEvent, currentTarget, buttons, pointerType, clientX, clientY } = event;
+    const canvas = drawing.current;
+    hide();
+    if (buttons > 0 || pointerType === 'touch' || canvas === undefined) return;
+    const { offsetX: x, offsetY: y } = nativeEvent;
+    const index = canvas.find(x, y, REACH_PX);
+    currentTarget.toggleAttribute('data-on-mark', index !== undefined);
+    waiting.current = setTimeout(() => {
+      const content =
+        index === undefined ? explainPlace(whole, canvas, x, y) : explainMark({ timeline, whole, canvas }, index, x);
+      if (content === undefined) return;
+      // Above the lanes, unless they are so tall that the tip would be far from the pointer.
+      const top = y < 160 ? clientY - y : clientY - 4;
+      setTip({ anchor: { left: clientX, width: 0, top, bottom: clientY + 12 }, content });
+    }, TIP_DELAY_MS);
+  };
+  return { tip, hide, onPointerMove };
+}
+
+interface Pointed {
+  readonly timeline: Timeline;
+  readonly whole: Timeline;
+  readonly canvas: DiagramCanvas;
+}
+
+/** The outline also knows the actions and violations whose events are dropped. */
+function explainMark({ timeline, whole: { outline }, canvas }: Pointed, index: number, x: number): ReactNode {
+  const event = explainEvent(timeline, index);
+  const violation = outline.violations.find((mark) => mark.index === index);
+  const request = canvas.describeRequest(index);
+  const [fromUs, toUs] = [canvas.momentAt(x - REACH_PX), canvas.momentAt(x + REACH_PX)];
+  const actions = outline.actions.filter((mark) =>
+    mark.index === index ? event === undefined : mark.atUs >= fromUs && mark.atUs <= toUs,
+  );
+  if (event === undefined && violation === undefined && actions.length === 0) return undefined;
+  return (
+    <>
+      {violation !== undefined && <strong className="broken">{violation.description}</strong>}
+      {request !== undefined && <strong>{request}</strong>}
+      {event}
+      {actions.slice(0, MAX_LISTED).map(({ index: key, action, atUs }) => (
+        <span key={key}>{`${capitalize(describeAction(action))} at ${secondsOf(atUs)} s.`}</span>
+      ))}
+      {actions.length > MAX_LISTED && <span>{`And ${countOf(actions.length - MAX_LISTED)} more.`}</span>}
+    </>
+  );
+}
+
+function explainPlace(whole: Timeline, canvas: DiagramCanvas, x: number, y: number): ReactNode {
+  const { lanes } = canvas;
+  const atUs = canvas.momentAt(x);
+  if (lanes === undefined || x < lanes.left || atUs > canvas.endUs) return undefined;
+  const place = describePlace(lanes, whole.outline, atUs, y);
+  const change = whole.view.leaderChanges.find(
+    ({ lostUs, electedUs, committedUs = electedUs }) => lostUs <= atUs && atUs <= committedUs,
+  );
+  return (
+    <>
+      <strong>{`${secondsOf(atUs)} s`}</strong>
+      {place !== undefined && <span>{`${place}.`}</span>}
+      {change !== undefined && (
+        <span>
+          {atUs >= change.leaderlessUs && atUs < change.electedUs
+            ? `No leader until ${secondsOf(change.electedUs)} s, when ${change.leader} is elected in term ${change.term}.`
+            : `${change.leader} leads term ${change.term}.`}
+        </span>
+      )}
+      {/* The cost is a long text, so only the rule of the outage above the lanes has it. */}
+      {change !== undefined && y < lanes.top && <LeaderChangeCost timeline={whole} change={change} />}
+    </>
+  );
+}
