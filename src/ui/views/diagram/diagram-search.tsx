@@ -4,7 +4,7 @@ import { countOf } from '../../../timeline/words.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import type { EventFilter, EventIndex } from '../events/event-index.ts';
-import { EventFilters } from '../events/timeline-panel.tsx';
+import { EventFilters } from '../events/event-filters.tsx';
 
 export interface Search {
   readonly filter: EventFilter;

@@ -44,7 +44,7 @@ export function drawPartitions(pen: Pen): void {
     const borders = lanes.nodes.filter((_, place) => place > 0 && laneSides[place] !== laneSides[place - 1]);
     for (const [place, { y, height }] of lanes.nodes.entries()) {
       const top = Math.round(y - height / 2);
-      context.globalAlpha = (laneSides[place] ?? 0) > 0 ? 0.1 : 0.05;
+      context.globalAlpha = (laneSides[place] ?? 0) > 0 ? 0.085 : 0.04;
       context.fillRect(fromX, top, toX - fromX, Math.round(y + height / 2) - top);
     }
     context.globalAlpha = 0.85;
@@ -138,21 +138,27 @@ function drawLeader(pen: Pen, span: LeaderSpan, lane: ActorLane, replacedUs: num
   const top = Math.round(lane.y - thickness / 2);
   const bar = (toX: number, alpha: number): void => {
     const width = Math.max(2, toX - fromX);
-    context.globalAlpha = alpha * (isFaint ? 0.45 : 1);
     context.beginPath();
     context.roundRect(fromX, top, width, thickness, Math.min(width, thickness) / 2);
+    context.globalAlpha = 1;
+    if (alpha < 1) {
+      // The line of the lane must not shine through a pale bar.
+      context.fillStyle = palette.paper;
+      context.fill();
+    }
+    context.globalAlpha = alpha;
+    context.fillStyle = colorOfTerm(pen, span.term);
     context.fill();
   };
   const replacedX = endOf(pen, Math.min(span.toUs, replacedUs));
-  context.fillStyle = colorOfTerm(pen, span.term);
-  if (replacedUs < span.toUs) bar(endOf(pen, span.toUs), 0.3);
-  if (replacedX >= fromX) bar(replacedX, 1);
+  if (replacedUs < span.toUs) bar(endOf(pen, span.toUs), isFaint ? 0.15 : 0.3);
+  if (replacedX >= fromX) bar(replacedX, isFaint ? 0.3 : 1);
   const textX = Math.max(fromX, lanes.left) + 8;
   targets.add(span.index, textX - 8, lane.y, Math.max(textX - 8, Math.min(replacedX, textX + ELECTION_PX)), lane.y);
   drawPauses(pen, span, tables.whole.outline.nodes.get(span.node) ?? [], top, thickness);
   if (thickness < MIN_NAMED_BAR_PX) return;
   context.globalAlpha = 1;
-  context.fillStyle = isFaint ? palette.ink : palette.onTerm;
+  context.fillStyle = isFaint ? palette.inkSoft : palette.onTerm;
   context.font = palette.boldFont;
   writeWithin(pen, [`term ${span.term}`, String(span.term)], textX, replacedX - 6, top + thickness / 2 + 0.5);
   context.font = palette.font;

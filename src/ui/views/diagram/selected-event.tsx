@@ -66,7 +66,7 @@ function Causes({ trace: { index: selected, causes, consequences }, onSelect }: 
           disabled={steps.length === 0}
           onClick={() => setOpen(!isOpen)}
         >
-          {`${pluralize(causes.length, 'cause')}, ${pluralize(consequences.length, 'effect')}`}
+          {`${causes.length === 0 ? '' : `${pluralize(causes.length, 'cause')}, `}${pluralize(consequences.length, 'effect')}`}
         </Button>
         <Button look="link" onClick={() => timeWindow.setState(windowAround(moments, timeline.view.atUs))}>
           Zoom to them
