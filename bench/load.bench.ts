@@ -125,7 +125,9 @@ async function measureHtmlExport(browser: Browser, report: Report): Promise<void
     timeline.append(simulator.takeEvents());
   }
   const startedMs = performance.now();
-  const html = [...exportTimeline(timeline, { format: 'html', seed: 1 })].map(({ text }) => text).join('');
+  const html = [...exportTimeline(timeline, { format: 'html', seed: 1, filter: { heartbeats: true } })]
+    .map(({ text }) => text)
+    .join('');
   report('HTML export of a full timeline', performance.now() - startedMs, 'ms');
   report('size of the HTML export', html.length / 1e6, 'MB');
   const page = await browser.newPage();

@@ -1,5 +1,5 @@
 import { readTrace } from '../check/traces/read-content.ts';
-import { termStyle } from '../timeline/export/html.ts';
+import { termStyle } from '../timeline/export/html-style.ts';
 import { hueOf, noTermHues, type TermHues } from '../timeline/term-hues.ts';
 import { Timeline } from '../timeline/timeline.ts';
 import { escapeHtml, htmlHead } from '../timeline/words.ts';

@@ -143,20 +143,45 @@ describe('The NDJSON export', () => {
 
 describe('The HTML export', () => {
   const page = write('html');
+  const rowsIn = (html: string): readonly string[] => html.match(/<tr[^>]*><th scope="row">.*?<\/tr>/gs) ?? [];
 
-  it('has a column for the cluster, each node and the clients, and one row per event', () => {
-    const columns = [...page.matchAll(/<th scope="col">([^<]*)<\/th>/g)].map(([, name]) => name);
-    const named = ['Event', 'Time', 'cluster', 'n1', 'n2', 'n3', 'n4', 'n5', 'clients'];
+  it('has a column for each node and the clients, and with heartbeats one row per event', () => {
+    const whole = write('html', { heartbeats: true });
+    const columns = [...whole.matchAll(/<th scope="col">(?:<span>)?([^<]*)/g)].map(([, name]) => name);
+    const named = ['Event', 'Time (ms)', 'n1', 'n2', 'n3', 'n4', 'n5', 'clients', 'What happened'];
     expect(columns.slice(0, named.length)).toEqual(named);
-    const rows = [...page.matchAll(/<tr[^>]*><th scope="row">(.*?)<\/tr>/gs)];
-    expect(rows).toHaveLength(events.length);
-    for (const [row] of rows) {
-      const spans = [...row.matchAll(/<t[dh](?: class="t\d")?(?: scope="row"| title="[^"]*"| colspan="(\d)")?>/g)].map(
-        ([, span = '1']) => span,
-      );
-      expect(spans.reduce((sum, span) => sum + Number(span), 0)).toBe(9);
+    expect(rowsIn(whole)).toHaveLength(events.length);
+    for (const row of rowsIn(whole)) {
+      const spans = [...row.matchAll(/<t[dh](?: colspan="(\d)")?/g)].map(([, span = '1']) => span);
+      expect(spans.reduce((sum, span) => sum + Number(span), 0)).toBe(named.length);
     }
-    expect(page).toContain(`Seed 3, ${events.length.toLocaleString('en-US')} events.`);
+    expect(whole).toContain(`Seed 3, ${events.length.toLocaleString('en-US')} events. Times`);
+  });
+
+  it('leaves out heartbeats unless they are asked for, and says how many events that were', () => {
+    const shown = read(write('ndjson', { heartbeats: false })).events.length;
+    expect(rowsIn(page)).toHaveLength(shown);
+    const [kept, leftOut] = [shown, events.length - shown].map((count) => count.toLocaleString('en-US'));
+    expect(page).toContain(`Seed 3, ${kept} events. Left out: ${leftOut} events of heartbeats and timers.`);
+    expect(write('html', { kinds: ['fault'] })).not.toContain('Left out');
+  });
+
+  it('names the settings in words', () => {
+    expect(page).toContain('5 nodes, election timeout 150 to 300 ms, heartbeat 50 ms, latency 18 ± 6 ms');
+    expect(page).not.toContain('electionTimeoutMs');
+  });
+
+  it('marks a kill as a fault, but neither a start nor a revival', () => {
+    const faults = rowsIn(page).filter((row) => row.startsWith('<tr class="fault"'));
+    expect(faults).toEqual([expect.stringContaining('Kill n1')]);
+    expect(page).toContain('n1 starts as a follower');
+  });
+
+  it('closes every table of a long timeline', () => {
+    const whole = write('html', { heartbeats: true });
+    const tables = Math.ceil(events.length / 1_000);
+    expect(tables).toBeGreaterThan(1);
+    expect([whole.match(/<table>/g)?.length, whole.match(/<\/table>/g)?.length]).toEqual([tables, tables]);
   });
 
   it('escapes all texts from the run', () => {
@@ -164,8 +189,9 @@ describe('The HTML export', () => {
     expect(page.replaceAll('</script', '')).not.toContain('<script');
     const tags = new Set([...page.matchAll(/<\/?([a-z!]+)/g)].map(([, tag]) => tag));
     const head = ['!doctype', 'html', 'head', 'meta', 'title', 'style', 'body'];
-    const table = ['header', 'section', 'table', 'h', 'br', 'code', 'thead', 'tbody', 'tr', 'th', 'td', 'small'];
-    expect(tags).toEqual(new Set([...head, ...table]));
+    const table = ['header', 'section', 'table', 'h', 'p', 'thead', 'tbody', 'tr', 'th', 'td', 'small'];
+    const lanes = ['span', 'mark', 'i'];
+    expect(tags).toEqual(new Set([...head, ...table, ...lanes]));
     // A text from the run cannot end an attribute early.
     for (const [, title] of page.matchAll(/ title="([^"]*)"/g)) expect(title).not.toMatch(/[<>]/);
   });

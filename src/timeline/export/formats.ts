@@ -51,7 +51,6 @@ const exportFormats = {
     extension: 'timeline.html',
     mediaType: 'text/html',
     write: writeHtml,
-    heartbeats: true,
   },
   csv: {
     label: 'Table (CSV)',

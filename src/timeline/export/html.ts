@@ -1,71 +1,55 @@
 import type { NodeId } from '../../raft/types.ts';
-import { describe } from '../describe.ts';
-import type { ActorId, TimelineEvent } from '../event.ts';
-import { hueOf, TERM_HUES, type TermHues } from '../term-hues.ts';
+import type { Action } from '../action.ts';
+import { describe, type EventDescription } from '../describe.ts';
+import type { EventBody, TimelineEvent } from '../event.ts';
+import type { RunConfig } from '../run.ts';
+import { isNoise } from '../step.ts';
+import { hueOf } from '../term-hues.ts';
 import type { View } from '../view.ts';
-import { escapeHtml, htmlHead, pluralize } from '../words.ts';
-import type { Excerpt, Row } from './excerpt.ts';
+import { escapeHtml, htmlHead, listed, percent, pluralize, shownDelay } from '../words.ts';
+import { type Excerpt, type Row, rowsOf } from './excerpt.ts';
+import { tableStyle } from './html-style.ts';
 
-/** A class for each hue of a term. The colours are those of tokens.css, so that a term looks as it does in the playground. */
-export const termStyle = `:root { --term-0: oklch(55.5% 0.2 286); --term-1: oklch(53% 0.098 177); --term-2: oklch(55.2% 0.138 55); --term-3: oklch(56.5% 0.2 350); --term-4: oklch(54.6% 0.2 258); --term-5: oklch(52.4% 0.178 142); --term-6: oklch(55.4% 0.2 315); --term-7: oklch(53.9% 0.112 102); }
-@media (prefers-color-scheme: dark) {
-  :root { --term-0: oklch(71% 0.15 284); --term-1: oklch(79% 0.135 180); --term-2: oklch(74% 0.15 58); --term-3: oklch(77% 0.15 348); --term-4: oklch(70% 0.15 256); --term-5: oklch(75.4% 0.15 135); --term-6: oklch(72.6% 0.15 311); --term-7: oklch(80.5% 0.15 102); }
+/** Browsers need a minute for the layout of one table with 200,000 rows, so the page has many. */
+const ROWS_PER_TABLE = 1_000;
+
+const TABLE_END = '</tbody>\n</table></section>\n';
+
+/** The columns of a page. */
+interface Columns {
+  readonly time: string;
+  /** The width of the times, in CSS pixels. */
+  readonly timeWidth: number;
+  /** The actors that have a narrow column each. All other clients and nodes share the last one. */
+  readonly lanes: readonly string[];
 }
-${Array.from({ length: TERM_HUES }, (_, hue) => `.t${hue} { border-left: 4px solid var(--term-${hue}); }`).join('\n')}`;
-
-const style = `
-:root { color-scheme: light dark; --line: #d5d9dc; --quiet: #5d6870; --paper: #fdfcfa; --ink: #1b2328; --fault: #b3261e; }
-@media (prefers-color-scheme: dark) {
-  :root { --line: #2c3c48; --quiet: #93a3ae; --paper: #0e1a22; --ink: #e4ebef; --fault: #ff8a80; }
-}
-body { margin: 16px; background: var(--paper); color: var(--ink); font: 13px/1.4 system-ui, sans-serif; }
-header { padding: 0 8px 12px; }
-header h1 { font-size: 20px; margin: 0 0 4px; }
-header code { color: var(--quiet); overflow-wrap: anywhere; }
-section { content-visibility: auto; contain-intrinsic-size: auto 40000px; }
-table { table-layout: fixed; width: 100%; border-collapse: collapse; font-variant-numeric: tabular-nums; }
-th, td { padding: 2px 8px; text-align: left; vertical-align: top; }
-thead th { position: sticky; top: 0; background: var(--paper); box-shadow: 0 1px 0 var(--line); }
-tbody tr { border-top: 1px solid var(--line); }
-tbody th { font-weight: normal; white-space: nowrap; color: var(--quiet); text-align: right; }
-thead th { width: 14em; }
-thead th:first-child { width: 4em; }
-thead th:nth-child(2) { width: 9em; }
-td { overflow-wrap: anywhere; }
-td small { color: var(--quiet); white-space: nowrap; }
-.noise { color: var(--quiet); }
-.fault { color: var(--fault); }
-${termStyle}
-`;
-
-const foot = '</body>\n</html>\n';
-
-/** Events of a real cluster per table. */
-const ROWS_PER_CHUNK = 1_000;
-
-/** The width of the page, in em. All columns have a fixed width. */
-const widthOf = (columns: number): number => 4 + 9 + 14 * columns;
 
 /**
- * An HTML page with a row per event, and a column each for the cluster, every node and the clients. Each piece is a table of its own,
- * because browsers need a minute for the layout of one table with 200,000 rows. The page contains no script and loads nothing. Texts
- * of the run are escaped.
+ * An HTML page with a row per event. Each node has a lane that shows where the event happened, who leads and who is down; the
+ * sentence is beside the lanes. The page contains no script and loads nothing. Texts of the run are escaped.
  */
 export function* writeHtml(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
-  const { config, seed, dropped, events, nodes } = excerpt;
-  const columns = ['cluster', ...nodes, 'clients'];
+  const { config, seed, dropped, nodes } = excerpt;
+  const columns = { time: 'Time (ms)', timeWidth: 96, lanes: [...nodes, 'clients'] };
+  yield htmlHead(`Whitewater timeline, seed ${seed}`, tableStyle);
+  const { chosen, heartbeats } = yield* countEvents(excerpt);
+  const leftOut = heartbeats === 0 ? '' : ` Left out: ${pluralize(heartbeats, 'event')} of heartbeats and timers.`;
   const missing = dropped === 0 ? '' : ` The first ${dropped} were dropped.`;
-  const said = `Seed ${seed}, ${pluralize(events.length, 'event')}.${missing} Times are virtual milliseconds.`;
-  yield headOf(`seed ${seed}`, `${said}<br><code>${escapeHtml(JSON.stringify(config))}</code>`, columns.length);
-  for (const rows of pieces) {
-    const chosen = rows.filter(({ isExported }) => isExported);
-    if (chosen.length === 0) continue;
-    const lines = chosen.map(({ index, event, before, after }) =>
-      rowOf(index, (event.atUs / 1_000).toFixed(3), event, columns, before, after.termHues),
-    );
-    yield tableOf(columns, lines);
-  }
-  yield foot;
+  yield headerOf(columns, [
+    `Seed ${seed}, ${pluralize(chosen, 'event')}.${missing}${leftOut} Times are virtual milliseconds.`,
+    describeConfig(config),
+    'A mark shows the term of its node, an arrow is a message, a thick lane is a leader, and a node without a lane is down.',
+  ]);
+  const rowsByPiece = function* (): Generator<readonly string[], void, void> {
+    for (const rows of pieces) {
+      yield rows
+        .filter(({ isExported }) => isExported)
+        .map(({ index, event, before, after }) =>
+          rowOf(index, (event.atUs / 1_000).toFixed(3), event, columns, before, after),
+        );
+    }
+  };
+  yield* tablesOf(columns, rowsByPiece());
 }
 
 /**
@@ -78,60 +62,165 @@ export function* exportRealHtml(
   timeText: (atUs: number) => string,
 ): Generator<string, void, void> {
   const inOrder = [...events].sort((one, other) => one.atUs - other.atUs);
-  const said = `The last ${pluralize(inOrder.length, 'event')} of ${escapeHtml(nodes.join(', '))}.`;
-  yield headOf('a real cluster', said, nodes.length);
-  for (let from = 0; from < inOrder.length; from += ROWS_PER_CHUNK) {
-    const rows = inOrder.slice(from, from + ROWS_PER_CHUNK).map((event, at) => {
-      return rowOf(from + at, escapeHtml(timeText(event.atUs)), event, nodes, undefined);
-    });
-    yield tableOf(nodes, rows);
+  const columns = { time: 'Time', timeWidth: 200, lanes: nodes };
+  yield htmlHead('Whitewater timeline, a real cluster', tableStyle);
+  yield headerOf(columns, [`The last ${pluralize(inOrder.length, 'event')} of ${nodes.join(', ')}.`]);
+  const rowsByPiece = function* (): Generator<readonly string[], void, void> {
+    for (let from = 0; from < inOrder.length; from += ROWS_PER_TABLE) {
+      yield inOrder
+        .slice(from, from + ROWS_PER_TABLE)
+        .map((event, at) => rowOf(from + at, timeText(event.atUs), event, columns));
+    }
+  };
+  yield* tablesOf(columns, rowsByPiece());
+}
+
+/** Counts the chosen events, and those that are left out only as heartbeats. It yields empty pieces, so that the page can draw. */
+function* countEvents(excerpt: Excerpt): Generator<string, { chosen: number; heartbeats: number }, void> {
+  const { filter } = excerpt;
+  const counts = { chosen: 0, heartbeats: 0 };
+  for (const rows of rowsOf({ ...excerpt, filter: { ...filter, heartbeats: true } })) {
+    for (const { isExported, event, before } of rows) {
+      if (isExported) counts[filter.heartbeats !== true && isNoise(event.event, before) ? 'heartbeats' : 'chosen'] += 1;
+    }
+    yield '';
   }
-  yield foot;
+  return counts;
 }
 
-/** `said` is HTML. */
-function headOf(title: string, said: string, columns: number): string {
-  return `${htmlHead(`Whitewater timeline, ${title}`, style)}<body style="width: ${widthOf(columns)}em">
-<header><h1>Whitewater timeline</h1>${said}</header>
+/** The settings at the start of the run that decide what happens in it. */
+function describeConfig(config: RunConfig): string {
+  const { nodes, electionTimeoutMs, heartbeatMs, network, disk, sabotages = [] } = config;
+  const settings = [
+    pluralize(nodes, 'node'),
+    `election timeout ${electionTimeoutMs.min} to ${electionTimeoutMs.max} ms`,
+    `heartbeat ${heartbeatMs} ms`,
+    `latency ${shownDelay(network.latency)}`,
+    network.loss > 0 && `loss ${percent(network.loss)}`,
+    network.duplication > 0 && `duplication ${percent(network.duplication)}`,
+    `disk ${shownDelay(disk)}`,
+    config.preVote === true && 'pre-vote',
+    config.checkQuorum === true && 'check quorum',
+    config.leaderStickiness === true && 'leader stickiness',
+    config.forwarding === true && 'forwarding',
+    config.snapshot !== undefined && 'snapshots',
+    config.sessions !== undefined && 'sessions',
+    config.leases !== undefined && `leases of ${config.leases.durationMs} ms`,
+  ].filter((setting) => setting !== false);
+  return `${settings.join(', ')}.${sabotages.length === 0 ? '' : ` Broken on purpose: ${listed(sabotages)}.`}`;
+}
+
+/** The most letters of a node's name that fit across its lane. */
+const MAX_LANE_LETTERS = 3;
+
+function headerOf({ lanes, timeWidth }: Columns, paragraphs: readonly string[]): string {
+  const hasLongNames = lanes.some((lane) => lane !== 'clients' && lane.length > MAX_LANE_LETTERS);
+  return `<body${hasLongNames ? ' class="upright"' : ''} style="--lanes: ${lanes.length}; --time: ${timeWidth}px">
+<header><h1>Whitewater timeline</h1>${paragraphs.map((text) => `<p>${escapeHtml(text)}</p>`).join('')}</header>
 `;
 }
 
-function tableOf(columns: readonly string[], rows: readonly string[]): string {
-  const named = ['Event', 'Time', ...columns].map((column) => `<th scope="col">${escapeHtml(column)}</th>`);
-  return `<section><table>
-<thead><tr>${named.join('')}</tr></thead>
-<tbody>
-${rows.join('')}</tbody>
-</table></section>
-`;
+/** Puts the rows into tables, and ends the page. */
+function* tablesOf({ time, lanes }: Columns, pieces: Iterable<readonly string[]>): Generator<string, void, void> {
+  const names = ['Event', time, ...lanes.map((lane) => `<span>${escapeHtml(lane)}</span>`), 'What happened'];
+  const heads = names.map((name) => `<th scope="col">${name}</th>`).join('');
+  const start = `<section><table>\n<thead><tr>${heads}</tr></thead>\n<tbody>\n`;
+  let count = 0;
+  for (const rows of pieces) {
+    let piece = '';
+    for (const row of rows) {
+      if (count % ROWS_PER_TABLE === 0) piece += count === 0 ? start : TABLE_END + start;
+      piece += row;
+      count += 1;
+    }
+    yield piece;
+  }
+  yield `${count === 0 ? '' : TABLE_END}</body>\n</html>\n`;
 }
 
-function emptyCells(count: number): string {
-  return count === 0 ? '' : count === 1 ? '<td></td>' : `<td colspan="${count}"></td>`;
-}
-
+/** The views are those just before and after the event. The events of a real cluster have none. */
 function rowOf(
   index: number,
   time: string,
   event: TimelineEvent,
-  columns: readonly string[],
-  view: View | undefined,
-  hues?: TermHues,
+  { lanes }: Columns,
+  before?: View,
+  after?: View,
 ): string {
-  const { text, why, section, kind, noise } = describe(event, view);
-  const column = columnOf(event.actor, columns);
+  const description = describe(event, before);
+  const { text, why, section } = description;
   const title = why === undefined ? '' : ` title="${escapeHtml(why)}"`;
   const rule = section === undefined ? '' : ` <small>${escapeHtml(section)}</small>`;
-  const hue = hues !== undefined && 'term' in event.event ? hueOf(event.event.term, hues) : undefined;
-  const term = hue === undefined ? '' : ` class="t${hue}"`;
-  const look = noise ? ' class="noise"' : kind === 'fault' ? ' class="fault"' : '';
-  return `<tr${look}><th scope="row">${index}</th><th>${time}</th>${emptyCells(column)}<td${term}${title}>${escapeHtml(
-    text,
-  )}${rule}</td>${emptyCells(columns.length - 1 - column)}</tr>\n`;
+  const head = `<th scope="row">${index}</th><th>${escapeHtml(time)}</th>`;
+  const look = classOf(lookOf(event.event, description));
+  return `<tr${look}>${head}${lanesOf(event, lanes, after)}<td${title}>${escapeHtml(text)}${rule}</td></tr>\n`;
 }
 
-/** Clients share the last column. */
-function columnOf(actor: ActorId, columns: readonly string[]): number {
-  const column = columns.indexOf(actor);
-  return column === -1 ? columns.length - 1 : column;
+/** The actions that break something. Starts, repairs and settings are not red. */
+const harmfulActions: ReadonlySet<Action['type']> = new Set([
+  'kill',
+  'crash',
+  'power-failure',
+  'cut',
+  'isolate',
+  'split',
+  'clog',
+  'flap',
+  'damage-disk',
+  'empty-disk',
+] as const);
+
+function lookOf(event: EventBody, { kind, noise }: EventDescription): string {
+  if (event.type === 'action') return harmfulActions.has(event.action.type) ? 'fault' : 'action';
+  if (event.type === 'halted') return 'fault';
+  if (event.type === 'became-leader') return 'leader';
+  return noise || kind === 'message' || kind === 'disk' ? 'quiet' : '';
+}
+
+function classOf(...names: readonly string[]): string {
+  const all = names.join(' ').trim();
+  return all === '' ? '' : ` class="${all}"`;
+}
+
+/** The cells of the lanes. Neighbours that show nothing special share one cell, which keeps the file small. */
+function lanesOf({ actor, event }: TimelineEvent, lanes: readonly string[], view: View | undefined): string {
+  const own = actor === 'cluster' ? undefined : laneOf(actor, lanes);
+  let cells = '';
+  let plain = 0;
+  const takePlain = (): string => {
+    const count = plain;
+    plain = 0;
+    return count === 0 ? '' : count === 1 ? '<td></td>' : `<td colspan="${count}"></td>`;
+  };
+  for (const [place, lane] of lanes.entries()) {
+    const node = view?.nodes[lane];
+    const status = view?.world.machines[lane]?.status;
+    const isDown = status === 'down';
+    const hue = view && node && hueOf(node.term, view.termHues);
+    const color = hue === undefined ? '' : `h${hue}`;
+    const state = isDown ? 'down' : node?.role === 'leader' ? `leads ${color}` : '';
+    const mark = place === own ? markOf(event, node?.term, color, place, lanes) : '';
+    if (state === '' && mark === '') plain += 1;
+    else cells += `${takePlain()}<td${classOf(state)}>${mark}</td>`;
+  }
+  return cells + takePlain();
+}
+
+/** A disc with the term, or an arrow to the receiver of a message. */
+function markOf(
+  event: EventBody,
+  term: number | undefined,
+  color: string,
+  own: number,
+  lanes: readonly string[],
+): string {
+  const span = event.type === 'message-sent' ? laneOf(event.to, lanes) - own : 0;
+  if (event.type !== 'message-sent' || span === 0) return `<mark${classOf(color)}>${term ?? ''}</mark>`;
+  const look = classOf(color, span < 0 ? 'back' : '', event.delivery === 'sent' ? '' : 'lost');
+  return `<i${look} style="--span: ${Math.abs(span)}"></i>`;
+}
+
+function laneOf(actor: string, lanes: readonly string[]): number {
+  const lane = lanes.indexOf(actor);
+  return lane === -1 ? lanes.length - 1 : lane;
 }
