@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
 import type { ClusterControl, ClusterStatus } from '../../src/cluster/cluster-control.ts';
 import type { TimelineEvent } from '../../src/timeline/event.ts';
-import type { FormatName } from '../../src/timeline/export/formats.ts';
+import { type FormatName, formatOf } from '../../src/timeline/export/formats.ts';
 import type { Run } from '../../src/timeline/run.ts';
 import { eventually, eventuallyStatus } from '../support/eventually.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from './browser.ts';
@@ -144,15 +144,38 @@ export async function runCommand(page: Page, command: string): Promise<void> {
   await line.press('Enter');
 }
 
+/** Opens the dialog "Share and export" at one of its sections. */
+export async function openShare(page: Page, section: string): Promise<Locator> {
+  await page.getByRole('button', { name: 'Share and export' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Share and export' });
+  await dialog.getByRole('tab', { name: new RegExp(`^${section}`) }).click();
+  return dialog;
+}
+
+/** Presses the button of the open section that saves its file, and closes the dialog. Returns the file. */
+export async function saveShared(dialog: Locator): Promise<Buffer> {
+  const download = dialog.page().waitForEvent('download');
+  // The button is disabled until the file is written.
+  await dialog.getByRole('button', { name: /^Save/ }).click();
+  const content = await readFile(await (await download).path());
+  await dialog.getByRole('button', { name: 'Close' }).click();
+  return content;
+}
+
 /** Saves the events in that format with the dialog, and returns the file. */
 export async function saveExport(page: Page, format: FormatName): Promise<string> {
-  await page.getByRole('button', { name: 'File', exact: true }).click();
-  await page.getByRole('menuitem', { name: 'Export events' }).click();
-  await page.getByLabel('Format').selectOption(format);
-  const download = page.waitForEvent('download');
-  // The button is disabled until the file is written.
-  await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click();
-  return readFile(await (await download).path(), 'utf8');
+  const dialog = await openShare(page, 'Event timeline');
+  await dialog.getByRole('radio', { name: formatOf(format).label.replaceAll(/[()]/g, '') }).click();
+  return (await saveShared(dialog)).toString();
+}
+
+/** Returns the link to the moment shown, as the dialog shows it. */
+export async function readLink(page: Page): Promise<string> {
+  const dialog = await openShare(page, 'Link');
+  const field = dialog.getByRole('textbox', { name: 'Link to this moment' });
+  const link = await eventually('the link is made', async () => (await field.inputValue()) || undefined);
+  await dialog.getByRole('button', { name: 'Close' }).click();
+  return link;
 }
 
 /** Clicks a node on the ring, and an item of its menu. */

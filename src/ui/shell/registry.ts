@@ -160,14 +160,10 @@ export const dialogs: readonly Overlay[] = [
   },
   {
     Part: lazyPart(
-      'The form to save a picture',
-      async () => (await import('../features/share/picture-dialog.tsx')).PictureDialog,
+      'The form to share and export',
+      async () => (await import('../features/share/share-dialog.tsx')).ShareDialog,
     ),
-    requests: ['picture'],
-  },
-  {
-    Part: lazyPart('The export', async () => (await import('../features/share/export-dialog.tsx')).ExportDialog),
-    requests: ['export', 'export-events'],
+    requests: ['export', 'export-events', 'picture'],
   },
   {
     Part: lazyPart('The lab', async () => (await import('../features/lab/lab-dialog.tsx')).LabDialog),

@@ -216,7 +216,7 @@ function short(value: number): number {
 
 /** The page's typefaces, then fonts for programs that ignore those in a file. `system-ui` is known to browsers alone. */
 export const SANS = "'Inter Variable', Inter, Helvetica, Arial, sans-serif";
-const MONO = "'JetBrains Mono Variable', 'JetBrains Mono', Menlo, Consolas, monospace";
+export const MONO = "'JetBrains Mono Variable', 'JetBrains Mono', Menlo, Consolas, monospace";
 
 /** The inherited CSS properties that SVG also has as attributes, with their initial values. */
 const inherited = {

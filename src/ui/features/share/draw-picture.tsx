@@ -15,7 +15,8 @@ import { StageDrawing } from '../../views/stage/stage.tsx';
 import { createPlaygroundStore, type Playground } from '../../shell/store.ts';
 import { LogsDrawing, logsHeight } from './logs-drawing.tsx';
 import { framePicture, type Picture } from '../../widgets/picture.ts';
-import { hexOf, SANS, standaloneMarkup, SvgContext } from '../../widgets/standalone-svg.ts';
+import type { Theme } from '../../widgets/theme.ts';
+import { hexOf, MONO, SANS, standaloneMarkup, SvgContext } from '../../widgets/standalone-svg.ts';
 
 export type Subject = 'ring' | 'logs' | 'diagram';
 
@@ -29,7 +30,7 @@ const WIDTH = 800;
 const HEIGHT = 500;
 
 export interface Drawer {
-  /** Draws a moment, or the diagram of a stretch of time, in the colours of the present theme. */
+  /** Draws a moment, or the diagram of a stretch of time. */
   draw(subject: Subject, playground: Playground, stretch: Stretch): Picture;
   dispose(): void;
 }
@@ -38,11 +39,14 @@ export interface Drawer {
  * Draws pictures whose size does not depend on the window. The drawing is on the page, but out of sight, because the browser
  * computes its look from the style sheets.
  */
-export function createDrawer(context: PlaygroundContextValue): Drawer {
+export async function createDrawer(context: PlaygroundContextValue, theme: Theme): Promise<Drawer> {
+  // Texts are measured in them. If the server does not deliver one, the next font that the style names is used.
+  await Promise.allSettled([SANS, MONO].map((family) => document.fonts.load(`14px ${family}`)));
   const box = document.createElement('div');
   const canvas = document.createElement('div');
   box.inert = true;
-  box.style.cssText = `position: fixed; left: -${2 * WIDTH}px; top: 0`;
+  box.dataset['theme'] = theme;
+  box.style.cssText = `position: fixed; left: -${2 * WIDTH}px; top: 0; color: var(--ink)`;
   canvas.style.cssText = `width: ${WIDTH}px; height: ${HEIGHT}px`;
   box.append(canvas);
   document.body.append(box);

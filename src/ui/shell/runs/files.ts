@@ -39,8 +39,10 @@ export async function openSample(store: PlaygroundStore, path: string, actions: 
   await openFile(store, new File([await response.blob()], path.replace(/^.*\//, '')), actions);
 }
 
-/** Saves the run as a file that {@link openFile} replays. */
-export async function saveRun(control: ClusterControl): Promise<void> {
+/** Saves the run as a file that {@link openFile} replays. Resolves to the name of the file. */
+export async function saveRun(control: ClusterControl): Promise<string> {
   const run = await control.run();
-  download(`whitewater-${run.seed}.run.json`, 'application/json', [formatRun(run)]);
+  const name = `whitewater-${run.seed}.run.json`;
+  download(name, 'application/json', [formatRun(run)]);
+  return name;
 }

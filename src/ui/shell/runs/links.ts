@@ -10,6 +10,7 @@ import type { ClusterControl } from '../../../cluster/cluster-control.ts';
 import { createWorkerCluster } from '../../../cluster/workers/worker-cluster.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 import { countOf, secondsOf } from '../../../timeline/words.ts';
+import { htmlOfFrame, parseFrameParts } from '../embed-parts.ts';
 import { saveRun } from './files.ts';
 
 /** Plays the run that the page has just opened to the moment of the link, or from its start if the link has none. */
@@ -107,6 +108,18 @@ export async function showBeside(
 /** The longest message that Discord takes, in characters. Other chat tools take at least 4,000. */
 const SHORT_MESSAGE = 2_000;
 
+export const TOO_LONG = `This run is too long for a link, which can have ${countOf(MAX_LINK_LENGTH)} characters. Send its file instead.`;
+
+/** `link` is the part after the `#`. */
+export function addressOfLink(link: string): string {
+  return `${location.origin}${location.pathname}#${link}`;
+}
+
+/** A sentence with a space before it if chat tools can refuse the address, otherwise nothing. */
+export function remarkOnLength({ length }: string): string {
+  return length > SHORT_MESSAGE ? ` It has ${countOf(length)} characters, which is too long for Discord.` : '';
+}
+
 /**
  * Copies the address of this page with the run, the moment shown and the open panels. As a `frame` it is the HTML that embeds the
  * ring at that moment.
@@ -119,23 +132,14 @@ export async function copyLink(
   const { control, shownUs } = store.getState();
   const link = await createLink(store.getState(), await nameOfRun(store, actions));
   if (link === undefined) {
-    actions.notify(
-      'problem',
-      `This run is too long for a link, which can have ${countOf(MAX_LINK_LENGTH)} characters. Send its file instead.`,
-      { label: 'Save run', accept: () => actions.attempt(() => saveRun(control)) },
-    );
+    actions.notify('problem', TOO_LONG, { label: 'Save run', accept: () => actions.attempt(() => saveRun(control)) });
     return;
   }
-  const page = location.origin + location.pathname;
-  const copied = form === 'link' ? `${page}#${link}` : frameOf(`${page}?embed=ring#${link}`);
+  const copied = form === 'link' ? addressOfLink(link) : htmlOfFrame(parseFrameParts('ring'), link);
   if (!(await copyText(copied, link, store, actions))) return;
   const moment = `this run at ${secondsOf(shownUs)} s`;
   if (form === 'frame') actions.notify('info', `HTML copied. It shows ${moment}.`);
-  else {
-    const isLong = copied.length > SHORT_MESSAGE;
-    const remark = isLong ? ` It has ${countOf(copied.length)} characters, which is too long for Discord.` : '';
-    actions.notify('info', `Link copied. It opens ${moment}.${remark}`);
-  }
+  else actions.notify('info', `Link copied. It opens ${moment}.${remarkOnLength(copied)}`);
 }
 
 /** Copies a text with the `link`. If the browser refuses that, the link is put into the address bar, and the result is false. */
@@ -164,16 +168,12 @@ export async function copyText(
 }
 
 /** The name of the saved run or branch that the page shows, if it has one. */
-async function nameOfRun(store: PlaygroundStore, actions: PlaygroundActions): Promise<string | undefined> {
+export async function nameOfRun(store: PlaygroundStore, actions: PlaygroundActions): Promise<string | undefined> {
   const { opened } = store.getState();
   const saved = savedRunsOf(store, actions);
   const { runs } = saved.presentId === undefined ? { runs: [] } : await saved.list.read();
   const name = runs.find(({ id }) => id === saved.presentId)?.name ?? opened;
   return name === UNNAMED ? undefined : name;
-}
-
-function frameOf(address: string): string {
-  return `<iframe src="${address}" title="A Raft cluster in Whitewater" width="800" height="500" loading="lazy" style="border: 0"></iframe>`;
 }
 
 /** The part after the `#` of a link to what the screen shows. Resolves to undefined if it is too long. */

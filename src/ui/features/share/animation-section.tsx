@@ -1,0 +1,102 @@
+import { Download } from 'lucide-react';
+import { use, useEffect, useRef, useState } from 'react';
+import { secondsOf } from '../../../timeline/words.ts';
+import { PlaygroundContext } from '../../shell/hooks.ts';
+import type { Playground } from '../../shell/store.ts';
+import { Button } from '../../widgets/button.tsx';
+import { download } from '../../widgets/download.ts';
+import { Segmented } from '../../widgets/segmented.tsx';
+import { useTheme } from '../../widgets/theme.ts';
+import { createDrawer, type Stretch } from './draw-picture.tsx';
+import { NO_STRETCH, stretchBefore, StretchFields, ThemeOption } from './picture-options.tsx';
+import { PicturePreview, usePicture } from './picture-preview.tsx';
+import { SectionForm, type SectionProps } from './section.tsx';
+
+const speeds = [
+  { value: '0.01', label: '1/100 speed' },
+  { value: '0.1', label: '1/10 speed' },
+  { value: '1', label: 'Real time' },
+] as const;
+
+/** The stretch of time that is offered at first. */
+const STRETCH_US = 500_000;
+/** How much an animation of a failover shows before and after it. */
+const MARGIN_US = 80_000;
+
+export function AnimationSection({ playground }: SectionProps) {
+  const context = use(PlaygroundContext);
+  const { seed, shownUs, clock } = playground;
+  // Each offer replaces the fields, with what a person has typed into them.
+  const [{ initial, offers }, setOffer] = useState({ initial: stretchBefore(shownUs, STRETCH_US), offers: 0 });
+  const [stretch, setStretch] = useState<Stretch | undefined>(initial);
+  const [speed, setSpeed] = useState<(typeof speeds)[number]['value']>('0.1');
+  const [theme, setTheme] = useState(useTheme().theme);
+  const [share, setShare] = useState<number>();
+  const cancellation = useRef<AbortController>(undefined);
+  useEffect(() => () => cancellation.current?.abort(), []);
+  const drawn = usePicture(playground, 'ring', theme);
+  const failover = lastFailover(playground);
+
+  const save = async (animated: Stretch): Promise<string> => {
+    if (context === undefined) throw new Error('The animation needs a PlaygroundContext above it.');
+    cancellation.current = new AbortController();
+    const { signal } = cancellation.current;
+    const name = `whitewater-${seed}-ring-${secondsOf(shownUs)}s.gif`;
+    const { animateRing } = await import('./animate.ts');
+    const drawer = await createDrawer(context, theme);
+    try {
+      const gif = await animateRing(drawer, playground, { ...animated, speed: Number(speed) }, setShare, signal);
+      download(name, 'image/gif', [gif]);
+      return `Saved as ${name}.`;
+    } finally {
+      drawer.dispose();
+      setShare(undefined);
+    }
+  };
+  const lengthS = stretch && (stretch.toUs - stretch.fromUs) / Number(speed) / 1e6;
+  return (
+    <SectionForm
+      action="Save GIF"
+      icon={Download}
+      perform={stretch && (() => save(stretch))}
+      subject={`${speed} ${theme} ${stretch?.fromUs} ${stretch?.toUs}`}
+      remark={
+        share !== undefined ? (
+          <progress value={share} aria-label="Drawing the animation" />
+        ) : lengthS === undefined ? (
+          NO_STRETCH
+        ) : (
+          `The animation lasts ${lengthS.toFixed(1)} s.`
+        )
+      }
+    >
+      <div className="share-options">
+        <Segmented label="Speed" choices={speeds} value={speed} onChange={setSpeed} />
+        <ThemeOption theme={theme} onChange={setTheme} />
+      </div>
+      <PicturePreview picture={drawn} />
+      <div className="share-options">
+        <StretchFields key={offers} initial={initial} endUs={clock.nowUs} onChange={setStretch} />
+        {failover !== undefined && (
+          <Button
+            look="link"
+            onClick={() => {
+              setOffer({ initial: failover, offers: offers + 1 });
+              setStretch(failover);
+            }}
+          >
+            Take the last failover
+          </Button>
+        )}
+      </div>
+    </SectionForm>
+  );
+}
+
+/** From the loss of the last leader until its successor commits. Undefined after the first election alone. */
+function lastFailover({ view, shownUs }: Playground): Stretch | undefined {
+  const change = view.leaderChanges.at(-1);
+  if (change === undefined || change.lostUs === 0) return undefined;
+  const toUs = Math.min(shownUs, (change.committedUs ?? shownUs) + MARGIN_US);
+  return { fromUs: Math.max(0, change.lostUs - MARGIN_US), toUs };
+}

@@ -1,0 +1,16 @@
+import { commandKey } from '../../shell/shortcuts.ts';
+
+/** Copies the text of a field. Rejects if the browser refuses that, and selects the text so that a person can copy it. */
+export async function copyField(field: HTMLTextAreaElement | HTMLInputElement | null): Promise<void> {
+  if (field === null) return;
+  try {
+    await navigator.clipboard.writeText(field.value);
+  } catch (error) {
+    // Pages from other machines have no clipboard without HTTPS.
+    field.focus();
+    field.select();
+    throw new Error(`The browser does not let this page copy. The text is selected: press ${commandKey('C')}.`, {
+      cause: error,
+    });
+  }
+}

@@ -1,0 +1,100 @@
+import { SlidersHorizontal } from 'lucide-react';
+import { type SyntheticEvent, useState } from 'react';
+import { eventKinds } from '../../../timeline/describe.ts';
+import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
+import { type FormatName, formatOf } from '../../../timeline/export/formats.ts';
+import { Button } from '../../widgets/button.tsx';
+import { Checkbox } from '../../widgets/checkbox.tsx';
+import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
+
+/** Microseconds have to stay exact. */
+const MAX_TIME_MS = Number.MAX_SAFE_INTEGER / 1_000;
+
+interface EventFilterProps {
+  readonly format: FormatName;
+  readonly nodes: readonly string[];
+  /** What it leaves out is as it suits the format. */
+  readonly filter: ExportFilter;
+  readonly onChange: (filter: ExportFilter) => void;
+}
+
+/** The time, the kinds of events and the nodes to export. */
+export function EventFilter({ format, nodes, filter, onChange }: EventFilterProps) {
+  const [isOpen, setOpen] = useState(false);
+  const { kinds, heartbeats = false, isHistory = false } = formatOf(format);
+  const readTimes = ({ currentTarget }: SyntheticEvent): void => {
+    const form = currentTarget.closest('form');
+    if (form === null) return;
+    const [fromUs, toUs] = ['from', 'to'].map(numbersOf(form)).map((ms) => (ms === undefined ? undefined : ms * 1_000));
+    onChange({ ...filter, fromUs, toUs });
+  };
+  const time = { initial: undefined, min: 0, max: MAX_TIME_MS };
+  const allKinds = eventKinds.map(({ id }) => id);
+  return (
+    <>
+      <div className="share-options">
+        <Button icon={SlidersHorizontal} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {isHistory ? 'Choose the end' : 'Choose time, events and nodes'}
+        </Button>
+        {!isHistory && (
+          <Checkbox
+            checked={filter.heartbeats ?? heartbeats}
+            onChange={(isChecked) => onChange({ ...filter, heartbeats: isChecked })}
+          >
+            Include heartbeats and timers
+          </Checkbox>
+        )}
+      </div>
+      <div className="event-choice" hidden={!isOpen}>
+        <div className="share-option" onInput={readTimes}>
+          {!isHistory && <NumberField name="from" label="From (ms)" placeholder="start" {...time} />}
+          <NumberField name="to" label="To (ms)" placeholder="end" {...time} />
+        </div>
+        {!isHistory && (
+          <>
+            <Checkboxes
+              legend="Events"
+              choices={eventKinds}
+              chosen={filter.kinds ?? kinds}
+              onChange={(next) => onChange({ ...filter, kinds: next ?? (kinds && allKinds) })}
+            />
+            <Checkboxes
+              legend="Of"
+              choices={['cluster', ...nodes, 'clients'].map((id) => ({ id, label: id }))}
+              chosen={filter.actors}
+              onChange={(actors) => onChange({ ...filter, actors })}
+            />
+          </>
+        )}
+      </div>
+    </>
+  );
+}
+
+interface CheckboxesProps<Id extends string> {
+  readonly legend: string;
+  readonly choices: readonly { readonly id: Id; readonly label: string; readonly meaning?: string }[];
+  /** Undefined stands for all. */
+  readonly chosen: readonly Id[] | undefined;
+  readonly onChange: (chosen: readonly Id[] | undefined) => void;
+}
+
+function Checkboxes<Id extends string>({ legend, choices, chosen, onChange }: CheckboxesProps<Id>) {
+  const isChosen = (id: Id): boolean => chosen?.includes(id) !== false;
+  const choose = (changed: Id, isChecked: boolean): void => {
+    const next = choices.map(({ id }) => id).filter((id) => (id === changed ? isChecked : isChosen(id)));
+    onChange(next.length === choices.length ? undefined : next);
+  };
+  return (
+    <fieldset>
+      <legend>{legend}</legend>
+      <div>
+        {choices.map(({ id, label, meaning }) => (
+          <Checkbox key={id} checked={isChosen(id)} onChange={(isChecked) => choose(id, isChecked)}>
+            <span title={meaning}>{label}</span>
+          </Checkbox>
+        ))}
+      </div>
+    </fieldset>
+  );
+}

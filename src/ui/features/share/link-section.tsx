@@ -1,0 +1,45 @@
+import { Copy } from 'lucide-react';
+import { useRef } from 'react';
+import { secondsOf } from '../../../timeline/words.ts';
+import { addressOfLink, remarkOnLength } from '../../shell/runs/links.ts';
+import { useTheme } from '../../widgets/theme.ts';
+import { copyField } from './copy-field.ts';
+import { PicturePreview, usePicture } from './picture-preview.tsx';
+import { SectionForm, type SectionProps } from './section.tsx';
+import { useLink } from './use-link.ts';
+
+export function LinkSection({ playground }: SectionProps) {
+  const { link, problem } = useLink(playground);
+  const { theme } = useTheme();
+  const picture = usePicture(playground, 'ring', theme);
+  const field = useRef<HTMLInputElement>(null);
+  const address = link === undefined ? '' : addressOfLink(link);
+  const opens = `It opens this run at ${secondsOf(playground.shownUs)} s.${remarkOnLength(address)}`;
+  const copy = async (): Promise<string> => {
+    await copyField(field.current);
+    return `Link copied. ${opens}`;
+  };
+  return (
+    <SectionForm
+      action="Copy link"
+      icon={Copy}
+      perform={link === undefined ? undefined : copy}
+      subject={link}
+      remark={link !== undefined && `The link holds the whole run. ${opens}`}
+    >
+      <PicturePreview picture={picture} />
+      {problem === undefined ? (
+        <input
+          ref={field}
+          className="field-input share-text"
+          aria-label="Link to this moment"
+          readOnly
+          value={address}
+          onFocus={({ target }) => target.select()}
+        />
+      ) : (
+        <p>{problem}</p>
+      )}
+    </SectionForm>
+  );
+}

@@ -1,0 +1,47 @@
+import type { SyntheticEvent } from 'react';
+import { secondsOf } from '../../../timeline/words.ts';
+import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
+import { Segmented } from '../../widgets/segmented.tsx';
+import type { Theme } from '../../widgets/theme.ts';
+import type { Stretch } from './draw-picture.tsx';
+
+const themes = [
+  { value: 'light', label: 'Light' },
+  { value: 'dark', label: 'Dark' },
+] as const;
+
+export function ThemeOption({ theme, onChange }: { readonly theme: Theme; readonly onChange: (theme: Theme) => void }) {
+  return <Segmented label="Colours" choices={themes} value={theme} onChange={onChange} />;
+}
+
+/** The stretch of that length that ends at `toUs`, or as much of it as the run has. */
+export function stretchBefore(toUs: number, lengthUs: number): Stretch {
+  return { fromUs: Math.max(0, toUs - lengthUs), toUs };
+}
+
+interface StretchFieldsProps {
+  readonly initial: Stretch;
+  /** The end of the run so far. */
+  readonly endUs: number;
+  /** Gets undefined while the fields name no stretch. */
+  readonly onChange: (stretch: Stretch | undefined) => void;
+}
+
+export const NO_STRETCH = 'The end must be after the start.';
+
+export function StretchFields({ initial, endUs, onChange }: StretchFieldsProps) {
+  const secondsAt = (us: number): number => Number(secondsOf(us));
+  const read = ({ currentTarget }: SyntheticEvent): void => {
+    const form = currentTarget.closest('form');
+    if (form === null) return;
+    const [from, to] = ['from', 'to'].map(numbersOf(form));
+    onChange(from !== undefined && to !== undefined && from < to ? { fromUs: from * 1e6, toUs: to * 1e6 } : undefined);
+  };
+  const max = secondsAt(endUs) + 0.001;
+  return (
+    <div className="share-option" onInput={read}>
+      <NumberField name="from" label="From (s)" initial={secondsAt(initial.fromUs)} min={0} max={max} />
+      <NumberField name="to" label="To (s)" initial={secondsAt(initial.toUs)} min={0} max={max} />
+    </div>
+  );
+}

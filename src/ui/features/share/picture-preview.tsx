@@ -1,0 +1,58 @@
+import { use, useEffect, useState } from 'react';
+import { errorMessage } from '../../../timeline/words.ts';
+import { PlaygroundContext } from '../../shell/hooks.ts';
+import type { Playground } from '../../shell/store.ts';
+import { embedFonts, type Picture, urlOf } from '../../widgets/picture.ts';
+import type { Theme } from '../../widgets/theme.ts';
+import { createDrawer, type Stretch, type Subject } from './draw-picture.tsx';
+
+interface Drawn {
+  /** Missing until the picture of the present choices is drawn. */
+  readonly picture?: Picture;
+  /** The address of the last picture that was drawn. */
+  readonly url?: string;
+  /** The theme and the subject of that picture. */
+  readonly theme?: Theme;
+  readonly subject?: Subject;
+  readonly problem?: string;
+}
+
+/** Draws the moment shown, or the diagram of a stretch of time. */
+export function usePicture(playground: Playground, subject: Subject, theme: Theme, stretch?: Stretch): Drawn {
+  const context = use(PlaygroundContext);
+  const [drawn, setDrawn] = useState<Drawn & { readonly choices?: string }>({});
+  const { fromUs = 0, toUs = playground.shownUs } = stretch ?? {};
+  const choices = [subject, theme, fromUs, toUs].join();
+  useEffect(() => {
+    if (context === undefined) return undefined;
+    let isWanted = true;
+    const draw = async (): Promise<Drawn> => {
+      const drawer = await createDrawer(context, theme);
+      try {
+        const picture = drawer.draw(subject, playground, { fromUs, toUs });
+        return { picture, url: urlOf(await embedFonts(picture)), theme, subject };
+      } finally {
+        drawer.dispose();
+      }
+    };
+    draw().then(
+      (result) => isWanted && setDrawn({ ...result, choices }),
+      (error: unknown) => isWanted && setDrawn({ problem: errorMessage(error) }),
+    );
+    return () => {
+      isWanted = false;
+    };
+  }, [context, playground, subject, theme, fromUs, toUs, choices]);
+  const { picture: _, ...outdated } = drawn;
+  return drawn.choices === choices ? drawn : outdated;
+}
+
+/** Its box is there before the picture is drawn. */
+export function PicturePreview({ picture: { url, theme, subject = 'ring', problem } }: { readonly picture: Drawn }) {
+  return (
+    <div className="share-preview picture-preview" data-theme={theme} data-subject={subject}>
+      {url !== undefined && <img src={url} alt="Preview" />}
+      {problem !== undefined && <p role="alert">{problem}</p>}
+    </div>
+  );
+}

@@ -1,0 +1,67 @@
+import { Download } from 'lucide-react';
+import { useState } from 'react';
+import { secondsOf } from '../../../timeline/words.ts';
+import { type Picture, savePicture } from '../../widgets/picture.ts';
+import { Segmented } from '../../widgets/segmented.tsx';
+import { useTheme } from '../../widgets/theme.ts';
+import type { Stretch, Subject } from './draw-picture.tsx';
+import { NO_STRETCH, stretchBefore, StretchFields, ThemeOption } from './picture-options.tsx';
+import { PicturePreview, usePicture } from './picture-preview.tsx';
+import { SectionForm, type SectionProps } from './section.tsx';
+
+const subjects = [
+  { value: 'ring', label: 'Stage' },
+  { value: 'logs', label: 'Logs' },
+  { value: 'diagram', label: 'Diagram' },
+] as const;
+
+const formats = [
+  { value: 'png', label: 'PNG' },
+  { value: 'svg', label: 'SVG' },
+] as const;
+
+const remarks = { png: 'Sharp on slides and in chats.', svg: 'For print and drawing programs.' };
+
+/** The stretch of time that the diagram shows at first. */
+const DIAGRAM_US = 3_000_000;
+
+export function PictureSection({ playground }: SectionProps) {
+  const { seed, shownUs, clock } = playground;
+  const initial = stretchBefore(shownUs, DIAGRAM_US);
+  const [subject, setSubject] = useState<Subject>('ring');
+  const [format, setFormat] = useState<'png' | 'svg'>('png');
+  const [theme, setTheme] = useState(useTheme().theme);
+  const [stretch, setStretch] = useState<Stretch | undefined>(initial);
+  const drawn = usePicture(playground, subject, theme, stretch ?? initial);
+  const { picture } = drawn;
+  const name = `whitewater-${seed}-${subject}-${secondsOf(shownUs)}s.${format}`;
+  const save = async (saved: Picture): Promise<string> => {
+    await savePicture(name, format, saved);
+    return `Saved as ${name}.`;
+  };
+  return (
+    <SectionForm
+      action={`Save ${format.toUpperCase()}`}
+      icon={Download}
+      perform={picture === undefined || stretch === undefined ? undefined : () => save(picture)}
+      subject={`${name} ${theme} ${stretch?.fromUs} ${stretch?.toUs}`}
+      remark={stretch === undefined ? NO_STRETCH : remarks[format]}
+    >
+      <div className="share-options">
+        <Segmented
+          label="Show"
+          choices={subjects}
+          value={subject}
+          onChange={(next) => {
+            setSubject(next);
+            setStretch(initial);
+          }}
+        />
+        <ThemeOption theme={theme} onChange={setTheme} />
+        <Segmented label="Format" choices={formats} value={format} onChange={setFormat} />
+      </div>
+      <PicturePreview picture={drawn} />
+      {subject === 'diagram' && <StretchFields initial={initial} endUs={clock.nowUs} onChange={setStretch} />}
+    </SectionForm>
+  );
+}

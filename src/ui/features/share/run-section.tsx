@@ -1,0 +1,37 @@
+import { Download } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import { formatRun } from '../../../timeline/run-file.ts';
+import { byteCount, errorMessage, pluralize } from '../../../timeline/words.ts';
+import { saveRun } from '../../shell/runs/files.ts';
+import { hasRun, NO_RUN, SectionForm, type SectionProps } from './section.tsx';
+import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
+
+export function RunSection({ playground }: SectionProps) {
+  const { control } = playground;
+  const canSave = hasRun(playground);
+  const [{ start, remark }, setPreview] = useState({ start: '', remark: '' });
+  useEffect(() => {
+    if (!canSave) return;
+    control.run().then(
+      (run) => {
+        const text = formatRun(run);
+        const size = `${pluralize(run.actions.length, 'action')}, ${byteCount(new Blob([text]).size)}`;
+        setPreview({ start: text.slice(0, PREVIEW_LENGTH), remark: size });
+      },
+      (error: unknown) => setPreview({ start: '', remark: errorMessage(error) }),
+    );
+  }, [control, canSave]);
+  const save = async (): Promise<string> => `Saved as ${await saveRun(control)}.`;
+  return (
+    <SectionForm action="Save run" icon={Download} perform={canSave ? save : undefined} subject={start} remark={remark}>
+      {canSave ? (
+        <>
+          <p>The seed, the settings and all your actions. Drop the file on this page to play the same run again.</p>
+          <TextPreview text={start} />
+        </>
+      ) : (
+        <p>{NO_RUN}</p>
+      )}
+    </SectionForm>
+  );
+}

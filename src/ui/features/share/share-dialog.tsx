@@ -1,0 +1,75 @@
+import { Code, Film, FileJson, Image, Link, ListOrdered, type LucideIcon } from 'lucide-react';
+import { Tabs } from 'radix-ui';
+import { type FunctionComponent, useState } from 'react';
+import { useMedia, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { AnimationSection } from './animation-section.tsx';
+import { EmbedSection } from './embed-section.tsx';
+import { EventsSection } from './events-section.tsx';
+import { LinkSection } from './link-section.tsx';
+import { PictureSection } from './picture-section.tsx';
+import { RunSection } from './run-section.tsx';
+import { hasRun, type SectionProps } from './section.tsx';
+import './share.css';
+
+interface SectionEntry {
+  readonly id: string;
+  readonly title: string;
+  readonly hint: string;
+  readonly icon: LucideIcon;
+  readonly Content: FunctionComponent<SectionProps>;
+}
+
+const sections = [
+  { id: 'link', title: 'Link', hint: 'Opens this moment', icon: Link, Content: LinkSection },
+  { id: 'embed', title: 'Embed', hint: 'For slides and blogs', icon: Code, Content: EmbedSection },
+  { id: 'picture', title: 'Picture', hint: 'PNG or SVG', icon: Image, Content: PictureSection },
+  { id: 'animation', title: 'Animation', hint: 'GIF', icon: Film, Content: AnimationSection },
+  { id: 'events', title: 'Event timeline', hint: 'HTML, CSV and more', icon: ListOrdered, Content: EventsSection },
+  { id: 'run', title: 'Run file', hint: 'Replays exactly', icon: FileJson, Content: RunSection },
+] as const satisfies readonly SectionEntry[];
+
+type SectionId = (typeof sections)[number]['id'];
+
+/** All ways to take a run out of the page. */
+export function ShareDialog() {
+  const store = usePlaygroundStore();
+  const [first, setFirst] = useState<SectionId>();
+  useShown('export', () => setFirst(hasRun(store.getState()) ? 'link' : 'events'));
+  useShown('export-events', () => setFirst('events'));
+  useShown('picture', () => setFirst('picture'));
+  return (
+    <ModalDialog
+      isOpen={first !== undefined}
+      setOpen={() => setFirst(undefined)}
+      title="Share and export"
+      lead="Show this run to others, or save its timeline for other tools."
+    >
+      {first !== undefined && <Sections first={first} />}
+    </ModalDialog>
+  );
+}
+
+function Sections({ first }: { readonly first: SectionId }) {
+  const store = usePlaygroundStore();
+  // The cluster can run on behind the dialog.
+  const [playground] = useState(() => store.getState());
+  const isNarrow = useMedia('(max-width: 719px)');
+  return (
+    <Tabs.Root className="share" defaultValue={first} orientation={isNarrow ? 'horizontal' : 'vertical'}>
+      <Tabs.List className="share-tabs" aria-label="What to share">
+        {sections.map(({ id, title, hint, icon: Icon }) => (
+          <Tabs.Trigger key={id} value={id}>
+            <Icon size={18} aria-hidden="true" />
+            <span>{title}</span> <span className="share-tab-hint">{hint}</span>
+          </Tabs.Trigger>
+        ))}
+      </Tabs.List>
+      {sections.map(({ id, Content }) => (
+        <Tabs.Content key={id} className="share-content" value={id} tabIndex={-1}>
+          <Content playground={playground} />
+        </Tabs.Content>
+      ))}
+    </Tabs.Root>
+  );
+}

@@ -1,0 +1,60 @@
+import { useEffect, useState } from 'react';
+import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
+import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
+import { exportTimeline, type FormatName } from '../../../timeline/export/formats.ts';
+import { errorMessage } from '../../../timeline/words.ts';
+import type { Playground } from '../../shell/store.ts';
+import { PREVIEW_LENGTH } from './text-preview.tsx';
+
+export interface ExportOptions {
+  readonly format: FormatName;
+  readonly filter: ExportFilter;
+}
+
+interface Written {
+  readonly events: number;
+  readonly bytes: number;
+  /** The first pieces of the file. */
+  readonly start: string;
+  /** The whole file, when it is complete. */
+  readonly pieces?: readonly Blob[];
+  readonly problem?: string;
+}
+
+const nothing: Written = { events: 0, bytes: 0, start: '' };
+/** The start has at least this many events, because the first piece can be a head alone. */
+const START_EVENTS = 30;
+/** How long the page cannot draw, in milliseconds. A piece may take a little longer. */
+const SLICE_MS = 12;
+
+/** Writes the export in the background, so that its size is known and saving takes no time. */
+export function useExport({ timeline, seed }: Playground, options: ExportOptions): Written {
+  const [last, setLast] = useState<{ readonly options: ExportOptions; readonly written: Written }>();
+  useEffect(() => {
+    let isWanted = true;
+    const publish = (written: Written): void => setLast({ options, written });
+    const write = async (): Promise<void> => {
+      const pieces: Blob[] = [];
+      let [bytes, events, start] = [0, 0, ''];
+      let untilMs = performance.now() + SLICE_MS;
+      for (const piece of exportTimeline(timeline, { ...options, seed })) {
+        const blob = new Blob([piece.text]);
+        pieces.push(blob);
+        bytes += blob.size;
+        if (start.length < PREVIEW_LENGTH || events < START_EVENTS) start += piece.text;
+        ({ events } = piece);
+        if (performance.now() < untilMs) continue;
+        publish({ events, bytes, start });
+        await yieldToEventLoop();
+        if (!isWanted) return;
+        untilMs = performance.now() + SLICE_MS;
+      }
+      publish({ events, bytes, start, pieces });
+    };
+    write().catch((error: unknown) => publish({ ...nothing, problem: errorMessage(error) }));
+    return () => {
+      isWanted = false;
+    };
+  }, [timeline, seed, options]);
+  return last?.options === options ? last.written : nothing;
+}

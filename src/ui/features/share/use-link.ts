@@ -1,0 +1,31 @@
+import { useEffect, useState } from 'react';
+import { errorMessage } from '../../../timeline/words.ts';
+import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
+import { createLink, nameOfRun, TOO_LONG } from '../../shell/runs/links.ts';
+import type { Playground } from '../../shell/store.ts';
+import { hasRun, NO_RUN } from './section.tsx';
+
+/** Both are missing while the link is made. */
+interface Linked {
+  /** The part after the `#`. */
+  readonly link?: string;
+  /** Why there is no link. */
+  readonly problem?: string;
+}
+
+/** Makes the link to the moment that `playground` shows. */
+export function useLink(playground: Playground): Linked {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const [linked, setLinked] = useState<Linked>({});
+  useEffect(() => {
+    if (!hasRun(playground)) return;
+    nameOfRun(store, actions)
+      .then((name) => createLink(playground, name))
+      .then(
+        (link) => setLinked(link === undefined ? { problem: TOO_LONG } : { link }),
+        (error: unknown) => setLinked({ problem: errorMessage(error) }),
+      );
+  }, [store, actions, playground]);
+  return hasRun(playground) ? linked : { problem: NO_RUN };
+}
