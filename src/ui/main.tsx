@@ -140,7 +140,7 @@ async function startLinked(): Promise<void> {
 /** Shows the reports of the `whitewater open --follow` that serves this page. */
 function startReports(): void {
   const { actions, store } = start(createWorkerCluster());
-  actions.attempt(async () => (await import('./features/inspect/report-dialog.tsx')).followReports(store, actions));
+  actions.attempt(async () => (await import('./features/inspect/open-files.ts')).followReports(store, actions));
 }
 
 async function startPage(): Promise<void> {

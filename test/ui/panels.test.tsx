@@ -3,9 +3,9 @@ import { act } from 'react';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { leaderOf } from '../../src/cluster/cluster-control.ts';
 import { ClockBar } from '../../src/ui/features/clock/clock-bar.tsx';
-import { PaletteButton } from '../../src/ui/shell/header.tsx';
+import { PaletteOpener } from '../../src/ui/shell/palette-opener.tsx';
 import { Scrubber } from '../../src/ui/features/clock/scrubber.tsx';
-import { MAX_LISTED } from '../../src/ui/features/palette/command-palette.tsx';
+import { MAX_LISTED } from '../../src/ui/features/palette/palette-items.ts';
 import { ClientPanel } from '../../src/ui/features/client/client-panel.tsx';
 import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
 import { describeOutcome } from '../../src/ui/views/requests/request-words.ts';
@@ -554,7 +554,7 @@ describe('the command palette', () => {
     const drawn = await drawScreen(
       <>
         <ClockBar />
-        <PaletteButton />
+        <PaletteOpener />
       </>,
     );
     screen = drawn;
@@ -578,7 +578,7 @@ describe('the command palette', () => {
   });
 
   test('opens with Ctrl-K, finds commands by name, and runs the selected one', async () => {
-    screen = await drawScreen(<PaletteButton />);
+    screen = await drawScreen(<PaletteOpener />);
     await screen.playTo(1_000);
     await screen.press(document.body, 'k', { ctrlKey: true });
     await screen.type(input(), 'kill n3');
@@ -590,7 +590,7 @@ describe('the command palette', () => {
   });
 
   test('offers to reset the panels before it offers a new cluster, which saves the present run', async () => {
-    screen = await drawScreen(<PaletteButton />);
+    screen = await drawScreen(<PaletteOpener />);
     await screen.playTo(1_000);
     await screen.control.kill('n3');
     await screen.press(document.body, 'k', { ctrlKey: true });
@@ -602,28 +602,28 @@ describe('the command palette', () => {
   });
 
   test('finds breakpoints by that word', async () => {
-    screen = await drawScreen(<PaletteButton />);
+    screen = await drawScreen(<PaletteOpener />);
     await screen.press(document.body, 'k', { ctrlKey: true });
     await screen.type(input(), 'breakpoint');
     expect(texts(lines()).join()).toMatch(/Pause when a leader is elected.*Remove all breakpoints/);
   });
 
   test('explains a word of the glossary', async () => {
-    screen = await drawScreen(<PaletteButton />);
+    screen = await drawScreen(<PaletteOpener />);
     await screen.press(document.body, 'k', { ctrlKey: true });
     await screen.type(input(), 'No-op');
     expect(document.querySelector('.palette-none')?.textContent).toContain('An entry without a command');
   });
 
   test(`lists at most ${MAX_LISTED} commands`, async () => {
-    screen = await drawScreen(<PaletteButton />);
+    screen = await drawScreen(<PaletteOpener />);
     await screen.playTo(1_000);
     await screen.press(document.body, 'k', { ctrlKey: true });
     expect(lines()).toHaveLength(MAX_LISTED);
   });
 
   test('shows the reason for a command that is impossible, and does not run it', async () => {
-    screen = await drawScreen(<PaletteButton />);
+    screen = await drawScreen(<PaletteOpener />);
     await screen.playTo(1_000);
     await screen.press(document.body, 'k', { ctrlKey: true });
     await screen.type(input(), 'heal all');

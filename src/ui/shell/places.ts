@@ -1,31 +1,44 @@
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
+import type { ScreenRequest } from './store.ts';
 
 /** The pages of the site, in the order of the header. */
 export const places = [
-  { id: 'play', title: 'Play' },
-  { id: 'learn', title: 'Learn' },
-  { id: 'lab', title: 'Lab' },
-  { id: 'inspect', title: 'Inspect' },
+  { id: 'play', title: 'Play', tabTitle: 'Play with a live Raft cluster' },
+  { id: 'learn', title: 'Learn', tabTitle: 'Learn Raft' },
+  { id: 'lab', title: 'Lab', tabTitle: 'Lab: measure Raft' },
+  { id: 'inspect', title: 'Inspect', tabTitle: 'Inspect a Raft cluster' },
 ] as const;
 
 export type PlaceId = (typeof places)[number]['id'];
 
+/** The fields of the address that describe an experiment. They belong to the lab alone. */
+const LAB_FIELDS = ['lab', 'nodes', 'latency', 'sync', 'timeout', 'heartbeat'];
+
 /** The address of a place. It is behind the `#`, so that any web server can serve it under any path. */
-export function addressOf(place: PlaceId): string {
-  return place === 'play' ? location.pathname + location.search : `#/${place}`;
+export function addressOf(place: PlaceId, fields: Readonly<Record<string, string>> = {}): string {
+  const url = new URL(location.href);
+  for (const name of LAB_FIELDS) url.searchParams.delete(name);
+  for (const [name, value] of Object.entries(fields)) url.searchParams.set(name, value);
+  return `${url.pathname}${url.search}${place === 'play' ? '' : `#/${place}`}`;
 }
 
 /** Every other address, such as a link to a run, belongs to Play. */
-function placeInAddress(): PlaceId {
+export function placeInAddress(): PlaceId {
+  if (location.hash === '' && new URLSearchParams(location.search).has('lab')) return 'lab';
   return places.find(({ id }) => location.hash === `#/${id}`)?.id ?? 'play';
 }
 
 const placeStore = createStore<PlaceId>()(() => 'play');
 
+function showPlace(place: PlaceId): void {
+  placeStore.setState(place, true);
+  document.title = `${places.find(({ id }) => id === place)?.tabTitle} · Whitewater`;
+}
+
 /** Shows the place in the address, and follows the browser's Back and Forward from then on. */
 export function startPlaces(): void {
-  const follow = (): void => placeStore.setState(placeInAddress(), true);
+  const follow = (): void => showPlace(placeInAddress());
   follow();
   addEventListener('popstate', follow);
   addEventListener('hashchange', follow);
@@ -33,10 +46,35 @@ export function startPlaces(): void {
 
 /** Shows a place. The browser's Back button returns to the present one. */
 export function openPlace(place: PlaceId): void {
-  if (place === placeStore.getState()) return;
-  history.pushState(null, '', addressOf(place));
-  placeStore.setState(place, true);
+  const present = placeStore.getState();
+  if (place === present) return;
+  const { pathname, search } = location;
+  // An experiment that was put into the address moves on to the lab. Otherwise Back would open the lab again.
+  if (place === 'lab') history.replaceState(history.state, '', addressOf(present));
+  history.pushState(null, '', place === 'lab' ? `${pathname}${search}#/lab` : addressOf(place));
+  showPlace(place);
   scrollTo(0, 0);
+}
+
+/** Requests that leave the place as it is. A violation asks for the checks by itself, and must not interrupt a person elsewhere. */
+const requestsInPlace: ReadonlySet<ScreenRequest> = new Set([
+  'command-palette',
+  'help',
+  'new-cluster',
+  'open-run',
+  'invariants',
+]);
+
+const placesOfRequests: Readonly<Partial<Record<ScreenRequest, PlaceId>>> = {
+  learn: 'learn',
+  lab: 'lab',
+  attach: 'inspect',
+  'post-mortem': 'inspect',
+};
+
+/** Shows the place that answers a request. Most requests are about the cluster, which is in Play. */
+export function openPlaceOf(request: ScreenRequest): void {
+  if (!requestsInPlace.has(request)) openPlace(placesOfRequests[request] ?? 'play');
 }
 
 export function usePlace(): PlaceId {

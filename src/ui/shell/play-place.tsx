@@ -1,8 +1,9 @@
 import { useEffect, useMemo } from 'react';
 import { PlaygroundContext, usePlayground } from './hooks.ts';
 import { lazyPart } from './lazy-part.tsx';
+import { Notices } from './notices.tsx';
 import type { WiredPlayground } from './playground.ts';
-import { ClockBar, diagramPanel, FilePanel, Learn, RealPanel, WriteBox } from './registry.ts';
+import { ChallengeCard, ClockBar, diagramPanel, FileCard, RealCard, StoryCard, WriteBox } from './registry.ts';
 import { Splitter } from './splitter.tsx';
 import { StageArea } from './stage-area.tsx';
 import './play.css';
@@ -32,7 +33,10 @@ export function PlayPlace({ playground }: { readonly playground: WiredPlayground
           <div className="side-client">
             <WriteBox showsLoadFailure />
           </div>
-          <SideTabs showsLoadFailure />
+          <div className="side-panels">
+            <SideTabs showsLoadFailure />
+            {maximized !== 'time' && <Notices />}
+          </div>
           <Splitter track="side" />
         </div>
       </PlaygroundContext>
@@ -51,14 +55,16 @@ export function PlayPlace({ playground }: { readonly playground: WiredPlayground
   );
 }
 
-/** The card of a story, of a real cluster or of an opened file. */
+/** The card of a story, of a challenge, of a real cluster or of an opened file. */
 function Guide() {
+  const isOpened = usePlayground(({ opened }) => opened !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   return (
     <div className="side-guide">
-      <Learn load="on-request" requests={['learn', 'story']} />
-      {isFile ? <FilePanel /> : isReal && <RealPanel />}
+      {isOpened && <StoryCard showsLoadFailure />}
+      {isOpened && <ChallengeCard />}
+      {isFile ? <FileCard /> : isReal && <RealCard />}
     </div>
   );
 }

@@ -11,6 +11,7 @@ import { Timeline } from '../../timeline/timeline.ts';
 import { errorMessage } from '../../timeline/words.ts';
 import { ClusterConnection } from './cluster-connection.ts';
 import type { FrameScheduler, PlaygroundContextValue } from './hooks.ts';
+import { openPlaceOf } from './places.ts';
 import { createPlayback, withView } from './playback.ts';
 import type { SavedRuns } from './runs/saved-runs.ts';
 import {
@@ -122,6 +123,7 @@ function createRequests(): Pick<PlaygroundActions, 'show'> & Pick<PlaygroundCont
   let missed: ScreenRequest | undefined;
   return {
     show: (request) => {
+      openPlaceOf(request);
       const listener = listeners.get(request);
       missed = listener === undefined ? request : undefined;
       listener?.();

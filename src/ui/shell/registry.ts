@@ -5,7 +5,25 @@ import type { ScreenRequest } from './store.ts';
 // The only file that imports features. Each loads after the stage, when it is drawn or asked for.
 
 /** The pages beside Play. */
-export const placePages: Readonly<Partial<Record<PlaceId, LazyPart>>> = {};
+export const placePages: Readonly<Record<Exclude<PlaceId, 'play'>, LazyPart>> = {
+  learn: lazyPart('The list of stories', async () => (await import('../features/learn/learn-page.tsx')).LearnPage),
+  lab: lazyPart('The lab', async () => (await import('../features/lab/lab-page.tsx')).LabPage),
+  inspect: lazyPart('Inspect', async () => (await import('../features/inspect/inspect-page.tsx')).InspectPage),
+};
+
+export const loadFileOpener = () => import('../features/inspect/open-files.ts');
+export const loadStoryOpener = () => import('../features/learn/open-story.ts');
+
+// Parts of the header.
+
+export const SabotageMark = lazyPart(
+  'The list of broken rules',
+  async () => (await import('../features/checks/sabotage-mark.tsx')).SabotageMark,
+);
+export const CommandPalette = lazyPart(
+  'The list of commands',
+  async () => (await import('../features/palette/command-palette.tsx')).CommandPalette,
+);
 
 /** A view of the cluster that links and frames can name by its id. */
 export interface Panel {
@@ -116,14 +134,21 @@ export const FaultBar = lazyPart('The faults', async () => (await import('../fea
 
 // Parts above the write box.
 
-export const Learn = lazyPart('The stories', async () => (await import('../features/learn/learn.tsx')).Learn);
-export const RealPanel = lazyPart(
-  'The panel of the real cluster',
-  async () => (await import('../features/inspect/real-panel.tsx')).RealPanel,
+export const StoryCard = lazyPart(
+  'The story',
+  async () => (await import('../features/learn/story-card.tsx')).StoryCard,
 );
-export const FilePanel = lazyPart(
-  'The panel of the file',
-  async () => (await import('../features/inspect/file-panel.tsx')).FilePanel,
+export const ChallengeCard = lazyPart(
+  'The challenge',
+  async () => (await import('../features/learn/challenge-card.tsx')).ChallengeCard,
+);
+export const RealCard = lazyPart(
+  'The card of the real cluster',
+  async () => (await import('../features/inspect/real-card.tsx')).RealCard,
+);
+export const FileCard = lazyPart(
+  'The card of the file',
+  async () => (await import('../features/inspect/file-card.tsx')).FileCard,
 );
 
 // Parts of the clock.
@@ -164,20 +189,5 @@ export const dialogs: readonly Overlay[] = [
       async () => (await import('../features/share/share-dialog.tsx')).ShareDialog,
     ),
     requests: ['export', 'export-events', 'picture'],
-  },
-  {
-    Part: lazyPart('The lab', async () => (await import('../features/lab/lab-dialog.tsx')).LabDialog),
-    requests: ['lab'],
-  },
-  {
-    Part: lazyPart(
-      'The form to attach',
-      async () => (await import('../features/inspect/attach-dialog.tsx')).AttachDialog,
-    ),
-    requests: ['attach'],
-  },
-  {
-    Part: lazyPart('The report', async () => (await import('../features/inspect/report-dialog.tsx')).ReportDialog),
-    requests: ['post-mortem'],
   },
 ];

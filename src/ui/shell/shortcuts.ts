@@ -1,5 +1,6 @@
 import { useEffect } from 'react';
 import { useActions } from './hooks.ts';
+import { placeInAddress } from './places.ts';
 import type { JumpKind } from './store.ts';
 
 /** Undoes with Ctrl-Z or Cmd-Z, and lists the keys with a question mark, except in a text field. */
@@ -11,8 +12,9 @@ export function useShortcuts(): void {
       if (!isUndo && event.key !== '?') return;
       if (event.target instanceof Element && event.target.closest(TYPING) !== null) return;
       event.preventDefault();
-      if (isUndo) actions.undo();
-      else actions.show('help');
+      if (!isUndo) actions.show('help');
+      // Elsewhere the person would not see what is undone.
+      else if (placeInAddress() === 'play') actions.undo();
     };
     addEventListener('keydown', listen);
     return () => removeEventListener('keydown', listen);

@@ -157,7 +157,7 @@ export interface PlaygroundActions {
   readonly draft: (line: string) => void;
   readonly notify: (level: Notice['level'], message: string, offer?: Notice['offer']) => void;
   readonly dismiss: (noticeId: number) => void;
-  /** Opens a part of the screen. */
+  /** Opens a part of the screen, and the place that has it. */
   readonly show: (request: ScreenRequest) => void;
 }
 
@@ -205,7 +205,6 @@ export type ScreenRequest =
   | 'lab'
   | 'learn'
   | 'post-mortem'
-  | 'story'
   | 'invariants'
   | 'changes'
   | 'client'

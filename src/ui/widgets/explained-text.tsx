@@ -3,13 +3,29 @@ import { createPortal } from 'react-dom';
 
 /** A text whose sections link to the paper, and whose terms are explained on hover and focus. */
 export function ExplainedText({ text }: { readonly text: string }) {
-  return explainText(text).map((part, position) => {
+  const parts = explainText(text);
+  return parts.map((part, position) => {
     // The parts have no other identity than their place.
     const key = `${position} ${part.text}`;
     if (part.address !== undefined) return <SectionLink key={key} {...part} />;
-    return part.term === undefined ? part.text : <Term key={key} text={part.text} term={part.term} />;
+    const [before, after] = [parts[position - 1], parts[position + 1]];
+    if (part.term === undefined) {
+      const rest = before?.term === undefined ? part.text : part.text.replace(CLOSING, '');
+      return after?.term === undefined ? rest : rest.replace(OPENING, '');
+    }
+    // A browser may break the line on both sides of a button, so the punctuation there is kept with it.
+    return (
+      <span key={key} className="unbroken">
+        {OPENING.exec(before?.text ?? '')?.[0]}
+        <Term text={part.text} term={part.term} />
+        {CLOSING.exec(after?.text ?? '')?.[0]}
+      </span>
+    );
   });
 }
+
+const OPENING = /[(“]+$/;
+const CLOSING = /^(?:['’]s?)?[.,;:!?)”]*/;
 
 function Term({ text, term: { name, meaning } }: { readonly text: string; readonly term: GlossaryTerm }) {
   return (

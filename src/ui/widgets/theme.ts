@@ -6,6 +6,12 @@ export type Theme = 'light' | 'dark';
 /** `system` follows the setting of the operating system. */
 export type ThemeChoice = Theme | 'system';
 
+export const themeChoices: readonly { readonly value: ThemeChoice; readonly label: string }[] = [
+  { value: 'light', label: 'Light' },
+  { value: 'dark', label: 'Dark' },
+  { value: 'system', label: 'System' },
+];
+
 interface ThemeState {
   readonly choice: ThemeChoice;
   readonly theme: Theme;

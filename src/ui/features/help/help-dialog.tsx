@@ -7,6 +7,13 @@ import { useShown } from '../../shell/hooks.ts';
 import { commandKey, jumpKinds } from '../../shell/shortcuts.ts';
 import { MESSAGE_KEY, WRITE_KEY } from '../../views/stage/use-node-keys.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import './help.css';
+
+const gestures: readonly (readonly [gesture: string, effect: string])[] = [
+  ['Click', 'Click a node to kill, revive, isolate or pause it'],
+  ['Right click', 'Show all actions on a node or a link'],
+  ['Drag', 'Drag a line across the stage to cut the network'],
+];
 
 const pageKeys: readonly (readonly [key: string, effect: string])[] = [
   ['Space', 'Play or pause'],
@@ -39,7 +46,7 @@ function nodeKeys(): readonly (readonly [key: string, effect: string])[] {
   return [...actions, [WRITE_KEY, 'Write here'], [MESSAGE_KEY, 'Drop, delay or duplicate a message in flight']];
 }
 
-/** Lists the keys of the page, and explains its words. */
+/** Lists the gestures and keys of the page, and explains its words. */
 export function HelpDialog() {
   const [isOpen, setOpen] = useState(false);
   useShown('help', () => setOpen(true));
@@ -50,22 +57,33 @@ export function HelpDialog() {
       title="Shortcuts and glossary"
       lead="The keys work everywhere except in text fields."
     >
-      <KeyList keys={pageKeys} />
-      <h3>While a node has the focus</h3>
-      <KeyList keys={nodeKeys()} />
-      <h3>While the diagram has the focus</h3>
-      <KeyList keys={diagramKeys} />
-      <h3>Words</h3>
-      <dl className="key-list">
-        {glossary.map(({ name, meaning }) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>
-              <SectionLinks text={meaning} />
-            </dd>
-          </div>
-        ))}
-      </dl>
+      <div className="help">
+        <section>
+          <h3>On the stage</h3>
+          <KeyList keys={gestures} />
+          <h3>Everywhere</h3>
+          <KeyList keys={pageKeys} />
+        </section>
+        <section>
+          <h3>While a node has the focus</h3>
+          <KeyList keys={nodeKeys()} />
+          <h3>While the diagram has the focus</h3>
+          <KeyList keys={diagramKeys} />
+        </section>
+        <section className="help-words">
+          <h3>Words</h3>
+          <dl>
+            {glossary.map(({ name, meaning }) => (
+              <div key={name}>
+                <dt>{name}</dt>
+                <dd>
+                  <SectionLinks text={meaning} />
+                </dd>
+              </div>
+            ))}
+          </dl>
+        </section>
+      </div>
     </ModalDialog>
   );
 }

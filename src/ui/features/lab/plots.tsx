@@ -2,15 +2,15 @@ import { scaleLinear, scaleLog, scalePoint } from 'd3-scale';
 import { type PointerEvent, useState } from 'react';
 import { type LabSample, LIMIT_SECONDS, type Summary } from '../../../cluster/workers/simulation-workers.ts';
 
-export const PLOT_WIDTH = 680;
-export const PLOT_HEIGHT = 360;
-const TOP = 46;
+/** The height of a plot below its legend, pixels. */
+const PLOT_HEIGHT = 340;
+const TOP = 24;
 const BOTTOM = PLOT_HEIGHT - 44;
 const LEFT = 52;
 
 /** Uses the colours of Raft terms, because they can be told apart in both themes. */
 export function seriesColor(place: number): string {
-  return `var(--term-${[0, 3, 6, 1, 2, 5, 4, 7][place % 8]})`;
+  return `var(--term-${place % 8})`;
 }
 
 /** Keeps 0.5, 1, 2, 5, 10 and so on. */
@@ -26,15 +26,32 @@ const published = [
 ];
 
 /** The mean width of a character of the legend, pixels. */
-const CHARACTER_WIDTH = 6.6;
+const CHARACTER_WIDTH = 7.8;
+const LEGEND_LINE_HEIGHT = 24;
+
+interface LegendLayout {
+  readonly items: readonly { readonly name: string; readonly x: number; readonly y: number }[];
+  readonly height: number;
+}
+
+/** Breaks the names into lines that fit the width. */
+function layOutLegend(names: readonly string[], width: number): LegendLayout {
+  let [x, line] = [0, 0];
+  const items = names.map((name) => {
+    const itemWidth = 40 + name.length * CHARACTER_WIDTH;
+    if (x > 0 && x + itemWidth - 20 > width) [x, line] = [0, line + 1];
+    x += itemWidth;
+    return { name, x: x - itemWidth, y: (line + 0.5) * LEGEND_LINE_HEIGHT };
+  });
+  return { items, height: (line + 1) * LEGEND_LINE_HEIGHT };
+}
 
 /** Names the colours above the plot, so that a saved picture has them, too. */
-function Legend({ names }: { readonly names: readonly string[] }) {
-  const widths = names.map((name) => 34 + name.length * CHARACTER_WIDTH);
-  return names.map((name, place) => (
-    <g key={name} transform={`translate(${LEFT + widths.slice(0, place).reduce((sum, width) => sum + width, 0)} 12)`}>
+function Legend({ items }: Pick<LegendLayout, 'items'>) {
+  return items.map(({ name, x, y }, place) => (
+    <g key={name} transform={`translate(${x} ${y})`}>
       <line className="lab-line" x2={14} stroke={seriesColor(place)} />
-      <text className="lab-tick" x={20} dy="0.35em">
+      <text className="lab-name" x={20} dy="0.35em">
         {name}
       </text>
     </g>
@@ -44,6 +61,7 @@ function Legend({ names }: { readonly names: readonly string[] }) {
 type Failovers = Extract<Summary, { readonly type: 'failover' }>;
 
 interface FailoverPlotProps {
+  readonly width: number;
   readonly summaries: readonly Summary[];
   readonly samples: readonly (readonly LabSample[])[];
   /** Draws the figures of the paper, too. */
@@ -52,26 +70,31 @@ interface FailoverPlotProps {
 }
 
 /** The space for the bars of the crashes without a next leader. */
-const BARS_LEFT = PLOT_WIDTH - 96;
+const BARS_WIDTH = 80;
 
 /** Shows the share of crashed leaders that have a successor, over the time since the crash. */
-export function FailoverPlot({ summaries, samples, hasPublishedTimes, onOpen }: FailoverPlotProps) {
+export function FailoverPlot({ width, summaries, samples, hasPublishedTimes, onOpen }: FailoverPlotProps) {
   const [pointedMs, setPointedMs] = useState<number>();
   const all = summaries.filter((summary): summary is Failovers => summary.type === 'failover');
+  const barsLeft = width - BARS_WIDTH;
+  const legend = layOutLegend(
+    all.map(({ series }) => series),
+    width,
+  );
   const times = all.flatMap(({ tookMs }) => [tookMs[0] ?? [], tookMs.at(-1) ?? []].flat());
   const x = scaleLog()
     .domain([
       Math.min(100, ...times),
       Math.max(200, ...times, ...(hasPublishedTimes ? published.map(({ ms }) => ms) : [])),
     ])
-    .range([LEFT, BARS_LEFT - 24]);
+    .range([LEFT, barsLeft - 12]);
   const y = scaleLinear([0, 1], [BOTTOM, TOP]);
   const shareAt = ({ tookMs, withoutLeader }: Failovers, ms: number): number =>
     tookMs.filter((time) => time <= ms).length / Math.max(1, tookMs.length + withoutLeader);
   const pointAt = ({ clientX, currentTarget }: PointerEvent<SVGSVGElement>): number | undefined => {
-    const { left, width } = currentTarget.getBoundingClientRect();
-    const at = ((clientX - left) / width) * PLOT_WIDTH;
-    return at < LEFT || at > BARS_LEFT - 24 ? undefined : x.invert(at);
+    const box = currentTarget.getBoundingClientRect();
+    const at = ((clientX - box.left) / box.width) * width;
+    return at < LEFT || at > barsLeft - 12 ? undefined : x.invert(at);
   };
   const barWidth = 64 / Math.max(1, all.length);
   return (
@@ -79,7 +102,7 @@ export function FailoverPlot({ summaries, samples, hasPublishedTimes, onOpen }: 
       {/* The table has buttons that do the same. */}
       {/* oxlint-disable-next-line jsx-a11y/click-events-have-key-events, jsx-a11y/no-noninteractive-element-interactions */}
       <svg
-        viewBox={`0 0 ${PLOT_WIDTH} ${PLOT_HEIGHT}`}
+        viewBox={`0 0 ${width} ${legend.height + PLOT_HEIGHT}`}
         role="img"
         aria-label="Share of crashes with a next leader, over the time since the crash. The table below has the numbers."
         onPointerMove={(event) => setPointedMs(pointAt(event))}
@@ -90,70 +113,72 @@ export function FailoverPlot({ summaries, samples, hasPublishedTimes, onOpen }: 
           onOpen(place, nearest);
         }}
       >
-        <Legend names={all.map(({ series }) => series)} />
-        {[0, 0.25, 0.5, 0.75, 1].map((share) => (
-          <g key={share} transform={`translate(0 ${y(share)})`}>
-            <line className="lab-grid" x1={LEFT} x2={BARS_LEFT - 24} />
-            <text className="lab-tick" x={LEFT - 8} dy="0.35em" textAnchor="end">{`${share * 100} %`}</text>
-          </g>
-        ))}
-        {roundTicks(x.ticks()).map((ms) => (
-          <g key={ms} transform={`translate(${x(ms)} 0)`}>
-            <line className="lab-grid" y1={TOP} y2={BOTTOM} />
-            <text className="lab-tick" y={BOTTOM + 16} textAnchor="middle">
-              {ms}
-            </text>
-          </g>
-        ))}
-        <text className="lab-tick" x={(LEFT + BARS_LEFT) / 2} y={PLOT_HEIGHT - 8} textAnchor="middle">
-          virtual ms from the crash to the next leader
-        </text>
-        {all.map((summary, place) => (
-          <path
-            key={summary.series}
-            className="lab-line"
-            stroke={seriesColor(place)}
-            d={stepsOf(
-              summary,
-              (ms) => x(ms),
-              (share) => y(share),
-            )}
-          />
-        ))}
-        {all.map((summary, place) => {
-          const share = summary.withoutLeader / Math.max(1, summary.withoutLeader + summary.tookMs.length);
-          return (
-            <rect
-              key={summary.series}
-              x={BARS_LEFT + 12 + place * barWidth}
-              y={y(share)}
-              width={barWidth - 2}
-              height={BOTTOM - y(share)}
-              fill={seriesColor(place)}
-            >
-              <title>{`${summary.series}: no leader within ${LIMIT_SECONDS} s after ${(share * 100).toFixed(1)} % of the crashes`}</title>
-            </rect>
-          );
-        })}
-        <line className="lab-axis" x1={BARS_LEFT + 8} x2={PLOT_WIDTH - 16} y1={BOTTOM} y2={BOTTOM} />
-        <text className="lab-tick" x={BARS_LEFT + 44} y={BOTTOM + 16} textAnchor="middle">
-          no leader
-        </text>
-        {hasPublishedTimes &&
-          published.map(({ series, ms, share, text }) => (
-            <path
-              key={text}
-              className="lab-published"
-              stroke={seriesColor(series)}
-              transform={`translate(${x(ms)} ${y(share)})`}
-              d="M-6,0 L0,-6 L6,0 L0,6 Z"
-            >
-              <title>{text}</title>
-            </path>
+        <Legend items={legend.items} />
+        <g transform={`translate(0 ${legend.height})`}>
+          {[0, 0.25, 0.5, 0.75, 1].map((share) => (
+            <g key={share} transform={`translate(0 ${y(share)})`}>
+              <line className="lab-grid" x1={LEFT} x2={barsLeft - 12} />
+              <text className="lab-tick" x={LEFT - 8} dy="0.35em" textAnchor="end">{`${share * 100} %`}</text>
+            </g>
           ))}
-        {pointedMs !== undefined && (
-          <line className="lab-pointed" x1={x(pointedMs)} x2={x(pointedMs)} y1={TOP} y2={BOTTOM} />
-        )}
+          {roundTicks(x.ticks()).map((ms) => (
+            <g key={ms} transform={`translate(${x(ms)} 0)`}>
+              <line className="lab-grid" y1={TOP} y2={BOTTOM} />
+              <text className="lab-tick" y={BOTTOM + 16} textAnchor="middle">
+                {ms}
+              </text>
+            </g>
+          ))}
+          <text className="lab-tick" x={(LEFT + barsLeft) / 2} y={PLOT_HEIGHT - 8} textAnchor="middle">
+            virtual ms from the crash to the next leader
+          </text>
+          {all.map((summary, place) => (
+            <path
+              key={summary.series}
+              className="lab-line"
+              stroke={seriesColor(place)}
+              d={stepsOf(
+                summary,
+                (ms) => x(ms),
+                (share) => y(share),
+              )}
+            />
+          ))}
+          {all.map((summary, place) => {
+            const share = summary.withoutLeader / Math.max(1, summary.withoutLeader + summary.tookMs.length);
+            return (
+              <rect
+                key={summary.series}
+                x={barsLeft + 12 + place * barWidth}
+                y={y(share)}
+                width={barWidth - 2}
+                height={BOTTOM - y(share)}
+                fill={seriesColor(place)}
+              >
+                <title>{`${summary.series}: no leader within ${LIMIT_SECONDS} s after ${(share * 100).toFixed(1)} % of the crashes`}</title>
+              </rect>
+            );
+          })}
+          <line className="lab-axis" x1={barsLeft + 8} x2={width} y1={BOTTOM} y2={BOTTOM} />
+          <text className="lab-tick" x={barsLeft + 44} y={BOTTOM + 16} textAnchor="middle">
+            no leader
+          </text>
+          {hasPublishedTimes &&
+            published.map(({ series, ms, share, text }) => (
+              <path
+                key={text}
+                className="lab-published"
+                stroke={seriesColor(series)}
+                transform={`translate(${x(ms)} ${y(share)})`}
+                d="M-6,0 L0,-6 L6,0 L0,6 Z"
+              >
+                <title>{text}</title>
+              </path>
+            ))}
+          {pointedMs !== undefined && (
+            <line className="lab-pointed" x1={x(pointedMs)} x2={x(pointedMs)} y1={TOP} y2={BOTTOM} />
+          )}
+        </g>{' '}
       </svg>
       <figcaption>
         {pointedMs === undefined
@@ -205,6 +230,7 @@ function nearestSample(
 }
 
 interface LoadPlotProps {
+  readonly width: number;
   readonly summaries: readonly Summary[];
   readonly xTitle: string;
   readonly onOpen: (place: number) => void;
@@ -212,12 +238,17 @@ interface LoadPlotProps {
 
 type Loads = Extract<Summary, { readonly type: 'load' }>;
 
-/** Shows throughput at the left and latency at the right. A click on a point opens its run. */
-export function LoadPlot({ summaries, xTitle, onOpen }: LoadPlotProps) {
+/** In a narrower plot the latency is below the throughput, pixels. */
+const SIDE_BY_SIDE_WIDTH = 680;
+
+/** Shows throughput and latency. A click on a point opens its run. */
+export function LoadPlot({ width, summaries, xTitle, onOpen }: LoadPlotProps) {
   const all = summaries.filter((summary): summary is Loads => summary.type === 'load');
   const measured = all.filter(({ seeds }) => seeds > 0);
   const latencies = measured.flatMap(({ p50Ms, p99Ms }) => [p50Ms, p99Ms]).filter(Number.isFinite);
-  const middle = PLOT_WIDTH / 2;
+  const isStacked = width < SIDE_BY_SIDE_WIDTH;
+  const panelWidth = isStacked ? width : width / 2;
+  const legend = layOutLegend([...new Set(all.map(({ series }) => series))], width);
   const xs = [...new Set(all.map(({ x }) => x))];
   const throughput = scaleLinear(
     [0, Math.max(100, ...measured.map(({ perSecond }) => perSecond))],
@@ -228,13 +259,15 @@ export function LoadPlot({ summaries, xTitle, onOpen }: LoadPlotProps) {
     {
       title: 'requests per virtual second',
       left: LEFT,
+      top: legend.height,
       scale: throughput,
       ticks: throughput.ticks(5),
       lines: ['perSecond'],
     },
     {
       title: 'latency in virtual ms: median (line), 99 % (dashed)',
-      left: middle + LEFT,
+      left: isStacked ? LEFT : panelWidth + LEFT,
+      top: legend.height + (isStacked ? PLOT_HEIGHT : 0),
       scale: latency,
       ticks: roundTicks(latency.ticks()),
       lines: ['p50Ms', 'p99Ms'],
@@ -243,15 +276,15 @@ export function LoadPlot({ summaries, xTitle, onOpen }: LoadPlotProps) {
   return (
     <figure className="lab-plot">
       <svg
-        viewBox={`0 0 ${PLOT_WIDTH} ${PLOT_HEIGHT}`}
+        viewBox={`0 0 ${width} ${legend.height + (isStacked ? 2 : 1) * PLOT_HEIGHT}`}
         aria-label="Throughput and latency. The table below has the numbers."
       >
-        <Legend names={[...new Set(all.map(({ series }) => series))]} />
-        {panels.map(({ title, left, scale, ticks, lines }) => {
-          const right = left + middle - LEFT - 16;
+        <Legend items={legend.items} />
+        {panels.map(({ title, left, top, scale, ticks, lines }) => {
+          const right = left + panelWidth - LEFT - 16;
           const x = scalePoint(xs, [left + 12, right - 12]);
           return (
-            <g key={title}>
+            <g key={title} transform={`translate(0 ${top})`}>
               <text className="lab-tick" x={left} y={TOP - 8}>
                 {title}
               </text>

@@ -1,6 +1,8 @@
+import { BookOpen, ChevronLeft, CircleCheck, CircleX, Link, X } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import { useStore } from 'zustand';
-import { Button } from '../../widgets/button.tsx';
+import { Button, IconButton } from '../../widgets/button.tsx';
+import { GuideCard } from '../../widgets/guide-card.tsx';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
 import { encodeStory } from '../../../cluster/run/run-link.ts';
 import type { Question } from '../../../cluster/stories/story.ts';
@@ -9,21 +11,17 @@ import { copyText } from '../../shell/runs/links.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
 import { leaveStory, playStep, returnToLastStep, stepAt, type StorySession, storyStore } from './story-session.ts';
+import './story.css';
 
-/** The present step of a story, beside the ring. */
-export function StoryCard({ onFinish }: { readonly onFinish: () => void }) {
+/** The present step of a story. */
+export function StoryCard() {
   const session = useStore(storyStore, (state) => state.session);
   const control = usePlayground((playground) => playground.control);
   // A person can have gone back to another cluster.
-  return session?.control === control ? <Step session={session} onFinish={onFinish} /> : null;
+  return session?.control === control ? <Step session={session} /> : null;
 }
 
-interface StepProps {
-  readonly session: StorySession;
-  readonly onFinish: () => void;
-}
-
-function Step({ session, onFinish }: StepProps) {
+function Step({ session }: { readonly session: StorySession }) {
   const actions = useActions();
   const store = usePlaygroundStore();
   const { story, played, step: position, isPlaying, answers } = session;
@@ -47,82 +45,83 @@ function Step({ session, onFinish }: StepProps) {
   if (step === undefined) return null;
   const leave = (): void => actions.attempt(leaveStory);
   return (
-    <section ref={card} className="story" aria-label={`Story: ${story.title}`}>
-      <div className="story-head">
-        <p className="note">
-          {story.title}, {Math.max(shown, 0) + 1} of {story.steps.length}
-        </p>
-        {/* Here it never comes to lie under the pointer that has just answered. */}
-        <Button look="quiet" title="This cluster stays. Back to my cluster leaves it." onClick={leave}>
-          End
-        </Button>
+    <GuideCard
+      ref={card}
+      className="story"
+      icon={BookOpen}
+      title={story.title}
+      aria-label={`Story: ${story.title}`}
+      tools={
+        // Here they never come to lie under the pointer that has just answered.
+        <>
+          <span className="story-count">{`${Math.max(shown, 0) + 1} of ${story.steps.length}`}</span>
+          {position === 0 ? (
+            <IconButton
+              icon={Link}
+              label="Copy link"
+              title="Copy a link that opens this story"
+              onClick={() => actions.attempt(() => copyStoryLink(session.yaml, store, actions))}
+            />
+          ) : (
+            <IconButton
+              icon={ChevronLeft}
+              label="Back"
+              title="Return to the step before"
+              disabled={isPlaying || isPast || (isChanged && !isOver)}
+              onClick={() => actions.attempt(returnToLastStep)}
+            />
+          )}
+          <IconButton icon={X} label="End" title="End the story. Its cluster stays." onClick={leave} />
+        </>
+      }
+    >
+      <div className="story-progress" aria-hidden="true">
+        <div style={{ width: `${(100 * (shown + 1)) / story.steps.length}%` }} />
       </div>
-      <div aria-live="polite">
+      <div className="story-words" aria-live="polite">
         {question !== undefined && answer !== undefined && <Verdict question={question} given={answer} />}
-        <p id="story-text">
+        <p id="story-text" className="story-text">
           <ExplainedText text={story.steps[shown]?.say ?? 'This is before the first step.'} />
         </p>
       </div>
-      {isPast ? (
-        <Button onClick={() => actions.rewind(undefined)}>Return to step {position + 1}</Button>
-      ) : isOver ? (
-        <div className="story-buttons">
+      <div className="guide-buttons">
+        {isPast ? (
+          <Button onClick={() => actions.rewind(undefined)}>Return to step {position + 1}</Button>
+        ) : isOver ? (
+          <>
+            <Button look="primary" className="story-next" onClick={leave}>
+              Use this cluster
+            </Button>
+            <Button
+              onClick={() => {
+                leave();
+                actions.show('learn');
+              }}
+            >
+              More stories
+            </Button>
+          </>
+        ) : isChanged ? (
+          <>
+            <p className="note">You changed the run, so the story ends here. The cluster is yours.</p>
+            <Button onClick={leave}>Close the story</Button>
+          </>
+        ) : isPlaying ? (
+          <p className="note">Watch the cluster.</p>
+        ) : step.ask === undefined ? (
           <Button
             look="primary"
             className="story-next"
-            onClick={() => {
-              leave();
-              onFinish();
-            }}
+            aria-describedby="story-text"
+            onClick={() => actions.attempt(() => playStep())}
           >
-            More stories
+            Continue
           </Button>
-          <Button onClick={leave}>Use this cluster</Button>
-          {position > 0 && <BackButton />}
-        </div>
-      ) : isChanged ? (
-        <>
-          <p className="note">You changed the run, so the story ends here. The cluster is yours.</p>
-          <Button onClick={leave}>Close the story</Button>
-        </>
-      ) : (
-        <>
-          {step.ask !== undefined && !isPlaying && <Answers question={step.ask} />}
-          <div className="story-buttons">
-            {isPlaying ? (
-              <p className="note">Watch the ring.</p>
-            ) : (
-              step.ask === undefined && (
-                <Button
-                  look="primary"
-                  className="story-next"
-                  aria-describedby="story-text"
-                  onClick={() => actions.attempt(() => playStep())}
-                >
-                  Continue
-                </Button>
-              )
-            )}
-            {position === 0 ? (
-              <Button look="quiet" onClick={() => actions.attempt(() => copyStoryLink(session.yaml, store, actions))}>
-                Copy link
-              </Button>
-            ) : (
-              !isPlaying && <BackButton />
-            )}
-          </div>
-        </>
-      )}
-    </section>
-  );
-}
-
-function BackButton() {
-  const actions = useActions();
-  return (
-    <Button look="quiet" title="Return to the step before" onClick={() => actions.attempt(returnToLastStep)}>
-      Back
-    </Button>
+        ) : (
+          <Answers question={step.ask} />
+        )}
+      </div>
+    </GuideCard>
   );
 }
 
@@ -143,7 +142,6 @@ function Answers({ question: { question, choices } }: { readonly question: Quest
     <fieldset
       className="story-question"
       aria-describedby="story-text"
-      data-short={isOnRing ? '' : undefined}
       data-untouched={hasMoved ? undefined : ''}
       onPointerMove={() => setMoved(true)}
     >
@@ -163,10 +161,14 @@ function Answers({ question: { question, choices } }: { readonly question: Quest
 
 function Verdict({ question: { answer, because }, given }: { readonly question: Question; readonly given: string }) {
   const isRight = answer.includes(given);
+  const Icon = isRight ? CircleCheck : CircleX;
   const right = answer.map((text) => text.replace(/\.$/, '')).join(' or ');
   return (
     <p className="story-verdict" data-right={isRight ? '' : undefined}>
-      <strong>{isRight ? 'Right.' : `Not quite. The answer is: ${right}.`}</strong> <ExplainedText text={because} />
+      <Icon size={18} aria-hidden="true" />
+      <span>
+        <strong>{isRight ? 'Right.' : `Not quite. The answer is: ${right}.`}</strong> <ExplainedText text={because} />
+      </span>
     </p>
   );
 }

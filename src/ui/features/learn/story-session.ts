@@ -1,10 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import { type ClusterControl, DEFAULT_SPEED } from '../../../cluster/cluster-control.ts';
-import { parseStory, type PlayedStory, playStory, type Story } from '../../../cluster/stories/story.ts';
-import type { PlaygroundContextValue } from '../../shell/hooks.ts';
-import { showBeside } from '../../shell/runs/links.ts';
-import type { Playground } from '../../shell/store.ts';
-import { remember } from '../../widgets/memory.ts';
+import type { PlayedStory, Story } from '../../../cluster/stories/story.ts';
 
 /** A story that a person follows. */
 export interface StorySession {
@@ -28,43 +24,9 @@ const STEP_SECONDS = 4;
 const SLOWEST = 0.01;
 
 let stopFollowing: () => void = () => undefined;
-let stopKeeping: () => void = () => undefined;
-
-/**
- * Opens a story beside the page's own cluster, at the step with that position. Rejects if the file is no story, or if one of its
- * conditions is not true.
- */
-export async function openStory(
-  page: Pick<PlaygroundContextValue, 'store' | 'actions'>,
-  yaml: string,
-  step = 0,
-): Promise<void> {
-  const story = parseStory(yaml);
-  const played = playStory(story);
-  const control = await showBeside(page, played.run, story.title);
-  const keep = (): void => keepForReload(page.store.getState());
-  stopKeeping();
-  addEventListener('pagehide', keep);
-  stopKeeping = () => removeEventListener('pagehide', keep);
-  // On a phone the logs, of which the stories speak, are behind a tab.
-  page.store.setState(({ panels }) => ({ panels: [...new Set(['logs', ...panels])] }));
-  await control.advanceTo((played.pausesUs[step] ?? 0) / 1_000);
-  follow({ story, yaml, played, control, step: -1, isPlaying: false, answers: {} });
-}
-
-/** A reload opens the story again at its step, unless the person has changed its run. */
-function keepForReload({ control, clock }: Playground): void {
-  const { session } = storyStore.getState();
-  const isFollowed = session?.control === control && clock.replay !== undefined;
-  remember('story', isFollowed ? session.yaml : '', 'sessionStorage');
-  if (!isFollowed) return;
-  remember('story-step', String(Math.max(0, session.step)), 'sessionStorage');
-  // The page's own cluster starts beside the story, without the story's clock.
-  for (const key of ['link', 'speed', 'playing']) remember(key, '', 'sessionStorage');
-}
 
 /** Shows each step that the cluster has reached, from the one after `started.step`. */
-function follow(started: StorySession): void {
+export function follow(started: StorySession): void {
   const { control, played } = started;
   storyStore.setState({ session: started });
   stopFollowing();

@@ -1,3 +1,4 @@
+import { Dices } from 'lucide-react';
 import { type SyntheticEvent, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
 import { CANNOT_BE_REPLACED } from '../../../cluster/remote/remote-actions.ts';
@@ -6,10 +7,12 @@ import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } 
 import { electionWarning } from '../../../timeline/diagnosis.ts';
 import { MAX_BYTES_LIMIT } from '../../../timeline/run-schema.ts';
 import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
+import { openPlace } from '../../shell/places.ts';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
+import './new-cluster.css';
 
 /** Replaces the cluster with a new one of a chosen size, seed and configuration. */
 export function NewClusterDialog() {
@@ -27,7 +30,7 @@ export function NewClusterDialog() {
       isOpen={isOpen}
       setOpen={setOpen}
       title="New cluster"
-      lead="Replaces the present cluster and its disks. The panel Runs keeps its run if you did anything in it."
+      lead="Replaces the present cluster and its disks. The tab Runs keeps its run if you did anything in it."
     >
       <NewClusterForm close={() => setOpen(false)} />
     </ModalDialog>
@@ -126,55 +129,73 @@ function NewClusterForm({ close }: { readonly close: () => void }) {
       await control.play();
     });
     close();
+    openPlace('play');
+  };
+  const showRules = (): void => {
+    close();
+    openPlace('play');
+    actions.show('invariants');
   };
   return (
-    <form onSubmit={submit}>
-      <div className="fields">
-        <NumberField name="nodes" label="Nodes (1 to 9)" initial={config.nodes} min={1} max={9} step={1} />
-        <NumberField
-          key={seed}
-          name="seed"
-          label="Seed (same seed, same run)"
-          initial={seed}
-          min={0}
-          max={MAX_SEED}
-          step={1}
-        />
-        <TimingFields initial={timing} />
-        <NumberField
-          name="attemptTimeoutMs"
-          label="Attempt timeout of clients (ms)"
-          initial={config.client.attemptTimeoutMs}
-          min={1}
-          max={60_000}
-          step={1}
-        />
-      </div>
-      <SwitchList selected={switches} onChange={setSwitches} />
-      <details className="fold" open={limits.some(([name]) => config[name] !== undefined)}>
-        <summary>Size limits (bytes)</summary>
+    <form className="new-cluster" onSubmit={submit}>
+      <div>
+        {' '}
         <div className="fields">
-          {limits.map(([name, label]) => (
-            <NumberField
-              key={name}
-              name={name}
-              label={label}
-              initial={config[name]}
-              min={1}
-              max={MAX_BYTES_LIMIT}
-              step={1}
-              placeholder="no limit"
-            />
-          ))}
+          <NumberField name="nodes" label="Nodes (1 to 9)" initial={config.nodes} min={1} max={9} step={1} />
+          <NumberField
+            key={seed}
+            name="seed"
+            label="Seed (same seed, same run)"
+            initial={seed}
+            min={0}
+            max={MAX_SEED}
+            step={1}
+          />
+          <TimingFields initial={timing} />
+          <NumberField
+            name="attemptTimeoutMs"
+            label="Attempt timeout of clients (ms)"
+            initial={config.client.attemptTimeoutMs}
+            min={1}
+            max={60_000}
+            step={1}
+          />
         </div>
-      </details>
-      {sabotages.length > 0 && (
-        <Checkbox checked={keepsSabotages} onChange={setKeepsSabotages}>
-          {`Keep the rules that are broken on purpose: ${sabotages.join(', ')}`}
-        </Checkbox>
-      )}
+        <details className="fold" open={limits.some(([name]) => config[name] !== undefined)}>
+          <summary>Size limits (bytes)</summary>
+          <div className="fields">
+            {limits.map(([name, label]) => (
+              <NumberField
+                key={name}
+                name={name}
+                label={label}
+                initial={config[name]}
+                min={1}
+                max={MAX_BYTES_LIMIT}
+                step={1}
+                placeholder="no limit"
+              />
+            ))}
+          </div>
+        </details>
+        {sabotages.length > 0 && (
+          <Checkbox checked={keepsSabotages} onChange={setKeepsSabotages}>
+            {`Keep the rules that are broken on purpose: ${sabotages.join(', ')}`}
+          </Checkbox>
+        )}
+        <p className="note">
+          To break rules of Raft on purpose,{' '}
+          <Button look="link" onClick={showRules}>
+            open Checks
+          </Button>
+          .
+        </p>
+      </div>
+      <div>
+        <SwitchList selected={switches} onChange={setSwitches} />
+      </div>
       <div className="form-buttons">
-        <Button look="quiet" onClick={() => setSeed(Math.floor(Math.random() * MAX_SEED))}>
+        <Button look="quiet" icon={Dices} onClick={() => setSeed(Math.floor(Math.random() * MAX_SEED))}>
           Random seed
         </Button>
         <Button onClick={close}>Cancel</Button>
@@ -194,19 +215,16 @@ interface SwitchListProps {
 function SwitchList({ selected, onChange }: SwitchListProps) {
   const warning = electionWarning(Object.assign({}, ...selected.map(({ on }) => on)) as Partial<RunConfig>);
   return switchGroups.map(([legend, group]) => (
-    <fieldset key={legend} className="switches">
+    <fieldset key={legend} className="new-cluster-switches">
       <legend>{legend}</legend>
       {group.map((one) => (
-        <label key={one.label}>
-          <input
-            type="checkbox"
-            checked={selected.includes(one)}
-            onChange={({ target }) =>
-              onChange(target.checked ? [...selected, one] : selected.filter((other) => other !== one))
-            }
-          />
-          {one.label}
-        </label>
+        <Checkbox
+          key={one.label}
+          checked={selected.includes(one)}
+          onChange={(isOn) => onChange(isOn ? [...selected, one] : selected.filter((other) => other !== one))}
+        >
+          <SwitchLabel label={one.label} />
+        </Checkbox>
       ))}
       {legend === 'Elections' && warning !== undefined && (
         <p className="warning" role="status">
@@ -215,4 +233,17 @@ function SwitchList({ selected, onChange }: SwitchListProps) {
       )}
     </fieldset>
   ));
+}
+
+/** The name of a switch, and in grey what it does. */
+function SwitchLabel({ label }: Pick<Switch, 'label'>) {
+  const [name, effect] = label.split(': ');
+  return effect === undefined ? (
+    label
+  ) : (
+    <>
+      {name}
+      <span className="note">: {effect.replace(' §', '\u00A0§')}</span>
+    </>
+  );
 }

@@ -1,7 +1,8 @@
 import { type ClusterControl, ClusterError } from '../../../cluster/cluster-control.ts';
 import { decodeLink, decodeStory, STORY_PREFIX } from '../../../cluster/run/run-link.ts';
 import { createWorkerCluster } from '../../../cluster/workers/worker-cluster.ts';
-import { InvariantWatcher } from '../registry.ts';
+import { placeInAddress } from '../places.ts';
+import { InvariantWatcher, loadStoryOpener } from '../registry.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 import type { WiredPlayground } from '../playground.ts';
 import { savedRunsOf, UNNAMED } from './saved-runs.ts';
@@ -22,7 +23,8 @@ export async function openLink(page: WiredPlayground | StartPage): Promise<void>
   if (typeof page !== 'function') {
     if (hash.startsWith(`#${STORY_PREFIX}`)) return openLinkedStory(page);
     const step = Number(recall('story-step', 'sessionStorage'));
-    if (hash === '' && reloadedStory !== '') return showStory(page, reloadedStory, step);
+    const isLink = hash !== '' && placeInAddress() === 'play';
+    if (!isLink && reloadedStory !== '') return showStory(page, reloadedStory, step);
   }
   const linked = await decodeLink(hash);
   if (linked === undefined) return;
@@ -55,7 +57,5 @@ async function openLinkedStory(page: WiredPlayground): Promise<void> {
 }
 
 async function showStory(page: WiredPlayground, yaml: string, step?: number): Promise<void> {
-  const { openStory } = await import('../../features/learn/story-session.ts');
-  await openStory(page, yaml, step);
-  page.actions.show('story');
+  await (await loadStoryOpener()).openStory(page, yaml, step);
 }

@@ -1,90 +1,12 @@
-import { useState } from 'react';
-import { useStore } from 'zustand';
-import { Button } from '../../widgets/button.tsx';
-import { ModalDialog } from '../../widgets/modal-dialog.tsx';
-import { openFile } from '../../shell/runs/files.ts';
-import { download } from '../../widgets/download.ts';
-import { useActions, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
-import './report.css';
+import { createStore } from 'zustand/vanilla';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
 import { type DroppedFile, type Explained, explainFiles, isShivizLog } from '../../../cluster/files/open-file.ts';
-import type { PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
 import { readPageToken } from '../../../cluster/remote/served-page.ts';
-import { createStore } from 'zustand/vanilla';
-
-/** A line of the report: its indent, its text, and a newline if indented lines follow. */
-const LINE = /^( *)(.*)(\n(?= ))?/gm;
-
-/** Explains the logs and disks of a broken cluster. */
-export function ReportDialog() {
-  const store = usePlaygroundStore();
-  const actions = useActions();
-  const [isRedacted, setRedacted] = useState(false);
-  const { isOpen, explained, share, group } = useStore(reportStore);
-  const setOpen = (next: boolean): void => reportStore.setState({ isOpen: next });
-  useShown('post-mortem', () => setOpen(true));
-  const dialog = { isOpen, setOpen, title: 'What happened to this cluster' };
-  if (share !== undefined) {
-    return (
-      <ModalDialog {...dialog} lead="Reading the files on this machine. They are not sent anywhere.">
-        <progress value={share} aria-label="Reading the files" />
-      </ModalDialog>
-    );
-  }
-  if (explained === undefined) return null;
-  const { report, html, groups } = isRedacted ? explained.redacted : explained;
-  return (
-    <ModalDialog {...dialog} lead="Read on this machine. The files have not been sent anywhere.">
-      <div className="report">
-        {[...report.matchAll(LINE)].map(({ index, 1: indent = '', 2: text = '', 3: details }) => {
-          const Line = indent === '' && (details !== undefined || text.endsWith(':')) ? 'strong' : 'span';
-          return (
-            <Line key={index} style={{ paddingLeft: `${indent.length * 0.5}em` }}>
-              {text}
-            </Line>
-          );
-        })}
-      </div>
-      <label>
-        <input type="checkbox" checked={isRedacted} onChange={(event) => setRedacted(event.target.checked)} /> Hide
-        names, IDs and keys, to show it to others
-      </label>
-      {groups.length > 1 && (
-        <label>
-          Raft group to show{' '}
-          <select value={group} onChange={(event) => reportStore.setState({ group: Number(event.target.value) })}>
-            {groups.map(({ name }, place) => (
-              <option key={name} value={place}>
-                {name}
-              </option>
-            ))}
-          </select>
-        </label>
-      )}
-      <div className="form-buttons">
-        <Button look="quiet" onClick={() => download('whitewater-report.txt', 'text/plain', [`${report}\n`])}>
-          Save as text
-        </Button>
-        <Button look="quiet" onClick={() => download('whitewater-report.html', 'text/html', [html])}>
-          Save as HTML
-        </Button>
-        <Button
-          look="primary"
-          disabled={(groups[group]?.trace ?? '') === ''}
-          onClick={() => {
-            setOpen(false);
-            actions.attempt(async () => drawGroup(store, actions, groups));
-          }}
-        >
-          Show on the ring
-        </Button>
-      </div>
-    </ModalDialog>
-  );
-}
+import { openPlace } from '../../shell/places.ts';
+import { openFile } from '../../shell/runs/files.ts';
+import type { PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
 
 interface ReportState {
-  readonly isOpen: boolean;
   /** The report on the files that were dropped last. */
   readonly explained: Explained | undefined;
   /** The share that is done while files are read. */
@@ -93,15 +15,14 @@ interface ReportState {
   readonly group: number;
 }
 
-const reportStore = createStore<ReportState>(() => ({
-  isOpen: false,
+export const reportStore = createStore<ReportState>(() => ({
   explained: undefined,
   share: undefined,
   group: 0,
 }));
 
-/** Draws the chosen Raft group on the ring. The title names it if there are several. */
-async function drawGroup(
+/** Draws the chosen Raft group on the stage. The title names it if there are several. */
+export async function drawGroup(
   store: PlaygroundStore,
   actions: PlaygroundActions,
   groups: Explained['groups'],
@@ -164,8 +85,12 @@ export async function openDropped(
   for (const entry of entries) await collect(entry, files);
   const [first] = files;
   if (first === undefined) throw new ClusterError('There is no file in this folder.');
+  const openInPlay = async (): Promise<void> => {
+    await openFile(store, first.file, actions);
+    openPlace('play');
+  };
   // The texts of a ShiViz log can look like those of a server.
-  if (files.length === 1 && (await isShivizLog(first.file))) return openFile(store, first.file, actions);
+  if (files.length === 1 && (await isShivizLog(first.file))) return openInPlay();
   // Logs of servers come in any number and mix. Anything else is a single file, whose reader says best what is wrong with it.
   let explained: Explained | undefined;
   try {
@@ -175,11 +100,11 @@ export async function openDropped(
       if (isFirst) actions.show('post-mortem');
     });
   } finally {
-    const found = explained === undefined ? { isOpen: false } : { explained, group: 0 };
+    const found = explained === undefined ? {} : { explained, group: 0 };
     reportStore.setState({ share: undefined, ...found });
   }
   if (explained !== undefined) actions.show('post-mortem');
-  else if (files.length === 1) await openFile(store, first.file, actions);
+  else if (files.length === 1) await openInPlay();
   else throw new ClusterError(`None of these ${files.length} files is a log or a data file of a known system.`);
 }
 

@@ -1,13 +1,9 @@
-import { useEffect, useState } from 'react';
 import { createStore } from 'zustand/vanilla';
-import { useStore } from 'zustand';
-import { Button } from '../../widgets/button.tsx';
 import type { ClusterControl } from '../../../cluster/cluster-control.ts';
-import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
-import { useRunMonitor } from '../../shell/runs/run-monitor.ts';
-import { copyLink } from '../../shell/runs/links.ts';
-import type { RunConfig } from '../../../timeline/run.ts';
+import { defaultRunConfig, RUN_VERSION, type RunConfig } from '../../../timeline/run.ts';
 import type { View } from '../../../timeline/view.ts';
+import { showBeside } from '../../shell/runs/links.ts';
+import type { Sketch } from './sketch.tsx';
 
 /** The state of an attempt, from which the verdict follows. */
 interface Attempt {
@@ -22,6 +18,8 @@ export interface Challenge {
   readonly title: string;
   readonly task: string;
   readonly hint: string;
+  /** The situation to reach. */
+  readonly sketch: Sketch;
   readonly config: Partial<RunConfig>;
   readonly isSolved: (attempt: Attempt) => boolean;
 }
@@ -36,6 +34,7 @@ export const challenges: readonly Challenge[] = [
     title: 'Two leaders',
     task: 'Make two nodes believe at the same time that they lead.',
     hint: 'A leader that hears nothing does not know that it was replaced.',
+    sketch: { nodes: 'L1 F1 F2 L2 F2', cuts: [[0, 2]] },
     config: { nodes: 5 },
     isSolved: ({ view }) =>
       view.world.nodes.filter((id) => view.nodes[id]?.role === 'leader' && view.world.machines[id]?.status !== 'down')
@@ -45,6 +44,7 @@ export const challenges: readonly Challenge[] = [
     title: 'A lost write',
     task: 'Make a leader accept a write that is later overwritten.',
     hint: 'The write must not reach a majority. You can write to a chosen node: “Write here…” is in its menu.',
+    sketch: { nodes: 'F2 F2 L2 F2 F2', logs: '1|x 1|x 12| 12| 12|' },
     config: { nodes: 5 },
     isSolved: ({ view }) =>
       view.world.nodes.some((id) => view.nodes[id]?.overwritten.some(({ entry }) => entry.type === 'command') === true),
@@ -53,6 +53,7 @@ export const challenges: readonly Challenge[] = [
     title: 'One cut link',
     task: `Make the leader change ${REQUIRED_CHANGES} times. All nodes must run, and only one link may be cut at a time.`,
     hint: 'A follower that does not hear the leader asks the third node for its vote. If the third node leads, heal the link and cut one of its own.',
+    sketch: { nodes: 'L1 C2 F1', cutLink: [0, 1] },
     config: { nodes: 3 },
     isSolved: ({ view }) => changesUnderOneCut(view) >= REQUIRED_CHANGES,
   },
@@ -60,6 +61,7 @@ export const challenges: readonly Challenge[] = [
     title: 'Break Raft',
     task: `In this cluster half of the voters count as a majority. Make an invariant fail with fewer than ${MAX_ACTIONS + 1} actions.`,
     hint: 'Four nodes have two halves. Let both of them decide.',
+    sketch: { nodes: 'L1 F1 L1 F1', cuts: [[0, 2]] },
     config: { nodes: 4, sabotages: ['half-is-majority'] },
     isSolved: ({ hasViolation, actions }) => hasViolation && actions <= MAX_ACTIONS,
   },
@@ -79,70 +81,11 @@ export const challengeStore = createStore<{
   readonly present: { readonly challenge: Challenge; readonly control: ClusterControl } | undefined;
 }>(() => ({ present: undefined }));
 
-export function ChallengeCard({ onFinish }: { readonly onFinish: () => void }) {
-  const present = useStore(challengeStore, (state) => state.present);
-  const control = usePlayground((playground) => playground.control);
-  if (present?.control !== control) return null;
-  return <Task key={present.challenge.title} challenge={present.challenge} onFinish={onFinish} />;
-}
-
-function Task({ challenge, onFinish }: { readonly challenge: Challenge; readonly onFinish: () => void }) {
-  const actions = useActions();
-  const store = usePlaygroundStore();
-  const monitor = useRunMonitor();
-  const view = useThrottledSelector(({ timeline }) => timeline.view);
-  const [isSolved, setSolved] = useState(false);
-  const [showsHint, setShowsHint] = useState(false);
-  const { hasViolation } = monitor;
-  useEffect(() => {
-    if (isSolved) return undefined;
-    let isCurrent = true;
-    const judge = (actionCount: number): void => {
-      if (isCurrent && challenge.isSolved({ view, hasViolation, actions: actionCount })) setSolved(true);
-    };
-    // Counting the actions needs the run, which the other challenges do not.
-    const counted = hasViolation ? store.getState().control.run() : Promise.resolve({ actions: [] });
-    counted.then(({ actions: all }) => judge(all.length)).catch(() => undefined);
-    return () => {
-      isCurrent = false;
-    };
-  }, [challenge, view, hasViolation, isSolved, store]);
-  const close = (): void => challengeStore.setState({ present: undefined });
-  return (
-    <section className="story" aria-label={`Challenge: ${challenge.title}`}>
-      <p className="note">Challenge: {challenge.title}</p>
-      <p>{challenge.task}</p>
-      <div aria-live="polite">
-        {isSolved ? (
-          <p className="story-verdict" data-right="">
-            <strong>Solved.</strong> A link to this run shows how.
-          </p>
-        ) : (
-          showsHint && <p className="note">{challenge.hint}</p>
-        )}
-      </div>
-      {isSolved ? (
-        <div className="story-buttons">
-          <Button look="primary" onClick={() => actions.attempt(() => copyLink(store, actions, 'link'))}>
-            Copy link
-          </Button>
-          <Button
-            onClick={() => {
-              close();
-              onFinish();
-            }}
-          >
-            More challenges
-          </Button>
-        </div>
-      ) : (
-        <div className="story-buttons">
-          {!showsHint && <Button onClick={() => setShowsHint(true)}>Hint</Button>}
-          <Button look="quiet" onClick={close}>
-            Leave the challenge
-          </Button>
-        </div>
-      )}
-    </section>
-  );
+/** Starts the cluster of a challenge beside the page's own one. */
+export async function startChallenge(page: Parameters<typeof showBeside>[0], challenge: Challenge): Promise<void> {
+  const config = { ...defaultRunConfig, ...challenge.config };
+  const run = { format: 'whitewater-run', version: RUN_VERSION, seed: 77, config, actions: [], untilUs: 0 } as const;
+  const control = await showBeside(page, run, challenge.title);
+  challengeStore.setState({ present: { challenge, control } });
+  await control.play();
 }

@@ -1,0 +1,67 @@
+import { Plug } from 'lucide-react';
+import { type SyntheticEvent, useRef, useState } from 'react';
+import { isServedPage } from '../../../cluster/remote/served-page.ts';
+import { errorMessage } from '../../../timeline/words.ts';
+import { useActions, useShown } from '../../shell/hooks.ts';
+import { openPlace } from '../../shell/places.ts';
+import { Button } from '../../widgets/button.tsx';
+
+/** Asks for the address of a real cluster, attaches to it, and shows it in Play. */
+export function AttachForm() {
+  const actions = useActions();
+  const [address, setAddress] = useState(() => (isServedPage() ? location.host : '127.0.0.1:4101'));
+  const [token, setToken] = useState('');
+  const [problem, setProblem] = useState<string>();
+  const [isAttaching, setAttaching] = useState(false);
+  const addressField = useRef<HTMLInputElement>(null);
+  const tokenField = useRef<HTMLInputElement>(null);
+  // The page of a node knows the address, and lacks only the token.
+  useShown('attach', () => (isServedPage() ? tokenField : addressField).current?.focus());
+  const submit = (event: SyntheticEvent): void => {
+    event.preventDefault();
+    setAttaching(true);
+    setProblem(undefined);
+    actions.rewind(undefined);
+    actions.clusters
+      .attach(address, token === '' ? undefined : token)
+      .then(
+        () => openPlace('play'),
+        (error: unknown) => setProblem(errorMessage(error)),
+      )
+      .finally(() => setAttaching(false));
+  };
+  return (
+    <form className="attach-form" onSubmit={submit}>
+      <label>
+        Address of any node
+        <input
+          ref={addressField}
+          className="field-input"
+          required
+          spellCheck={false}
+          autoComplete="off"
+          value={address}
+          onChange={({ target }) => setAddress(target.value)}
+        />
+      </label>
+      <label>
+        Token, if the cluster needs one
+        <input
+          ref={tokenField}
+          className="field-input"
+          type="password"
+          autoComplete="off"
+          placeholder="Behind #token= in the printed address"
+          value={token}
+          onChange={({ target }) => setToken(target.value)}
+        />
+      </label>
+      <Button type="submit" icon={Plug} disabled={isAttaching}>
+        {isAttaching ? 'Attaching…' : 'Attach'}
+      </Button>
+      <p className="field-error" role="alert">
+        {problem}
+      </p>
+    </form>
+  );
+}

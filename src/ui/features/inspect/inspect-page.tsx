@@ -1,0 +1,88 @@
+import { ArrowRight, FileUp } from 'lucide-react';
+import { useStore } from 'zustand';
+import { useActions, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import { openPlace } from '../../shell/places.ts';
+import { openSample, sampleTraces } from '../../shell/runs/files.ts';
+import { Button } from '../../widgets/button.tsx';
+import { Page, PageSection } from '../../widgets/page-layout.tsx';
+import { AttachForm } from './attach-form.tsx';
+import { reportStore } from './open-files.ts';
+import { Report } from './report.tsx';
+import './inspect.css';
+
+/** The ways to look at a cluster that this page does not simulate: its files, or its running nodes. */
+export function InspectPage() {
+  useShown('post-mortem', () => scrollTo(0, 0));
+  return (
+    <Page title="Inspect a Raft cluster" lead="See what a cluster did from its files, or watch a real one as it runs.">
+      <Report />
+      <div className="inspect-columns">
+        <PageSection title="Open files" lead="They are read on this machine, and not sent anywhere.">
+          <DropZone />
+          <dl className="inspect-list">
+            <dt>Runs and traces</dt>
+            <dd>Whitewater’s own files, a trace of any Raft implementation, or a ShiViz log.</dd>
+            <dt>Broken clusters</dt>
+            <dd>
+              Logs and data folders of etcd, Consul, Nomad, Vault, OVN, Incus, NATS or RabbitMQ. The report says who led
+              when, and which member to recover from.
+            </dd>
+            <dt>Sample traces</dt>
+            <dd>
+              <Samples />
+            </dd>
+          </dl>
+        </PageSection>
+        <PageSection title="Attach to a real cluster" lead="Your own cluster pauses until you detach.">
+          <AttachForm />
+          <dl className="inspect-list inspect-commands">
+            <dt>Start a cluster of three processes</dt>
+            <dd>
+              <code>npx whitewater cluster --nodes 3</code>
+            </dd>
+            <dt>For etcd, run this on your machine and paste an address that it prints</dt>
+            <dd>
+              <code>npx whitewater attach --etcd https://HOST:2379</code>
+            </dd>
+          </dl>
+        </PageSection>
+      </div>
+    </Page>
+  );
+}
+
+/** Only shows where files can go: the whole page takes them. */
+function DropZone() {
+  const actions = useActions();
+  const hasReport = useStore(reportStore, ({ explained }) => explained !== undefined);
+  return (
+    <div className="inspect-drop">
+      <FileUp size={32} strokeWidth={1.5} aria-hidden="true" />
+      <p>Drop files or folders anywhere on this page</p>
+      <Button look={hasReport ? undefined : 'primary'} onClick={() => actions.show('open-run')}>
+        Choose files…
+      </Button>
+    </div>
+  );
+}
+
+function Samples() {
+  const actions = useActions();
+  const store = usePlaygroundStore();
+  const open = async (path: string): Promise<void> => {
+    await openSample(store, path, actions);
+    openPlace('play');
+  };
+  return (
+    <ul className="inspect-samples">
+      {sampleTraces.map(({ name, path }) => (
+        <li key={path}>
+          <Button look="link" onClick={() => actions.attempt(() => open(path))}>
+            {name}
+            <ArrowRight size={16} aria-hidden="true" />
+          </Button>
+        </li>
+      ))}
+    </ul>
+  );
+}

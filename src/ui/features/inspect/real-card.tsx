@@ -1,0 +1,165 @@
+import { ChevronDown, Server } from 'lucide-react';
+import { Popover } from 'radix-ui';
+import type { RealNode, RealTime } from '../../../cluster/cluster-control.ts';
+import { pluralize } from '../../../timeline/words.ts';
+import { keepMovedFocus, useActions, useThrottledSelector } from '../../shell/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { GuideCard } from '../../widgets/guide-card.tsx';
+import './cards.css';
+
+/** The interval at which the figures are redrawn, in milliseconds. */
+const INTERVAL_MS = 1_000;
+
+/** Names the real cluster and its rates. Its nodes, and joining it with this tab, are one click away. */
+export function RealCard() {
+  const { attempt, clusters } = useActions();
+  const real = useThrottledSelector(({ clock }) => clock.real, INTERVAL_MS);
+  if (real === undefined) return null;
+  const { messages, committed } = real.rates;
+  return (
+    <GuideCard
+      className="real"
+      icon={Server}
+      title={real.cluster}
+      aria-label="Real cluster"
+      tools={
+        <>
+          <Details real={real} />
+          <Button look="quiet" onClick={() => attempt(() => clusters.detach())}>
+            Detach
+          </Button>
+        </>
+      }
+    >
+      {real.nodes.some(({ isConnected }) => isConnected) ? (
+        <p className="note">
+          {pluralize(messages, 'message')} and {pluralize(committed, 'commit')} a second.
+          {real.member !== undefined && ` This tab is ${real.member}.`}
+        </p>
+      ) : (
+        <p className="field-error" role="status">
+          No node can be reached. This page keeps trying.
+        </p>
+      )}
+    </GuideCard>
+  );
+}
+
+function Details({ real }: { readonly real: RealTime }) {
+  const tlsReason = real.unsupported.others?.['tls'];
+  const isForeign = real.nodes.some(({ facts = [] }) => facts.length > 0);
+  return (
+    <Popover.Root>
+      <Popover.Trigger asChild>
+        <Button look="quiet">
+          Details
+          <ChevronDown size={16} aria-hidden="true" />
+        </Button>
+      </Popover.Trigger>
+      <Popover.Portal>
+        <Popover.Content
+          className="popover real-details"
+          aria-label="Details of the real cluster"
+          align="end"
+          sideOffset={6}
+          collisionPadding={8}
+          onCloseAutoFocus={keepMovedFocus}
+        >
+          <div>
+            <h2>Real cluster</h2>
+            <p className="lead">Processes in real time, shown 0.1 s late. Pause stops only the view.</p>
+          </div>
+          <table>
+            {!isForeign && (
+              <thead>
+                <tr>
+                  <th scope="col">Node</th>
+                  <th scope="col" title="The time of a round trip from this page">
+                    Round trip (ms)
+                  </th>
+                  <th scope="col" title="How far its clock is ahead of this page’s, with the error of that measurement">
+                    Clock (ms)
+                  </th>
+                </tr>
+              </thead>
+            )}
+            <tbody>
+              {real.nodes.map((node) => (
+                <NodeRow key={node.id} node={node} />
+              ))}
+            </tbody>
+          </table>
+          {tlsReason !== undefined && <p className="note">{tlsReason}</p>}
+          <Membership real={real} />
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  );
+}
+
+function Membership({ real }: { readonly real: RealTime }) {
+  const { attempt, clusters } = useActions();
+  const reason = real.unsupported.others?.['join'];
+  if (real.member !== undefined) {
+    return (
+      <div className="guide-buttons">
+        <Button onClick={() => attempt(() => clusters.leave())}>Leave the cluster</Button>
+      </div>
+    );
+  }
+  return (
+    <div className="guide-buttons" role="group" aria-label="Join with this tab">
+      <p className="note">{reason ?? 'This tab can run a node of the cluster.'}</p>
+      {[false, true].map((voter) => (
+        <Button key={String(voter)} disabled={reason !== undefined} onClick={() => attempt(() => clusters.join(voter))}>
+          {voter ? 'Join as a voter' : 'Join as a learner'}
+        </Button>
+      ))}
+    </div>
+  );
+}
+
+function NodeRow({ node }: { readonly node: RealNode }) {
+  const { id, address, facts = [], isRemoved, isConnected, roundTripUs, clockAheadUs, clockDoubtUs, dropped } = node;
+  const lost = dropped === 0 ? '' : ` The node dropped ${pluralize(dropped, 'event')} because there were too many.`;
+  const where = `${id} at ${address ?? 'an unknown address'}.${lost}`;
+  if (facts.length > 0) {
+    return (
+      <tr title={where}>
+        <th scope="row">{id}</th>
+        <td className="real-facts">
+          {[...facts, ...(isConnected || isRemoved === true ? [] : ['not reachable'])].map((fact) => (
+            <span key={fact}>{fact}</span>
+          ))}
+        </td>
+      </tr>
+    );
+  }
+  return (
+    <tr title={where}>
+      <th scope="row">{id}</th>
+      {isConnected && address !== undefined ? (
+        <>
+          <td>{milliseconds(roundTripUs)}</td>
+          <td>
+            {signed(clockAheadUs)} ± {milliseconds(clockDoubtUs)}
+          </td>
+        </>
+      ) : (
+        <td colSpan={2}>{address !== undefined ? 'not reachable' : isConnected ? 'in a tab' : 'in a closed tab'}</td>
+      )}
+    </tr>
+  );
+}
+
+function milliseconds(us: number | undefined): string {
+  return us === undefined ? '?' : (us / 1_000).toFixed(us < 100_000 ? 1 : 0);
+}
+
+function signed(us: number | undefined): string {
+  if (us === undefined) return '?';
+  const text = (Math.abs(us) / 1_000).toFixed(1);
+  // A value that rounds to zero has no sign.
+  if (text === '0.0') return text;
+  return `${us < 0 ? '−' : '+'}${text}`;
+}

@@ -1,0 +1,109 @@
+import { type SyntheticEvent, useEffect } from 'react';
+import { useStore } from 'zustand';
+import {
+  type ExperimentName,
+  experimentNames,
+  experiments,
+  type LabSettings,
+  settingsOf,
+} from '../../../cluster/workers/simulation-workers.ts';
+import { Button } from '../../widgets/button.tsx';
+import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
+import { Page } from '../../widgets/page-layout.tsx';
+import { Segmented } from '../../widgets/segmented.tsx';
+import { experimentIn, labAddress, MAX_NODES, timeoutRange } from './lab-address.ts';
+import { type LabSession, labStore, startExperiment, stopExperiment } from './lab-session.ts';
+import { Results } from './results.tsx';
+import './lab.css';
+
+/** Measures simulated clusters: elections, throughput and latency. */
+export function LabPage() {
+  const session = useStore(labStore, (state) => state.session);
+  useEffect(() => {
+    // An experiment in the address starts at once, unless it is the present one. Without one, the lab opens with the first.
+    const given = experimentIn(location.search);
+    const present = labStore.getState().session;
+    if (present === undefined || (given !== undefined && labAddress(given) !== labAddress(present))) {
+      startExperiment(given?.name ?? 'timeouts', given?.settings ?? settingsOf('timeouts'));
+    }
+  }, []);
+  const address = session && labAddress(session);
+  useEffect(() => {
+    if (address !== undefined) history.replaceState(history.state, '', address);
+  }, [address]);
+  return (
+    <Page title="Lab" lead="Measure simulated Raft clusters, many times faster than real time.">
+      {session !== undefined && (
+        <div className="lab">
+          <Segmented
+            label="Experiment"
+            choices={experimentNames.map((value) => ({ value, label: experiments[value].title }))}
+            value={session.name}
+            onChange={(name) => startExperiment(name, settingsFor(name, session))}
+          />
+          <LabForm session={session} />
+          <Results session={session} />
+        </div>
+      )}
+    </Page>
+  );
+}
+
+function LabForm({ session }: { readonly session: LabSession }) {
+  const { name, settings, isRunning } = session;
+  const submit = (event: SyntheticEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    const valueOf = numbersOf(event.currentTarget);
+    const [min, max] = [valueOf('min'), valueOf('max')];
+    const ownTimeoutMs = min !== undefined && max !== undefined && timeoutRange(min, max);
+    startExperiment(name, {
+      nodes: valueOf('nodes') ?? settings.nodes,
+      latencyMs: valueOf('latency') ?? settings.latencyMs,
+      syncMs: valueOf('sync') ?? settings.syncMs,
+      ownHeartbeatMs: valueOf('heartbeat'),
+      ...(ownTimeoutMs !== false && { ownTimeoutMs }),
+    });
+  };
+  return (
+    <form className="lab-form" onSubmit={submit}>
+      <h3>Settings</h3>
+      <div key={name} className="fields">
+        <NumberField name="nodes" label="Nodes" initial={settings.nodes} min={1} max={MAX_NODES} step={1} />
+        <NumberField name="latency" label="Latency, one way (ms)" initial={settings.latencyMs} min={0} max={1_000} />
+        <NumberField name="sync" label="Disk sync (ms)" initial={settings.syncMs} min={0} max={1_000} />
+        {name === 'timeouts' && <OwnTiming settings={settings} />}
+      </div>
+      {/* One button, so that it keeps the focus. */}
+      <Button
+        type={isRunning ? 'button' : 'submit'}
+        look={isRunning ? undefined : 'primary'}
+        onClick={(event) => {
+          if (!isRunning) return;
+          // React makes this a submit button before the browser acts on the click.
+          event.preventDefault();
+          stopExperiment();
+        }}
+      >
+        {isRunning ? 'Stop' : 'Measure'}
+      </Button>
+    </form>
+  );
+}
+
+/** Keeps what the person has set, except for a latency that belongs to the last experiment. */
+function settingsFor(name: ExperimentName, { name: last, settings }: LabSession): LabSettings {
+  const isOwn = settings.latencyMs !== settingsOf(last).latencyMs;
+  return isOwn ? settings : { ...settings, latencyMs: settingsOf(name).latencyMs };
+}
+
+function OwnTiming({ settings }: { readonly settings: LabSettings }) {
+  const { ownTimeoutMs: range, ownHeartbeatMs } = settings;
+  const field = { min: 0, max: 60_000, placeholder: 'none' };
+  return (
+    <>
+      <NumberField name="min" label="Own timeout, least (ms)" initial={range?.min} {...field} />
+      <NumberField name="max" label="Own timeout, most (ms)" initial={range?.max} {...field} />
+      <NumberField name="heartbeat" label="Own heartbeat (ms)" initial={ownHeartbeatMs} {...field} min={1} />
+    </>
+  );
+}

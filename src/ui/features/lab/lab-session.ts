@@ -1,0 +1,55 @@
+import { createStore } from 'zustand/vanilla';
+import {
+  type ExperimentName,
+  experiments,
+  type LabCase,
+  type LabSample,
+  type LabSettings,
+  SEEDS,
+  startLabWorkers,
+} from '../../../cluster/workers/simulation-workers.ts';
+
+/** An experiment and its results. It goes on while another place is shown. */
+export interface LabSession {
+  readonly name: ExperimentName;
+  readonly settings: LabSettings;
+  readonly cases: readonly LabCase[];
+  /** By case. */
+  readonly samples: readonly (readonly LabSample[])[];
+  readonly isRunning: boolean;
+  readonly problem?: string;
+}
+
+export const labStore = createStore<{ readonly session: LabSession | undefined }>(() => ({ session: undefined }));
+
+let stopWorkers: () => void = () => undefined;
+
+/** Starts an experiment in place of the present one. */
+export function startExperiment(name: ExperimentName, settings: LabSettings): void {
+  stopWorkers();
+  const cases = experiments[name].cases(settings);
+  const samples: LabSample[][] = cases.map(() => []);
+  const show = (session: Partial<LabSession>): void =>
+    labStore.setState({ session: { name, settings, cases, samples: [...samples], isRunning: true, ...session } });
+  show({});
+  stopWorkers = startLabWorkers(
+    { name, settings },
+    (report) => {
+      for (const { place, sample } of report.samples) samples[place]?.push(sample);
+      show({ isRunning: !report.isDone });
+    },
+    (problem) => show({ isRunning: false, problem }),
+  );
+}
+
+export function stopExperiment(): void {
+  stopWorkers();
+  const { session } = labStore.getState();
+  if (session !== undefined) labStore.setState({ session: { ...session, isRunning: false } });
+}
+
+/** The share of the clusters that are played, 0 to 1. */
+export function progressOf({ cases, samples }: LabSession): number {
+  const wanted = cases.reduce((sum, { type }) => sum + SEEDS[type], 0);
+  return samples.reduce((sum, some) => sum + some.length, 0) / wanted;
+}

@@ -1,0 +1,211 @@
+import { Download } from 'lucide-react';
+import { type ReactNode, useRef } from 'react';
+import {
+  csvOf,
+  explainDashes,
+  type Experiment,
+  experiments,
+  type LabSample,
+  runOfSample,
+  summarize,
+  type Summary,
+  tableOf,
+} from '../../../cluster/workers/simulation-workers.ts';
+import { useActions, useBoxSize, useControl } from '../../shell/hooks.ts';
+import { openPlace } from '../../shell/places.ts';
+import { Button } from '../../widgets/button.tsx';
+import { download } from '../../widgets/download.ts';
+import { createInk } from '../../widgets/ink.ts';
+import { framePicture, savePicture } from '../../widgets/picture.ts';
+import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
+import { type LabSession, progressOf } from './lab-session.ts';
+import { FailoverPlot, LoadPlot, seriesColor } from './plots.tsx';
+
+/** A plot in a narrower box is scaled down, pixels. */
+const MIN_PLOT_WIDTH = 320;
+
+/** The plot and the table of an experiment. A run that a person chooses in them is replayed in Play. */
+export function Results({ session }: { readonly session: LabSession }) {
+  const actions = useActions();
+  const control = useControl();
+  const plot = useRef<HTMLDivElement>(null);
+  const width = Math.max(MIN_PLOT_WIDTH, useBoxSize(plot).width);
+  const { name, settings, cases, samples, isRunning, problem } = session;
+  const experiment: Experiment = experiments[name];
+  const summaries = cases.map((one, place) => summarize(one, samples[place] ?? []));
+  const conditions = [
+    ...(name === 'size' || name === 'stragglers' ? [] : [`${settings.nodes} nodes`]),
+    `${settings.latencyMs} ms one way`,
+    ...(name === 'disk' ? [] : [`${settings.syncMs} ms for a disk sync`]),
+    'simulated',
+  ].join(', ');
+  const open = (place: number, sample: LabSample | undefined): void => {
+    const one = cases[place];
+    const run = one && sample && runOfSample(one, sample);
+    if (run === undefined) return;
+    openPlace('play');
+    actions.attempt(async () => {
+      await control.load(run);
+      await control.play();
+    });
+  };
+  const table = tableOf(summaries, experiment.xTitle);
+  const save = (format: 'svg' | 'png'): void => {
+    const svg = plot.current?.querySelector('svg');
+    if (svg === null || svg === undefined || plot.current === null) return;
+    const { ink, dispose } = createInk(plot.current, () => undefined);
+    const picture = framePicture({
+      width,
+      height: svg.viewBox.baseVal.height,
+      markup: standaloneMarkup(svg),
+      caption: `${experiment.title}: ${conditions}. Whitewater`,
+      ink,
+    });
+    dispose();
+    actions.attempt(() => savePicture(`whitewater-lab-${name}.${format}`, format, picture));
+  };
+  return (
+    <section className="lab-results" aria-label="Results">
+      <div className="lab-head">
+        <div>
+          <h3>{experiment.question}</h3>
+          <p className="note">{conditions}.</p>
+        </div>
+        <div className="lab-save">
+          <Button look="quiet" icon={Download} aria-label="Save PNG" onClick={() => save('png')}>
+            PNG
+          </Button>
+          <Button look="quiet" icon={Download} aria-label="Save SVG" onClick={() => save('svg')}>
+            SVG
+          </Button>
+          <Button
+            look="quiet"
+            icon={Download}
+            aria-label="Save CSV"
+            onClick={() => download(`whitewater-lab-${name}.csv`, 'text/csv', [csvOf(table)])}
+          >
+            CSV
+          </Button>
+        </div>
+      </div>
+      <progress
+        value={isRunning ? progressOf(session) : 1}
+        aria-label="Measuring"
+        className={isRunning ? undefined : 'done'}
+      />
+      <p className="visually-hidden" role="status">
+        {isRunning ? `Measuring: ${experiment.title}.` : 'The measurement has ended. The table has the results.'}
+      </p>
+      {problem !== undefined && (
+        <p className="field-error" role="alert">
+          {problem}
+        </p>
+      )}
+      <div ref={plot}>
+        {cases[0]?.type === 'failover' ? (
+          <FailoverPlot
+            width={width}
+            summaries={summaries}
+            samples={samples}
+            hasPublishedTimes={name === 'thesis'}
+            onOpen={open}
+          />
+        ) : (
+          <LoadPlot
+            width={width}
+            summaries={summaries}
+            xTitle={experiment.xTitle ?? ''}
+            onOpen={(place) => open(place, samples[place]?.[0])}
+          />
+        )}
+      </div>
+      {experiment.remark !== undefined && <p className="note">{experiment.remark}</p>}
+      {name === 'thesis' && (
+        <p className="note">
+          Diamonds are the figures of the paper. Its network took about 15 ms to reach all servers and their disks, and
+          the logs had different lengths, so that some candidates could not win. Compare the order, not the values.
+        </p>
+      )}
+      <ResultTable table={table} summaries={summaries} samples={samples} onOpen={open} />
+      <p className="note">{explainDashes(summaries)}</p>
+    </section>
+  );
+}
+
+interface ResultTableProps {
+  readonly table: readonly (readonly string[])[];
+  readonly summaries: readonly Summary[];
+  readonly samples: readonly (readonly LabSample[])[];
+  readonly onOpen: (place: number, sample: LabSample | undefined) => void;
+}
+
+function ResultTable({ table: [head = [], ...rows], summaries, samples, onOpen }: ResultTableProps) {
+  const names = [...new Set(summaries.map(({ series }) => series))];
+  return (
+    <div className="lab-table">
+      <table>
+        <thead>
+          <tr>
+            {head.map((title) => (
+              <th key={title} scope="col">
+                {title}
+              </th>
+            ))}
+            <th scope="col">Watch</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(([series = '', ...cells], place) => (
+            <tr key={`${series} ${summaries[place]?.type === 'load' ? cells[0] : ''}`}>
+              <th scope="row">
+                <span className="lab-swatch" style={{ background: seriesColor(names.indexOf(series)) }} />
+                {series}
+              </th>
+              {cells.map((cell, column) => (
+                <td key={head[column + 1]}>{cell}</td>
+              ))}
+              <td>
+                <WatchButtons
+                  isLoad={summaries[place]?.type === 'load'}
+                  samples={samples[place] ?? []}
+                  onOpen={(sample) => onOpen(place, sample)}
+                />
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+interface WatchButtonsProps {
+  readonly isLoad: boolean;
+  readonly samples: readonly LabSample[];
+  readonly onOpen: (sample: LabSample | undefined) => void;
+}
+
+/** Opens a run that shows the result: for crashes a typical one or the worst. */
+function WatchButtons({ isLoad, samples, onOpen }: WatchButtonsProps): ReactNode {
+  const timeOf = (sample: LabSample): number => (sample.type === 'failover' ? (sample.tookMs ?? Infinity) : 0);
+  const button = (label: string, share: number) => (
+    <Button
+      look="link"
+      disabled={samples.length === 0}
+      aria-label={`Watch a ${label} run`}
+      onClick={() => {
+        const inOrder = [...samples].sort((one, other) => timeOf(one) - timeOf(other));
+        onOpen(inOrder[Math.floor((inOrder.length - 1) * share)]);
+      }}
+    >
+      {label}
+    </Button>
+  );
+  if (isLoad) return button('loaded', 0);
+  return (
+    <>
+      {button('typical', 0.5)}
+      {button('slow', 1)}
+    </>
+  );
+}

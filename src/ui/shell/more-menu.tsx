@@ -1,0 +1,94 @@
+import { Check, CirclePlus, FolderOpen, Footprints, Keyboard, type LucideIcon, Monitor, Moon, Sun } from 'lucide-react';
+import { DropdownMenu } from 'radix-ui';
+import type { RefObject } from 'react';
+import { hasRun } from '../../cluster/cluster-control.ts';
+import { chooseTheme, type ThemeChoice, themeChoices, useTheme } from '../widgets/theme.ts';
+import { useActions, usePlayground } from './hooks.ts';
+import type { ScreenRequest } from './store.ts';
+
+const themeIcons: Readonly<Record<ThemeChoice, LucideIcon>> = { light: Sun, dark: Moon, system: Monitor };
+
+interface MoreMenuProps {
+  readonly isOpen: boolean;
+  readonly close: () => void;
+  /** The button that opens and closes the menu. */
+  readonly button: RefObject<HTMLButtonElement | null>;
+}
+
+/** The actions of the header that are needed too rarely for a button. */
+export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
+  const isSimulated = usePlayground(({ clock }) => hasRun(clock));
+  const { choice } = useTheme();
+  return (
+    <DropdownMenu.Root open={isOpen} onOpenChange={(next) => next || close()} modal={false}>
+      {/* Only gives the menu its position. */}
+      <DropdownMenu.Trigger asChild>
+        <span className="header-more-anchor" aria-hidden="true" />
+      </DropdownMenu.Trigger>
+      <DropdownMenu.Portal>
+        <DropdownMenu.Content
+          className="menu"
+          aria-label="More"
+          aria-labelledby={undefined}
+          align="end"
+          sideOffset={6}
+          collisionPadding={8}
+          onInteractOutside={(event) => {
+            // The click on the button closes the menu. It would open a closed one again.
+            if (event.target instanceof Node && button.current?.contains(event.target) === true) event.preventDefault();
+          }}
+          onCloseAutoFocus={(event) => {
+            event.preventDefault();
+            if (document.activeElement === document.body) button.current?.focus();
+          }}
+        >
+          <Item icon={CirclePlus} label="New cluster…" request="new-cluster" />
+          <Item icon={FolderOpen} label="Open file…" request="open-run" />
+          <DropdownMenu.Separator className="menu-separator" />
+          <DropdownMenu.RadioGroup aria-label="Theme" value={choice}>
+            <DropdownMenu.Label className="menu-label">Theme</DropdownMenu.Label>
+            {themeChoices.map(({ value, label }) => (
+              <DropdownMenu.RadioItem
+                key={value}
+                className="menu-item"
+                value={value}
+                onSelect={() => chooseTheme(value)}
+              >
+                <ItemLabel icon={themeIcons[value]} label={label} />
+                <DropdownMenu.ItemIndicator asChild>
+                  <Check size={16} aria-hidden="true" />
+                </DropdownMenu.ItemIndicator>
+              </DropdownMenu.RadioItem>
+            ))}
+          </DropdownMenu.RadioGroup>
+          <DropdownMenu.Separator className="menu-separator" />
+          {isSimulated && <Item icon={Footprints} label="First steps" request="first-steps" />}
+          <Item icon={Keyboard} label="Shortcuts and glossary" request="help" />
+        </DropdownMenu.Content>
+      </DropdownMenu.Portal>
+    </DropdownMenu.Root>
+  );
+}
+
+interface ItemLabelProps {
+  readonly icon: LucideIcon;
+  readonly label: string;
+}
+
+function Item({ request, ...label }: ItemLabelProps & { readonly request: ScreenRequest }) {
+  const actions = useActions();
+  return (
+    <DropdownMenu.Item className="menu-item" onSelect={() => actions.show(request)}>
+      <ItemLabel {...label} />
+    </DropdownMenu.Item>
+  );
+}
+
+function ItemLabel({ icon: Icon, label }: ItemLabelProps) {
+  return (
+    <span className="menu-item-label">
+      <Icon size={16} aria-hidden="true" />
+      {label}
+    </span>
+  );
+}

@@ -1,0 +1,55 @@
+import { ArrowLeft } from 'lucide-react';
+import { Button } from '../widgets/button.tsx';
+import { useActions, usePlayground, usePlaygroundStore } from './hooks.ts';
+import { openPlace } from './places.ts';
+import { SabotageMark } from './registry.ts';
+
+/** Describes the page, or what is special about the cluster: it is from a link, a story or a file, it is real, or it breaks rules. */
+export function Tagline() {
+  const title = usePlayground(
+    ({ opened, clock: { file, real } }) =>
+      opened ?? file?.name ?? (real && `Real cluster at ${real.address.replace(/^wss?:\/\//, '')}`),
+  );
+  const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
+  if (title === undefined && sabotages.length === 0) {
+    return <p className="header-tagline">A live Raft cluster. Try to break it.</p>;
+  }
+  return (
+    <p className="header-tagline" data-special="">
+      {title !== undefined && (
+        <span className="header-title one-line" title={title}>
+          {title}
+        </span>
+      )}
+      {sabotages.length > 0 && (
+        <span className="header-broken">
+          <SabotageMark names={sabotages} placeholder={<span className="one-line">Broken on purpose</span>} />
+        </span>
+      )}
+      {title !== undefined && <BackButton />}
+    </p>
+  );
+}
+
+function BackButton() {
+  const actions = useActions();
+  const store = usePlaygroundStore();
+  const goBack = async (): Promise<void> => {
+    const { opened, clock } = store.getState();
+    if (opened !== undefined) await (await import('./runs/links.ts')).closeLink(store, actions);
+    else if (clock.file === undefined) await actions.clusters.detach();
+    else await actions.clusters.closeFile();
+    openPlace('play');
+  };
+  return (
+    <Button
+      look="quiet"
+      className="header-back"
+      icon={ArrowLeft}
+      title="If this page was closed or reloaded, that cluster restarts as after a power failure."
+      onClick={() => actions.attempt(goBack)}
+    >
+      Back to my cluster
+    </Button>
+  );
+}

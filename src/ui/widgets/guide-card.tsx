@@ -1,0 +1,24 @@
+import type { LucideIcon } from 'lucide-react';
+import type { ComponentProps, ReactNode } from 'react';
+import './guide-card.css';
+
+interface GuideCardProps extends Omit<ComponentProps<'section'>, 'title'> {
+  readonly icon: LucideIcon;
+  readonly title: string;
+  /** Small buttons at the end of the title's line. */
+  readonly tools?: ReactNode;
+}
+
+/** Says what the stage shows, if that is not the page's own cluster. */
+export function GuideCard({ icon: Icon, title, tools, className = '', children, ...props }: GuideCardProps) {
+  return (
+    <section className={`guide-card ${className}`} {...props}>
+      <div className="guide-head">
+        <Icon size={16} aria-hidden="true" />
+        <h2>{title}</h2>
+        {tools}
+      </div>
+      {children}
+    </section>
+  );
+}

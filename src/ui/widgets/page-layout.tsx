@@ -1,0 +1,47 @@
+import { type ReactNode, useId, useLayoutEffect, useRef } from 'react';
+import './page-layout.css';
+
+interface PageProps {
+  readonly title: string;
+  /** One or two sentences on what the page is for. */
+  readonly lead: string;
+  readonly children: ReactNode;
+}
+
+/** The layout of a place beside Play. */
+export function Page({ title, lead, children }: PageProps) {
+  const heading = useRef<HTMLHeadingElement>(null);
+  // As after a link to another document, screen readers and the Tab key begin here.
+  useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), []);
+  return (
+    <div className="page">
+      <div className="page-head">
+        <h2 ref={heading} tabIndex={-1}>
+          {title}
+        </h2>
+        <p>{lead}</p>
+      </div>
+      {children}
+    </div>
+  );
+}
+
+interface PageSectionProps {
+  readonly title: string;
+  readonly lead?: string;
+  readonly className?: string;
+  readonly children: ReactNode;
+}
+
+export function PageSection({ title, lead, className = '', children }: PageSectionProps) {
+  const id = useId();
+  return (
+    <section className={`page-section ${className}`} aria-labelledby={id}>
+      <div>
+        <h3 id={id}>{title}</h3>
+        {lead !== undefined && <p className="note">{lead}</p>}
+      </div>
+      {children}
+    </section>
+  );
+}
