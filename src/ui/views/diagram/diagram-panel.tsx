@@ -6,7 +6,8 @@ import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
 import { type EventFilter, everything } from '../events/event-index.ts';
-import { eventBreakpoints, useEventIndex } from '../events/event-list.tsx';
+import { eventBreakpoints } from '../events/event-list.tsx';
+import { useEventIndex } from '../events/use-event-index.ts';
 import { Diagram } from './diagram.tsx';
 import { useRunDiagram } from './run-diagram.ts';
 import { reveal } from './time-window.ts';

@@ -3,7 +3,7 @@ import { describeAction } from '../../../timeline/describe-action.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { capitalize, countOf, secondsOf } from '../../../timeline/words.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
-import { explainEvent } from '../events/event-list.tsx';
+import { explainEvent } from '../events/explain-event.tsx';
 import { LeaderChangeCost } from '../events/leader-change.tsx';
 import { describePlace } from './describe-window.ts';
 import type { DiagramCanvas } from './diagram-canvas.ts';

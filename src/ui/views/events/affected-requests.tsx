@@ -18,6 +18,7 @@ import { countOf, durationOf, pluralize, secondsOf } from '../../../timeline/wor
 import { changeWorld, initialWorld, isSameData } from '../../../timeline/world.ts';
 import { keepMovedFocus, useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
+import { Button } from '../../widgets/button.tsx';
 import { describeCause, describeInterruption } from './leader-change.tsx';
 import { wasOverwritten } from '../requests/request-entries.ts';
 import { OVERWRITTEN } from '../requests/request-words.ts';
@@ -48,7 +49,10 @@ export const AffectedRequests = memo(function AffectedRequests({ change }: Affec
   const name = term === undefined ? `the outage at ${secondsOf(change.lostUs)} s` : `the change to term ${term}`;
   return (
     <Popover.Root>
-      <Popover.Trigger className="affected-button" title={`List the requests that ${name} delayed or failed`}>
+      <Popover.Trigger
+        className="button link affected-button"
+        title={`List the requests that ${name} delayed or failed`}
+      >
         {estimate === undefined ? pluralize(count, 'request') : `~${countOf(estimate)} requests`}
       </Popover.Trigger>
       <Popover.Portal>
@@ -100,9 +104,9 @@ export function LeaderChangeList() {
       <header>
         <h2>Leader changes</h2>
         {!isFile && (
-          <button type="button" onClick={() => actions.show('timing')}>
+          <Button look="link" onClick={() => actions.show('timing')}>
             Timeouts…
-          </button>
+          </Button>
         )}
       </header>
       <LeaderChangeRows />
@@ -145,9 +149,9 @@ function OutageRow({ outage }: { readonly outage: LeaderChange | Interruption })
   const duration = committedUs === undefined ? '' : ` for ${durationOf(committedUs - lostUs)}`;
   return (
     <li>
-      <button type="button" title="Show the start of the outage" onClick={() => playback.goTo(lostUs)}>
+      <Button look="link" title="Show the start of the outage" onClick={() => playback.goTo(lostUs)}>
         {`${secondsOf(lostUs)} s`}
-      </button>
+      </Button>
       <span>{`${isChange ? `${outage.leader}, term ${outage.term}` : 'Same leader'}: no writes${duration}`}</span>
       <AffectedRequests change={cost} />
       <span className="change-cause">
@@ -230,9 +234,9 @@ function RequestRows({ change }: AffectedRequestsProps) {
         <p className="lead">
           {'The timeline has dropped events of these requests. '}
           {canReplay && (
-            <button type="button" onClick={() => playback.goTo(droppedUs)}>
+            <Button look="link" onClick={() => playback.goTo(droppedUs)}>
               Go back to them
-            </button>
+            </Button>
           )}
         </p>
       )}
@@ -251,16 +255,16 @@ function RequestRow({ request }: { readonly request: AffectedRequest }) {
   const isUnansweredRead = operation.type === 'get' && outcome?.type === 'unknown';
   return (
     <li>
-      <button type="button" title="Show the moment when it was submitted" onClick={() => rewind(submittedIndex)}>
+      <Button look="link" title="Show the moment when it was submitted" onClick={() => rewind(submittedIndex)}>
         {`${secondsOf(submittedUs)} s`}
-      </button>
+      </Button>
       <span>{`${requestId}: ${describeOperation(operation)}`}</span>
       {outcome === undefined ? (
         <span>no outcome yet</span>
       ) : (
-        <button type="button" title="Show the moment when it ended" onClick={() => rewind(endedIndex)}>
+        <Button look="link" title="Show the moment when it ended" onClick={() => rewind(endedIndex)}>
           {`${outcome.type === 'committed' ? 'answered' : outcome.type} after ${durationOf(endedUs - submittedUs)}`}
-        </button>
+        </Button>
       )}
       {outcome !== undefined && outcome.type !== 'committed' && (
         <span className="affected-reason">

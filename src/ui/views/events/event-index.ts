@@ -6,6 +6,8 @@ import { type LeaderChange, leaderChangeAt } from '../../../timeline/view.ts';
 import type { Operation } from '../../../kv/command.ts';
 import { parseCommand } from '../../../kv/limits.ts';
 import type { Entry } from '../../../raft/types.ts';
+import { describeOnScreen } from './event-words.ts';
+import { isMainEvent } from './main-events.ts';
 
 /** How many events are looked at between two looks at the clock. */
 const SLICE_EVENTS = 256;
@@ -22,6 +24,7 @@ export class EventIndex {
   readonly #source: EventSource;
   readonly #shown = new PositionSet();
   readonly #folded = new PositionSet();
+  readonly #foldedDetails = new PositionSet();
   /** How many rows the backward search has found. */
   #foundBefore = 0;
   /** The search has covered the positions from `#back` up to but not including `#front`. */
@@ -50,7 +53,12 @@ export class EventIndex {
     return this.#back;
   }
 
-  /** How many events are folded. */
+  /** How many details are folded, heartbeats apart. */
+  get foldedDetails(): number {
+    return this.#foldedDetails.size;
+  }
+
+  /** How many heartbeats are folded. */
   get folded(): number {
     return this.#folded.size;
   }
@@ -65,6 +73,11 @@ export class EventIndex {
     return position >= this.#back && position < this.#front;
   }
 
+  /** True if the event at the position has a row. */
+  lists(position: number): boolean {
+    return this.at(this.rowOf(position)) === position;
+  }
+
   /** The position in the timeline of the row; undefined if there is none. */
   at(row: number): number | undefined {
     return this.#shown.at(row);
@@ -77,16 +90,17 @@ export class EventIndex {
 
   /** Looks on for at most so long, by the clock given, in milliseconds. Returns whether anything changed. */
   advance(budgetMs: number, nowMs: () => number): boolean {
-    const before = this.count + this.folded + this.shift;
+    const before = this.count + this.folded + this.foldedDetails + this.shift;
     const untilMs = nowMs() + budgetMs;
     this.#shown.dropBelow(this.#source.first);
     this.#folded.dropBelow(this.#source.first);
+    this.#foldedDetails.dropBelow(this.#source.first);
     while (!this.complete) {
       if (this.#front < this.#source.length) this.#goOn();
       else this.#goBack();
       if (nowMs() >= untilMs) break;
     }
-    return this.count + this.folded + this.shift !== before;
+    return this.count + this.folded + this.foldedDetails + this.shift !== before;
   }
 
   #goOn(): void {
@@ -119,9 +133,10 @@ export class EventIndex {
     for (let position = from; position < to; position++) {
       const event = this.#source.at(position);
       const verdict = event && judge(this.filter, event, this.#deletedBy(event, position), this.#changeAt(event));
-      const isRepeat = verdict === 'shown' && !this.filter.noise && repeatsAppend(this.#source, position);
-      if (verdict === 'folded' || isRepeat) this.#folded.add(position);
-      else if (verdict === 'shown') this.#shown.add(position);
+      if (verdict === undefined || verdict === 'hidden') continue;
+      if (verdict === 'folded') this.#folded.add(position);
+      else if (repeatsAppend(this.#source, position)) (this.filter.noise ? this.#shown : this.#folded).add(position);
+      else (verdict === 'shown' ? this.#shown : this.#foldedDetails).add(position);
     }
   }
 }
@@ -235,11 +250,18 @@ export interface EventFilter {
   readonly text: string;
   /** Shows heartbeats, their replies, timers and repeated appends. */
   readonly noise: boolean;
+  /** Shows the bookkeeping between elections, faults, requests and commits. */
+  readonly details: boolean;
 }
 
-export const everything: EventFilter = { kinds: new Set(), actors: new Set(), text: '', noise: false };
+export const everything: EventFilter = { kinds: new Set(), actors: new Set(), text: '', noise: false, details: true };
 
-export type Verdict = 'shown' | 'folded' | 'hidden';
+/** A search or a filter by kind includes details, because it may ask for nothing else. */
+export function foldsDetails({ details, text, kinds }: EventFilter): boolean {
+  return !details && text === '' && kinds.size === 0;
+}
+
+export type Verdict = 'shown' | 'folded' | 'folded-detail' | 'hidden';
 
 /** The terms that an event is about: of its node, its message or its entries. */
 function termsOf(event: EventBody): readonly number[] {
@@ -305,7 +327,7 @@ function parseSearch(filter: EventFilter): readonly (string | EventQuery)[] {
 }
 
 /** The text of an election in the list. */
-export function describeElectionRow(change: LeaderChange): string {
+function describeElectionRow(change: LeaderChange): string {
   return `${change.leader} leads term ${change.term}. ${describeLeaderChange(change)}`;
 }
 
@@ -318,14 +340,18 @@ export function judge(
 ): Verdict {
   if (filter.actors.size > 0 && !filter.actors.has(event.actor)) return 'hidden';
   if (filter.kinds.size > 0 && !filter.kinds.has(kindOf(event.event))) return 'hidden';
-  const noise = !filter.noise && isNoise(event.event, undefined);
+  const isHeartbeat = isNoise(event.event, undefined);
   // Folded events are only counted, so they need no description.
-  if (noise) return 'folded';
+  if (isHeartbeat && !filter.noise) return 'folded';
+  if (!isHeartbeat && foldsDetails(filter) && !isMainEvent(event)) return 'folded-detail';
   if (filter.text === '') return 'shown';
   const parts = parseSearch(filter);
   const [first] = parts;
   if (parts.length === 1 && typeof first === 'function') return first(event.event, deleted) ? 'shown' : 'hidden';
-  const { text, section = '' } = describe(event);
+  const { text: exported, section = '' } = describe(event);
+  const isOfNode = event.actor.startsWith('n') && !event.event.type.startsWith('message-');
+  // Both `c1` and `you` find the person's events.
+  const text = isOfNode ? exported : `${exported} ${describeOnScreen(event, { isFile: false }).text}`;
   // The row gets its time without commits only later, at the first commit.
   const row = change === undefined ? '' : ` ${describeElectionRow(change)} no commits for`;
   // The logs, the diagram and the requests have this word for deleted entries.

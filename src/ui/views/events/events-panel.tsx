@@ -1,20 +1,64 @@
-import { useMemo, useState } from 'react';
-import { usePlayground } from '../../shell/hooks.ts';
+import { Download } from 'lucide-react';
+import { memo, useMemo, useState } from 'react';
+import { countOf } from '../../../timeline/words.ts';
+import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { Checkbox } from '../../widgets/checkbox.tsx';
 import { EventFilters } from './event-filters.tsx';
-import { everything } from './event-index.ts';
-import { EventList, useEventIndex } from './event-list.tsx';
+import { type EventFilter, everything, foldsDetails } from './event-index.ts';
+import { EventList } from './event-list.tsx';
+import { OWN_CLIENT } from './event-words.ts';
+import { SelectedEvent } from './selected-event.tsx';
+import { useEventIndex } from './use-event-index.ts';
 import './events.css';
 
+/** What happened, and why. It opens on elections, faults, requests and commits. */
 export function EventsPanel() {
-  const [filter, setFilter] = useState(everything);
+  const [filter, setFilter] = useState<EventFilter>({ ...everything, details: false });
   const nodes = usePlayground((playground) => playground.view.world.nodes);
-  const client = usePlayground((playground) => playground.view.requests.last()?.client);
-  const actors = useMemo(() => [...nodes, client ?? 'c1', 'cluster'], [nodes, client]);
+  const client = usePlayground((playground) => playground.view.requests.last()?.client ?? OWN_CLIENT);
+  const actors = useMemo(() => [...new Set([...nodes, OWN_CLIENT, client, 'cluster'])], [nodes, client]);
   const index = useEventIndex(filter);
   return (
-    <section className="panel timeline" aria-label="Timeline">
-      <EventFilters filter={filter} actors={actors} folded={index.folded} setFilter={setFilter} />
-      <EventList index={index} />
+    <section className="panel events-panel" aria-label="Events">
+      <div className="events-layout">
+        <div className="events-tools">
+          <EventFilters filter={filter} actors={actors} setFilter={setFilter} />
+          <ExportButton />
+        </div>
+        <EventList index={index} />
+        <div className="events-folds" role="group" aria-label="Show more events">
+          <Checkbox
+            checked={!foldsDetails(filter)}
+            disabled={!foldsDetails({ ...filter, details: false })}
+            title="Messages, disk writes and the bookkeeping of each node. A search and a filter by kind always include them."
+            onChange={(details) => setFilter({ ...filter, details })}
+          >
+            Details {foldsDetails(filter) && <Folded count={index.foldedDetails} />}
+          </Checkbox>
+          <Checkbox
+            checked={filter.noise}
+            title="Heartbeats, their replies, timers and repeated appends"
+            onChange={(noise) => setFilter({ ...filter, noise })}
+          >
+            Heartbeats {!filter.noise && <Folded count={index.folded} />}
+          </Checkbox>
+        </div>
+        <SelectedEvent index={index} />
+      </div>
     </section>
   );
+}
+
+const ExportButton = memo(function ExportButton() {
+  const actions = useActions();
+  return (
+    <Button className="events-export" look="quiet" icon={Download} onClick={() => actions.show('export-events')}>
+      Export
+    </Button>
+  );
+});
+
+function Folded({ count }: { readonly count: number }) {
+  return <span className="note">{`${countOf(count)} folded`}</span>;
 }

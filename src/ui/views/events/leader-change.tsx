@@ -180,12 +180,19 @@ export function stretchOf({ lostUs, electedUs, committedUs }: LeaderChange): Par
   return { fromUs, untilUs: committedUs, speed: 1 / Math.min(1_000, Math.max(1, Number(slowness.toPrecision(1)))) };
 }
 
+interface WatchAgainProps {
+  readonly change: LeaderChange;
+  readonly isShort?: boolean;
+  readonly look?: 'quiet' | 'link';
+}
+
 /** Plays a change of leader again, slowly enough to follow each vote. */
-export function WatchAgain({ change, isShort = false }: { readonly change: LeaderChange; readonly isShort?: boolean }) {
+export function WatchAgain({ change, isShort = false, look }: WatchAgainProps) {
   const { playback } = useActions();
   return (
     <Button
       className="watch-again"
+      look={look}
       title={`Play the change to ${change.leader} in term ${change.term} again, slowly`}
       onClick={() => playback.watch(stretchOf(change))}
     >

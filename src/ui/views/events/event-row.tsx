@@ -1,0 +1,95 @@
+import {
+  ArrowDownToLine,
+  CircleAlert,
+  CircleCheck,
+  CircleDashed,
+  CircleX,
+  Crown,
+  Dot,
+  Lock,
+  type LucideIcon,
+  Power,
+  Send,
+  Users,
+  Vote,
+  Zap,
+} from 'lucide-react';
+import { memo } from 'react';
+import { describeLeaderChange } from '../../../timeline/describe.ts';
+import type { EventBody, TimelineEvent } from '../../../timeline/event.ts';
+import type { LeaderChange } from '../../../timeline/view.ts';
+import { secondsOf } from '../../../timeline/words.ts';
+import { describeOnScreen } from './event-words.ts';
+import { isMainEvent } from './main-events.ts';
+
+interface EventRowProps {
+  readonly event: TimelineEvent;
+  /** For an election: how long no write could be committed. */
+  readonly leaderChange: LeaderChange | undefined;
+  readonly position: number;
+  readonly row: number;
+  /** The colour of its term, if it has one. */
+  readonly color: string | undefined;
+  /** True if the screen shows the cluster just after this event. */
+  readonly isShown: boolean;
+  readonly isFile: boolean;
+}
+
+/** One event of the list. Its text wraps. */
+export const EventRow = memo(function EventRow(props: EventRowProps) {
+  const { event, leaderChange, position, row, color, isShown, isFile } = props;
+  const { text, section } = describeOnScreen(event, { isFile });
+  const isMain = isMainEvent(event);
+  const isBroken = isFailure(event.event);
+  const Icon = isBroken ? CircleX : isMain ? (icons[event.event.type] ?? CircleAlert) : Dot;
+  const isTurn = leaderChange !== undefined || (isMain && event.event.type === 'action');
+  return (
+    <div
+      id={eventRowId(position)}
+      className={`event${isShown ? ' shown' : ''}${isBroken ? ' broken' : ''}`}
+      role="option"
+      aria-selected={isShown}
+      aria-posinset={row + 1}
+      aria-setsize={-1}
+      data-position={position}
+      data-weight={isTurn ? 'turn' : isMain ? undefined : 'detail'}
+    >
+      <span className="event-time">{secondsOf(event.atUs)}</span>
+      <Icon size={16} aria-hidden="true" style={isBroken ? undefined : { color }} />
+      <span className="event-text">
+        {leaderChange === undefined ? text : `${leaderChange.leader} leads term ${leaderChange.term}`}
+        {leaderChange !== undefined && <span className="event-cost"> {describeLeaderChange(leaderChange)}</span>}
+      </span>
+      {section !== undefined && <span className="event-section">{section}</span>}
+    </div>
+  );
+});
+
+export function eventRowId(position: number): string {
+  return `event-${position}`;
+}
+
+const icons: Partial<Readonly<Record<EventBody['type'], LucideIcon>>> = {
+  action: Zap,
+  started: Power,
+  'became-pre-candidate': CircleDashed,
+  'became-candidate': CircleDashed,
+  'vote-cast': Vote,
+  'became-leader': Crown,
+  'transfer-started': Crown,
+  'became-follower': ArrowDownToLine,
+  'snapshot-installed': ArrowDownToLine,
+  'configuration-changed': Users,
+  removed: Users,
+  'node-left': Users,
+  'request-submitted': Send,
+  'commit-advanced': Lock,
+  'request-ended': CircleCheck,
+  note: Dot,
+};
+
+function isFailure(event: EventBody): boolean {
+  if (event.type === 'message-sent') return event.delivery !== 'sent';
+  if (event.type === 'request-ended') return event.outcome.type !== 'committed';
+  return event.type === 'halted';
+}

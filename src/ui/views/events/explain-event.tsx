@@ -1,0 +1,42 @@
+import type { ReactNode } from 'react';
+import type { EventDescription } from '../../../timeline/describe.ts';
+import type { Timeline } from '../../../timeline/timeline.ts';
+import { leaderChangeAt } from '../../../timeline/view.ts';
+import { secondsOf } from '../../../timeline/words.ts';
+import { isRemoved } from '../stage/node-mark.tsx';
+import { describeOnScreen } from './event-words.ts';
+import { LeaderChangeCost } from './leader-change.tsx';
+
+/** The full text of an event with its reason, for a tooltip. Undefined if the timeline dropped it. */
+export function explainEvent(timeline: Timeline, position: number, isFile = false): ReactNode {
+  const event = timeline.at(position);
+  if (event === undefined) return undefined;
+  const before = position > timeline.first ? timeline.viewAfter(position - 1) : undefined;
+  const description = describeOnScreen(event, { isFile, before });
+  const change = leaderChangeAt(timeline.view, event);
+  return (
+    <>
+      <strong>{description.text}.</strong>
+      {change !== undefined && <LeaderChangeCost timeline={timeline} change={change} />}
+      {description.why !== undefined && <span>{explainReason(timeline, position, description)}</span>}
+      <span className="note">{`At ${secondsOf(event.atUs)} s. Click to show the cluster just after this event.`}</span>
+    </>
+  );
+}
+
+/** Says why the event happened, with the section of its rule. */
+export function explainReason(timeline: Timeline, position: number, { why = '', section }: EventDescription): string {
+  return explainRemovedCandidate(timeline, position) ?? (section === undefined ? why : `${section}: ${why}`);
+}
+
+/** Says why a removed node asks for votes; undefined for all other events. */
+function explainRemovedCandidate(timeline: Timeline, position: number): string | undefined {
+  const { actor = '', event } = timeline.at(position) ?? {};
+  const type = event?.type === 'message-sent' ? event.message.type : event?.type;
+  if (type !== 'became-candidate' && type !== 'request-vote') return undefined;
+  if (!isRemoved(timeline.viewAfter(position), actor)) return undefined;
+  return (
+    `${actor} was removed, but does not know that this is committed: it was not told, or forgot it in a restart. ` +
+    'Without pre-vote or leader stickiness, its higher term makes a working leader step down (thesis §4.2.3).'
+  );
+}

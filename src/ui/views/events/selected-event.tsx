@@ -1,0 +1,71 @@
+import { useState } from 'react';
+import { causeOf } from '../../../timeline/causes.ts';
+import { describeLeaderChange } from '../../../timeline/describe.ts';
+import { leaderChangeAt } from '../../../timeline/view.ts';
+import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { WhatIfButton } from '../actions/branch-items.tsx';
+import { AffectedRequests } from './affected-requests.tsx';
+import type { EventIndex } from './event-index.ts';
+import { describeOnScreen } from './event-words.ts';
+import { explainReason } from './explain-event.tsx';
+import { WatchAgain } from './leader-change.tsx';
+
+/** Explains the selected event. While the clock is paused it explains the last one, so that each step is explained. */
+export function SelectedEvent({ index }: { readonly index: EventIndex }) {
+  const timeline = usePlayground((playground) => playground.timeline);
+  const cursor = usePlayground((playground) => playground.cursor);
+  const isPaused = usePlayground(({ clock }) => !clock.playing);
+  const [pause, setPause] = useState({ isPaused, length: timeline.length });
+  if (pause.isPaused !== isPaused) setPause({ isPaused, length: timeline.length });
+  const position = cursor ?? (isPaused ? timeline.length - 1 : undefined);
+  if (position === undefined || timeline.at(position) === undefined) return null;
+  const isListed = index.lists(position);
+  // A pause falls after any event. Only a step or a selection asks for a hidden one.
+  if (cursor === undefined && timeline.length === pause.length && !isListed) {
+    return (
+      <p className="explained hint" role="status">
+        Click an event, or take a step, to see why it happens.
+      </p>
+    );
+  }
+  return <Explanation position={position} isListed={isListed} />;
+}
+
+function Explanation({ position, isListed }: { readonly position: number; readonly isListed: boolean }) {
+  const actions = useActions();
+  const timeline = usePlayground((playground) => playground.timeline);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const event = timeline.at(position);
+  if (event === undefined) return null;
+  const description = describeOnScreen(event, { isFile });
+  const change = leaderChangeAt(timeline.view, event);
+  const cause = causeOf(timeline, position);
+  const causing = cause === undefined ? undefined : timeline.at(cause);
+  return (
+    <div className="explained" role="status">
+      <div className="explained-head">
+        <WhatIfButton index={position} />
+        <strong>{description.text}.</strong> {!isListed && <span className="note">Not in the list.</span>}
+      </div>
+      <p>
+        <ExplainedText text={explainReason(timeline, position, description)} />
+      </p>
+      {change !== undefined && (
+        <p>
+          {`${describeLeaderChange(change)}. `}
+          <WatchAgain change={change} look="link" /> <AffectedRequests change={change} />
+        </p>
+      )}
+      {causing !== undefined && (
+        <p className="explained-cause">
+          <span className="note">Cause: </span>
+          <Button look="link" className="cause" title="Show this event" onClick={() => actions.rewind(cause)}>
+            {describeOnScreen(causing, { isFile }).text}
+          </Button>
+        </p>
+      )}
+    </div>
+  );
+}
