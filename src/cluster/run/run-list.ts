@@ -1,17 +1,16 @@
 import * as v from 'valibot';
 import { commonPart, isBeginningOf } from '../../timeline/branch.ts';
-import { describeAction } from '../../timeline/describe-action.ts';
 import { checkRun } from '../../timeline/run-file.ts';
 import type { Run } from '../../timeline/run.ts';
-import { capitalize, errorMessage, pluralize } from '../../timeline/words.ts';
+import { errorMessage } from '../../timeline/words.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { createRandomId } from '../browser/random-id.ts';
 import { ClusterError } from '../cluster-control.ts';
+import { makeNameUnique, MAX_NAME_LENGTH, nameRun } from './run-name.ts';
 import { createStore, del, entries, promisifyRequest } from 'idb-keyval';
 
 /** The most saved runs. Nothing is deleted to make room. */
 export const MAX_SAVED_RUNS = 200;
-const MAX_NAME_LENGTH = 80;
 
 /** Where the runs are stored, one record for each, so that several tabs do not overwrite each other's runs. */
 export interface RunRecords {
@@ -75,17 +74,18 @@ export class RunList {
     return { runs: runs.sort((one, other) => other.savedMs - one.savedMs), damaged };
   }
 
-  /** Adds a run. Resolves to its id. */
+  /** Adds a run, under a name that no other has. Resolves to its id. */
   async add(
     run: Run,
-    { name = nameOf(run), parent }: { readonly name?: string | undefined; readonly parent?: Parent } = {},
+    { name = nameRun(run), parent }: { readonly name?: string | undefined; readonly parent?: Parent } = {},
   ): Promise<string> {
-    const { length } = await this.#options.records.entries();
-    if (length >= MAX_SAVED_RUNS) {
+    const { runs, damaged } = await this.read();
+    if (runs.length + damaged.length >= MAX_SAVED_RUNS) {
       throw new ClusterError(`${MAX_SAVED_RUNS} runs are saved, and there is no room for more: delete some of them.`);
     }
     const key = this.#options.createId();
-    await this.#write(key, () => this.#recordOf(run, name, parent));
+    const unique = makeNameUnique({ name, run }, runs);
+    await this.#write(key, () => this.#recordOf(run, unique, parent));
     return key;
   }
 
@@ -122,12 +122,13 @@ export class RunList {
 
   /** Takes back a deletion. */
   async restore({ id: key, ...record }: ListedRun): Promise<void> {
-    await this.#write(key, (present) => present ?? record);
+    const name = makeNameUnique(record, (await this.read()).runs);
+    await this.#write(key, (present) => present ?? { ...record, name });
   }
 
   #recordOf(run: Run, name: string, parent: Parent | undefined): RunRecord {
     const sizeBytes = JSON.stringify(run).length;
-    return { name: name.slice(0, MAX_NAME_LENGTH), savedMs: this.#options.nowMs(), sizeBytes, parent, run };
+    return { name, savedMs: this.#options.nowMs(), sizeBytes, parent, run };
   }
 
   async #write(key: string, change: (present: unknown) => unknown): Promise<void> {
@@ -152,26 +153,6 @@ export function requireRun({ name, run }: ListedRun): Run {
   const checked = checkRun(run);
   if ('error' in checked) throw new ClusterError(`The saved run “${name}” is damaged: ${checked.error}`);
   return checked.run;
-}
-
-const MAX_NAMED_ACTIONS = 2;
-
-/** Names a run by what a person did in it. */
-function nameOf({ seed, config, actions }: Run): string {
-  const named = actions
-    .filter(({ action }) => !machineActions.has(action.type))
-    .map(({ action }) => describeAction(action));
-  if (named.length === 0) return `${pluralize(config.nodes, 'node')}, seed ${seed}`;
-  const text = named.slice(0, MAX_NAMED_ACTIONS).join(', ');
-  return capitalize(named.length > MAX_NAMED_ACTIONS ? `${text}, …` : text).replace(/^c\d+ requests: /i, '');
-}
-
-/** Not done by a person: a reload of the page, and failures of the machine. */
-const machineActions: ReadonlySet<string> = new Set(['power-failure', 'power-return', 'crash']);
-
-/** True if a person has done something in the run, so that its seed alone does not give it again. */
-export function hasOwnActions({ actions }: Run): boolean {
-  return actions.some(({ action }) => !machineActions.has(action.type));
 }
 
 /** The saved runs of this browser, in an IndexedDB database that all its tabs share. If that is blocked, they last as long as the page. */

@@ -1,11 +1,14 @@
+import { ArrowRight, Pin } from 'lucide-react';
 import { useMemo } from 'react';
 import { compareViews, type NodeChanges } from '../../../timeline/changes.ts';
 import { describeAction } from '../../../timeline/describe-action.ts';
 import { initialView } from '../../../timeline/fold.ts';
+import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
 import type { View } from '../../../timeline/view.ts';
 import { capitalize, countOf, secondsOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
+import { Button } from '../../widgets/button.tsx';
 import './changes.css';
 
 /** The most actions that are listed. */
@@ -23,37 +26,43 @@ export function ChangesPanel() {
   const unchanged = nodes.filter(({ changes }) => changes.length === 0).map(({ node }) => node);
   return (
     <section className="panel changes" aria-label="What changed">
-      <div className="changes-head">
-        <p>
-          {'From '}
-          <Moment view={before} />
-          {' to '}
-          <Moment view={after} />
-          {marked === undefined && faultIndex !== undefined && <span className="note"> since the last fault</span>}
-        </p>
-        <button type="button" onClick={() => store.setState({ marked: store.getState().view })}>
-          Compare with this moment
-        </button>
-        {marked !== undefined && (
-          <button type="button" onClick={() => store.setState({ marked: undefined })}>
-            Since the last fault
-          </button>
-        )}
-      </div>
-      <div className="changes-list">
-        <Done before={before} after={after} />
-        <dl>
-          {nodes
-            .filter(({ changes }) => changes.length > 0)
-            .map((node) => (
-              <NodeRow key={node.node} {...node} />
-            ))}
-        </dl>
-        {unchanged.length === nodes.length ? (
-          <p className="note">Nothing changed. Show another moment, or let the cluster run.</p>
-        ) : (
-          unchanged.length > 0 && <p className="note">{`Unchanged: ${unchanged.join(', ')}.`}</p>
-        )}
+      <div className="changes-scroll">
+        <div className="changes-head">
+          <p>
+            {'From '}
+            <Moment view={before} />
+            {' to '}
+            <Moment view={after} />
+            {marked === undefined && faultIndex !== undefined && <span className="note">, since the last fault</span>}
+          </p>
+          {marked !== undefined && (
+            <Button look="quiet" onClick={() => store.setState({ marked: undefined })}>
+              Since the last fault
+            </Button>
+          )}
+          <Button
+            icon={Pin}
+            title="Compare every moment that you show with this one"
+            onClick={() => store.setState({ marked: store.getState().view })}
+          >
+            Compare with this moment
+          </Button>
+        </div>
+        <div className="changes-list">
+          <Done before={before} after={after} />
+          <dl>
+            {nodes
+              .filter(({ changes }) => changes.length > 0)
+              .map((node) => (
+                <NodeRow key={node.node} {...node} hues={after.termHues} />
+              ))}
+          </dl>
+          {unchanged.length === nodes.length ? (
+            <p className="note">Nothing changed. Show another moment, or let the cluster run.</p>
+          ) : (
+            unchanged.length > 0 && <p className="note">{`Unchanged: ${unchanged.join(', ')}.`}</p>
+          )}
+        </div>
       </div>
     </section>
   );
@@ -63,25 +72,23 @@ export function ChangesPanel() {
 function Moment({ view: { atUs, eventCount } }: { readonly view: View }) {
   const actions = useActions();
   return (
-    <button
-      type="button"
-      className="moment-link"
-      title="Show this moment"
-      onClick={() => actions.rewind(Math.max(0, eventCount - 1))}
-    >
+    <Button look="link" title="Show this moment" onClick={() => actions.rewind(Math.max(0, eventCount - 1))}>
       {`${secondsOf(atUs)} s`}
-    </button>
+    </Button>
   );
 }
 
-function NodeRow({ node, changes }: NodeChanges) {
+function NodeRow({ node, changes, hues }: NodeChanges & { readonly hues: TermHues }) {
   return (
     <div>
       <dt>{node}</dt>
       <dd>
         {changes.map(({ what, from, to }) => (
           <span key={what} className="change">
-            <span className="note">{what}</span> {from} → <strong>{to}</strong>
+            <span className="note">{what}</span> {from}
+            <ArrowRight size={14} aria-hidden="true" />
+            <span className="visually-hidden"> to </span>
+            <strong style={what === 'term' ? { color: termColor(Number(to), hues) } : undefined}>{to}</strong>
           </span>
         ))}
       </dd>

@@ -1,6 +1,7 @@
+import { Columns2, Ellipsis, GitBranch } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { type ReactNode, useCallback, useEffect, useState } from 'react';
-import { Button } from '../../widgets/button.tsx';
+import { Button, IconButton } from '../../widgets/button.tsx';
 import type { ListedRun } from '../../../cluster/run/run-list.ts';
 import { errorMessage, pluralize, secondsOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
@@ -37,35 +38,41 @@ export function RunsPanel() {
   );
   return (
     <section className="panel runs" aria-label="Saved runs">
-      <p className="note">
-        A run replays exactly, so you can go back to any moment and continue from there. Opening another run saves the
-        present one.
-      </p>
-      {problem !== undefined && (
-        <p className="runs-problem" role="alert">
-          {problem}
+      <div className="runs-scroll">
+        {problem !== undefined && (
+          <p className="runs-problem" role="alert">
+            {problem}
+          </p>
+        )}
+        {deleted !== undefined && (
+          <p role="status">
+            {`“${deleted.name}” is deleted. `}
+            <Button
+              look="link"
+              onClick={() => {
+                setDeleted(undefined);
+                change(() => saved.list.restore(deleted));
+              }}
+            >
+              Undo
+            </Button>
+          </p>
+        )}
+        <RunTree runs={runs} row={row} />
+        {damaged.length > 0 && (
+          <p>
+            {`${pluralize(damaged.length, 'saved run')} cannot be read. `}
+            <Button look="link" onClick={() => change(() => Promise.all(damaged.map((id) => saved.list.delete(id))))}>
+              Delete
+            </Button>
+          </p>
+        )}
+        <p className="note">
+          {runs.length > 1
+            ? 'Opening a run saves the present one. A run replays exactly, so you can continue from any moment.'
+            : 'Select an event and ask “What if…” to start a second run. Then compare the two.'}
         </p>
-      )}
-      {deleted !== undefined && (
-        <p role="status">
-          {`“${deleted.name}” is deleted. `}
-          <Button
-            onClick={() => {
-              setDeleted(undefined);
-              change(() => saved.list.restore(deleted));
-            }}
-          >
-            Undo
-          </Button>
-        </p>
-      )}
-      <RunTree runs={runs} row={row} />
-      {damaged.length > 0 && (
-        <p>
-          {`${pluralize(damaged.length, 'saved run')} cannot be read. `}
-          <Button onClick={() => change(() => Promise.all(damaged.map((id) => saved.list.delete(id))))}>Delete</Button>
-        </p>
-      )}
+      </div>
       {compared !== undefined && (
         <CompareDialog runs={runs} compared={compared} choose={setCompared} close={() => setCompared(undefined)} />
       )}
@@ -160,10 +167,11 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
   };
   return (
     <div className="run-row" data-present={isPresent ? '' : undefined}>
-      <div className="run-text">
+      <div className="run-name">
         {isRenaming ? (
           <input
             type="text"
+            className="field-input"
             aria-label={`New name of “${name}”`}
             defaultValue={name}
             ref={selectText}
@@ -174,26 +182,17 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
             }}
           />
         ) : (
-          <strong className="one-line" title={name}>
+          <strong>
+            {parent !== undefined && <GitBranch size={16} aria-hidden="true" />}
             {name}
           </strong>
         )}
-        <span className="note">
-          {[
-            isPresent && 'shown now',
-            parent !== undefined && `branch at ${secondsOf(parent.untilUs)} s`,
-            // The present run goes on after it was saved.
-            isPresent ? `saved at ${seconds} s with ${actionCount}` : `${seconds} s long · ${actionCount}`,
-            shownDate(run.savedMs),
-            shownSize(run.sizeBytes),
-          ]
-            .filter((fact) => fact !== false)
-            .join(' · ')}
-        </span>
       </div>
       <div className="run-buttons">
         {!isPresent && <Button onClick={() => change(() => saved.open(run))}>Open</Button>}
         <Button
+          look="quiet"
+          icon={Columns2}
           disabled={counterpart === undefined}
           title={counterpart === undefined ? 'There is no other run yet.' : undefined}
           onClick={() => counterpart !== undefined && onCompare([counterpart, id])}
@@ -202,7 +201,7 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
         </Button>
         <DropdownMenu.Root modal={false}>
           <DropdownMenu.Trigger asChild>
-            <Button aria-label={`More for “${name}”`}>…</Button>
+            <IconButton icon={Ellipsis} label={`More for “${name}”`} />
           </DropdownMenu.Trigger>
           <DropdownMenu.Portal>
             <DropdownMenu.Content
@@ -230,6 +229,18 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
           </DropdownMenu.Portal>
         </DropdownMenu.Root>
       </div>
+      <span className="note">
+        {[
+          isPresent && 'Shown now',
+          parent !== undefined && `branch at ${secondsOf(parent.untilUs)} s`,
+          // The present run goes on after it was saved.
+          isPresent ? `saved at ${seconds} s with ${actionCount}` : `${seconds} s long · ${actionCount}`,
+          shownDate(run.savedMs),
+          shownSize(run.sizeBytes),
+        ]
+          .filter((fact) => fact !== false)
+          .join(' · ')}
+      </span>
     </div>
   );
 }

@@ -2,7 +2,7 @@ import { decodeLink, encodeLink, type LinkedRun, MAX_LINK_LENGTH, type Shown } f
 import type { WiredPlayground } from '../playground.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { recall, remember } from '../../widgets/memory.ts';
-import { hasOwnActions } from '../../../cluster/run/run-list.ts';
+import { hasOwnActions } from '../../../cluster/run/run-name.ts';
 import { commonPart } from '../../../timeline/branch.ts';
 import type { Run } from '../../../timeline/run.ts';
 import { presentRunOf, savedRunsOf, UNNAMED } from './saved-runs.ts';

@@ -1,6 +1,7 @@
 import { type ClusterControl, ClusterError, type ClusterUpdate, hasRun } from '../../../cluster/cluster-control.ts';
 import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
-import { hasOwnActions, type ListedRun, openRunList, requireRun, type RunList } from '../../../cluster/run/run-list.ts';
+import { type ListedRun, openRunList, requireRun, type RunList } from '../../../cluster/run/run-list.ts';
+import { hasOwnActions } from '../../../cluster/run/run-name.ts';
 import { type SlotKind, slotsOfPage } from '../../../cluster/workers/node-database.ts';
 import {
   branchFrom,
