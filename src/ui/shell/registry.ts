@@ -85,14 +85,14 @@ const changesPanel: Panel = {
   request: 'changes',
 };
 
-const loadChecks = () => import('../features/checks/checks-panel.tsx');
+const loadAlert = () => import('../features/checks/violation-alert.tsx');
 
 const checksPanel: Panel = {
   id: 'invariants',
   title: 'Checks',
   question: 'Does the run follow the rules?',
-  Content: lazyPart('The checks', async () => (await loadChecks()).ChecksPanel),
-  Mark: lazyPart('The mark of a violation', async () => (await loadChecks()).ViolationMark),
+  Content: lazyPart('The checks', async () => (await import('../features/checks/checks-panel.tsx')).ChecksPanel),
+  Mark: lazyPart('The mark of a violation', async () => (await loadAlert()).ViolationMark),
   request: 'invariants',
 };
 
@@ -158,7 +158,7 @@ export const ClockBar = lazyPart('The clock', async () => (await import('../feat
 // Parts that belong to no place.
 
 /** Checks the run. It loads a moment after the stage; a run from a link waits for it. */
-export const InvariantWatcher = lazyPart('The invariant checker', async () => (await loadChecks()).InvariantWatcher);
+export const InvariantWatcher = lazyPart('The invariant checker', async () => (await loadAlert()).InvariantWatcher);
 
 interface Overlay {
   readonly Part: LazyPart;
@@ -182,6 +182,13 @@ export const dialogs: readonly Overlay[] = [
   {
     Part: lazyPart('The fuzzer', async () => (await import('../features/checks/fuzz-dialog.tsx')).FuzzDialog),
     requests: ['fuzz'],
+  },
+  {
+    Part: lazyPart(
+      'The list of rules',
+      async () => (await import('../features/checks/sabotage-dialog.tsx')).SabotageDialog,
+    ),
+    requests: ['break-rules'],
   },
   {
     Part: lazyPart(

@@ -202,6 +202,7 @@ export type ScreenRequest =
   | 'command-palette'
   | 'log-key'
   | 'fuzz'
+  | 'break-rules'
   | 'lab'
   | 'learn'
   | 'post-mortem'

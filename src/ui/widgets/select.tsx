@@ -6,6 +6,8 @@ export interface Choice<Value extends string> {
   readonly value: Value;
   readonly label: string;
   readonly isDisabled?: boolean | undefined;
+  /** In a list, the heading of the choices that have it. */
+  readonly group?: string;
 }
 
 interface SelectProps<Value extends string> {
@@ -45,22 +47,35 @@ export function Select<Value extends string>({
       <RadixSelect.Portal>
         <RadixSelect.Content className="menu select-list" position="popper" sideOffset={4} collisionPadding={8}>
           <RadixSelect.Viewport>
-            {choices.map((choice) => (
-              <RadixSelect.Item
-                key={choice.value}
-                className="menu-item"
-                value={choice.value}
-                disabled={choice.isDisabled === true}
-              >
-                <RadixSelect.ItemText>{choice.label}</RadixSelect.ItemText>
-                <RadixSelect.ItemIndicator asChild>
-                  <Check size={16} />
-                </RadixSelect.ItemIndicator>
-              </RadixSelect.Item>
-            ))}
+            {[...new Set(choices.map(({ group }) => group))].map((group) => {
+              const items = choices.filter((choice) => choice.group === group).map(drawChoice);
+              if (group === undefined) return items;
+              return (
+                <RadixSelect.Group key={group}>
+                  <RadixSelect.Label className="menu-label">{group}</RadixSelect.Label>
+                  {items}
+                </RadixSelect.Group>
+              );
+            })}
           </RadixSelect.Viewport>
         </RadixSelect.Content>
       </RadixSelect.Portal>
     </RadixSelect.Root>
+  );
+}
+
+function drawChoice(choice: Choice<string>) {
+  return (
+    <RadixSelect.Item
+      key={choice.value}
+      className="menu-item"
+      value={choice.value}
+      disabled={choice.isDisabled === true}
+    >
+      <RadixSelect.ItemText>{choice.label}</RadixSelect.ItemText>
+      <RadixSelect.ItemIndicator asChild>
+        <Check size={16} />
+      </RadixSelect.ItemIndicator>
+    </RadixSelect.Item>
   );
 }

@@ -1,39 +1,66 @@
-import { hasRun } from '../../../cluster/cluster-control.ts';
-import { type EventRef, invariantCatalog, type Violation } from '../../../check/invariants/invariant-catalog.ts';
-import { describe } from '../../../timeline/describe.ts';
+import {
+  Check,
+  ChevronDown,
+  CircleDashed,
+  CircleQuestionMark,
+  Dices,
+  type LucideIcon,
+  ShieldCheck,
+  Unlink,
+  X,
+} from 'lucide-react';
+import { memo } from 'react';
+import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
+import type { RunChecker, RunReport } from '../../../check/run-checker.ts';
 import { countOf, pluralize, secondsOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground } from '../../shell/hooks.ts';
-import './checks.css';
-import type { RunChecker, RunReport } from '../../../check/run-checker.ts';
 import { useRunMonitor } from '../../shell/runs/run-monitor.ts';
+import { Button } from '../../widgets/button.tsx';
+import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { ClientEvidence, ViolationEvidence } from './violation-evidence.tsx';
+import './checks.css';
 
-/** Lists every invariant with its result, and the evidence of a violation. It fills its box. */
+/** Lists every check with its result, and the evidence of a violation. It fills its box. */
 export function ChecksPanel() {
-  const { run } = useRunMonitor();
+  const actions = useActions();
+  const { run, hasViolation } = useRunMonitor();
   return (
-    <section className="panel invariants" aria-label="Invariants">
-      {run !== undefined && (
-        <>
-          <div className="invariants-scroll">
-            <Results run={run} />
-          </div>
-          <CheckedRange run={run} />
-        </>
-      )}
+    <section className="panel checks" aria-label="Checks">
+      {/* With a key, so that a violation appears at the top of a list that was scrolled. */}
+      <div key={String(hasViolation)} className="checks-scroll">
+        {run !== undefined && <Results run={run} hasViolation={hasViolation} />}
+      </div>
+      <div className="checks-tools">
+        <Button icon={Unlink} onClick={() => actions.show('break-rules')}>
+          Break a rule…
+        </Button>
+        <Button icon={Dices} onClick={() => actions.show('fuzz')}>
+          Fuzz for bugs…
+        </Button>
+      </div>
     </section>
   );
 }
 
-function Results({ run }: { readonly run: RunChecker }) {
+function Results({ run, hasViolation }: { readonly run: RunChecker; readonly hasViolation: boolean }) {
   const { report } = run;
-  const { violation, verdict } = report;
+  const { violation } = report;
   return (
     <>
       {violation !== undefined && <ViolationEvidence violation={violation} />}
-      {verdict.type === 'not-linearizable' && <ClientEvidence report={report} />}
+      <ClientEvidence report={report} />
+      <div className="checks-summary">
+        {!hasViolation && (
+          <h3>
+            <ShieldCheck size={18} aria-hidden="true" />
+            No violation so far
+          </h3>
+        )}
+        <CheckedRange run={run} />
+      </div>
       <ul className="invariant-list" aria-label="Invariants">
         {run.judgesClients && (
-          <InvariantRow
+          <CheckRow
             title="Linearizability"
             section="Herlihy and Wing"
             text="One order of the requests explains the answers that all clients got."
@@ -44,7 +71,7 @@ function Results({ run }: { readonly run: RunChecker }) {
           const { title, section, text, counts } = invariantCatalog[name];
           const checkCount = run.checkCount(name);
           return (
-            <InvariantRow
+            <CheckRow
               key={name}
               title={title}
               section={section}
@@ -65,7 +92,7 @@ function Results({ run }: { readonly run: RunChecker }) {
   );
 }
 
-interface InvariantRowProps {
+interface CheckRowProps {
   readonly title: string;
   readonly section: string;
   readonly text: string;
@@ -74,21 +101,37 @@ interface InvariantRowProps {
   readonly count: string;
 }
 
-function InvariantRow({ title, section, text, result, count }: InvariantRowProps) {
+const marks: Readonly<Record<CheckRowProps['result'], LucideIcon>> = {
+  holds: Check,
+  untested: CircleDashed,
+  violated: X,
+  unknown: CircleQuestionMark,
+};
+
+/** One check, which unfolds to what it promises. */
+const CheckRow = memo(function CheckRow({ title, section, text, result, count }: CheckRowProps) {
+  const Mark = marks[result];
   return (
-    <li className="invariant" data-result={result} title={text}>
-      <span className="invariant-mark" aria-hidden="true" />
-      <span className="invariant-title one-line">
-        {title} <span className="invariant-section">{section}</span>
-      </span>
-      <span className="invariant-count">{count}</span>
-      <span className="invariant-result">{result}</span>
-      <span className="visually-hidden">. {text}</span>
+    <li className="invariant" data-result={result}>
+      <details>
+        <summary title={text}>
+          <Mark size={16} strokeWidth={result === 'holds' || result === 'violated' ? 2.75 : 2} aria-hidden="true" />
+          <span className="invariant-title">{title}</span>{' '}
+          <span className="invariant-count">
+            {result === 'holds' ? count : [result, count].filter((part) => part !== '').join(': ')}
+            {result === 'holds' && <span className="visually-hidden">, holds</span>}
+          </span>
+          <ChevronDown size={16} aria-hidden="true" />
+        </summary>
+        <p>
+          <ExplainedText text={`${text.replace(/\.$/, '')} (${section}).`} />
+        </p>
+      </details>
     </li>
   );
-}
+});
 
-function clientResult({ verdict, ended, from }: RunReport): Pick<InvariantRowProps, 'result' | 'count'> {
+function clientResult({ verdict, ended, from }: RunReport): Pick<CheckRowProps, 'result' | 'count'> {
   const requests = ended === 0 ? '' : pluralize(ended, 'request');
   if (verdict.type === 'not-linearizable') return { result: 'violated', count: requests };
   if (from > 0) return { result: 'unknown', count: 'the first requests were dropped' };
@@ -101,109 +144,11 @@ function CheckedRange({ run: { report, isBehind } }: { readonly run: RunChecker 
   const isRewound = usePlayground(({ cursor }) => cursor !== undefined);
   const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
   const start = report.from === 0 ? 'the whole run' : `from event ${countOf(report.from)}`;
-  const words = [
-    `${isBehind ? 'Catching up' : 'Checked'}: ${start} up to ${secondsOf(report.atUs)}`,
-    ...(isRewound ? ['the screen shows an earlier moment'] : []),
-    ...(sabotages.length > 0 ? [`broken on purpose: ${sabotages.join(', ')}`] : []),
-  ].join(' · ');
   return (
-    <p className="panel-foot" title={words}>
-      {words}
+    <p className="note checked-range">
+      {`${isBehind ? 'Catching up:' : 'Checked'} ${start} up to ${secondsOf(report.atUs)} s.`}
+      {isRewound && ' The screen shows an earlier moment.'}
+      {sabotages.length > 0 && ` Broken on purpose: ${sabotages.join(', ')}.`}
     </p>
-  );
-}
-
-function ViolationEvidence({ violation }: { readonly violation: Violation }) {
-  const { title, text } = invariantCatalog[violation.invariant];
-  const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
-  const { nodes, entries } = violation;
-  return (
-    <section className="violation" aria-label={`Violated: ${title}`}>
-      <h3>
-        Violated: {title} <span className="invariant-section">{violation.section}</span>
-      </h3>
-      <p>{violation.description}</p>
-      <p className="note">{text}</p>
-      <EventList events={violation.events} />
-      <p className="note">
-        {nodes.length === 1 ? 'Node' : 'Nodes'}: {nodes.join(', ')}
-        {entries.length > 0 && ` · Entries: ${entries.map(({ index, term }) => `${index} of term ${term}`).join(', ')}`}
-        {sabotages.length > 0 && ` · This run is broken on purpose: ${sabotages.join(', ')}`}
-      </p>
-    </section>
-  );
-}
-
-function ClientEvidence({ report: { verdict, culprit } }: { readonly report: RunReport }) {
-  const timeline = usePlayground((playground) => playground.timeline);
-  if (verdict.type !== 'not-linearizable') return null;
-  const events = (culprit === undefined ? [] : [culprit.invokedAt, culprit.returnedAt]).flatMap((index) => {
-    const event = timeline.at(index);
-    return event === undefined ? [] : [{ index, event }];
-  });
-  return (
-    <section className="violation" aria-label="Violated: Linearizability">
-      <h3>Violated: Linearizability</h3>
-      <p>
-        No order of the operations on <code>{verdict.key}</code> explains the answers that its clients got
-        {culprit === undefined ? '.' : `: this request of ${culprit.client} fits into none.`}
-      </p>
-      <EventList events={events} />
-    </section>
-  );
-}
-
-function EventList({ events }: { readonly events: readonly EventRef[] }) {
-  return (
-    <ol className="violation-events" aria-label="Evidence">
-      {events.map((event) => (
-        <li key={event.index}>
-          <EventButton {...event} />
-        </li>
-      ))}
-    </ol>
-  );
-}
-
-/** An event; a click shows the cluster just after it. */
-function EventButton({ index, event }: EventRef) {
-  const actions = useActions();
-  const isShown = usePlayground(({ cursor, timeline }) => (cursor ?? timeline.length - 1) === index);
-  // The simulator plays a dropped stretch of a run again.
-  const isDropped = usePlayground(({ clock, liveTimeline }) => !hasRun(clock) && index < liveTimeline.first);
-  return (
-    <button
-      type="button"
-      className="moment"
-      aria-current={isShown ? 'step' : undefined}
-      disabled={isDropped}
-      title={isDropped ? 'The timeline no longer holds this event.' : 'Show the cluster just after this event'}
-      onClick={() => actions.rewind(index)}
-    >
-      <span className="moment-time">{secondsOf(event.atUs)}</span>
-      <span>{describe(event).text}</span>
-    </button>
-  );
-}
-
-/** Checks the run while it is mounted, whichever panel is open. It tells screen readers of a violation, once. */
-export function InvariantWatcher() {
-  const { report: { violation, verdict } = {} } = useRunMonitor().run ?? {};
-  return (
-    <p className="visually-hidden" role="alert">
-      {violation !== undefined
-        ? `Violated: ${invariantCatalog[violation.invariant].title}. ${violation.description}`
-        : verdict?.type === 'not-linearizable' && 'The history of the clients is not linearizable.'}
-    </p>
-  );
-}
-
-/** Marks the tab of the invariants after a violation. */
-export function ViolationMark() {
-  if (!useRunMonitor().hasViolation) return null;
-  return (
-    <span className="tab-mark" title="Violation found">
-      <span className="visually-hidden"> (violation found)</span>
-    </span>
   );
 }

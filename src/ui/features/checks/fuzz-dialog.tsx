@@ -1,23 +1,16 @@
 import { type SyntheticEvent, useEffect, useState } from 'react';
 import { useStore } from 'zustand';
-import { createStore } from 'zustand/vanilla';
-import { Button } from '../../widgets/button.tsx';
-import type { ClusterControl } from '../../../cluster/cluster-control.ts';
-import {
-  type Counterexample,
-  type FuzzSettings,
-  type FuzzTotals,
-  nothingPlayed,
-  startFuzzWorker,
-} from '../../../cluster/workers/simulation-workers.ts';
+import type { Counterexample } from '../../../cluster/workers/simulation-workers.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { MAX_SEED, type Run } from '../../../timeline/run.ts';
-import { countOf, milliseconds, pluralize } from '../../../timeline/words.ts';
+import { capitalize, countOf, milliseconds, pluralize } from '../../../timeline/words.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
-import type { PlaygroundActions } from '../../shell/store.ts';
+import { Button } from '../../widgets/button.tsx';
+import { type Choice, Select } from '../../widgets/select.tsx';
+import { type FuzzSession, fuzzStore, replayCounterexample, startFuzzing, stopFuzzing } from './fuzz-session.ts';
 import './fuzz.css';
 
 /** More nodes make a run slower than it is worth. */
@@ -31,7 +24,9 @@ export function FuzzDialog() {
   useEffect(() => {
     if (isOpen) return undefined;
     return fuzzStore.subscribe((session) => {
-      if (session.type === 'found') actions.notify('info', 'The fuzzer found a bug. Open its dialog to replay it.');
+      if (session.type === 'found') {
+        actions.notify('info', 'The fuzzer found a bug.', { label: 'Show it', accept: () => setOpen(true) });
+      }
       if (session.type === 'ended') actions.notify('info', `The fuzzer stopped. ${session.description}`);
     });
   }, [isOpen, actions]);
@@ -78,9 +73,6 @@ function FuzzForm({ close }: { readonly close: () => void }) {
       </div>
       <FuzzProgress session={session} />
       <div className="form-buttons">
-        <Button look="quiet" onClick={close}>
-          Close
-        </Button>
         {session.type === 'found' && (
           <Button
             look="primary"
@@ -108,6 +100,11 @@ function FuzzForm({ close }: { readonly close: () => void }) {
   );
 }
 
+const sabotageChoices: readonly Choice<SabotageName | 'none'>[] = [
+  { value: 'none', label: 'None' },
+  ...sabotageNames.map((name) => ({ value: name, label: name, group: capitalize(sabotageCatalog[name].kind) })),
+];
+
 interface SabotageSelectProps {
   readonly selected: SabotageName | undefined;
   readonly onSelect: (name: SabotageName | undefined) => void;
@@ -115,29 +112,17 @@ interface SabotageSelectProps {
 }
 
 function SabotageSelect({ selected, onSelect, isDisabled }: SabotageSelectProps) {
-  const kinds = [...new Set(sabotageNames.map((name) => sabotageCatalog[name].kind))];
   const sabotage = selected && sabotageCatalog[selected];
   return (
     <div className="fuzz-rule">
       <label htmlFor="fuzz-sabotage">Rule to break on purpose</label>
-      <select
+      <Select
         id="fuzz-sabotage"
-        className="field-input"
-        value={selected ?? ''}
-        disabled={isDisabled}
-        onChange={({ target }) => onSelect(sabotageNames.find((name) => name === target.value))}
-      >
-        <option value="">None</option>
-        {kinds.map((kind) => (
-          <optgroup key={kind} label={kind}>
-            {sabotageNames
-              .filter((name) => sabotageCatalog[name].kind === kind)
-              .map((name) => (
-                <option key={name}>{name}</option>
-              ))}
-          </optgroup>
-        ))}
-      </select>
+        choices={sabotageChoices}
+        value={selected ?? 'none'}
+        isDisabled={isDisabled}
+        onChange={(name) => onSelect(name === 'none' ? undefined : name)}
+      />
       <p>
         {sabotage === undefined
           ? 'Any violation found with the standard rules is a bug in Whitewater.'
@@ -178,68 +163,4 @@ function FoundRun({ counterexample: { seed, drawn, shrunk } }: { readonly counte
 
 function sizeOf({ actions, config, untilUs }: Run): string {
   return `${pluralize(actions.length, 'action')} on ${pluralize(config.nodes, 'node')} in ${milliseconds(untilUs)}`;
-}
-
-/** The state of the fuzzer, which runs on while the dialog is closed. */
-type FuzzSession =
-  | { readonly type: 'none' }
-  | { readonly type: 'playing'; readonly sum: FuzzTotals; readonly elapsedMs: number }
-  | { readonly type: 'shrinking'; readonly sum: FuzzTotals; readonly seed: number; readonly description: string }
-  | { readonly type: 'found'; readonly sum: FuzzTotals; readonly counterexample: Counterexample }
-  /** Nothing was found; the description says why the session ended. */
-  | { readonly type: 'ended'; readonly sum: FuzzTotals; readonly description: string };
-
-const fuzzStore = createStore<FuzzSession>(() => ({ type: 'none' }));
-
-let terminateWorker: (() => void) | undefined;
-
-/** Starts a session in place of the present one. */
-function startFuzzing(settings: FuzzSettings): void {
-  terminateWorker?.();
-  const startedMs = performance.now();
-  let sum = nothingPlayed;
-  const set = (session: FuzzSession): void => fuzzStore.setState(session, true);
-  set({ type: 'playing', sum, elapsedMs: 0 });
-  terminateWorker = startFuzzWorker(settings, (report) => {
-    if (report.type === 'broken') {
-      set({ type: 'ended', sum, description: report.description });
-      return;
-    }
-    ({ sum } = report);
-    if (report.type === 'playing') set({ type: 'playing', sum, elapsedMs: performance.now() - startedMs });
-    else if (report.type === 'exhausted') set({ type: 'ended', sum, description: 'There are no more seeds.' });
-    else set(report);
-  });
-}
-
-function stopFuzzing(): void {
-  terminateWorker?.();
-  terminateWorker = undefined;
-  const session = fuzzStore.getState();
-  if (session.type !== 'playing' && session.type !== 'shrinking') return;
-  fuzzStore.setState({ type: 'ended', sum: session.sum, description: 'Stopped before it found a bug.' }, true);
-}
-
-/** Replays the reduced run, and pauses just after the event that shows the failure. */
-async function replayCounterexample(
-  control: ClusterControl,
-  actions: PlaygroundActions,
-  { shrunk: { run, failure } }: Counterexample,
-): Promise<void> {
-  await actions.replaceRun(() => control.load(run), run);
-  const stop = control.subscribe((update) => {
-    if (update.type === 'notice') return;
-    if (update.type === 'started') {
-      // The first update is the loaded run. Another seed means that a person has started another run.
-      if (update.seed !== run.seed) stop();
-      return;
-    }
-    if (update.clock.nowUs < failure.atUs) return;
-    stop();
-    actions.attempt(async () => {
-      await control.pause();
-      actions.rewind(failure.events - 1);
-    });
-  });
-  await control.play();
 }

@@ -2,7 +2,7 @@ import { Popover } from 'radix-ui';
 import type { SabotageName } from '../../../raft/rules.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { keepMovedFocus } from '../../shell/hooks.ts';
-import './sabotage.css';
+import './sabotage-mark.css';
 
 /** Says that this cluster breaks rules on purpose; a click lists them. */
 export function SabotageMark({ names }: { readonly names: readonly SabotageName[] }) {
@@ -16,6 +16,7 @@ export function SabotageMark({ names }: { readonly names: readonly SabotageName[
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content
+          aria-label="Broken on purpose"
           className="popover"
           onCloseAutoFocus={keepMovedFocus}
           side="bottom"

@@ -1,0 +1,123 @@
+import { type SyntheticEvent, useState } from 'react';
+import { READ_ONLY } from '../../../cluster/cluster-control.ts';
+import { CANNOT_BE_REPLACED } from '../../../cluster/remote/remote-actions.ts';
+import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
+import { sabotageCatalog, type SabotageNeed } from '../../../raft/sabotage.ts';
+import { capitalize, pluralize } from '../../../timeline/words.ts';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { Checkbox } from '../../widgets/checkbox.tsx';
+import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import './sabotage-dialog.css';
+
+/** Starts a new cluster with the present settings, whose nodes break the chosen rules. */
+export function SabotageDialog() {
+  const [isOpen, setOpen] = useState(false);
+  const actions = useActions();
+  const reason = usePlayground(({ clock: { real, file } }) =>
+    real !== undefined ? CANNOT_BE_REPLACED : file === undefined ? undefined : READ_ONLY,
+  );
+  useShown('break-rules', () => {
+    if (reason === undefined) setOpen(true);
+    else actions.notify('info', reason);
+  });
+  return (
+    <ModalDialog
+      isOpen={isOpen}
+      setOpen={setOpen}
+      title="Break rules on purpose"
+      lead="Starts a new cluster with the present size, seed and settings, in which every node has these bugs. Most show only with faults: crashes, cut links and elections."
+    >
+      <SabotageForm close={() => setOpen(false)} />
+    </ModalDialog>
+  );
+}
+
+function SabotageForm({ close }: { readonly close: () => void }) {
+  const actions = useActions();
+  const store = usePlaygroundStore();
+  const present = usePlayground(({ config }) => config.sabotages) ?? [];
+  const [selected, setSelected] = useState(present);
+  const toggle = (name: SabotageName): void =>
+    setSelected(sabotageNames.filter((one) => selected.includes(one) !== (one === name)));
+  const submit = (event: SyntheticEvent): void => {
+    event.preventDefault();
+    const { control, seed, config, liveTimeline } = store.getState();
+    const { sabotages: _, ...settings } = { ...config, ...liveTimeline.view.world.newTiming };
+    const wanted = { seed, config: selected.length > 0 ? { ...settings, sabotages: selected } : settings };
+    actions.rewind(undefined);
+    actions.attempt(async () => {
+      await actions.replaceRun(() => control.reset(wanted));
+      await control.play();
+    });
+    close();
+  };
+  return (
+    <form className="sabotage-form" onSubmit={submit}>
+      {[...new Set(sabotageNames.map((name) => sabotageCatalog[name].kind))].map((kind) => (
+        <fieldset key={kind}>
+          <legend>{capitalize(kind)}</legend>
+          {sabotageNames
+            .filter((name) => sabotageCatalog[name].kind === kind)
+            .map((name) => (
+              <Checkbox key={name} checked={selected.includes(name)} onChange={() => toggle(name)}>
+                <SabotageLabel name={name} />
+              </Checkbox>
+            ))}
+        </fieldset>
+      ))}
+      <div className="form-buttons">
+        <span className="note" role="status">
+          {selected.length === 0 ? 'All rules hold' : `${pluralize(selected.length, 'rule')} broken`}
+        </span>
+        {selected.length > 0 && (
+          <Button look="quiet" onClick={() => setSelected([])}>
+            Clear
+          </Button>
+        )}
+        <Button type="submit" look="primary">
+          Start new cluster
+        </Button>
+      </div>
+    </form>
+  );
+}
+
+function SabotageLabel({ name }: { readonly name: SabotageName }) {
+  const { description, section, needs: needed } = sabotageCatalog[name];
+  return (
+    <>
+      {description}{' '}
+      <span className="note">
+        <code>{name}</code>, {section}
+        {needed.length > 0 && `. Shows with ${needed.map((need) => needs[need]).join(', ')}.`}
+      </span>
+    </>
+  );
+}
+
+/** The conditions under which a sabotage has a visible effect. */
+const needs: Readonly<Record<SabotageNeed, string>> = {
+  elections: 'many elections',
+  restarts: 'restarts',
+  'bare-majority': 'no more than a majority running',
+  'empty-disks': 'nodes that lose their disks',
+  'slow-disks': 'slow disks and restarts',
+  duplicates: 'duplicated messages',
+  delays: 'late messages',
+  'small-appends': 'one entry per append, without pipelining',
+  'even-nodes': 'an even number of nodes',
+  membership: 'membership changes',
+  learners: 'learners',
+  joint: 'joint configurations',
+  'pre-vote': 'pre-vote',
+  transfers: 'leadership transfers',
+  snapshots: 'snapshots',
+  'read-index': 'reads by read index',
+  'follower-reads': 'reads on followers',
+  leases: 'leases',
+  'long-leases': 'leases',
+  drift: 'clocks that drift',
+  retries: 'retried commands',
+  sessions: 'sessions',
+};

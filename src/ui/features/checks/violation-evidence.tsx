@@ -1,0 +1,110 @@
+import { ShieldX } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { type EventRef, invariantCatalog, type Violation } from '../../../check/invariants/invariant-catalog.ts';
+import type { RunReport } from '../../../check/run-checker.ts';
+import { hasRun } from '../../../cluster/cluster-control.ts';
+import { termColor } from '../../../timeline/term-hues.ts';
+import { listed, secondsOf } from '../../../timeline/words.ts';
+import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { describeOnScreen, OWN_CLIENT } from '../../views/events/event-words.ts';
+import { ExplainedText } from '../../widgets/explained-text.tsx';
+import './violation-evidence.css';
+
+/** What an invariant promises, and the events, nodes and entries that contradict it. */
+export function ViolationEvidence({ violation }: { readonly violation: Violation }) {
+  const { title, text } = invariantCatalog[violation.invariant];
+  const hues = usePlayground(({ liveTimeline }) => liveTimeline.view.termHues);
+  const { nodes, entries, section } = violation;
+  return (
+    <Evidence title={title} description={violation.description} events={violation.events}>
+      <p className="violation-parts">
+        <span className="note">{`On ${listed(nodes)}`}</span>
+        {[...new Map(entries.map(({ index, term }) => [`entry ${index} of term ${term}`, term]))].map(
+          ([name, term]) => (
+            <span key={name} className="violation-entry" style={{ color: termColor(term, hues) }}>
+              {name}
+            </span>
+          ),
+        )}
+      </p>
+      <p className="note">
+        <ExplainedText text={`The rule (${section}): ${text}`} />
+      </p>
+    </Evidence>
+  );
+}
+
+/** The request whose answer no order explains, if there is one. */
+export function ClientEvidence({ report: { verdict, culprit } }: { readonly report: RunReport }) {
+  const timeline = usePlayground((playground) => playground.timeline);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  if (verdict.type !== 'not-linearizable') return null;
+  const events = (culprit === undefined ? [] : [culprit.invokedAt, culprit.returnedAt]).flatMap((index) => {
+    const event = timeline.at(index);
+    return event === undefined ? [] : [{ index, event }];
+  });
+  const owner = culprit?.client === OWN_CLIENT && !isFile ? 'yours' : culprit?.client;
+  return (
+    <Evidence
+      title="Linearizability"
+      description={
+        <>
+          No order of the operations on <code>{verdict.key}</code> explains the answers that its clients got
+          {owner === undefined ? '.' : `: this request of ${owner} fits into none.`}
+        </>
+      }
+      events={events}
+    />
+  );
+}
+
+interface EvidenceProps {
+  readonly title: string;
+  readonly description: ReactNode;
+  /** In the order of time. The last one is the violation. */
+  readonly events: readonly EventRef[];
+  readonly children?: ReactNode;
+}
+
+function Evidence({ title, description, events, children }: EvidenceProps) {
+  return (
+    <section className="violation" aria-label={`Violated: ${title}`}>
+      <h3>
+        <ShieldX size={18} aria-hidden="true" />
+        {`Violated: ${title}`}
+      </h3>
+      <p>{description}</p>
+      <ol className="violation-events" aria-label="Evidence">
+        {events.map((event) => (
+          <li key={event.index}>
+            <EventButton {...event} />
+          </li>
+        ))}
+      </ol>
+      {children}
+    </section>
+  );
+}
+
+/** An event; a click shows the cluster just after it. */
+function EventButton({ index, event }: EventRef) {
+  const actions = useActions();
+  const isShown = usePlayground(({ cursor, timeline }) => (cursor ?? timeline.length - 1) === index);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  // The simulator plays a dropped stretch of a run again.
+  const isDropped = usePlayground(({ clock, liveTimeline }) => !hasRun(clock) && index < liveTimeline.first);
+  return (
+    <button
+      type="button"
+      className="moment"
+      aria-current={isShown ? 'step' : undefined}
+      disabled={isDropped}
+      title={isDropped ? 'The timeline no longer holds this event.' : 'Show the cluster just after this event'}
+      onClick={() => actions.rewind(index)}
+    >
+      <span className="moment-time">{`${secondsOf(event.atUs)} s`}</span>
+      <span className="moment-dot" />
+      <span>{describeOnScreen(event, { isFile }).text}</span>
+    </button>
+  );
+}
