@@ -3,7 +3,6 @@ import type { Root } from 'react-dom/client';
 import { pageFrames } from '../../cluster/run/clock.ts';
 import { decodeLink } from '../../cluster/run/run-link.ts';
 import { createSimulatedCluster } from '../../cluster/run/simulated-engine.ts';
-import { ClusterState } from '../views/stage/cluster-state.tsx';
 import { ClockBar, framePanels } from './registry.ts';
 import { createFrameScheduler, PlaygroundContext, usePlayground, usePlaygroundStore } from './hooks.ts';
 import { createLink, showLinked } from './runs/links.ts';
@@ -49,12 +48,7 @@ function Embed({ panels }: { readonly panels: readonly string[] }) {
   return (
     <div className="embed">
       <main className="embed-parts" data-parts={shown.length + (panels.includes('ring') ? 1 : 0)}>
-        {(panels.includes('ring') || shown.length === 0) && (
-          // A reader who scrolls the page with a finger would otherwise split the network.
-          <section className="stage-area" aria-label="Cluster" inert>
-            <Stage leftInset={0} />
-          </section>
-        )}
+        {(panels.includes('ring') || shown.length === 0) && <Stage />}
         {shown.map(({ id, title, question, Content }) => (
           <section key={id} className="slot" data-slot={id} aria-label={title}>
             <div className="slot-title">
@@ -69,7 +63,6 @@ function Embed({ panels }: { readonly panels: readonly string[] }) {
       </main>
       <footer className="embed-foot">
         <ClockBar />
-        <ClusterState />
         <PageLink />
       </footer>
       <Notices />

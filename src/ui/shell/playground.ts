@@ -8,6 +8,7 @@ import {
 } from '../../cluster/cluster-control.ts';
 import { defaultRunConfig } from '../../timeline/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
+import { changeWorld } from '../../timeline/world.ts';
 import { errorMessage } from '../../timeline/words.ts';
 import { ClusterConnection } from './cluster-connection.ts';
 import type { FrameScheduler, PlaygroundContextValue } from './hooks.ts';
@@ -222,7 +223,10 @@ function createActions(
       rewind(undefined);
       attempt(async () => {
         await control.act(action);
-        if (action.type === 'split' && view.world.cuts.size > 0) notify('info', 'The split replaces the earlier cuts.');
+        if (action.type !== 'split') return;
+        const { cuts } = changeWorld(view.world, action, shownUs);
+        if ([...view.world.cuts].some((link) => !cuts.has(link)))
+          notify('info', 'The split replaces the earlier cuts.');
       });
     },
     undo() {

@@ -128,9 +128,12 @@ export const framePanels: readonly Panel[] = [
 
 export const Invitation = lazyPart(
   'The first steps',
-  async () => (await import('../features/invitations/onboarding.tsx')).Onboarding,
+  async () => (await import('../features/invitations/invitation.tsx')).Invitation,
 );
-export const FaultBar = lazyPart('The faults', async () => (await import('../features/faults/fault-bar.tsx')).FaultBar);
+export const StageTools = lazyPart(
+  'The tools',
+  async () => (await import('../features/faults/stage-tools.tsx')).StageTools,
+);
 
 // Parts above the write box.
 

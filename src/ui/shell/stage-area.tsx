@@ -1,18 +1,15 @@
-import { lazyPart } from './lazy-part.tsx';
+import type { Scene } from '../views/stage/geometry.ts';
 import { Stage } from '../views/stage/stage.tsx';
-import { FaultBar, Invitation } from './registry.ts';
+import { Invitation, StageTools } from './registry.ts';
 
-const ClusterState = lazyPart('The state', async () => (await import('../views/stage/cluster-state.tsx')).ClusterState);
+const renderTools = (scene: Scene) => (
+  <>
+    <StageTools />
+    <Invitation scene={scene} />
+  </>
+);
 
+/** The stage of Play, with its tools. */
 export function StageArea() {
-  return (
-    <section className="stage-area" aria-label="Cluster">
-      <Stage leftInset={200} />
-      <div style={{ position: 'absolute', width: 240 }}>
-        <ClusterState />
-        <Invitation />
-        <FaultBar />
-      </div>
-    </section>
-  );
+  return <Stage renderTools={renderTools} />;
 }

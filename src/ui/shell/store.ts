@@ -7,7 +7,7 @@ import type { Run, RunConfig } from '../../timeline/run.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view.ts';
 
-/** The node or link that a menu is open for. */
+/** The node, link or message that a toolbar or a menu is open for. */
 type Selection =
   | { readonly type: 'node'; readonly node: NodeId }
   | { readonly type: 'link'; readonly link: DirectedLink }
@@ -67,7 +67,9 @@ export interface Playground {
   readonly notices: readonly Notice[];
   /** A line for the client's command line to take, with a value that the person can replace. */
   readonly draft?: string | undefined;
-  /** Set while a question waits for a node: a click then calls this instead of opening the menu. */
+  /** Set while the tool that cuts the network is active: the nodes that a person has picked to cut off. */
+  readonly cutting?: readonly NodeId[] | undefined;
+  /** Set while a question waits for a node: a click then calls this instead of opening its toolbar. */
   readonly pickNode?: ((node: NodeId) => void) | undefined;
 }
 

@@ -1,107 +1,74 @@
 import { Popover } from 'radix-ui';
-import { Fragment, type ReactNode, type SyntheticEvent, useState } from 'react';
+import { Fragment, type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
 import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
 import type { Action, Lateness, LinkQuality } from '../../../timeline/action.ts';
 import { notLate } from '../../../timeline/links.ts';
 import { validateAction } from '../../../timeline/validate-action.ts';
-import { isSameData, type Machine } from '../../../timeline/world.ts';
-import { keepMovedFocus, useActions, useMedia, usePlayground, useShown } from '../../shell/hooks.ts';
+import { isSameData } from '../../../timeline/world.ts';
+import { useActions, useMedia, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import type { ScreenRequest } from '../../shell/store.ts';
 import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
+import { Select } from '../../widgets/select.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
-
-/** Buttons that open the forms for the network, disks and timeouts. */
-export function FaultForms() {
-  const disks = useChangedSetting(({ disk }) => [disk.meanMs]);
-  const timeout = useChangedSetting(({ timing }) => [timing.electionTimeoutMs.min, timing.electionTimeoutMs.max]);
-  const heartbeat = useChangedSetting(({ timing }) => [timing.heartbeatMs]);
-  return (
-    <>
-      <FaultPopover
-        label="Network…"
-        request="network"
-        example={{ type: 'set-links', links: undefined, quality: {} }}
-        Form={NetworkForm}
-      />
-      <FaultPopover
-        label="Disks…"
-        request="disk"
-        changed={disks}
-        example={{ type: 'set-disk', nodes: undefined, latency: { meanMs: 0, spreadMs: 0 } }}
-        Form={DiskForm}
-      />
-      <FaultPopover
-        label="Timeouts…"
-        request="timing"
-        changed={timeout ?? (heartbeat && `${heartbeat} heartbeat`)}
-        example={{ type: 'set-timing', nodes: undefined }}
-        Form={TimingForm}
-      />
-    </>
-  );
-}
-
-/** `100 ms` or `n2: 1–2 s`. Undefined while all nodes have the setting with which the run started. */
-function useChangedSetting(
-  readMs: (machine: Pick<Machine, 'disk' | 'timing'>) => readonly number[],
-): string | undefined {
-  const config = usePlayground((playground) => playground.config);
-  const machines = Object.entries(usePlayground(({ view }) => view.world.machines));
-  const normal = readMs({ disk: config.disk, timing: config });
-  const changed = machines.filter(([, machine]) => !isSameData(readMs(machine), normal));
-  if (changed.length === 0) return undefined;
-  const values = changed.flatMap(([, machine]) => readMs(machine));
-  const ends = [...new Set([Math.min(...values), Math.max(...values)])];
-  const range = ends.some((ms) => ms >= 1_000) ? `${ends.map((ms) => ms / 1_000).join('–')} s` : `${ends.join('–')} ms`;
-  if (changed.length === machines.length) return range;
-  return changed.length === 1 ? `${changed[0]?.[0]}: ${range}` : `${changed.length} × ${range}`;
-}
 
 interface FormProps {
   readonly onDone: () => void;
 }
 
-interface FaultPopoverProps {
+interface FormKind {
   readonly label: string;
-  /** The present value, if it is not the normal one. */
-  readonly changed?: string | undefined;
-  /** The request that also opens the form. */
-  readonly request: ScreenRequest;
   /** An action of the form. If a real cluster does not support it, the form does not open and a notice says why. */
   readonly example: Action;
   readonly Form: (props: FormProps) => ReactNode;
 }
 
-function FaultPopover({ label, changed, request, example, Form }: FaultPopoverProps) {
-  const [isOpen, setOpen] = useState(false);
+const forms = {
+  network: { label: 'Network', example: { type: 'set-links', links: undefined, quality: {} }, Form: NetworkForm },
+  disk: {
+    label: 'Disks',
+    example: { type: 'set-disk', nodes: undefined, latency: { meanMs: 0, spreadMs: 0 } },
+    Form: DiskForm,
+  },
+  timing: { label: 'Timeouts', example: { type: 'set-timing', nodes: undefined }, Form: TimingForm },
+} as const satisfies Partial<Record<ScreenRequest, FormKind>>;
+
+/** The forms for the network, disks and timeouts. They open beside the element that they are drawn in, so that the stage stays visible. */
+export function FaultForms() {
+  const [open, setOpen] = useState<FormKind>();
   const actions = useActions();
+  const store = usePlaygroundStore();
   const isNarrow = useMedia('(max-width: 740px)');
-  const reason = usePlayground(({ clock: { real } }) => real && unsupportedReason(example, real.unsupported));
-  const change = (next: boolean): void => {
-    if (next && reason !== undefined) actions.notify('info', reason);
-    else setOpen(next);
+  const anchor = useRef<HTMLDivElement>(null);
+  const show = (form: FormKind): void => {
+    const { real } = store.getState().clock;
+    const reason = real && unsupportedReason(form.example, real.unsupported);
+    if (reason === undefined) setOpen(form);
+    else actions.notify('info', reason);
   };
-  useShown(request, () => change(true));
+  useShown('network', () => show(forms.network));
+  useShown('disk', () => show(forms.disk));
+  useShown('timing', () => show(forms.timing));
   return (
-    <Popover.Root open={isOpen} onOpenChange={change}>
-      <Popover.Trigger asChild>
-        <Button aria-disabled={reason !== undefined} title={reason ?? (changed && `Changed to ${changed}`)}>
-          {label}
-          {changed !== undefined && <span className="changed-setting">{changed}</span>}
-        </Button>
-      </Popover.Trigger>
+    <Popover.Root open={open !== undefined} onOpenChange={() => setOpen(undefined)}>
+      <Popover.Anchor ref={anchor} className="fault-form-anchor" />
       <Popover.Portal>
         <Popover.Content
           className="popover"
-          onCloseAutoFocus={keepMovedFocus}
-          // Beside the button, a form has the whole height of the window.
+          aria-label={open?.label}
+          // The menu that opens the form returns the focus to its button a moment later.
+          onFocusOutside={(event) => event.preventDefault()}
+          onCloseAutoFocus={(event) => {
+            event.preventDefault();
+            if (document.activeElement === document.body)
+              anchor.current?.parentElement?.querySelector<HTMLElement>('[aria-haspopup=menu]')?.focus();
+          }}
           side={isNarrow ? 'top' : 'right'}
           align="start"
-          sideOffset={6}
+          sideOffset={8}
           collisionPadding={8}
         >
-          <Form onDone={() => setOpen(false)} />
+          {open && <open.Form onDone={() => setOpen(undefined)} />}
         </Popover.Content>
       </Popover.Portal>
     </Popover.Root>
@@ -233,7 +200,7 @@ function TimingForm({ onDone }: FormProps) {
     >
       <NodeSelect id="timing-node" selected={selected} onChange={setSelected} />
       <TimingFields key={selected} initial={present} isShared={selected === 'all'} />
-      <Button look="quiet" className="to-lab" title="How long is there no leader after a crash?" onClick={measure}>
+      <Button look="link" className="to-lab" title="How long is there no leader after a crash?" onClick={measure}>
         Measure many crashes in the lab…
       </Button>
     </FaultForm>
@@ -252,12 +219,12 @@ function NodeSelect({ id, selected, onChange }: NodeSelectProps) {
   return (
     <>
       <label htmlFor={id}>On</label>
-      <select id={id} className="field-input" value={selected} onChange={({ target }) => onChange(target.value)}>
-        <option value="all">all nodes</option>
-        {nodes.map((node) => (
-          <option key={node}>{node}</option>
-        ))}
-      </select>
+      <Select
+        id={id}
+        value={selected}
+        onChange={onChange}
+        choices={[{ value: 'all', label: 'all nodes' }, ...nodes.map((node) => ({ value: node, label: node }))]}
+      />
     </>
   );
 }

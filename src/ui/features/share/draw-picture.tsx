@@ -8,10 +8,11 @@ import { layOutLanes } from '../../views/diagram/lanes.ts';
 import { readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
 import { PlaygroundContext, type PlaygroundContextValue } from '../../shell/hooks.ts';
 import { secondsOf } from '../../../timeline/words.ts';
-import { layOut } from '../../views/stage/geometry.ts';
+import { emptyRoom, sceneOf } from '../../views/stage/layout.ts';
 import { createInk } from '../../widgets/ink.ts';
 import { createOutlines, drawMessages, drawTimers } from '../../views/stage/motion.ts';
-import { StageDrawing } from '../../views/stage/stage.tsx';
+import { NetworkLayer } from '../../views/stage/network-layer.tsx';
+import { NodeLayer } from '../../views/stage/node-layer.tsx';
 import { createPlaygroundStore, type Playground } from '../../shell/store.ts';
 import { LogsDrawing, logsHeight } from './logs-drawing.tsx';
 import { framePicture, type Picture } from '../../widgets/picture.ts';
@@ -63,14 +64,12 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
   const drawRing = (playground: Playground): string => {
     const { view, shownUs } = playground;
     flushSync(() => store.setState({ ...playground, selection: undefined }, true));
-    const clients = [...new Set(['c1', ...view.requests.map(({ client }) => client)])];
-    const scene = layOut(view.world.nodes, clients, { x: 0, y: 0, width: WIDTH, height: HEIGHT });
-    const ring = markupOf(<StageDrawing scene={scene} tabStop="" drag={undefined} />);
+    const scene = sceneOf(view, emptyRoom({ x: 0, y: 0, width: WIDTH, height: HEIGHT }));
     const marks = new SvgContext(hexOf, SANS);
     const moment = { view, scene, nowUs: shownUs, isStepwise: false, ink };
     drawTimers(marks, moment);
     drawMessages(marks, moment, createOutlines(marks, ink));
-    return ring + marks.markup;
+    return markupOf(<NetworkLayer scene={scene} />) + marks.markup + markupOf(<NodeLayer scene={scene} />);
   };
 
   const drawStretch = ({ timeline, cursor, shownUs }: Playground, { fromUs, toUs }: Stretch): string => {

@@ -7,133 +7,47 @@ export interface Point {
   readonly y: number;
 }
 
-interface Box {
-  readonly x: number;
-  readonly y: number;
+export interface Box extends Point {
   readonly width: number;
   readonly height: number;
 }
 
-/** `angle` is in radians, clockwise from the top. */
 export interface NodePlace extends Point {
   readonly id: NodeId;
-  readonly angle: number;
+  /** Where its label is, seen from the node. */
+  readonly labelAt: 'left' | 'right' | 'above' | 'below';
 }
 
-/** The layout of the ring. */
+/** The ground of nodes that reach only each other. */
+export interface Island extends Box {
+  readonly nodes: readonly NodeId[];
+}
+
+/** The layout of the stage: one ring, or in a partition one for each side. */
 export interface Scene {
-  readonly center: Point;
-  readonly ringRadius: number;
   readonly nodeRadius: number;
-  /** The place of the labels: beside the nodes where there is room, else above the upper and below the lower ones. */
-  readonly labels: 'beside' | 'above-below' | 'short';
+  /** What a label has room for: role and commit index, the commit index alone, or nothing. */
+  readonly labels: 'full' | 'brief' | 'none';
   readonly nodes: readonly NodePlace[];
   readonly clients: readonly (Point & { readonly id: string })[];
   readonly places: ReadonlyMap<string, Point>;
+  /** Empty if the network is not split. */
+  readonly islands: readonly Island[];
+  /** The lines between the islands. */
+  readonly borders: readonly Lane[];
 }
 
-const MAX_NODE_RADIUS = 34;
-const MIN_NODE_RADIUS = 9;
-export const CLIENT_RADIUS = 13;
-/** The space that a node's timer and votes take around it. */
-const NODE_MARGIN = 20;
-/** The space for a line above or below a node, and for two lines beside it. */
-const LINE_HEIGHT = 22;
-const BESIDE_WIDTH = 112;
-/** A narrower box has room only for short labels. */
-const MIN_WIDTH_FOR_LONG_LABELS = 460;
-/** The distance that a label above or below a node reaches sideways. */
-const SHORT_LABEL_REACH = 46;
-const LONG_LABEL_REACH = 108;
+export const CLIENT_RADIUS = 16;
 
-/** Places the nodes on a ring as large as the box allows, n1 at the top, then clockwise. Clients are right of it, in a gap. */
-export function layOut(nodes: readonly NodeId[], clients: readonly string[], box: Box): Scene {
-  const beside = fitRing(nodes.length, box, true);
-  const ring = beside.hasRoomBeside ? beside : fitRing(nodes.length, box, false);
-  const { center, ringRadius, nodeRadius } = ring;
-  const places = nodes.map((id, position): NodePlace => {
-    const angle = ringAngle(position, nodes.length);
-    return { id, angle, x: center.x + ringRadius * Math.sin(angle), y: center.y - ringRadius * Math.cos(angle) };
-  });
-  const clientPlaces = placeClients(clients, places, ring, box);
-  return {
-    center,
-    ringRadius,
-    nodeRadius,
-    labels: box.width < MIN_WIDTH_FOR_LONG_LABELS ? 'short' : beside.hasRoomBeside ? 'beside' : 'above-below',
-    nodes: places,
-    clients: clientPlaces,
-    places: new Map([...places, ...clientPlaces].map((place) => [place.id, { x: place.x, y: place.y }])),
-  };
-}
-
-/** Returns whether a node at this angle is far enough to a side that its label fits beside it. */
-export function fitsLabelBeside(angle: number): boolean {
-  return Math.abs(Math.sin(angle)) > 0.35;
-}
-
-/** Below this radius a node has room only for its term and its name. */
-export const SMALL_RADIUS = 18;
-
-interface Ring {
-  readonly center: Point;
-  readonly ringRadius: number;
-  readonly nodeRadius: number;
-  readonly hasRoomBeside: boolean;
-}
-
-function fitRing(count: number, box: Box, labelsBeside: boolean): Ring {
-  const angles = Array.from({ length: Math.max(1, count) }, (_, position) => ringAngle(position, Math.max(1, count)));
-  // The lowest nodes of a pentagon are above the lowest point of its circle, so the ring can be larger.
-  const lowest = Math.max(...angles.map((angle) => -Math.cos(angle)));
-  const widest = Math.max(...angles.map((angle) => Math.abs(Math.sin(angle))), 0.2);
-  const hasLowLabels = angles.some((angle) => Math.cos(angle) < 0 && !(labelsBeside && fitsLabelBeside(angle)));
-  const heightFor = (nodeRadius: number): number =>
-    box.height - 2 * (nodeRadius + NODE_MARGIN) - LINE_HEIGHT * (hasLowLabels ? 2 : 1);
-  const radiusFor = (nodeRadius: number): number => {
-    const around = nodeRadius + NODE_MARGIN;
-    const byHeight = heightFor(nodeRadius) / (count < 2 ? 1 : 1 + lowest);
-    const aside = box.width < MIN_WIDTH_FOR_LONG_LABELS ? SHORT_LABEL_REACH : LONG_LABEL_REACH;
-    const byWidth = (box.width / 2 - (labelsBeside ? around : Math.max(around, aside))) / widest;
-    return Math.max(nodeRadius, Math.min(byHeight, byWidth));
-  };
-  const roomy = radiusFor(MAX_NODE_RADIUS);
-  const byNeighbour = count < 3 ? Infinity : roomy * Math.sin(Math.PI / count) * 0.6;
-  const nodeRadius = Math.max(MIN_NODE_RADIUS, Math.min(MAX_NODE_RADIUS, roomy * 0.24, byNeighbour));
-  const ringRadius = count < 2 ? 0 : radiusFor(nodeRadius);
-  const top = box.y + nodeRadius + NODE_MARGIN + LINE_HEIGHT;
-  const spare = heightFor(nodeRadius) - ringRadius * (1 + lowest);
-  return {
-    center: { x: box.x + box.width / 2, y: top + ringRadius + Math.max(0, spare / 2) },
-    ringRadius,
-    nodeRadius,
-    hasRoomBeside: box.width / 2 - ringRadius * widest - nodeRadius - NODE_MARGIN >= BESIDE_WIDTH,
-  };
-}
-
-/** Places clients at the right, in the widest gap between nodes. */
-function placeClients(clients: readonly string[], nodes: readonly NodePlace[], ring: Ring, box: Box): Scene['clients'] {
-  const { center, ringRadius, nodeRadius } = ring;
-  const right = nodes.filter((node) => node.x > center.x + 1).map((node) => node.y);
-  const heights = [center.y - ringRadius, ...right, center.y + ringRadius];
-  const gaps = heights.slice(1).map((y, position) => ({ from: heights[position] ?? y, to: y }));
-  const inside = gaps.length > 2 ? gaps.slice(1, -1) : gaps;
-  const widest = inside.reduce((best, gap) => (gap.to - gap.from > best.to - best.from + 1 ? gap : best));
-  const middle = right.length === 1 ? center.y + Math.max(60, ringRadius / 2) : (widest.from + widest.to) / 2;
-  const x = Math.min(box.x + box.width - CLIENT_RADIUS - 14, center.x + ringRadius + nodeRadius + NODE_MARGIN + 150);
-  return clients.map((id, position) => ({ id, x, y: middle + (position - (clients.length - 1) / 2) * 52 }));
-}
-
-function ringAngle(position: number, count: number): number {
-  return (2 * Math.PI * position) / count;
-}
+/** Below this radius a node has room only for its name and the number of its term. */
+export const SMALL_RADIUS = 24;
 
 export interface Lane {
   readonly from: Point;
   readonly to: Point;
 }
 
-const LANE_OFFSET = 5;
+const LANE_OFFSET = 4;
 
 /**
  * Returns the line of messages from rim to rim, a little to the right of the middle so that the two directions do not meet.
@@ -178,8 +92,14 @@ export function distanceToSegment(point: Point, from: Point, to: Point): number 
   return distance(point, between(from, to, share));
 }
 
-/** Returns the place of a cut on its link, 0 to 1. Links through the centre are cut beside it, so that no cuts overlap. */
+/**
+ * Returns the place of a cut on the lane between two nodes, 0 to 1: at the first border between islands. Links through the centre of
+ * a ring are cut beside it, so that no cuts overlap.
+ */
 export function cutShare(scene: Scene, from: NodeId, to: NodeId): number {
+  const lane = scene.borders.length === 0 ? undefined : laneOf(scene, from, to);
+  const crossings = lane === undefined ? [] : scene.borders.flatMap((border) => crossingOf(lane, border) ?? []);
+  if (crossings.length > 0) return Math.min(...crossings);
   const start = scene.nodes.findIndex((node) => node.id === from);
   const end = scene.nodes.findIndex((node) => node.id === to);
   const isDiameter = Math.abs(start - end) * 2 === scene.nodes.length;
@@ -187,18 +107,22 @@ export function cutShare(scene: Scene, from: NodeId, to: NodeId): number {
   return start < end ? 0.4 : 0.6;
 }
 
-/** Returns the places of the vote dots around a candidate, each on the side of its voter; the candidate's own points away. */
+/** Returns the share of the lane at which it crosses the border; undefined if it does not. */
+function crossingOf(lane: Lane, border: Lane): number | undefined {
+  const [start, end] = [sideOf(lane.from, border.from, border.to), sideOf(lane.to, border.from, border.to)];
+  const passesEnds = sideOf(border.from, lane.from, lane.to) * sideOf(border.to, lane.from, lane.to) > 0;
+  return start * end >= 0 || passesEnds ? undefined : start / (start - end);
+}
+
+/** Returns the places of the vote dots around a candidate, each on the side of its voter. */
 export function voteDots(
   scene: Scene,
   candidate: NodePlace,
   dotDistance: number,
 ): readonly (Point & { readonly id: NodeId })[] {
-  return scene.nodes.map((voter) => {
-    const outward = { x: Math.sin(candidate.angle), y: -Math.cos(candidate.angle) };
-    const far = distance(candidate, voter);
-    const toward = far === 0 ? outward : { x: (voter.x - candidate.x) / far, y: (voter.y - candidate.y) / far };
-    return { id: voter.id, x: candidate.x + toward.x * dotDistance, y: candidate.y + toward.y * dotDistance };
-  });
+  return scene.nodes
+    .filter((voter) => distance(candidate, voter) > 0)
+    .map((voter) => ({ id: voter.id, ...between(candidate, voter, dotDistance / distance(candidate, voter)) }));
 }
 
 export type Target =
@@ -220,7 +144,7 @@ export function targetAt(
 ): Target {
   const node = nearest(scene.nodes, (place) => distance(place, point), scene.nodeRadius + reach);
   if (node !== undefined) return { type: 'node', node: node.id };
-  const message = nearest(messages, (place) => distance(place, point), 6 + reach);
+  const message = nearest(messages, (place) => distance(place, point), 10 + reach);
   if (message !== undefined) return { type: 'message', messageId: message.messageId };
   const client = nearest(scene.clients, (place) => distance(place, point), CLIENT_RADIUS + reach);
   if (client !== undefined) return { type: 'client', client: client.id };
@@ -228,9 +152,17 @@ export function targetAt(
   return link === undefined ? undefined : { type: 'link', link: { from: link.from.id, to: link.to.id } };
 }
 
-/** Returns every pair of nodes once, in the order of the ring. */
-export function linksOf(scene: Scene): readonly { readonly from: NodePlace; readonly to: NodePlace }[] {
-  return scene.nodes.flatMap((from, position) => scene.nodes.slice(position + 1).map((to) => ({ from, to })));
+export interface Link {
+  readonly from: NodePlace;
+  readonly to: NodePlace;
+}
+
+/** Returns every pair of nodes on the same island once, in the order of the nodes. */
+export function linksOf({ nodes, islands }: Scene): readonly Link[] {
+  return nodes.flatMap((from, position) => {
+    const island = islands.find((one) => one.nodes.includes(from.id));
+    return nodes.slice(position + 1).flatMap((to) => (island?.nodes.includes(to.id) === false ? [] : [{ from, to }]));
+  });
 }
 
 function nearest<Item>(items: Iterable<Item>, far: (item: Item) => number, within: number): Item | undefined {
@@ -259,25 +191,6 @@ export function splitAlong(
   const left = scene.nodes.filter((node) => sideOf(node, from, to) < 0).map(({ id }) => id);
   const right = scene.nodes.map(({ id }) => id).filter((id) => !left.includes(id));
   return left.length === 0 || right.length === 0 ? undefined : [left, right];
-}
-
-/** A part of the ring whose nodes are on one side of a split. Angles in radians, clockwise from the top; `from` is the smaller one. */
-interface Sector {
-  /** The index of the side. */
-  readonly side: number;
-  readonly from: number;
-  readonly to: number;
-}
-
-/** Divides the ring between neighbours that are on different sides. A side can have several sectors. */
-export function findSectors({ nodes }: Scene, sides: readonly (readonly NodeId[])[]): readonly Sector[] {
-  const half = Math.PI / nodes.length;
-  const sideAt = (position: number): number => sides.findIndex((side) => side.includes(nodes.at(position)?.id ?? ''));
-  const starts = nodes.flatMap((_, position) => (sideAt(position) === sideAt(position - 1) ? [] : [position]));
-  return starts.map((start, place) => {
-    const next = starts[place + 1] ?? (starts[0] ?? 0) + nodes.length;
-    return { side: sideAt(start), from: (2 * start - 1) * half, to: (2 * next - 1) * half };
-  });
 }
 
 /** Returns a number below 0 for a point left of the line, and above 0 for one right of it. */

@@ -1,5 +1,5 @@
 import type { AnyMessage } from '../../../timeline/event.ts';
-import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
+import { hueOf, termColor, type TermHues } from '../../../timeline/term-hues.ts';
 import type { MessageView } from '../../../timeline/view.ts';
 import { hasInboxDelay, type World } from '../../../timeline/world.ts';
 import type { DrawingContext } from '../../widgets/standalone-svg.ts';
@@ -11,7 +11,7 @@ import { angleOf, between, cutShare, laneOf, type Point, type Scene } from './ge
  * refusal, and a dashed one belongs to a pre-vote.
  */
 export interface MessageShape {
-  readonly form: 'ballot' | 'block' | 'entries' | 'heartbeat' | 'arrow' | 'client';
+  readonly form: 'ballot' | 'block' | 'entries' | 'heartbeat' | 'arrow' | 'client' | 'check';
   readonly hollow: boolean;
   readonly crossed: boolean;
   readonly dashed: boolean;
@@ -44,7 +44,7 @@ export function shapeOf(message: AnyMessage): MessageShape {
     }
     case 'append-entries-reply': {
       // If nothing new matches, it is the reply to a heartbeat.
-      const form = message.success && message.matchIndex === message.prevLogIndex ? 'heartbeat' : 'entries';
+      const form = message.success && message.matchIndex === message.prevLogIndex ? 'heartbeat' : 'check';
       return { ...reply, form, crossed: !message.success, term: message.term };
     }
     case 'install-snapshot':
@@ -67,6 +67,9 @@ export function shapeOf(message: AnyMessage): MessageShape {
   }
 }
 
+/** Heartbeats stay in the background. */
+const HEARTBEAT_ALPHA = 0.55;
+
 // Made once, not in every frame.
 const DASHES = [3, 2.5];
 const SOLID: number[] = [];
@@ -77,6 +80,7 @@ export type DrawMark = (shape: MessageShape, hues: TermHues, at: Point, angle: n
 /** Draws the mark of a message around the origin. */
 export function drawMessage(context: DrawingContext, shape: MessageShape, ink: Ink, hues: TermHues, angle = 0): void {
   const { form, hollow, crossed, dashed, ticks, term } = shape;
+  if (form === 'heartbeat') context.globalAlpha *= HEARTBEAT_ALPHA;
   // The other forms look the same in every direction.
   if (form === 'entries' || form === 'arrow') context.rotate((angle * Math.PI) / 180);
   const hue = ink(term === undefined ? 'var(--ink-soft)' : termColor(term, hues));
@@ -92,7 +96,7 @@ export function drawMessage(context: DrawingContext, shape: MessageShape, ink: I
       : hue;
   context.fill();
   context.strokeStyle = hue;
-  context.lineWidth = 1.75;
+  context.lineWidth = form === 'heartbeat' ? 1.25 : 1.75;
   if (dashed) context.setLineDash(DASHES);
   context.stroke();
   context.setLineDash(SOLID);
@@ -100,14 +104,24 @@ export function drawMessage(context: DrawingContext, shape: MessageShape, ink: I
     context.fillStyle = ink(termColor(entryTerm, hues));
     context.fillRect(6 + position * 5 - width / 2, -4, 3, 8);
   }
-  if (!crossed) return;
+  if (crossed) drawCross(context, 3.5, ink);
+  else if (form === 'check') {
+    context.beginPath();
+    context.moveTo(-4, 0);
+    context.lineTo(-1, 3);
+    context.lineTo(4, -3);
+    context.stroke();
+  }
+}
+
+function drawCross(context: DrawingContext, reach: number, ink: Ink): void {
   context.strokeStyle = ink('var(--broken)');
   context.lineWidth = 2;
   context.beginPath();
-  context.moveTo(-4, -4);
-  context.lineTo(4, 4);
-  context.moveTo(-4, 4);
-  context.lineTo(4, -4);
+  context.moveTo(-reach, -reach);
+  context.lineTo(reach, reach);
+  context.moveTo(-reach, reach);
+  context.lineTo(reach, -reach);
   context.stroke();
 }
 
@@ -127,7 +141,10 @@ function traceForm(context: DrawingContext, { form, hollow }: MessageShape, widt
       context.closePath();
       break;
     case 'heartbeat':
-      context.arc(0, 0, hollow ? 4 : 4.5, 0, 2 * Math.PI);
+      context.arc(0, 0, hollow ? 2.75 : 3, 0, 2 * Math.PI);
+      break;
+    case 'check':
+      context.arc(0, 0, 9, 0, 2 * Math.PI);
       break;
     case 'block':
       context.rect(-8, -8, 16, 16);
@@ -141,19 +158,10 @@ function traceForm(context: DrawingContext, { form, hollow }: MessageShape, widt
   }
 }
 
-/** Draws six rays that grow and fade where a message was lost. `share` is the part of the burst that is over, 0 to 1. */
+/** Draws a cross that fades where a message was lost. `share` is the part of the burst that is over, 0 to 1. */
 export function drawBurst(context: DrawingContext, share: number, ink: Ink): void {
-  const radius = 6 + 9 * share;
-  context.globalAlpha = 1 - share;
-  context.strokeStyle = ink('var(--broken)');
-  context.lineWidth = 2;
-  context.beginPath();
-  for (let ray = 0; ray < 6; ray += 1) {
-    const [x, y] = [Math.cos((ray * Math.PI) / 3) * radius, Math.sin((ray * Math.PI) / 3) * radius];
-    context.moveTo(x * 0.4, y * 0.4);
-    context.lineTo(x, y);
-  }
-  context.stroke();
+  context.globalAlpha = 1 - share * share;
+  drawCross(context, 4 + 2 * share, ink);
 }
 
 /** The duration of the burst of a lost message, in virtual microseconds. */
@@ -211,12 +219,14 @@ export function createStamps(
   const images = new Map<string, HTMLCanvasElement>();
   return (shape, hues, at, angle, alpha) => {
     const { form, hollow, crossed, dashed, ticks, term = 0 } = shape;
-    const colors = [term, ...ticks].map((each) => termColor(each, hues)).join();
-    const turned = Math.round(angle / ANGLE_STEP) * ANGLE_STEP;
+    const colors = [term, ...ticks].map((each) => hueOf(each, hues)).join();
+    const turned = form === 'entries' || form === 'arrow' ? Math.round(angle / ANGLE_STEP) * ANGLE_STEP : 0;
     const key = `${form} ${hollow} ${crossed} ${dashed} ${colors} ${turned}`;
     let image = images.get(key);
     if (image === undefined) {
-      image = createImage(12 + 2 * ticks.length, scale, (outline) => drawMessage(outline, shape, ink, hues, turned));
+      image = createImage(form === 'heartbeat' ? 5 : 12 + 2 * ticks.length, scale, (outline) =>
+        drawMessage(outline, shape, ink, hues, turned),
+      );
       if (images.size >= MAX_IMAGES) images.clear();
       images.set(key, image);
     }

@@ -1,15 +1,19 @@
-import { type RefObject, useCallback, useEffect, useRef } from 'react';
+import { type RefObject, useCallback, useEffect, useEffectEvent, useRef } from 'react';
 import { isVoter } from '../../../raft/types.ts';
 import { presentConfiguration } from '../../../timeline/membership.ts';
+import { termColor } from '../../../timeline/term-hues.ts';
 import type { MessageView, NodeView, View } from '../../../timeline/view.ts';
 import type { DrawingContext } from '../../widgets/standalone-svg.ts';
 import { useMedia, usePlaygroundStore, useScheduler } from '../../shell/hooks.ts';
-import type { Point, Scene } from './geometry.ts';
+import { type Box, type Point, type Scene, SMALL_RADIUS } from './geometry.ts';
+import { type Chip, chipOf, drawChip } from './message-chip.ts';
 import { createStamps, drawBurst, type DrawMark, drawMessage, flightOf, shapeOf } from './message-mark.ts';
 import { createInk, type Ink } from '../../widgets/ink.ts';
 
 /** The most messages drawn at once, the oldest first. */
 const MAX_MARKS = 400;
+/** The most messages with a label. */
+const MAX_CHIPS = 16;
 
 /** The place where a message was drawn last. */
 type MarkPlace = Point & { readonly messageId: string };
@@ -23,20 +27,22 @@ export function useMotion(scene: Scene | undefined, canvas: RefObject<HTMLCanvas
   const scheduler = useScheduler();
   const isStepwise = useMedia('(prefers-reduced-motion: reduce)');
   const marks = useRef<readonly MarkPlace[]>([]);
+  const draw = useEffectEvent((motion: Motion): void => {
+    if (scene === undefined) return;
+    const { view, shownUs, selection } = store.getState();
+    const selected = selection?.type === 'message' ? selection.messageId : undefined;
+    marks.current = motion.draw({ view, scene, nowUs: shownUs, isStepwise }, selected) ?? marks.current;
+  });
 
   useEffect(() => {
-    if (scene === undefined || canvas.current === null) return undefined;
-    const motion = createMotion(canvas.current, scene);
-    const stop = scheduler.add('draw', () => {
-      const { view, shownUs, selection } = store.getState();
-      const selected = selection?.type === 'message' ? selection.messageId : undefined;
-      marks.current = motion.draw(view, shownUs, isStepwise, selected) ?? marks.current;
-    });
+    if (canvas.current === null) return undefined;
+    const motion = createMotion(canvas.current);
+    const stop = scheduler.add('draw', () => draw(motion));
     return () => {
       stop();
       motion.dispose();
     };
-  }, [scene, store, scheduler, isStepwise, canvas]);
+  }, [scheduler, canvas]);
 
   return useCallback((): readonly MarkPlace[] => marks.current, []);
 }
@@ -46,62 +52,53 @@ export interface Motion {
    * Draws a moment and returns the places of the messages, or undefined if that moment is drawn already. The message with the id
    * `selected` has a circle around it.
    */
-  draw(view: View, nowUs: number, isStepwise: boolean, selected?: string): readonly MarkPlace[] | undefined;
+  draw(moment: Omit<DrawnMoment, 'ink'>, selected?: string): readonly MarkPlace[] | undefined;
   dispose(): void;
 }
 
 /** The space that timers and messages need around the centers of nodes, beyond the radius of a node, in pixels. */
-const MARGIN = 24;
+const MARGIN = 48;
 
-/** Places the canvas over the ring, inside its parent. Nothing else draws on it. */
-export function createMotion(canvas: HTMLCanvasElement, scene: Scene): Motion {
+/** Draws on a canvas that lies over the nodes, and is no larger than they need. Nothing else draws on it. */
+export function createMotion(canvas: HTMLCanvasElement): Motion {
   const context = canvas.getContext('2d');
-  // Read once, because a read in every frame would force a layout. A new size is a new scene.
-  const { clientWidth, clientHeight } = canvas.parentElement ?? document.body;
-  const places = [...scene.places.values()];
-  const margin = scene.nodeRadius + MARGIN;
-  const [left, right] = extentOf(
-    places.map(({ x }) => x),
-    margin,
-    clientWidth,
-  );
-  const [top, bottom] = extentOf(
-    places.map(({ y }) => y),
-    margin,
-    clientHeight,
-  );
-  const [width, height] = [right - left, bottom - top];
-  Object.assign(canvas.style, { left: `${left}px`, top: `${top}px`, width: `${width}px`, height: `${height}px` });
-  let drawn: { view: View; nowUs: number; scale: number; selected: string | undefined } | undefined;
+  let drawn: (Omit<DrawnMoment, 'ink'> & { scale: number; selected: string | undefined }) | undefined;
   let drawMark: DrawMark | undefined;
-  const { ink, dispose } = createInk(canvas.parentElement ?? document.body, () => {
+  const redraw = (): void => {
     drawn = undefined;
     drawMark = undefined;
-  });
-  let canvasScale: number | undefined;
+  };
+  const { ink, dispose } = createInk(canvas.parentElement ?? document.body, redraw);
+  let box: Box = { x: 0, y: 0, width: 0, height: 0 };
   let isClear = true;
   return {
-    draw(view, nowUs, isStepwise, selected) {
+    draw(moment, selected) {
+      const { view, scene, nowUs } = moment;
       const scale = devicePixelRatio;
-      const isDrawn = drawn?.view === view && drawn.nowUs === nowUs && drawn.scale === scale;
-      if (isDrawn && drawn?.selected === selected) return undefined;
+      const isPlaced = drawn?.scene === scene && drawn.scale === scale;
+      if (isPlaced && drawn?.view === view && drawn.nowUs === nowUs && drawn.selected === selected) return undefined;
       if (context === null) return [];
-      drawn = { view, nowUs, scale, selected };
-      if (canvasScale !== scale) {
-        canvasScale = scale;
-        drawMark = undefined;
+      if (drawn?.scale !== scale) drawMark = undefined;
+      drawn = { ...moment, scale, selected };
+      if (!isPlaced) {
+        box = extentOf(scene);
+        Object.assign(canvas.style, {
+          left: `${box.x}px`,
+          top: `${box.y}px`,
+          width: `${box.width}px`,
+          height: `${box.height}px`,
+        });
         // This also clears the canvas.
-        canvas.width = Math.round(width * scale);
-        canvas.height = Math.round(height * scale);
+        canvas.width = Math.round(box.width * scale);
+        canvas.height = Math.round(box.height * scale);
         context.scale(scale, scale);
-        context.translate(-left, -top);
+        context.translate(-box.x, -box.y);
       } else if (!isClear) {
-        context.clearRect(left, top, width + 1, height + 1);
+        context.clearRect(box.x, box.y, box.width + 1, box.height + 1);
       }
       drawMark ??= createStamps(context, ink, scale);
-      const moment = { view, scene, nowUs, isStepwise, ink };
-      const hasTimers = drawTimers(context, moment);
-      const marks = drawMessages(context, moment, drawMark, selected);
+      const hasTimers = drawTimers(context, { ...moment, ink });
+      const marks = drawMessages(context, { ...moment, ink }, drawMark, selected);
       isClear = !hasTimers && marks.length === 0;
       return marks;
     },
@@ -109,12 +106,12 @@ export function createMotion(canvas: HTMLCanvasElement, scene: Scene): Motion {
   };
 }
 
-/** Returns the smallest and the largest of these, with a margin, as whole pixels from 0 to `size`. */
-function extentOf(values: readonly number[], margin: number, size: number): readonly [number, number] {
-  return [
-    Math.max(0, Math.floor(Math.min(...values) - margin)),
-    Math.min(size, Math.ceil(Math.max(...values) + margin)),
-  ];
+/** Returns the box around all nodes and clients, in whole pixels. */
+function extentOf({ places, nodeRadius }: Scene): Box {
+  const margin = nodeRadius + MARGIN;
+  const [xs, ys] = [[...places.values()].map(({ x }) => x), [...places.values()].map(({ y }) => y)];
+  const [x, y] = [Math.floor(Math.min(...xs) - margin), Math.floor(Math.min(...ys) - margin)];
+  return { x, y, width: Math.ceil(Math.max(...xs) + margin) - x, height: Math.ceil(Math.max(...ys) + margin) - y };
 }
 
 interface DrawnMoment {
@@ -133,6 +130,8 @@ export function drawMessages(
   selected?: string,
 ): readonly MarkPlace[] {
   const places: MarkPlace[] = [];
+  const chips: (readonly [Chip, Point, alpha: number])[] = [];
+  const hasChips = scene.nodeRadius >= SMALL_RADIUS;
   for (const message of view.messages.values()) {
     if (places.length >= MAX_MARKS) break;
     const flight = flightOf(message, view.world, scene, isStepwise ? middleOfStep(message, nowUs) : nowUs);
@@ -144,8 +143,17 @@ export function drawMessages(
       continue;
     }
     const isFaded = flight.state === 'flying' && flight.faded;
-    drawMark(shapeOf(message.message), view.termHues, at, flight.angle, isFaded ? 0.4 : 1);
+    const chip = hasChips && chips.length < MAX_CHIPS ? chipOf(message.message) : undefined;
+    if (chip === undefined) drawMark(shapeOf(message.message), view.termHues, at, flight.angle, isFaded ? 0.4 : 1);
+    else chips.push([chip, at, isFaded ? 0.4 : 1]);
     if (message.messageId === selected) drawAt(context, at, () => drawSelection(context, ink));
+  }
+  // Last, so that no other message covers their labels.
+  for (const [chip, at, alpha] of chips) {
+    drawAt(context, at, () => {
+      context.globalAlpha = alpha;
+      drawChip(context, chip, ink, view.termHues);
+    });
   }
   return places;
 }
@@ -170,7 +178,7 @@ function drawSelection(context: DrawingContext, ink: Ink): void {
   context.strokeStyle = ink('var(--accent)');
   context.lineWidth = 2;
   context.beginPath();
-  context.arc(0, 0, 16, 0, 2 * Math.PI);
+  context.arc(0, 0, 20, 0, 2 * Math.PI);
   context.stroke();
 }
 
@@ -183,23 +191,32 @@ function middleOfStep({ sentUs, dueUs }: MessageView, nowUs: number): number {
   return sentUs + (Math.floor((nowUs - sentUs) / stepUs) + 0.5) * stepUs;
 }
 
+const TIMER_COLOR = 'color-mix(in oklab, var(--ink-soft) 62%, var(--stage))';
+
 /** The distance of an arc from its node, and its thickness, in pixels. */
-const GAP = 6;
-const THICKNESS = 2.5;
+const timerOf = ({ nodeRadius }: Scene) =>
+  nodeRadius < SMALL_RADIUS ? { gap: 4, thickness: 2 } : { gap: 7, thickness: 4 };
+/** The arc starts and ends beside the badge of the term: this far from the bottom of the node, in radians. */
+const ARC_START = 0.62;
 
 /** Draws an arc around each node: the rest of its election timeout, or of a leader's lease. Returns true if it drew any. */
 export function drawTimers(context: DrawingContext, { view, scene, nowUs, isStepwise, ink }: DrawnMoment): boolean {
   let hasDrawn = false;
-  context.strokeStyle = ink('var(--ink-soft)');
-  context.lineWidth = THICKNESS;
+  const { gap, thickness } = timerOf(scene);
+  context.lineWidth = thickness;
   for (const { id, x, y } of scene.nodes) {
     const node = view.nodes[id];
     if (node === undefined || node.halted !== undefined || view.world.machines[id]?.status === 'down') continue;
     const left = timerLeft(view, node, nowUs);
     const shown = isStepwise ? Math.ceil(left * STEPS * 2) / (STEPS * 2) : left;
     if (shown <= 0) continue;
+    // A timer that has nearly run out is the next thing that happens.
+    const color =
+      node.role === 'leader' ? termColor(node.term, view.termHues) : shown < 0.3 ? 'var(--ink)' : TIMER_COLOR;
+    const start = Math.PI / 2 + ARC_START;
+    context.strokeStyle = ink(color);
     context.beginPath();
-    context.arc(x, y, scene.nodeRadius + GAP, -Math.PI / 2, (2 * shown - 0.5) * Math.PI);
+    context.arc(x, y, scene.nodeRadius + gap, start, start + 2 * shown * (Math.PI - ARC_START));
     context.stroke();
     hasDrawn = true;
   }

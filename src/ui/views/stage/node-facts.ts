@@ -14,7 +14,7 @@ import {
   shownDrift,
   shownLateness,
 } from '../../../timeline/words.ts';
-import { majorityOf, membershipOf, roleText } from './node-mark.tsx';
+import { majorityOf, membershipOf, roleText } from './node-status.ts';
 
 /** Returns the lines of a node's tooltip at the moment shown. `present` is the cluster's configuration at that moment. */
 export function nodeFacts(

@@ -3,9 +3,9 @@ import { type KeyboardEvent, useEffect, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { nameMessage } from '../../../timeline/describe-message.ts';
-import { runCommand } from '../../../cluster/commands/run.ts';
-import { addNodeItems, leaveJointAction, linkActions, messageActions, nodeActions } from '../actions/action-list.ts';
-import { type ActionGroups, clusterActions, withLimits } from '../actions/cluster-actions.ts';
+import { linkActions, messageActions, nodeActions } from '../actions/action-list.ts';
+import { type ActionGroups, withLimits } from '../actions/cluster-actions.ts';
+import { FaultItems, MemberItems } from '../actions/cluster-items.tsx';
 import { ActionMenu, NodeBreakItems } from '../actions/action-menu.tsx';
 import { useControl, useActions, useMedia, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import type { Point, Target } from './geometry.ts';
@@ -26,7 +26,7 @@ interface StageMenuProps {
   readonly onMessages: (node: NodeId) => void;
 }
 
-/** The context menu of a right click, a long press, a click or a key. */
+/** The context menu of a right click, a long press, a key, or of More on the toolbar of a node. */
 export function StageMenu({ request, onClose, onReturnFocus, onMessages }: StageMenuProps) {
   const isNarrow = useMedia('(max-width: 640px)');
   if (request === undefined) return null;
@@ -44,6 +44,7 @@ export function StageMenu({ request, onClose, onReturnFocus, onMessages }: Stage
           align="start"
           sideOffset={2}
           collisionPadding={8}
+          aria-label="Actions"
           onKeyDown={chooseByKey}
           onCloseAutoFocus={(event) => {
             event.preventDefault();
@@ -79,7 +80,6 @@ function PastNote() {
 /** The actions on a node, a link, a message or the whole cluster. */
 function StageMenuItems({ target, onMessages }: { readonly target: Target } & Pick<StageMenuProps, 'onMessages'>) {
   const actions = useActions();
-  const control = useControl();
   const view = usePlayground((playground) => playground.view);
   const clock = usePlayground((playground) => playground.clock);
   const limited = (groups: ActionGroups): ActionGroups => groups.map((group) => withLimits(group, clock));
@@ -107,32 +107,9 @@ function StageMenuItems({ target, onMessages }: { readonly target: Target } & Pi
   }
   return (
     <>
-      <DropdownMenu.Label className="menu-label">Cluster</DropdownMenu.Label>
-      {addNodeItems(view).map(({ label, command, reason }) => (
-        <DropdownMenu.Item
-          key={label}
-          className="menu-item"
-          disabled={reason !== undefined}
-          onSelect={() => actions.attempt(() => runCommand(control, command))}
-        >
-          <span className="menu-item-label">{label}</span>
-          {reason !== undefined && <span className="menu-item-reason">{reason}</span>}
-        </DropdownMenu.Item>
-      ))}
-      <ActionMenu groups={[leaveJointAction(view)]} onChoose={actions.act} />
+      <MemberItems />
       <DropdownMenu.Separator className="menu-separator" />
-      <ActionMenu title="All nodes" groups={limited([clusterActions(view)])} onChoose={actions.act} />
-      <DropdownMenu.Separator className="menu-separator" />
-      <DropdownMenu.Item className="menu-item" onSelect={() => actions.show('network')}>
-        Network…
-      </DropdownMenu.Item>
-      <DropdownMenu.Item className="menu-item" onSelect={() => actions.show('disk')}>
-        Disks…
-      </DropdownMenu.Item>
-      <DropdownMenu.Separator className="menu-separator" />
-      <DropdownMenu.Item className="menu-item" onSelect={() => actions.show('new-cluster')}>
-        New cluster…
-      </DropdownMenu.Item>
+      <FaultItems />
     </>
   );
 }

@@ -7,6 +7,7 @@ import {
   useRef,
   useState,
 } from 'react';
+import type { NodeId } from '../../../raft/types.ts';
 import { useActions } from '../../shell/hooks.ts';
 import { distance, type Lane, type Point, REACH, type Target } from './geometry.ts';
 import type { MenuRequest } from './stage-menu.tsx';
@@ -16,6 +17,8 @@ interface StagePointerOptions {
   /** Called after a drag across the stage. */
   readonly onSplit: (from: Point, to: Point) => void;
   readonly onMenu: (request: MenuRequest) => void;
+  /** Called after a click on a node, in place of `onMenu`. */
+  readonly onNode: (node: NodeId) => void;
 }
 
 /** The target of the pointer or of the keyboard focus, with its place on the stage. */
@@ -30,7 +33,7 @@ const DRAG_THRESHOLD = 6;
 const LONG_PRESS_MS = 600;
 
 /** Handles clicks, right clicks, long presses and drags on the stage. A press on a node does not start a drag. */
-export function useStagePointer({ findTarget, onSplit, onMenu }: StagePointerOptions) {
+export function useStagePointer({ findTarget, onSplit, onMenu, onNode }: StagePointerOptions) {
   const actions = useActions();
   const [over, setOver] = useState<Pointed>();
   const [drag, setDrag] = useState<Lane>();
@@ -39,6 +42,7 @@ export function useStagePointer({ findTarget, onSplit, onMenu }: StagePointerOpt
   const isHandled = useRef(false);
   /** The message under the last press. It moves on before the click. */
   const pressedMessage = useRef<Target>(undefined);
+  const pressReach = useRef(REACH.mouse);
   const longPress = useRef<ReturnType<typeof setTimeout>>(undefined);
   useEffect(() => () => clearTimeout(longPress.current), []);
 
@@ -65,7 +69,8 @@ export function useStagePointer({ findTarget, onSplit, onMenu }: StagePointerOpt
     onPointerDown(event: PointerEvent<HTMLDivElement>): void {
       if (event.button !== 0) return;
       const from = pointOf(event);
-      const target = findTarget(from, reachOf(event));
+      pressReach.current = reachOf(event);
+      const target = findTarget(from, pressReach.current);
       press.current = { from, canDraw: target?.type !== 'node' };
       pressedMessage.current = target?.type === 'message' ? target : undefined;
       isHandled.current = false;
@@ -108,15 +113,20 @@ export function useStagePointer({ findTarget, onSplit, onMenu }: StagePointerOpt
       if (isHandled.current && event.cancelable) event.preventDefault();
     },
     onPointerCancel: endPress,
-    /** Selects the target and opens the same menu as a right click. */
+    /** Selects the target. A link or a message gets the same menu as with a right click. */
     onClick(event: MouseEvent<HTMLDivElement>): void {
       if (isHandled.current || event.detail === 0) return;
-      const target = pressedMessage.current ?? findTarget(pointOf(event), REACH.mouse);
+      const target = pressedMessage.current ?? findTarget(pointOf(event), pressReach.current);
+      if (target?.type === 'node') {
+        leave();
+        onNode(target.node);
+        return;
+      }
       select(target);
       const at = { x: event.clientX, y: event.clientY };
       if (target !== undefined && target.type !== 'client') onMenu({ target, at });
     },
-    /** A right click, the Menu key, or Enter on a node. A key refers to the node with the focus. */
+    /** A right click, or the Menu key. A key refers to the node with the focus. */
     onContextMenu(event: MouseEvent<HTMLDivElement>): void {
       event.preventDefault();
       clearTimeout(longPress.current);

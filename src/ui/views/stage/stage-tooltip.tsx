@@ -48,7 +48,7 @@ function explain(target: NonNullable<Target>, view: View, shownUs: number): read
       if (node === undefined) return [];
       const machine = view.world.machines[node.id];
       const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view));
-      return [node.id, ...facts, ...diskSpeedFacts(node.id, view.world)];
+      return [node.id, ...facts, ...diskSpeedFacts(node.id, view.world), 'Click to kill, isolate or pause it.'];
     }
     case 'message': {
       const found = view.messages.get(target.messageId);

@@ -1,54 +1,100 @@
-import { type RefObject, useEffect, useMemo, useRef, useState } from 'react';
+import { type ReactNode, useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { hasLinkFault } from '../../../timeline/world.ts';
-import {
-  useActions,
-  useBoxSize,
-  useControl,
-  usePlayground,
-  usePlaygroundStore,
-  useThrottledSelector,
-} from '../../shell/hooks.ts';
+import { useActions, useBoxSize, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
-import { CLIENT_RADIUS, type Lane, layOut, linksOf, type Point, type Scene, splitAlong, targetAt } from './geometry.ts';
+import { cutOff } from './cut-off.ts';
+import { CutPreview } from './cut-preview.tsx';
+import { type Scene, splitAlong, targetAt } from './geometry.ts';
+import { Moments } from './moments.tsx';
 import { useMotion } from './motion.ts';
-import { NodeMark } from './node-mark.tsx';
+import { NetworkLayer } from './network-layer.tsx';
+import { NodeLayer } from './node-layer.tsx';
+import { roomOf, stageShapeOf } from './room.ts';
 import type { MenuRequest } from './stage-menu.tsx';
 import { useStagePointer } from './stage-pointer.ts';
 import { focusNode, useNodeKeys } from './use-node-keys.ts';
+import { useScene } from './use-scene.ts';
 import './stage.css';
+import './marks.css';
 
+const loadWords = () => import('./stage-words.tsx');
+const loadCutControls = () => import('./cut-controls.tsx');
+const Headline = lazyPart('The headline', async () => (await loadWords()).Headline);
+const Caption = lazyPart('The caption', async () => (await loadWords()).Caption);
+const CutBar = lazyPart('The tool that cuts', async () => (await loadCutControls()).CutBar);
+const HealButton = lazyPart('The button that heals', async () => (await loadCutControls()).HealButton);
 const StageTooltip = lazyPart('The tooltip', async () => (await import('./stage-tooltip.tsx')).StageTooltip);
-const faultMarks = () => import('./fault-marks.tsx');
-const LinkMarks = lazyPart('The faults of links', async () => (await faultMarks()).LinkMarks);
-const SplitSides = lazyPart('The sides of a split', async () => (await faultMarks()).SplitSides);
-const SplitLine = lazyPart('The line of a split', async () => (await faultMarks()).SplitLine);
-const JointCaption = lazyPart('The joint configuration', async () => (await faultMarks()).JointCaption);
-const SplitText = lazyPart('The text of a split', async () => (await faultMarks()).SplitText);
-const RingLegend = lazyPart('The legend', async () => (await import('./ring-legend.tsx')).RingLegend);
+const NodeToolbar = lazyPart('The toolbar', async () => (await import('./node-toolbar.tsx')).NodeToolbar);
 const StageMenu = lazyPart('The menu', async () => (await import('./stage-menu.tsx')).StageMenu);
 
 interface StageProps {
-  /** The width at the left that the controls cover, in pixels. */
-  readonly leftInset: number;
+  /** Draws the tools. Without them the stage is only a picture, which leaves a finger free to scroll the page around a frame. */
+  readonly renderTools?: (scene: Scene) => ReactNode;
 }
 
-/** The ring of nodes. React draws what has a fixed place, and the frame scheduler what moves. */
-export function Stage({ leftInset }: StageProps) {
+/** The nodes, with the headline above and the caption below them. React draws what has a fixed place, and the frame scheduler what moves. */
+export function Stage({ renderTools }: StageProps) {
+  const area = useRef<HTMLElement>(null);
+  const { width, height } = useBoxSize(area);
+  const hasTools = renderTools !== undefined;
+  // A stage that is hidden has no size, and keeps its layout.
+  const [size, setSize] = useState({ width, height });
+  if (width > 0 && height > 0 && (width !== size.width || height !== size.height)) setSize({ width, height });
+  const room = useMemo(
+    () => (size.width === 0 ? undefined : roomOf(size.width, size.height, hasTools)),
+    [size, hasTools],
+  );
+  const scene = useScene(room);
+  const cutting = usePlayground((playground) => playground.cutting);
+  return (
+    <section
+      ref={area}
+      className="stage-area"
+      aria-label="Cluster"
+      data-shape={room && stageShapeOf(size.width, size.height)}
+    >
+      <div className="headline">
+        <Headline placeholder={<h2>Starting</h2>} />
+      </div>
+      {scene !== undefined && <Ring scene={scene} isInert={!hasTools} />}
+      {scene !== undefined && renderTools?.(scene)}
+      {cutting === undefined ? (
+        <div className="caption">
+          <Caption />
+        </div>
+      ) : (
+        <CutBar isNeeded picked={cutting} />
+      )}
+    </section>
+  );
+}
+
+/** The drawing, and all that a pointer and the keys do in it. */
+function Ring({ scene, isInert }: { readonly scene: Scene; readonly isInert: boolean }) {
   const area = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
   const actions = useActions();
-  const scene = useScene(area, leftInset);
+  const store = usePlaygroundStore();
   const marks = useMotion(scene, canvas);
   const [tabStop, setTabStop] = useState<NodeId>('n1');
   const [menu, setMenu] = useState<MenuRequest>();
-  const store = usePlaygroundStore();
+  const cutting = usePlayground((playground) => playground.cutting);
+  const selected = usePlayground(({ selection }) => (selection?.type === 'node' ? selection.node : undefined));
+  const hasCuts = usePlayground(({ view }) => view.world.cuts.size > 0);
+
+  const chooseNode = (node: NodeId): void => {
+    const { pickNode } = store.getState();
+    setTabStop(node);
+    if (cutting !== undefined) {
+      store.setState({ cutting: cutting.includes(node) ? cutting.filter((id) => id !== node) : [...cutting, node] });
+    } else if (pickNode === undefined) actions.select({ type: 'node', node });
+    else pickNode(node);
+  };
   const openMessages = (node: NodeId): void => {
-    const { view } = store.getState();
     const places = new Map(marks().map((place) => [place.messageId, place]));
-    const message = view.messages.find(
-      ({ messageId, from, to }) => places.has(messageId) && (from === node || to === node),
-    );
+    const message = store
+      .getState()
+      .view.messages.find(({ messageId, from, to }) => places.has(messageId) && (from === node || to === node));
     const place = message && places.get(message.messageId);
     const { left, top } = area.current?.getBoundingClientRect() ?? { left: 0, top: 0 };
     if (message === undefined || place === undefined) {
@@ -59,7 +105,7 @@ export function Stage({ leftInset }: StageProps) {
     actions.select(target);
     setMenu({ target, at: { x: left + place.x + 16, y: top + place.y + 16 } });
   };
-  const keys = useNodeKeys(setTabStop, openMessages);
+  const keys = useNodeKeys(setTabStop, chooseNode, openMessages);
   const openMenu = useRef<MenuRequest>(undefined);
   useEffect(() => {
     openMenu.current = menu;
@@ -69,23 +115,27 @@ export function Stage({ leftInset }: StageProps) {
     // The highlight marks the target of the menu.
     actions.select(undefined);
   };
-  const { over, drag, handlers } = useStagePointer({
-    findTarget: (point, reach) => (scene === undefined ? undefined : targetAt(scene, point, marks(), reach)),
-    onSplit: (from, to) => {
-      const groups = scene === undefined ? undefined : splitAlong(scene, from, to);
-      if (groups !== undefined) actions.act({ type: 'split', groups });
-    },
-    onMenu: (request) => {
-      const { pickNode } = store.getState();
-      if (pickNode === undefined || request.target?.type !== 'node') {
-        setMenu(request);
-        return;
-      }
+  const closeToolbar = useCallback(
+    (isByKey: boolean): void => {
+      if (isByKey && selected !== undefined) focusNode(area.current, selected);
       actions.select(undefined);
-      pickNode(request.target.node);
     },
+    [actions, selected],
+  );
+  const { over, drag, handlers } = useStagePointer({
+    findTarget: (point, reach) => targetAt(scene, point, marks(), reach),
+    onSplit: (from, to) => {
+      const split = cutOff(store.getState().view.world, splitAlong(scene, from, to)?.[0] ?? []);
+      if (split === undefined) return;
+      store.setState({ cutting: undefined, selection: undefined });
+      actions.act(split);
+    },
+    onMenu: setMenu,
+    onNode: chooseNode,
   });
-  const hasTabStop = scene?.nodes.some(({ id }) => id === tabStop) === true;
+  const sides = drag && splitAlong(scene, drag.from, drag.to);
+  const smaller = sides && (sides[0].length <= sides[1].length ? sides[0] : sides[1]);
+  const hasToolbar = selected !== undefined && menu === undefined;
 
   return (
     <>
@@ -96,22 +146,37 @@ export function Stage({ leftInset }: StageProps) {
         className="stage"
         role="group"
         aria-label="Ring of nodes"
-        data-dragging={drag === undefined ? undefined : ''}
+        inert={isInert}
+        data-cutting={cutting === undefined && drag === undefined ? undefined : ''}
         data-over={over?.target.type}
         {...handlers}
         onKeyDown={keys}
       >
-        {scene !== undefined && (
-          <>
-            <StageDrawing scene={scene} tabStop={hasTabStop ? tabStop : 'n1'} drag={drag} />
-            <canvas ref={canvas} className="messages" aria-hidden="true" />
-          </>
-        )}
-        <StageTooltip pointed={menu === undefined && drag === undefined ? over : undefined} />
+        <NetworkLayer scene={scene} />
+        <Moments scene={scene} />
+        <canvas ref={canvas} className="messages" aria-hidden="true" />
+        <NodeLayer
+          scene={scene}
+          tabStop={scene.places.has(tabStop) ? tabStop : (scene.nodes[0]?.id ?? '')}
+          picked={smaller ?? cutting}
+        />
+        {drag !== undefined && <CutPreview drag={drag} isSplitting={sides !== undefined} />}
+        <StageTooltip
+          load="later"
+          pointed={menu === undefined && drag === undefined && !hasToolbar && cutting === undefined ? over : undefined}
+        />
       </div>
-      <AddNode />
-      <RingLegend load="later" />
-      {/* Beside the stage, because the stage would otherwise handle the keys and clicks of the menu. */}
+      {/* Beside the stage, because the stage would otherwise handle their keys and clicks. */}
+      {hasToolbar && (
+        <NodeToolbar
+          isNeeded
+          node={selected}
+          scene={scene}
+          onClose={closeToolbar}
+          onMore={(at) => setMenu({ target: { type: 'node', node: selected }, at })}
+        />
+      )}
+      {hasCuts && !isInert && <HealButton scene={scene} />}
       <StageMenu
         load="later"
         isNeeded={menu !== undefined}
@@ -130,118 +195,5 @@ export function Stage({ leftInset }: StageProps) {
         onMessages={(node) => requestAnimationFrame(() => openMessages(node))}
       />
     </>
-  );
-}
-
-/** Lays the ring out in an element; undefined until that has a size. */
-function useScene(area: RefObject<HTMLDivElement | null>, leftInset: number): Scene | undefined {
-  const { width, height } = useBoxSize(area);
-  const nodes = usePlayground(({ view }) => view.world.nodes);
-  // The person at the screen is always a client; others are known by their requests.
-  const clients = useThrottledSelector(({ view }) =>
-    [...new Set(['c1', ...view.requests.map(({ client }) => client)])].join(),
-  );
-  return useMemo(() => {
-    if (width === 0 || height === 0) return undefined;
-    return layOut(nodes, clients.split(','), { x: leftInset, y: 0, width: width - leftInset, height });
-  }, [width, height, nodes, clients, leftInset]);
-}
-
-interface StageDrawingProps {
-  readonly scene: Scene;
-  /** The node that takes the Tab key. */
-  readonly tabStop: NodeId;
-  /** The line that a person draws across the ring. */
-  readonly drag: Lane | undefined;
-}
-
-export function StageDrawing({ scene, tabStop, drag }: StageDrawingProps) {
-  const sides = drag === undefined ? undefined : splitAlong(scene, drag.from, drag.to);
-  return (
-    <svg className="stage-drawing">
-      <defs>
-        {['hatch', 'hatch-leader'].map((id) => (
-          <pattern key={id} id={id} width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
-            <line className={`${id}-line`} x1="0" y1="0" x2="0" y2="6" />
-          </pattern>
-        ))}
-      </defs>
-      {drag === undefined ? <SplitSides load="later" scene={scene} /> : <SplitLine drag={drag} sides={sides} />}
-      <Links scene={scene} />
-      <JointCaption scene={scene} />
-      {scene.nodes.map((place) => (
-        <NodeMark
-          key={place.id}
-          scene={scene}
-          place={place}
-          isTabStop={place.id === tabStop}
-          side={sides === undefined ? undefined : sides[0].includes(place.id) ? 'left' : 'right'}
-        />
-      ))}
-      {scene.clients.map((place) => (
-        <ClientMark key={place.id} place={place} />
-      ))}
-      {drag !== undefined && <SplitText drag={drag} sides={sides} />}
-    </svg>
-  );
-}
-
-/** All links. Those without a fault are one shape, because a large ring has thousands. */
-function Links({ scene }: { readonly scene: Scene }) {
-  const world = usePlayground(({ view }) => view.world);
-  const selected = usePlayground(({ selection }) => (selection?.type === 'link' ? selection.link : undefined));
-  const links = linksOf(scene).map((link) => {
-    const ends = [link.from.id, link.to.id] as const;
-    const isSelected = selected !== undefined && ends.includes(selected.from) && ends.includes(selected.to);
-    return { ...link, isSelected, isMarked: isSelected || hasLinkFault(world, ...ends) };
-  });
-  return (
-    <g className="links" data-crowded={scene.nodes.length > 12 ? '' : undefined}>
-      <g className="link">
-        <path
-          className="link-line"
-          d={links.map(({ from, to, isMarked }) => (isMarked ? '' : `M${from.x},${from.y}L${to.x},${to.y}`)).join('')}
-        />
-      </g>
-      <LinkMarks load="later" scene={scene} links={links.filter(({ isMarked }) => isMarked)} />
-    </g>
-  );
-}
-
-/** Adds a node to the live cluster; the leader reports if it refuses. */
-export function AddNode() {
-  const actions = useActions();
-  const control = useControl();
-  const isRewound = usePlayground(({ cursor }) => cursor !== undefined);
-  const unsupported = usePlayground(({ clock }) => clock.real?.unsupported.starts);
-  if (isRewound) return null;
-  return (
-    <button
-      type="button"
-      className="button quiet stage-add"
-      aria-disabled={unsupported !== undefined}
-      title={unsupported}
-      onClick={() => actions.attempt(() => control.addNode())}
-    >
-      Add a node
-    </button>
-  );
-}
-
-/** A client beside the ring, filled while it waits for an answer. */
-function ClientMark({ place }: { readonly place: Point & { readonly id: string } }) {
-  // From the last one on, because all others have an outcome most of the time.
-  const isWaiting = usePlayground(
-    ({ view: { traffic, requests } }) =>
-      traffic.pending > 0 &&
-      requests.findLast(({ client, outcome }) => client === place.id && outcome === undefined) !== undefined,
-  );
-  return (
-    <g className="client-mark" data-waiting={isWaiting ? '' : undefined} transform={`translate(${place.x} ${place.y})`}>
-      <circle className="client-hull" r={CLIENT_RADIUS} />
-      <circle cy={-4} r={3.5} />
-      <path d="M-6.5,7.5 a6.5,6 0 0 1 13,0" />
-      <text y={CLIENT_RADIUS + 15}>{place.id === 'c1' ? 'you' : place.id}</text>
-    </g>
   );
 }

@@ -16,8 +16,12 @@ export function writeLineFor(node: NodeId): string {
   return `x=7 on ${node.slice(1)}`;
 }
 
-/** Arrow keys move around the ring, Enter opens the menu of a node, and a letter performs its item. */
-export function useNodeKeys(setTabStop: (node: NodeId) => void, onMessages: (node: NodeId) => void) {
+/** Arrow keys move around the ring, Enter acts as a click on the node, and a letter performs an item of its menu. */
+export function useNodeKeys(
+  setTabStop: (node: NodeId) => void,
+  onEnter: (node: NodeId) => void,
+  onMessages: (node: NodeId) => void,
+) {
   const store = usePlaygroundStore();
   const actions = useActions();
   return (event: KeyboardEvent<HTMLDivElement>): void => {
@@ -32,7 +36,7 @@ export function useNodeKeys(setTabStop: (node: NodeId) => void, onMessages: (nod
     if (next !== undefined) {
       setTabStop(next);
       focusNode(event.currentTarget, next);
-    } else if (event.key === 'Enter') openMenuOf(element);
+    } else if (event.key === 'Enter') onEnter(node);
     else if (key === WRITE_KEY) actions.draft(writeLineFor(node));
     else if (key === MESSAGE_KEY) onMessages(node);
     else if (NODE_KEYS.has(key)) {
@@ -48,19 +52,6 @@ export function useNodeKeys(setTabStop: (node: NodeId) => void, onMessages: (nod
     } else return;
     event.preventDefault();
   };
-}
-
-/** Acts as a right click on the middle of the element. */
-function openMenuOf(element: Element): void {
-  const { left, top, width, height } = element.getBoundingClientRect();
-  element.dispatchEvent(
-    new MouseEvent('contextmenu', {
-      bubbles: true,
-      cancelable: true,
-      clientX: left + width / 2,
-      clientY: top + height / 2,
-    }),
-  );
 }
 
 /** Focuses the mark of a node inside `area`. */

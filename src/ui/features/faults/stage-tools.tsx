@@ -1,0 +1,94 @@
+import { CircleQuestionMark, type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
+import { DropdownMenu, Popover } from 'radix-ui';
+import type { ComponentProps, ReactNode } from 'react';
+import { keepMovedFocus, useActions, useMedia, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { lazyPart } from '../../shell/lazy-part.tsx';
+import { clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
+import { FaultItems, MemberItems } from '../../views/actions/cluster-items.tsx';
+import { Button } from '../../widgets/button.tsx';
+import './stage-tools.css';
+
+const RingLegend = lazyPart('The legend', async () => (await import('../../views/stage/ring-legend.tsx')).RingLegend);
+const FaultForms = lazyPart('The forms for faults', async () => (await import('./fault-forms.tsx')).FaultForms);
+
+/** The tools that act on the whole cluster, and the legend. */
+export function StageTools() {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const isCutting = usePlayground(({ cutting }) => cutting !== undefined);
+  const side = useMedia('(max-width: 740px)') ? 'top' : 'right';
+  const toggleCut = (): void => {
+    const { view, clock } = store.getState();
+    // A network that is split can be split further.
+    const reason =
+      view.world.cuts.size === 0 || clock.file !== undefined
+        ? withLimits(clusterActions(view), clock)[0]?.reason
+        : undefined;
+    if (reason !== undefined && !isCutting) actions.notify('info', reason);
+    else store.setState({ cutting: isCutting ? undefined : [], selection: undefined });
+  };
+  const menu = (tool: ReactNode, items: ReactNode) => (
+    <DropdownMenu.Root modal={false}>
+      <DropdownMenu.Trigger asChild>{tool}</DropdownMenu.Trigger>
+      <DropdownMenu.Portal>
+        <DropdownMenu.Content
+          className="menu"
+          side={side}
+          align="start"
+          sideOffset={12}
+          collisionPadding={8}
+          onCloseAutoFocus={keepMovedFocus}
+        >
+          {items}
+        </DropdownMenu.Content>
+      </DropdownMenu.Portal>
+    </DropdownMenu.Root>
+  );
+  return (
+    <div className="stage-tools floating" role="group" aria-label="Tools">
+      <Tool
+        icon={Scissors}
+        label="Cut"
+        title="Cut the network: drag a line between the nodes"
+        aria-pressed={isCutting}
+        onClick={toggleCut}
+      />
+      {menu(
+        <Tool icon={Zap} label="Faults" title="Faults of the network, the disks and the timeouts" />,
+        <FaultItems />,
+      )}
+      {menu(<Tool icon={Plus} label="Add" title="Add a node" />, <MemberItems />)}
+      <Popover.Root>
+        <Popover.Trigger asChild>
+          <Tool icon={CircleQuestionMark} label="Legend" title="The meaning of the marks" />
+        </Popover.Trigger>
+        <Popover.Portal>
+          <Popover.Content
+            className="popover"
+            aria-label="Legend"
+            side={side}
+            sideOffset={12}
+            collisionPadding={8}
+            onCloseAutoFocus={keepMovedFocus}
+          >
+            <RingLegend isNeeded />
+          </Popover.Content>
+        </Popover.Portal>
+      </Popover.Root>
+      <FaultForms load="later" requests={['network', 'disk', 'timing']} />
+    </div>
+  );
+}
+
+function Tool({
+  icon: Icon,
+  label,
+  ...props
+}: ComponentProps<'button'> & { readonly icon: LucideIcon; readonly label: string }) {
+  return (
+    <Button look="quiet" aria-label={label} {...props}>
+      <Icon size={18} aria-hidden="true" />
+      <span>{label}</span>
+    </Button>
+  );
+}

@@ -1,0 +1,100 @@
+import { GraduationCap, type LucideIcon, PenLine, Power, Scissors, X } from 'lucide-react';
+import { useEffect, useState } from 'react';
+import { hasRun } from '../../../cluster/cluster-control.ts';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import { openPlace } from '../../shell/places.ts';
+import type { Playground } from '../../shell/store.ts';
+import { halves } from '../../views/actions/cluster-actions.ts';
+import { between, type Lane, type Point, type Scene } from '../../views/stage/geometry.ts';
+import { IconButton } from '../../widgets/button.tsx';
+import { recall, remember } from '../../widgets/memory.ts';
+import { nextOffer, type Step, steps, stepsTaken } from './invitations.ts';
+import './invitation.css';
+
+/** The key under which the browser remembers the steps that a person has taken. */
+const MEMORY = 'tried';
+
+const texts: Readonly<Record<Step, { readonly title: string; readonly hint: string; readonly Icon: LucideIcon }>> = {
+  write: { title: 'Write x=5', hint: 'and watch it spread', Icon: PenLine },
+  kill: { title: 'Kill the leader', hint: 'or click any node', Icon: Power },
+  revive: { title: 'Revive', hint: 'and see it catch up', Icon: Power },
+  split: { title: 'Cut the network', hint: 'or drag a line across', Icon: Scissors },
+  learn: { title: 'Learn how it works', hint: 'in short stories', Icon: GraduationCap },
+};
+
+/** Only a person's own cluster with the standard rules invites, and only at its live end. */
+function isOwnCluster({ clock, opened, cursor, config }: Playground): boolean {
+  return (
+    hasRun(clock) &&
+    clock.busy === undefined &&
+    clock.replay === undefined &&
+    opened === undefined &&
+    cursor === undefined &&
+    (config.sabotages ?? []).length === 0
+  );
+}
+
+/** One thing for a first visitor to try. */
+export function Invitation({ scene }: { readonly scene: Scene }) {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const [done, setDone] = useState<readonly string[]>(() =>
+    (recall(MEMORY) ?? '').split(' ').filter((step) => step !== ''),
+  );
+  useEffect(() => remember(MEMORY, done.join(' ')), [done]);
+  useShown('first-steps', () => setDone([]));
+  useEffect(
+    () =>
+      store.subscribe((now, before) => {
+        if (now.liveTimeline !== before.liveTimeline || !isOwnCluster(now) || !isOwnCluster(before)) return;
+        const taken = stepsTaken(before.view, now.view);
+        if (taken.length > 0) setDone((earlier) => [...new Set([...earlier, ...taken])]);
+      }),
+    [store],
+  );
+  const offered = usePlayground((playground) => {
+    const offer =
+      isOwnCluster(playground) && playground.cutting === undefined ? nextOffer(playground.view, done) : undefined;
+    return offer && `${offer.step} ${offer.node ?? ''}`;
+  });
+  if (offered === undefined) return null;
+  const [step, node] = offered.split(' ') as [Step, string];
+  const { title, hint, Icon } = texts[step];
+  const accept = (): void => {
+    const { control, view, clock } = store.getState();
+    if (step === 'learn') {
+      setDone(steps);
+      openPlace('learn');
+      return;
+    }
+    if (step === 'write') actions.attempt(() => control.set('x', '5'));
+    else actions.act(step === 'split' ? { type: 'split', groups: halves(view) } : { type: step, node });
+    if (!clock.playing) actions.attempt(() => control.play());
+  };
+  const place = scene.places.get(node);
+  const line = step === 'split' ? lineAcross(scene, halves(store.getState().view)[0] ?? []) : undefined;
+  return (
+    <>
+      <svg className="invitation-hint" aria-hidden="true">
+        {place && <circle cx={place.x} cy={place.y} r={scene.nodeRadius + 19} />}
+        {line && <line x1={line.from.x} y1={line.from.y} x2={line.to.x} y2={line.to.y} />}
+      </svg>
+      <div key={step} className="invitation floating" role="group" aria-label="First steps">
+        <button type="button" onClick={accept}>
+          <Icon size={18} aria-hidden="true" />
+          <b>{step === 'revive' ? `${title} ${node}` : title}</b> <span>{hint}</span>
+        </button>
+        <IconButton icon={X} label="Hide the first steps" onClick={() => setDone(steps)} />
+      </div>
+    </>
+  );
+}
+
+/** Returns a line that takes these neighbours from the rest of the ring. */
+function lineAcross({ nodes }: Scene, side: readonly string[]): Lane | undefined {
+  const [one, other] = nodes.flatMap((node, place): Point[] => {
+    const next = nodes[(place + 1) % nodes.length] ?? node;
+    return side.includes(node.id) === side.includes(next.id) ? [] : [between(node, next, 0.5)];
+  });
+  return one && other && { from: between(one, other, -0.15), to: between(one, other, 1.15) };
+}

@@ -1,0 +1,108 @@
+import { DropdownMenu } from 'radix-ui';
+import { READ_ONLY } from '../../../cluster/cluster-control.ts';
+import { runCommand } from '../../../cluster/commands/run.ts';
+import { percent, shownDelay } from '../../../timeline/words.ts';
+import { isSameData, type Machine } from '../../../timeline/world.ts';
+import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
+import type { Playground } from '../../shell/store.ts';
+import { addNodeItems, leaveJointAction } from './action-list.ts';
+import { ActionMenu } from './action-menu.tsx';
+import { clusterActions, withLimits } from './cluster-actions.ts';
+
+/** The menu items that change which nodes there are. */
+export function MemberItems() {
+  const actions = useActions();
+  const control = useControl();
+  const view = usePlayground((playground) => playground.view);
+  const unsupported = usePlayground(({ clock }) =>
+    clock.file === undefined ? clock.real?.unsupported.starts : READ_ONLY,
+  );
+  return (
+    <>
+      {addNodeItems(view).map(({ label, command, reason }) => (
+        <Item
+          key={label}
+          label={label}
+          note={unsupported ?? reason}
+          isDisabled={(unsupported ?? reason) !== undefined}
+          onSelect={() => {
+            actions.rewind(undefined);
+            actions.attempt(() => runCommand(control, command));
+          }}
+        />
+      ))}
+      <ActionMenu groups={[leaveJointAction(view)]} onChoose={actions.act} />
+      <Item label="New cluster…" onSelect={() => actions.show('new-cluster')} />
+    </>
+  );
+}
+
+/** The menu items for faults of the whole cluster. A setting that differs from the start of the run shows its value. */
+export function FaultItems() {
+  const actions = useActions();
+  const view = usePlayground((playground) => playground.view);
+  const clock = usePlayground((playground) => playground.clock);
+  const network = usePlayground(describeChangedNetwork);
+  const disks = useChangedSetting(({ disk }) => [disk.meanMs]);
+  const timeout = useChangedSetting(({ timing }) => [timing.electionTimeoutMs.min, timing.electionTimeoutMs.max]);
+  const heartbeat = useChangedSetting(({ timing }) => [timing.heartbeatMs]);
+  const timing = timeout ?? (heartbeat && `${heartbeat} heartbeat`);
+  return (
+    <>
+      <Item
+        label="Network…"
+        note={network ? `Now ${network}` : 'Delay, lose or repeat messages'}
+        onSelect={() => actions.show('network')}
+      />
+      <Item
+        label="Disks…"
+        note={disks ? `Now ${disks}` : 'Slow down disks or nodes'}
+        onSelect={() => actions.show('disk')}
+      />
+      <Item
+        label="Timeouts…"
+        note={timing ? `Now ${timing}` : 'Elections and heartbeats'}
+        onSelect={() => actions.show('timing')}
+      />
+      <DropdownMenu.Separator className="menu-separator" />
+      <ActionMenu groups={[withLimits(clusterActions(view), clock)]} onChoose={actions.act} />
+    </>
+  );
+}
+
+interface ItemProps {
+  readonly label: string;
+  readonly note?: string | undefined;
+  readonly isDisabled?: boolean;
+  readonly onSelect: () => void;
+}
+
+function Item({ label, note, isDisabled = false, onSelect }: ItemProps) {
+  return (
+    <DropdownMenu.Item className="menu-item" disabled={isDisabled} onSelect={onSelect}>
+      <span className="menu-item-label">{label}</span>
+      {note !== undefined && <span className="menu-item-reason">{note}</span>}
+    </DropdownMenu.Item>
+  );
+}
+
+function describeChangedNetwork({ view: { world }, config }: Playground): string | undefined {
+  if (isSameData(world.network, config.network)) return undefined;
+  return `${shownDelay(world.network.latency)}, ${percent(world.network.loss)} lost`;
+}
+
+/** `100 ms` or `n2: 1–2 s`. Undefined while all nodes have the setting with which the run started. */
+function useChangedSetting(
+  readMs: (machine: Pick<Machine, 'disk' | 'timing'>) => readonly number[],
+): string | undefined {
+  const config = usePlayground((playground) => playground.config);
+  const machines = Object.entries(usePlayground(({ view }) => view.world.machines));
+  const normal = readMs({ disk: config.disk, timing: config });
+  const changed = machines.filter(([, machine]) => !isSameData(readMs(machine), normal));
+  if (changed.length === 0) return undefined;
+  const values = changed.flatMap(([, machine]) => readMs(machine));
+  const ends = [...new Set([Math.min(...values), Math.max(...values)])];
+  const range = ends.some((ms) => ms >= 1_000) ? `${ends.map((ms) => ms / 1_000).join('–')} s` : `${ends.join('–')} ms`;
+  if (changed.length === machines.length) return range;
+  return changed.length === 1 ? `${changed[0]?.[0]}: ${range}` : `${changed.length} × ${range}`;
+}

@@ -1,0 +1,72 @@
+import { Bandage, X } from 'lucide-react';
+import { useEffect } from 'react';
+import type { NodeId } from '../../../raft/types.ts';
+import { linkKey, sidesOf } from '../../../timeline/links.ts';
+import { listed } from '../../../timeline/words.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { Button, IconButton } from '../../widgets/button.tsx';
+import { halves } from '../actions/cluster-actions.ts';
+import { between, cutShare, linksOf, type Scene } from './geometry.ts';
+import { cutOff } from './cut-off.ts';
+
+/** Takes the place of the caption while the tool that cuts the network is active. */
+export function CutBar({ picked }: { readonly picked: readonly NodeId[] }) {
+  const actions = useActions();
+  const store = usePlaygroundStore();
+  const world = usePlayground(({ view }) => view.world);
+  useEffect(() => {
+    const cancel = (event: KeyboardEvent): void => {
+      if (event.key === 'Escape') store.setState({ cutting: undefined });
+    };
+    addEventListener('keydown', cancel);
+    return () => removeEventListener('keydown', cancel);
+  }, [store]);
+  const split = cutOff(world, picked);
+  return (
+    <div className="cut-bar floating" role="group" aria-label="Cut the network">
+      <p>Drag a line between the nodes, or pick some.</p>
+      <Button
+        onClick={() => {
+          store.setState({ cutting: undefined });
+          actions.act(split ?? { type: 'split', groups: halves(store.getState().view) });
+        }}
+      >
+        {split === undefined
+          ? 'Split in two'
+          : `Cut off ${picked.length > 3 ? `${picked.length} nodes` : listed(picked)}`}
+      </Button>
+      <IconButton icon={X} label="Cancel the cut" onClick={() => store.setState({ cutting: undefined })} />
+    </div>
+  );
+}
+
+/** Sits on the cut: on the first border of a partition, or else beside the first link that is cut. */
+export function HealButton({ scene }: { readonly scene: Scene }) {
+  const actions = useActions();
+  const world = usePlayground(({ view }) => view.world);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const [border] = sidesOf(world).length > 1 ? scene.borders : [];
+  const link = linksOf(scene).find(
+    ({ from, to }) => world.cuts.has(linkKey(from.id, to.id)) || world.cuts.has(linkKey(to.id, from.id)),
+  );
+  const cut = link && between(link.from, link.to, cutShare(scene, link.from.id, link.to.id));
+  // At the end of a border no node and no label is near.
+  const at =
+    border === undefined
+      ? cut && { x: cut.x, y: cut.y + 30 }
+      : border.from.x === border.to.x
+        ? { x: border.to.x, y: border.to.y - 18 }
+        : { x: border.to.x - 48, y: border.to.y };
+  if (at === undefined || isFile) return null;
+  return (
+    <Button
+      className="heal"
+      icon={Bandage}
+      title="Heal all cuts"
+      style={{ left: at.x, top: at.y }}
+      onClick={() => actions.act({ type: 'heal', links: undefined })}
+    >
+      Heal
+    </Button>
+  );
+}

@@ -1,0 +1,13 @@
+import type { NodeId } from '../../../raft/types.ts';
+import type { Action } from '../../../timeline/action.ts';
+import { sidesOf } from '../../../timeline/links.ts';
+import type { World } from '../../../timeline/world.ts';
+
+/** Returns the split that takes these nodes from the others, and keeps the present sides apart. Undefined if it separates no nodes. */
+export function cutOff(world: World, nodes: readonly NodeId[]): Action | undefined {
+  const sides = sidesOf(world);
+  const groups = sides
+    .flatMap((side) => [side.filter((id) => nodes.includes(id)), side.filter((id) => !nodes.includes(id))])
+    .filter((group) => group.length > 0);
+  return groups.length > sides.length ? { type: 'split', groups } : undefined;
+}

@@ -1,0 +1,72 @@
+import { diagnose } from '../../../timeline/diagnosis.ts';
+import { obstacleOf, presentConfiguration, workingLeader } from '../../../timeline/membership.ts';
+import type { View } from '../../../timeline/view.ts';
+import { capitalize, listed } from '../../../timeline/words.ts';
+import { GOING_BACK } from '../../../cluster/cluster-control.ts';
+import type { Playground } from '../../shell/store.ts';
+import { majorityOf } from './node-status.ts';
+
+/** The state of the cluster, as a title and one line below it. */
+export interface HeadlineText {
+  readonly title: string;
+  readonly detail: string;
+  /** True if the cluster cannot repair itself, or has broken a rule. */
+  readonly isBroken: boolean;
+}
+
+export type Narrated = Pick<Playground, 'view' | 'config' | 'shownUs' | 'clock' | 'timeline'>;
+
+const say = (title: string, detail = '', isBroken = false): HeadlineText => ({ title, detail, isBroken });
+
+export function headlineOf({ view, config, shownUs, clock }: Narrated): HeadlineText {
+  if (clock.busy?.startsWith(GOING_BACK) === true) return say('Going back…');
+  if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
+  const { voters, outgoing } = presentConfiguration(view);
+  if (voters.length === 0) return say('Starting');
+  const { state, advice } = diagnose(view, config, shownUs);
+  if (advice !== undefined) return say('No quorum', `${capitalize(state.replace(/^No quorum: /, ''))}.`, true);
+
+  const leader = workingLeader(view);
+  const leaders = view.world.nodes.flatMap((id) => view.nodes[id] ?? []).filter(({ role }) => role === 'leader');
+  if (leader !== undefined && view.leadership.state === 'leader') {
+    const rivals = leaders.filter(({ term }) => term === leader.term).map(({ id }) => id);
+    if (rivals.length > 1)
+      return say(
+        `${countWord(rivals.length)} leaders in term ${leader.term}`,
+        `${listed(rivals)} lead at once, which Raft forbids.`,
+        true,
+      );
+    if (leaders.length > 1) {
+      const isSabotaged = (config.sabotages ?? []).length > 0;
+      return say(
+        `${countWord(leaders.length)} leaders, one majority`,
+        `Only ${leader.id} ${isSabotaged ? 'reaches a majority' : 'can commit'}.`,
+      );
+    }
+    const detail =
+      outgoing.length > 0
+        ? `Joint: it needs ${majorityOf(outgoing.length)} of ${outgoing.length} old and ${majorityOf(voters.length)} of ${voters.length} new voters.`
+        : `Term ${leader.term}. ${describeReach(view, leader.id)}`;
+    return say(`${leader.id} is the leader`, detail);
+  }
+
+  const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
+  const wait = `${(Math.max(0, shownUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
+  if (view.leadership.state === 'electing') return say('Electing a leader', `No leader for ${wait}.`);
+  if (leader !== undefined) return say(`${leader.id} has lost its majority`, `Nothing can commit, for ${wait} now.`);
+  return say('No leader', `The election timers have run for ${wait}.`);
+}
+
+function describeReach(view: View, leader: string): string {
+  const configuration = presentConfiguration(view);
+  const { length } = configuration.voters;
+  const reached = configuration.voters.filter((id) => obstacleOf(view, configuration, id, leader) === undefined).length;
+  if (length === 1) return 'It is a majority by itself.';
+  return reached === length
+    ? `All ${length} nodes are connected.`
+    : `${reached} of ${length} nodes are connected: a majority.`;
+}
+
+function countWord(count: number): string {
+  return ['Two', 'Three', 'Four'][count - 2] ?? String(count);
+}

@@ -1,0 +1,337 @@
+import type { NodeId } from '../../../raft/types.ts';
+import { sidesOf } from '../../../timeline/links.ts';
+import type { View } from '../../../timeline/view.ts';
+import {
+  between,
+  type Box,
+  CLIENT_RADIUS,
+  distance,
+  type Island,
+  type Lane,
+  type NodePlace,
+  type Point,
+  type Scene,
+  SMALL_RADIUS,
+} from './geometry.ts';
+
+/** The room for the nodes, and what else stands on the stage. */
+export interface Room {
+  readonly box: Box;
+  /** Parts of the box that the headline and the tools cover. A ring can reach between them. */
+  readonly covered: readonly Box[];
+  /** The largest part of the box without them, for islands. */
+  readonly clear: Box;
+  /** The place of the first client. The others stand above it, or at its left if it is above the nodes. */
+  readonly client: Point;
+}
+
+/** A room in which nothing but the clients stands beside the nodes. */
+export function emptyRoom(box: Box): Room {
+  return {
+    box,
+    covered: [],
+    clear: { ...box, width: box.width - 2 * CLIENT_RADIUS - 24 },
+    client: { x: box.x + box.width - CLIENT_RADIUS - 12, y: box.y + box.height - CLIENT_RADIUS - 24 },
+  };
+}
+
+/** The person at the screen is always a client. Others are known by their requests. */
+export function clientsOf({ requests }: Pick<View, 'requests'>): readonly string[] {
+  return [...new Set(['c1', ...requests.map(({ client }) => client)])];
+}
+
+/** Lays out the cluster of a moment. */
+export function sceneOf(view: View, room: Room): Scene {
+  return layOut(view.world.nodes, sidesOf(view.world), clientsOf(view), room);
+}
+
+type NodeSize = Pick<Scene, 'nodeRadius' | 'labels'>;
+
+const sizesOf = (labels: Scene['labels'], radii: readonly number[]): readonly NodeSize[] =>
+  radii.map((nodeRadius) => ({ nodeRadius, labels }));
+const SMALLEST: NodeSize = { nodeRadius: 8, labels: 'none' };
+/** The sizes that are tried, the best one first. */
+const nodeSizes = [
+  ...sizesOf('full', [42, 38, 34, 30, 27, SMALL_RADIUS]),
+  ...sizesOf('brief', [SMALL_RADIUS, 20, 17, 15]),
+  ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
+];
+
+/**
+ * Places the nodes on a ring, n1 at the top and then clockwise. In a partition each side is a ring on an island of its own. The
+ * nodes are as large as the room allows.
+ */
+export function layOut(
+  nodes: readonly NodeId[],
+  sides: readonly (readonly NodeId[])[],
+  clients: readonly string[],
+  room: Room,
+): Scene {
+  const reach = room.client.y - room.clear.y;
+  const step = reach > 0 ? { x: 0, y: Math.min(60, reach / clients.length) } : { x: 40, y: 0 };
+  const clientPlaces = clients.map((id, position) => ({
+    id,
+    x: room.client.x - position * step.x,
+    y: room.client.y - position * step.y,
+  }));
+  const covered = [...room.covered, ...clientPlaces.map((place) => squareAround(place, CLIENT_RADIUS + 18))];
+  const arrange = (size: NodeSize): Arrangement | undefined =>
+    sides.length < 2 ? arrangeRing(nodes, room.box, covered, size) : arrangeIslands(nodes, sides, room.clear, size);
+  let size = SMALLEST;
+  let found: Arrangement | undefined;
+  for (size of [...nodeSizes, SMALLEST]) {
+    found = arrange(size);
+    if (found !== undefined) break;
+  }
+  // In a tiny room the nodes overlap.
+  found ??= { nodes: placeOnRing(nodes, room.box, 0, size), islands: [], borders: [] };
+  const ordered = [...found.nodes].sort((one, other) => nodes.indexOf(one.id) - nodes.indexOf(other.id));
+  return { ...size, ...found, nodes: ordered, clients: clientPlaces, places: placesOf(ordered, clientPlaces) };
+}
+
+type Arrangement = Pick<Scene, 'nodes' | 'islands' | 'borders'>;
+
+function placesOf(nodes: Scene['nodes'], clients: Scene['clients']): Scene['places'] {
+  return new Map([...nodes, ...clients].map(({ id, x, y }) => [id, { x, y }]));
+}
+
+/** Returns the scene on the way from one layout to the next. `share` is the part of the way that is done, 0 to 1. */
+export function blend(from: Scene, to: Scene, share: number): Scene {
+  if (share >= 1) return to;
+  const nodes = to.nodes.map((node) => ({ ...node, ...between(from.places.get(node.id) ?? node, node, share) }));
+  const nodeRadius = from.nodeRadius + (to.nodeRadius - from.nodeRadius) * share;
+  return { ...to, nodeRadius, nodes, places: placesOf(nodes, to.clients) };
+}
+
+/** The insets at the top and at both sides that are tried, so that a ring keeps clear of what covers the corners. */
+const insets = [0, 24, 48, 72].flatMap((top) => [0, 40, 80].map((side) => ({ top, side })));
+
+function arrangeRing(
+  nodes: readonly NodeId[],
+  box: Box,
+  covered: readonly Box[],
+  size: NodeSize,
+): Arrangement | undefined {
+  for (const { top, side } of insets) {
+    const inner = { x: box.x + side, y: box.y + top, width: box.width - 2 * side, height: box.height - top };
+    const places = fitRing(nodes, inner, covered, [0], size);
+    if (places !== undefined) return { nodes: places, islands: [], borders: [] };
+  }
+  return undefined;
+}
+
+/** The gap between two islands, and the height of the title of one. */
+const ISLAND_GAP = 28;
+export const ISLAND_TITLE_HEIGHT = 32;
+
+/** Places the sides in rows, with as few rows as fit. They keep their order from left to right, so that nodes travel little. */
+function arrangeIslands(
+  nodes: readonly NodeId[],
+  sides: readonly (readonly NodeId[])[],
+  box: Box,
+  size: NodeSize,
+): Arrangement | undefined {
+  const acrossOf = (side: readonly NodeId[]): number =>
+    side.reduce((sum, id) => sum + Math.sin((2 * Math.PI * nodes.indexOf(id)) / nodes.length), 0) / side.length;
+  const ordered = sides
+    .map((side) => nodes.filter((id) => side.includes(id)))
+    .sort((one, other) => acrossOf(one) - acrossOf(other));
+  for (let perRow = ordered.length; perRow > 0; perRow -= 1) {
+    const rows = Array.from({ length: Math.ceil(ordered.length / perRow) }, (_, row) =>
+      ordered.slice(row * perRow, (row + 1) * perRow),
+    );
+    const { islands, borders } = divide(rows, box, size.labels === 'none' ? ISLAND_GAP / 2 : ISLAND_GAP);
+    const rings = islands.map((island) => {
+      const top = size.labels === 'none' ? 0 : ISLAND_TITLE_HEIGHT;
+      const ground = { x: island.x + 4, y: island.y + top, width: island.width - 8, height: island.height - top - 8 };
+      // Two nodes stand above each other, or else side by side. Four make a square.
+      const turns = island.nodes.length === 4 ? [-1 / 8] : island.nodes.length === 2 ? [0, -1 / 4] : [0];
+      return fitRing(island.nodes, ground, [], turns, size);
+    });
+    if (rings.every((ring) => ring !== undefined)) return { nodes: rings.flat(), islands, borders };
+  }
+  return undefined;
+}
+
+/** Divides the box among rows of sides. A larger side gets more room. */
+function divide(
+  rows: readonly (readonly (readonly NodeId[])[])[],
+  box: Box,
+  gap: number,
+): Pick<Scene, 'islands' | 'borders'> {
+  const weightOf = (side: readonly NodeId[]): number => side.length ** 0.6;
+  const islands: Island[] = [];
+  const borders: Lane[] = [];
+  const heights = share(
+    box.height,
+    gap,
+    rows.map((row) => Math.max(...row.map(weightOf))),
+  );
+  let { y } = box;
+  for (const [place, row] of rows.entries()) {
+    const height = heights[place] ?? 0;
+    if (place > 0) borders.push({ from: { x: box.x, y: y - gap / 2 }, to: { x: box.x + box.width, y: y - gap / 2 } });
+    const widths = share(box.width, gap, row.map(weightOf));
+    let { x } = box;
+    for (const [column, nodes] of row.entries()) {
+      const width = widths[column] ?? 0;
+      if (column > 0) borders.push({ from: { x: x - gap / 2, y }, to: { x: x - gap / 2, y: y + height } });
+      islands.push({ nodes, x, y, width, height });
+      x += width + gap;
+    }
+    y += height + gap;
+  }
+  return { islands, borders };
+}
+
+function share(length: number, gap: number, weights: readonly number[]): readonly number[] {
+  const total = weights.reduce((sum, weight) => sum + weight, 0);
+  return weights.map((weight) => ((length - gap * (weights.length - 1)) * weight) / total);
+}
+
+const labelSizes = { full: { width: 92, height: 36 }, brief: { width: 62, height: 14 }, none: { width: 0, height: 0 } };
+
+/** The room that the timer and the badges need around a node: a write at its top, and its term at its bottom. */
+function marginsOf({ nodeRadius }: NodeSize): { readonly top: number; readonly side: number; readonly bottom: number } {
+  return nodeRadius < SMALL_RADIUS ? { top: 8, side: 7, bottom: 10 } : { top: 19, side: 14, bottom: 14 };
+}
+
+/** Returns the box of a node's label. */
+export function labelBox({ x, y, labelAt }: NodePlace, size: NodeSize): Box {
+  const { width, height } = labelSizes[size.labels];
+  const { top, side, bottom } = marginsOf(size);
+  const radius = size.nodeRadius;
+  const corners = {
+    left: { x: x - radius - side - 2 - width, y: y - height / 2 },
+    right: { x: x + radius + side + 2, y: y - height / 2 },
+    above: { x: x - width / 2, y: y - radius - top - height },
+    below: { x: x - width / 2, y: y + radius + bottom },
+  };
+  return { ...corners[labelAt], width, height };
+}
+
+/** Returns the largest ring in the box on which nodes and labels cover nothing; undefined if there is none. */
+function fitRing(
+  ids: readonly NodeId[],
+  box: Box,
+  covered: readonly Box[],
+  turns: readonly number[],
+  size: NodeSize,
+): readonly NodePlace[] | undefined {
+  // Messages need a way to travel.
+  const apart =
+    size.nodeRadius * 2 + (size.labels === 'full' ? Math.max(36, size.nodeRadius * 1.5) : size.nodeRadius * 0.7);
+  for (const turn of turns) {
+    for (const isBeside of [true, false]) {
+      const places = placeOnRing(ids, box, turn, size, isBeside);
+      const discs = places.map((place) => squareAround(place, size.nodeRadius + 4));
+      const labels = size.labels === 'none' ? [] : places.map((place) => labelBox(place, size));
+      const isSpaced = places.every((one, at) => places.slice(at + 1).every((other) => distance(one, other) >= apart));
+      const isFree = [...discs, ...labels].every(
+        (part) => contains(box, part) && !covered.some((one) => overlaps(one, part)),
+      );
+      const isReadable = labels.every(
+        (label, at) => ![...discs, ...labels.slice(at + 1)].some((one) => overlaps(one, label)),
+      );
+      if (isSpaced && isFree && isReadable) return places;
+    }
+  }
+  return undefined;
+}
+
+/** `turn` is the place of the first node, as a share of the ring from its top. With `isBeside`, nodes at the sides have their labels there. */
+function placeOnRing(
+  ids: readonly NodeId[],
+  box: Box,
+  turn: number,
+  size: NodeSize,
+  isBeside = false,
+): readonly NodePlace[] {
+  const count = ids.length;
+  const center = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+  if (count === 1)
+    return ids.map((id) => ({ id, ...center, y: center.y - labelSizes[size.labels].height / 3, labelAt: 'below' }));
+  const labelAt = ({ x, y }: Point): NodePlace['labelAt'] => {
+    // Few nodes leave room beside all of them. The label of the top node is then clear of the headline at the left.
+    if (isBeside && (Math.abs(x) > 0.45 || (count < 7 && size.labels === 'full'))) return x < -0.01 ? 'left' : 'right';
+    return y < -0.01 ? 'above' : 'below';
+  };
+  const units = (stretch: number): readonly NodePlace[] =>
+    anglesOf(count, turn, stretch).map((angle, at) => {
+      const unit = { x: Math.sin(angle), y: -Math.cos(angle) };
+      return { id: ids[at] ?? '', ...unit, labelAt: labelAt(unit) };
+    });
+  const rough = radiiOf(units(1), box, size);
+  const ring = units(count < 7 ? 1 : rough.x / rough.y);
+  const radii = radiiOf(ring, box, size);
+  const places = ring.map((unit) => ({ ...unit, x: unit.x * radii.x, y: unit.y * radii.y }));
+  const reaches = places.map((place) => reachOf(place, size));
+  const top = Math.min(...reaches.map(({ y }) => y));
+  const bottom = Math.max(...reaches.map(({ y, height }) => y + height));
+  return places.map((place) => ({ ...place, x: place.x + center.x, y: place.y + center.y - (top + bottom) / 2 }));
+}
+
+/** The box of a node with its badges and its label. */
+function reachOf(place: NodePlace, size: NodeSize): Box {
+  const { top, side, bottom } = marginsOf(size);
+  const label = labelBox(place, size);
+  const radius = size.nodeRadius;
+  const [x, y] = [Math.min(label.x, place.x - radius - side), Math.min(label.y, place.y - radius - top)];
+  const right = Math.max(label.x + label.width, place.x + radius + side);
+  return { x, y, width: right - x, height: Math.max(label.y + label.height, place.y + radius + bottom) - y };
+}
+
+/** Returns the largest half axes with which a ring of these unit places fits into the box. */
+function radiiOf(units: readonly NodePlace[], box: Box, size: NodeSize): Point {
+  const reaches = units.map((unit) => ({ unit, reach: reachOf({ ...unit, x: 0, y: 0 }, size) }));
+  // More nodes need a longer ring. A small ring in a large box would look lost if its nodes were far apart.
+  const most = size.nodeRadius * (units.length < 3 ? 2.6 : 3 + units.length * 0.8);
+  let [x, y] = [most, most];
+  for (const { unit, reach } of reaches) {
+    const outward = unit.x < 0 ? -reach.x : reach.x + reach.width;
+    if (Math.abs(unit.x) > 0.01) x = Math.min(x, (box.width / 2 - outward - 1) / Math.abs(unit.x));
+    for (const upper of reaches) {
+      const room = box.height - (reach.y + reach.height - upper.reach.y) - 1;
+      if (unit.y - upper.unit.y > 0.01) y = Math.min(y, room / (unit.y - upper.unit.y));
+    }
+  }
+  const stretch = units.length < 7 ? 1.3 : 1.9;
+  return {
+    x: Math.max(1, Math.min(x, y * stretch)),
+    y: Math.max(1, Math.min(y, units.length === 2 ? y : x * stretch)),
+  };
+}
+
+const ARC_STEPS = 360;
+
+/** Returns the angles of places at equal distances along an ellipse that is `stretch` times as wide as high. */
+function anglesOf(count: number, turn: number, stretch: number): readonly number[] {
+  if (stretch === 1) return Array.from({ length: count }, (_, at) => 2 * Math.PI * (turn + at / count));
+  const angleAt = (step: number): number => 2 * Math.PI * (turn + step / ARC_STEPS);
+  const lengths = [0];
+  for (let step = 0; step < ARC_STEPS; step += 1) {
+    const angle = angleAt(step + 0.5);
+    lengths.push((lengths[step] ?? 0) + Math.hypot(stretch * Math.cos(angle), Math.sin(angle)));
+  }
+  const total = lengths.at(-1) ?? 0;
+  return Array.from({ length: count }, (_, at) =>
+    angleAt(lengths.findIndex((length) => length >= (total * at) / count - 0.5)),
+  );
+}
+
+function squareAround({ x, y }: Point, reach: number): Box {
+  return { x: x - reach, y: y - reach, width: 2 * reach, height: 2 * reach };
+}
+
+export function overlaps(one: Box, other: Box): boolean {
+  return (
+    one.x < other.x + other.width &&
+    other.x < one.x + one.width &&
+    one.y < other.y + other.height &&
+    other.y < one.y + one.height
+  );
+}
+
+function contains(outer: Box, { x, y, width, height }: Box): boolean {
+  return x >= outer.x && y >= outer.y && x + width <= outer.x + outer.width && y + height <= outer.y + outer.height;
+}

@@ -1,0 +1,103 @@
+import { linkKey, linkState } from '../../../timeline/links.ts';
+import { countOf, percent } from '../../../timeline/words.ts';
+import { qualityFault, qualityOf, type World } from '../../../timeline/world.ts';
+import { usePlayground } from '../../shell/hooks.ts';
+import { angleOf, between, cutShare, distance, type Link, type Point, type Scene } from './geometry.ts';
+
+interface MarkedLink extends Link {
+  readonly isSelected: boolean;
+}
+
+/** With more marked links than this, their numbers would cover each other. The tooltip has them. */
+const MAX_LABELS = 12;
+
+/** The links that differ from the others, or are selected. */
+export function LinkMarks({ scene, links }: { readonly scene: Scene; readonly links: readonly MarkedLink[] }) {
+  return links.map((link) => (
+    <LinkMark key={`${link.from.id}-${link.to.id}`} scene={scene} hasLabel={links.length <= MAX_LABELS} {...link} />
+  ));
+}
+
+/** Names the latency and the loss of a link if they differ from those of the network: `75 ms`, `10 % lost`. */
+function describeLink(world: World, { from, to }: Link): string {
+  const both = [qualityOf(world, from.id, to.id), qualityOf(world, to.id, from.id)];
+  const latencies = [...new Set(both.map(({ latency }) => latency.meanMs))];
+  const loss = Math.max(...both.map((quality) => quality.loss));
+  return [
+    latencies.some((meanMs) => meanMs !== world.network.latency.meanMs) && `${latencies.map(countOf).join(' / ')} ms`,
+    loss !== world.network.loss && `${percent(loss)} lost`,
+  ]
+    .filter((part) => part !== false)
+    .join(', ');
+}
+
+/** Half of the gap that a cut leaves in the line, in pixels. */
+const GAP = 9;
+
+/** The link between two nodes: a faint line that shows cuts and faults. */
+function LinkMark({
+  scene,
+  from,
+  to,
+  isSelected,
+  hasLabel,
+}: MarkedLink & { readonly scene: Scene; readonly hasLabel: boolean }) {
+  const world = usePlayground(({ view }) => view.world);
+  const state = usePlayground(
+    ({ view, shownUs }) =>
+      linkState(view.world, from.id, to.id, shownUs) ?? linkState(view.world, to.id, from.id, shownUs),
+  );
+  const isCut = world.cuts.has(linkKey(from.id, to.id));
+  const isCutBack = world.cuts.has(linkKey(to.id, from.id));
+  const fault = qualityFault(world, from.id, to.id);
+  const label = hasLabel && state === undefined ? describeLink(world, { from, to }) : '';
+  const at = between(from, to, cutShare(scene, from.id, to.id));
+  const angle = angleOf(from, to);
+  const isOpen = !isCut && !isCutBack;
+  const isCutBothWays = isCut && isCutBack;
+  return (
+    <g className="link" data-fault={fault} data-state={state} data-selected={isSelected ? '' : undefined}>
+      {isCutBothWays ? (
+        <>
+          <LinkLine from={from} to={towards(at, from)} />
+          <LinkLine from={towards(at, to)} to={to} />
+        </>
+      ) : (
+        <LinkLine from={from} to={to} />
+      )}
+      {label !== '' && isOpen && (
+        <text className="link-label" x={at.x} y={at.y + 5}>
+          {label}
+        </text>
+      )}
+      {state === 'clogged' && isOpen && (
+        <path
+          className="clog"
+          transform={`translate(${at.x} ${at.y}) rotate(${angle})`}
+          d="M-7,-6 L0,-2 L7,-6 V6 L0,2 L-7,6 Z"
+        />
+      )}
+      {!isOpen && (
+        <g className="cut" transform={`translate(${at.x} ${at.y}) rotate(${isCut ? angle : angle + 180})`}>
+          {isCutBothWays ? (
+            <path d="M-6,-7 V7 M6,-7 V7" />
+          ) : (
+            <>
+              <rect className="cut-gap" x={-9} y={-6} width={18} height={12} />
+              <path d="M-8,0 H3 M-2,-4.5 L3.5,0 L-2,4.5 M7,-7 V7" />
+            </>
+          )}
+        </g>
+      )}
+    </g>
+  );
+}
+
+function LinkLine({ from, to }: { readonly from: Point; readonly to: Point }) {
+  return <line className="link-line" x1={from.x} y1={from.y} x2={to.x} y2={to.y} />;
+}
+
+/** Returns the edge of the gap at `at` on the way to `end`. */
+function towards(at: Point, end: Point): Point {
+  return between(at, end, Math.min(1, GAP / (distance(at, end) || 1)));
+}

@@ -1,0 +1,69 @@
+import { parseCommand } from '../../../kv/limits.ts';
+import type { AnyMessage } from '../../../timeline/event.ts';
+import { isLoadClient } from '../../../timeline/load.ts';
+import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
+import type { Ink } from '../../widgets/ink.ts';
+import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import { chipLabel, personalOperation } from './followed-writes.ts';
+
+/** A message that is drawn with a label, because it carries a person's request or decides an election. */
+export interface Chip {
+  readonly label: string;
+  /** Undefined for messages of clients. */
+  readonly term: number | undefined;
+  /** `data` is a key and a value. `question` and `yes` are a vote request and a vote. */
+  readonly kind: 'data' | 'question' | 'yes';
+}
+
+/** Returns the chip of a message; undefined if a small mark is enough. */
+export function chipOf(message: AnyMessage): Chip | undefined {
+  switch (message.type) {
+    case 'request-vote':
+      return { label: 'Vote?', term: message.term, kind: 'question' };
+    case 'request-vote-reply':
+      return message.granted ? { label: 'Yes', term: message.term, kind: 'yes' } : undefined;
+    case 'client-read':
+      return { label: chipLabel({ type: 'get', key: message.key }), term: undefined, kind: 'data' };
+    case 'client-request': {
+      const command = parseCommand(message.command);
+      if (command === undefined || isLoadClient(command.client)) return undefined;
+      return { label: chipLabel(command.operation), term: undefined, kind: 'data' };
+    }
+    case 'append-entries':
+      for (const entry of message.entries) {
+        const operation = personalOperation(entry);
+        if (operation === undefined) continue;
+        const more = message.entries.length > 1 ? ` +${message.entries.length - 1}` : '';
+        return { label: chipLabel(operation) + more, term: entry.term, kind: 'data' };
+      }
+      return undefined;
+    default:
+      return undefined;
+  }
+}
+
+const HEIGHT = 24;
+const fonts = {
+  data: "600 14px 'JetBrains Mono Variable', monospace",
+  words: "600 14px 'Inter Variable', sans-serif",
+};
+
+/** Draws a chip around the origin. */
+export function drawChip(context: DrawingContext, { label, term, kind }: Chip, ink: Ink, hues: TermHues): void {
+  const hue = ink(term === undefined ? 'var(--ink)' : termColor(term, hues));
+  context.font = kind === 'data' ? fonts.data : fonts.words;
+  const width = context.measureText(label).width + 16;
+  context.beginPath();
+  context.roundRect(-width / 2, -HEIGHT / 2, width, HEIGHT, kind === 'data' ? 6 : HEIGHT / 2);
+  context.fillStyle = kind === 'question' ? ink('var(--paper)') : hue;
+  context.fill();
+  if (kind === 'question') {
+    context.strokeStyle = hue;
+    context.lineWidth = 1.5;
+    context.stroke();
+  }
+  context.fillStyle = kind === 'question' ? hue : ink('var(--on-term)');
+  context.textAlign = 'center';
+  context.textBaseline = 'alphabetic';
+  context.fillText(label, 0, 5);
+}

@@ -1,0 +1,73 @@
+import { type CSSProperties, useEffect, useState } from 'react';
+import type { NodeId } from '../../../raft/types.ts';
+import { termColor } from '../../../timeline/term-hues.ts';
+import type { View } from '../../../timeline/view.ts';
+import { usePlaygroundStore } from '../../shell/hooks.ts';
+import { followedWrites } from './followed-writes.ts';
+import type { Scene } from './geometry.ts';
+
+/** A wave that spreads from a node. */
+interface Wave {
+  readonly node: NodeId;
+  readonly kind: 'crash' | 'elected' | 'commit';
+  readonly color: string;
+}
+
+/** Finds the crashes, the won elections and the commits of followed writes between two views. */
+export function findWaves(before: View, after: View): readonly Wave[] {
+  if (after.eventCount <= before.eventCount) return [];
+  return after.world.nodes.flatMap((id): Wave[] => {
+    const [was, is] = [before.nodes[id], after.nodes[id]];
+    if (was === undefined || is === undefined) return [];
+    const hasStopped = after.world.machines[id]?.status === 'down' && before.world.machines[id]?.status !== 'down';
+    if (hasStopped || (is.halted !== undefined && was.halted === undefined))
+      return [{ node: id, kind: 'crash', color: 'var(--broken)' }];
+    if (is.role !== 'leader') return [];
+    const color = termColor(is.term, after.termHues);
+    if (was.role !== 'leader' || was.term !== is.term) return [{ node: id, kind: 'elected', color }];
+    if (is.commitIndex === was.commitIndex) return [];
+    const isFollowed = followedWrites(after).some(
+      ({ entry }) => entry !== undefined && entry.index > was.commitIndex && entry.index <= is.commitIndex,
+    );
+    return isFollowed ? [{ node: id, kind: 'commit', color }] : [];
+  });
+}
+
+/** The most waves at once; the oldest make room. */
+const MAX_WAVES = 8;
+
+/** Marks the moments that a person must not miss. */
+export function Moments({ scene }: { readonly scene: Scene }) {
+  const store = usePlaygroundStore();
+  const [waves, setWaves] = useState<readonly (Wave & { readonly key: string })[]>([]);
+  useEffect(
+    () =>
+      store.subscribe((now, before) => {
+        if (now.liveTimeline !== before.liveTimeline) return;
+        const found = findWaves(before.view, now.view).map((wave) => ({
+          ...wave,
+          key: `${now.view.eventCount} ${wave.node}`,
+        }));
+        if (found.length === 0) return;
+        setWaves((older) =>
+          [...older.filter(({ key }) => !found.some((wave) => wave.key === key)), ...found].slice(-MAX_WAVES),
+        );
+      }),
+    [store],
+  );
+  return waves.map(({ key, node, kind, color }) => {
+    const place = scene.places.get(node);
+    const style = place && { left: place.x, top: place.y, width: 2 * scene.nodeRadius, '--hue': color };
+    return (
+      style && (
+        <div
+          key={key}
+          className="wave"
+          data-kind={kind}
+          style={style as CSSProperties}
+          onAnimationEnd={() => setWaves((all) => all.filter((wave) => wave.key !== key))}
+        />
+      )
+    );
+  });
+}

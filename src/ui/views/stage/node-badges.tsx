@@ -1,0 +1,94 @@
+import { Lock } from 'lucide-react';
+import { type CSSProperties, memo } from 'react';
+import type { NodeId } from '../../../raft/types.ts';
+import { countCopies } from '../../../timeline/entry-copies.ts';
+import { termColor } from '../../../timeline/term-hues.ts';
+import { type NodeView, termAt } from '../../../timeline/view.ts';
+import { usePlayground } from '../../shell/hooks.ts';
+import type { Playground } from '../../shell/store.ts';
+import { chipLabel, followedWrites } from './followed-writes.ts';
+import { SMALL_RADIUS } from './geometry.ts';
+import { countVotes } from './node-status.ts';
+
+/** The widths of characters in badges, in pixels. Measuring a text would force a layout. */
+const DIGIT_WIDTH = 7.8;
+const MONO_WIDTH = 8.4;
+
+/** The term, on the lower rim of a node. */
+export const TermBadge = memo(function TermBadge({ term, radius }: { readonly term: number; readonly radius: number }) {
+  const isLarge = radius >= SMALL_RADIUS;
+  const width = String(term).length * DIGIT_WIDTH + (isLarge ? 46 : 10);
+  const height = isLarge ? 22 : 16;
+  return (
+    <g className="term-badge" transform={`translate(0 ${radius + (isLarge ? 1 : 2)})`}>
+      <rect x={-width / 2} y={-height / 2} width={width} height={height} rx={height / 2} />
+      <text y={4}>{isLarge ? `term ${term}` : term}</text>
+    </g>
+  );
+});
+
+/** The votes of a candidate, on its upper rim. */
+export function VoteBadge({ node, radius }: { readonly node: NodeView; readonly radius: number }) {
+  const { granted, needed } = countVotes(node);
+  const text = `${granted} of ${needed} votes`;
+  const width = text.length * 7 + 14;
+  return (
+    <g className="vote-badge" transform={`translate(0 ${-radius - 5})`}>
+      <rect x={-width / 2} y={-12} width={width} height={24} rx={12} />
+      <text y={5}>{text}</text>
+    </g>
+  );
+}
+
+/** How long a committed write stays on the nodes: in real milliseconds, and at least in virtual microseconds. */
+const LOCKED_MS = 3_000;
+const MIN_LOCKED_US = 300_000;
+
+/** Returns the state, the hue, the count and the label of the newest followed write that a node has, as lines of one text. */
+function describeWriteOn(id: NodeId, { view, shownUs, playback, clock }: Playground): string {
+  const node = view.nodes[id];
+  if (node === undefined) return '';
+  for (const { request, entry } of followedWrites(view)) {
+    if (entry === undefined || termAt(node, entry.index) !== entry.term) continue;
+    const isLocked = node.commitIndex >= entry.index;
+    const stayUs = Math.max(MIN_LOCKED_US, LOCKED_MS * 1_000 * (playback?.speed ?? clock.speed));
+    // A node that restarts has forgotten what is committed, but such a write is old news.
+    if ((isLocked || request.outcome?.type === 'committed') && shownUs > (request.endedUs ?? shownUs) + stayUs)
+      return '';
+    const copies = node.role === 'leader' && !isLocked ? countCopies(view, entry.index, entry.term) : undefined;
+    const count = copies === undefined ? '' : `${Math.min(copies.held, copies.needed)} of ${copies.needed}`;
+    return [
+      isLocked ? 'locked' : 'open',
+      termColor(entry.term, view.termHues),
+      count,
+      chipLabel(request.operation),
+    ].join('\n');
+  }
+  return '';
+}
+
+/** A write that has landed on a node. The leader counts its copies, and it locks when the node knows that it is committed. */
+export const WriteBadge = memo(function WriteBadge({ id, radius }: { readonly id: NodeId; readonly radius: number }) {
+  const [state, hue, count = '', label] = usePlayground((playground) => describeWriteOn(id, playground)).split('\n');
+  if (label === undefined) return null;
+  const lockWidth = state === 'locked' ? 17 : 0;
+  const labelWidth = label.length * MONO_WIDTH;
+  const width = lockWidth + labelWidth + (count === '' ? 0 : count.length * 6.6 + 9) + 16;
+  const left = 8 - width / 2;
+  return (
+    <g transform={`translate(0 ${-radius - 5})`} style={{ '--hue': hue } as CSSProperties}>
+      <g key={state} className="write-badge" data-state={state}>
+        <rect x={-width / 2} y={-12} width={width} height={24} rx={6} />
+        {state === 'locked' && <Lock x={left} y={-7} size={13} strokeWidth={2.75} />}
+        <text className="write-label" x={left + lockWidth} y={5}>
+          {label}
+        </text>
+        {count !== '' && (
+          <text className="write-count" x={left + labelWidth + 8} y={5}>
+            {count}
+          </text>
+        )}
+      </g>
+    </g>
+  );
+});

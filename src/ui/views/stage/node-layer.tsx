@@ -1,0 +1,58 @@
+import { User } from 'lucide-react';
+import { memo } from 'react';
+import type { NodeId } from '../../../raft/types.ts';
+import { usePlayground } from '../../shell/hooks.ts';
+import { CLIENT_RADIUS, type Point, type Scene } from './geometry.ts';
+import { NodeMark } from './node-mark.tsx';
+
+interface NodeLayerProps {
+  readonly scene: Scene;
+  /** The node that takes the Tab key. */
+  readonly tabStop?: NodeId;
+  /** The nodes that the cut which a person prepares would take from the others. */
+  readonly picked?: readonly NodeId[] | undefined;
+}
+
+/** The nodes and the clients. They lie above the messages, which so land in them. */
+export const NodeLayer = memo(function NodeLayer({ scene, tabStop, picked }: NodeLayerProps) {
+  return (
+    <svg className="stage-drawing">
+      <defs>
+        {['hatch', 'hatch-leader'].map((id) => (
+          <pattern key={id} id={id} width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
+            <line className={`${id}-line`} x1="1" y1="0" x2="1" y2="7" />
+          </pattern>
+        ))}
+      </defs>
+      {scene.nodes.map((place) => (
+        <NodeMark
+          key={place.id}
+          scene={scene}
+          place={place}
+          isTabStop={place.id === tabStop}
+          isPicked={picked?.includes(place.id) === true}
+        />
+      ))}
+      {scene.clients.map((place) => (
+        <ClientMark key={place.id} place={place} />
+      ))}
+    </svg>
+  );
+});
+
+/** A client beside the ring, filled while it waits for an answer. */
+function ClientMark({ place }: { readonly place: Point & { readonly id: string } }) {
+  // From the last one on, because all others have an outcome most of the time.
+  const isWaiting = usePlayground(
+    ({ view: { traffic, requests } }) =>
+      traffic.pending > 0 &&
+      requests.findLast(({ client, outcome }) => client === place.id && outcome === undefined) !== undefined,
+  );
+  return (
+    <g className="client-mark" data-waiting={isWaiting ? '' : undefined} transform={`translate(${place.x} ${place.y})`}>
+      <circle className="client-hull" r={CLIENT_RADIUS} />
+      <User x={-9} y={-9} size={18} />
+      <text y={CLIENT_RADIUS + 17}>{place.id === 'c1' ? 'You' : place.id}</text>
+    </g>
+  );
+}

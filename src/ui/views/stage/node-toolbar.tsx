@@ -1,0 +1,107 @@
+import { Bandage, Ellipsis, type LucideIcon, Pause, Play, Power, Unplug } from 'lucide-react';
+import { Toolbar } from 'radix-ui';
+import { useEffect, useLayoutEffect, useRef } from 'react';
+import type { NodeId } from '../../../raft/types.ts';
+import { sidesOf } from '../../../timeline/links.ts';
+import { useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
+import type { Playground } from '../../shell/store.ts';
+import { Button, IconButton } from '../../widgets/button.tsx';
+import { itemOfKey } from '../actions/action-list.ts';
+import type { Point, Scene } from './geometry.ts';
+
+interface NodeToolbarProps {
+  readonly node: NodeId;
+  readonly scene: Scene;
+  /** Opens the menu of the node at that place of the window. */
+  readonly onMore: (at: Point) => void;
+  /** `isByKey`: the focus should return to the node. */
+  readonly onClose: (isByKey: boolean) => void;
+}
+
+/** The distance of the toolbar from the rim of its node, and from the edge of the stage, in pixels. */
+const GAP = 22;
+const EDGE = 6;
+
+/** The most common actions on a node, at the node. It stays open, so that a killed node is revived with one more click. */
+export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) {
+  const actions = useActions();
+  const bar = useRef<HTMLDivElement>(null);
+  const world = usePlayground(({ view }) => view.world);
+  const view = useThrottledSelector((playground) => playground.view, 250, selectWorld);
+  const clock = useThrottledSelector((playground) => playground.clock, 250);
+  const status = world.machines[node]?.status;
+  const isAlone = world.nodes.length > 1 && sidesOf(world).some((side) => side.length === 1 && side[0] === node);
+  const buttons: readonly (readonly [key: string, label: string, icon: LucideIcon])[] = [
+    ['K', status === 'down' ? 'Revive' : 'Kill', Power],
+    isAlone ? ['H', 'Reconnect', Bandage] : ['I', 'Isolate', Unplug],
+    status === 'paused' ? ['P', 'Resume', Play] : ['P', 'Pause', Pause],
+  ];
+
+  useLayoutEffect(() => {
+    const [element, place] = [bar.current, scene.places.get(node)];
+    if (element === null || place === undefined) return;
+    const { offsetWidth: width, offsetHeight: height, parentElement } = element;
+    const above = place.y - scene.nodeRadius - GAP - height;
+    element.style.left = `${Math.max(EDGE, Math.min(place.x - width / 2, (parentElement?.clientWidth ?? 0) - width - EDGE))}px`;
+    element.style.top = `${above >= EDGE ? above : place.y + scene.nodeRadius + GAP}px`;
+  }, [scene, node, status, isAlone]);
+  useEffect(() => {
+    // The focus follows only a person who uses the keyboard.
+    if (document.activeElement?.matches('[data-node]:focus-visible') === true)
+      bar.current?.querySelector('button')?.focus();
+  }, [node]);
+  useEffect(() => {
+    const onKeyDown = ({ key }: KeyboardEvent): void => {
+      if (key === 'Escape') onClose(bar.current?.contains(document.activeElement) === true);
+    };
+    const onPointerDown = ({ target }: PointerEvent): void => {
+      if (target instanceof Element && target.closest('.stage, .node-toolbar') === null) onClose(false);
+    };
+    addEventListener('keydown', onKeyDown);
+    addEventListener('pointerdown', onPointerDown);
+    return () => {
+      removeEventListener('keydown', onKeyDown);
+      removeEventListener('pointerdown', onPointerDown);
+    };
+  }, [onClose]);
+
+  return (
+    <Toolbar.Root ref={bar} className="node-toolbar floating" aria-label={`Actions on ${node}`}>
+      {buttons.map(([key, label, icon], place) => {
+        const item = itemOfKey(view, node, key, clock);
+        return (
+          // The key stays when the label changes, so that the button keeps the focus.
+          <Toolbar.Button key={'KIP'[place]} asChild>
+            <Button
+              look="quiet"
+              icon={icon}
+              className={label === 'Kill' ? 'harmful' : ''}
+              aria-disabled={item?.reason !== undefined}
+              title={item?.reason ?? `${label} ${node} (${key})`}
+              onClick={() =>
+                item && (item.reason === undefined ? actions.act(item.action) : actions.notify('info', item.reason))
+              }
+            >
+              {label}
+            </Button>
+          </Toolbar.Button>
+        );
+      })}
+      <Toolbar.Button asChild>
+        <IconButton
+          icon={Ellipsis}
+          label="More actions"
+          aria-haspopup="menu"
+          onClick={({ currentTarget }) => {
+            const { left, top } = currentTarget.getBoundingClientRect();
+            onMore({ x: left, y: top });
+          }}
+        />
+      </Toolbar.Button>
+    </Toolbar.Root>
+  );
+}
+
+function selectWorld({ view }: Playground): unknown {
+  return view.world;
+}

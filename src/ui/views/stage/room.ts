@@ -1,0 +1,38 @@
+import type { Room } from './layout.ts';
+
+/** `narrow` has its tools in a row at the bottom. `low` has no caption and a headline of one line. stage.css follows this. */
+export type StageShape = 'wide' | 'narrow' | 'low';
+
+export function stageShapeOf(width: number, height: number): StageShape {
+  return height < 330 ? 'low' : width < 600 ? 'narrow' : 'wide';
+}
+
+/** The sizes of what stands around the nodes, in pixels. stage.css has the same. */
+const HEADLINE = { width: 350, height: 84 };
+const INVITATION = { width: 250, height: 84 };
+const TOOLS = { width: 84, height: 232 };
+const TOOL_ROW_HEIGHT = 48;
+const CAPTION_HEIGHT = { wide: 56, narrow: 68, low: 4 };
+const CLIENT_WIDTH = 64;
+
+/** Returns the room for the nodes on a stage of this size. */
+export function roomOf(width: number, height: number, hasTools: boolean): Room {
+  const shape = stageShapeOf(width, height);
+  const bottom = height - CAPTION_HEIGHT[shape] - (hasTools && shape === 'narrow' ? TOOL_ROW_HEIGHT : 0);
+  if (shape === 'narrow') {
+    const box = { x: 4, y: 68, width: width - 8, height: bottom - 72 };
+    return { box, covered: [], clear: { ...box, x: 8, width: width - 16 }, client: { x: width - 32, y: 26 } };
+  }
+  const headline = shape === 'low' ? { ...HEADLINE, height: 40 } : HEADLINE;
+  const left = hasTools ? TOOLS.width + 4 : 20;
+  const tools = [
+    { ...TOOLS, x: 0, y: bottom - TOOLS.height },
+    { ...INVITATION, x: width - INVITATION.width, y: 0 },
+  ];
+  return {
+    box: { x: 8, y: 12, width: width - 16, height: bottom - 16 },
+    covered: [{ ...headline, x: 0, y: 0 }, ...(hasTools ? tools : [])],
+    clear: { x: left, y: headline.height, width: width - left - CLIENT_WIDTH, height: bottom - headline.height - 4 },
+    client: { x: width - CLIENT_WIDTH / 2 - 2, y: bottom - 44 },
+  };
+}

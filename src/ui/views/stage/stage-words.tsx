@@ -1,0 +1,77 @@
+import { Popover } from 'radix-ui';
+import { useState } from 'react';
+import { hasRun } from '../../../cluster/cluster-control.ts';
+import { keepMovedFocus, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
+import { lazyPart } from '../../shell/lazy-part.tsx';
+import type { Playground } from '../../shell/store.ts';
+import { Button } from '../../widgets/button.tsx';
+import { captionOf, type CaptionText } from './caption.ts';
+import { headlineOf } from './headline.ts';
+
+const Why = lazyPart('The explanation', async () => (await import('./why.tsx')).Why);
+
+/** The least time between two texts, in real milliseconds, so that a fast cluster does not flicker. */
+const INTERVAL_MS = 200;
+
+/** A change of this is worth new words at once. */
+const selectTurn = ({ view, cursor, playback }: Playground): unknown =>
+  playback?.isPlaying === false ? cursor : view.leadership;
+
+/** The state of the cluster. */
+export function Headline() {
+  const [title, detail, isBroken] = useThrottledSelector(
+    (playground) => Object.values(headlineOf(playground)).join('\n'),
+    INTERVAL_MS,
+    selectTurn,
+  ).split('\n');
+  const isPast = usePlayground(
+    ({ cursor, clock }) => cursor !== undefined && (hasRun(clock) || clock.real !== undefined),
+  );
+  return (
+    <>
+      <h2 data-broken={isBroken === 'true' ? '' : undefined}>{title}</h2>
+      <p>
+        {isPast && <span className="past-mark">Past</span>}
+        {detail}
+      </p>
+    </>
+  );
+}
+
+/** What just happened. "Why?" keeps the explanation of the moment of its click, while the cluster goes on. */
+export function Caption() {
+  const store = usePlaygroundStore();
+  const text = useThrottledSelector((playground) => captionOf(playground).text, INTERVAL_MS, selectTurn);
+  const [asked, setAsked] = useState<CaptionText>();
+  return (
+    <Popover.Root
+      open={asked !== undefined}
+      onOpenChange={(isOpen) => setAsked(isOpen ? captionOf(store.getState()) : undefined)}
+    >
+      <Popover.Anchor asChild>
+        <p>
+          <span>
+            {text
+              .split(/\b(n\d+)\b/)
+              .map((part, place) => (place % 2 === 0 ? part : <b key={`${part} ${String(place)}`}>{part}</b>))}
+          </span>{' '}
+          <Popover.Trigger asChild>
+            <Button look="link">Why?</Button>
+          </Popover.Trigger>
+        </p>
+      </Popover.Anchor>
+      <Popover.Portal>
+        <Popover.Content
+          className="popover why"
+          aria-label="Why?"
+          side="top"
+          sideOffset={8}
+          collisionPadding={8}
+          onCloseAutoFocus={keepMovedFocus}
+        >
+          {asked && <Why isNeeded caption={asked} onDone={() => setAsked(undefined)} />}
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  );
+}
