@@ -12,7 +12,7 @@ import {
   speedToStep,
   stepToSpeed,
 } from '../../src/ui/features/clock/clock-bar.tsx';
-import { storeRows } from '../../src/ui/views/logs/state-panel.tsx';
+import { storeRows } from '../../src/ui/views/logs/store-comparison.ts';
 import { MAX_HISTORY, remembered } from '../../src/ui/features/client/use-line-editing.ts';
 
 test('the command line remembers the last hundred lines, each once', () => {

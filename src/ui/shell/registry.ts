@@ -63,6 +63,12 @@ const statePanel: Panel = {
   Content: lazyPart('The data', async () => (await import('../views/logs/state-panel.tsx')).StatePanel),
 };
 
+const logsAndDataPanel: Panel = {
+  ...logsPanel,
+  title: 'Logs and data',
+  Content: lazyPart('The panel of the logs', async () => (await import('../views/logs/logs-and-data.tsx')).LogsAndData),
+};
+
 const eventsPanel: Panel = {
   id: 'timeline',
   title: 'Events',
@@ -106,7 +112,7 @@ const runsPanel: Panel = {
 
 /** The tabs beside the stage. */
 export const sideTabs: readonly [Panel, ...Panel[]] = [
-  { ...logsPanel, title: 'Logs and data' },
+  logsAndDataPanel,
   eventsPanel,
   checksPanel,
   changesPanel,

@@ -202,7 +202,6 @@ export type ScreenRequest =
   | 'open-run'
   | 'picture'
   | 'command-palette'
-  | 'log-key'
   | 'fuzz'
   | 'break-rules'
   | 'lab'

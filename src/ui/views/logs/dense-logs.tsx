@@ -2,23 +2,27 @@ import { type CSSProperties, memo, type PointerEvent, useState } from 'react';
 import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
 import { countOf, pluralize } from '../../../timeline/words.ts';
-import { usePlayground } from '../../shell/hooks.ts';
 import { committedSpan, PlaceDetails } from './log-details.tsx';
 import { isRemoved } from '../stage/node-mark.tsx';
 import { RoleMark } from './role-mark.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
+import { usePacedView } from './use-paced-view.ts';
 import './dense-logs.css';
 
 /** Up to this number of entries, lines between them can be seen. */
 const FEW_ENTRIES = 60;
 
+/** More logs are drawn in two columns, so that they fit without scrolling. */
+const MAX_ROWS = 13;
+
 /** All entries of all logs at once, each as a stripe in the colour of its term. */
 export function DenseLogs() {
-  const view = usePlayground((playground) => playground.view);
+  const view = usePacedView();
   const [tip, setTip] = useState<TipContent>();
   const nodes = view.world.nodes.flatMap((id) => view.nodes[id] ?? []);
   const first = Math.min(...nodes.map(({ base }) => base.index)) + 1;
   const last = Math.max(first, ...nodes.map(lastIndexOf));
+  const columns = nodes.length > MAX_ROWS ? 2 : 1;
   const explain = (node: string, { currentTarget, clientX }: PointerEvent): void => {
     const { left, width, top, bottom } = currentTarget.getBoundingClientRect();
     const index = Math.min(last, first + Math.floor(((clientX - left) / width) * (last - first + 1)));
@@ -28,14 +32,22 @@ export function DenseLogs() {
   return (
     <div
       className="dense-logs"
+      style={
+        {
+          '--rows': Math.ceil(nodes.length / columns),
+          '--letters': Math.max(...nodes.map(({ id }) => id.length)),
+        } as CSSProperties
+      }
       data-few={last - first < FEW_ENTRIES ? '' : undefined}
       role="list"
       aria-label="Logs: one row per node, one stripe per entry"
     >
-      <div className="dense-indexes" aria-hidden="true">
-        <span>{countOf(first)}</span>
-        <span>{countOf(last)}</span>
-      </div>
+      {Array.from({ length: columns }, (_, place) => place + 1).map((column) => (
+        <div key={column} className="dense-indexes" style={{ gridColumn: column }} aria-hidden="true">
+          <span>{countOf(first)}</span>
+          <span>{countOf(last)}</span>
+        </div>
+      ))}
       {nodes.map((node) => {
         const isDown = view.world.machines[node.id]?.status === 'down';
         const isGone = isRemoved(view, node.id);
@@ -44,8 +56,8 @@ export function DenseLogs() {
         return (
           <div key={node.id} className="dense-row" role="listitem" data-status={status}>
             <span className="dense-name">
-              <RoleMark role={node.role} status={status} term={node.term} />
               {isGone ? <s>{node.id}</s> : node.id}
+              <RoleMark role={node.role} status={status} color={termColor(node.term, view.termHues)} />
             </span>
             <span className="visually-hidden">
               {`${isGone ? 'removed, ' : ''}${pluralize(lastIndexOf(node), 'entry', 'entries')}${known}`}

@@ -1,6 +1,4 @@
-import { type KeyboardEvent, type PointerEvent, useCallback, useMemo, useRef, useState } from 'react';
-import { useThrottledSelector, usePlaygroundStore } from '../../shell/hooks.ts';
-import type { TipContent } from '../../widgets/explained-text.tsx';
+import { useThrottledSelector } from '../../shell/hooks.ts';
 import { describeConfiguration } from '../../../timeline/describe-membership.ts';
 import { describeOperation } from '../../../timeline/describe-message.ts';
 import type { Entry } from '../../../raft/types.ts';
@@ -18,94 +16,6 @@ import type { Operation } from '../../../kv/command.ts';
 export interface LogPlace {
   readonly node: string;
   readonly index: number;
-}
-
-/** Explains the entry under the pointer, or the one that the arrow keys select, up to index `last`. */
-export function useLogPointing(
-  scroller: { readonly current: HTMLDivElement | null },
-  last: number,
-  reveal: (index: number) => void,
-) {
-  const [active, setActive] = useState<LogPlace>();
-  const [tip, setTip] = useState<TipContent>();
-  const explained = useRef<string>(undefined);
-  const hide = useCallback(() => {
-    explained.current = undefined;
-    setTip(undefined);
-  }, []);
-  const explain = useCallback((place: LogPlace, element: Element) => {
-    explained.current = element.id;
-    setTip({ anchor: element.getBoundingClientRect(), content: <PlaceDetails place={place} /> });
-  }, []);
-  const move = useCallback(
-    (place: LogPlace): void => {
-      setActive(place);
-      reveal(place.index);
-      // Scrolling may have to draw the cell first.
-      requestAnimationFrame(() =>
-        requestAnimationFrame(() => {
-          const cell = elementAt(scroller.current, place);
-          if (cell instanceof Element) explain(place, cell);
-          else hide();
-        }),
-      );
-    },
-    [explain, hide, reveal, scroller],
-  );
-  const onKeyDown = useArrowKeys(active, last, move);
-  const handlers = useMemo(
-    () => ({
-      // Only a move of the pointer explains a cell. Scrolling does not.
-      onPointerMove: (event: PointerEvent) => {
-        const cell = event.target instanceof Element ? event.target.closest('[data-index]') : null;
-        const node = cell?.closest('[data-node]')?.getAttribute('data-node');
-        if (cell === null || node === null || node === undefined) hide();
-        else if (cell.id !== explained.current) explain({ node, index: Number(cell.getAttribute('data-index')) }, cell);
-      },
-      onPointerLeave: hide,
-      onWheel: hide,
-      onBlur: () => {
-        setActive(undefined);
-        hide();
-      },
-      onKeyDown,
-    }),
-    [explain, hide, onKeyDown],
-  );
-  return { active, tip, handlers };
-}
-
-function useArrowKeys(active: LogPlace | undefined, last: number, move: (place: LogPlace) => void) {
-  const store = usePlaygroundStore();
-  return useCallback(
-    (event: KeyboardEvent) => {
-      const { nodes } = store.getState().view.world;
-      const row = Math.max(0, nodes.indexOf(active?.node ?? ''));
-      const index = active?.index ?? last;
-      const next = {
-        ArrowLeft: { row, index: index - 1 },
-        ArrowRight: { row, index: index + 1 },
-        ArrowUp: { row: row - 1, index },
-        ArrowDown: { row: row + 1, index },
-        PageUp: { row, index: index - 10 },
-        PageDown: { row, index: index + 10 },
-        Home: { row, index: 1 },
-        End: { row, index: last },
-      }[event.key];
-      if (next === undefined) return;
-      event.preventDefault();
-      const node = nodes[Math.max(0, Math.min(next.row, nodes.length - 1))];
-      if (node !== undefined) move({ node, index: Math.max(0, Math.min(next.index, last)) });
-    },
-    [active, last, move, store],
-  );
-}
-
-/** Finds the cell of an entry, or the block of the snapshot that replaces it. */
-function elementAt(grid: Element | null, { node, index }: LogPlace): Element | null | undefined {
-  const block = grid?.querySelector(`[data-node=${node}] .log-snapshot`);
-  const isInBlock = index > 0 && index <= Number(block?.getAttribute('data-index') ?? 0);
-  return isInBlock ? block : grid?.querySelector(`#${cellId(node, index)}`);
 }
 
 export function PlaceDetails({ place: { node, index } }: { readonly place: LogPlace }) {
@@ -239,9 +149,12 @@ function describePeer(peer: string, { matchIndex, nextIndex, state, inFlight }: 
   }
 }
 
+/** The most letters of a key and of a value in a brief. */
+const MAX_BRIEF_PART = 64;
+
 const briefs = new WeakMap<Entry, string>();
 
-/** An entry's command, short enough for a cell. */
+/** An entry's command in its shortest form: `x=5`, `no-op`. */
 export function entryBrief(entry: Entry): string {
   const known = briefs.get(entry);
   if (known !== undefined) return known;
@@ -258,7 +171,7 @@ function foreignCommand(entry: Entry): string | undefined {
 
 function nameOfOther(entry: Entry): string {
   const { type } = entry;
-  if (type === 'command') return foreignCommand(entry)?.slice(0, 20) ?? 'session';
+  if (type === 'command') return foreignCommand(entry)?.slice(0, MAX_BRIEF_PART) ?? 'session';
   return type === 'configuration' ? 'members' : 'no-op';
 }
 
@@ -267,25 +180,13 @@ function operationOf(entry: Entry): Operation | undefined {
 }
 
 function operationBrief(operation: Operation): string {
-  const key = operation.key.slice(0, 20);
+  const key = operation.key.slice(0, MAX_BRIEF_PART);
   switch (operation.type) {
     case 'set':
-      return `${key}=${operation.value.slice(0, 20)}`;
+      return `${key}=${operation.value.slice(0, MAX_BRIEF_PART)}`;
     case 'append':
-      return `${key}+${operation.value.slice(0, 20)}`;
+      return `${key}+${operation.value.slice(0, MAX_BRIEF_PART)}`;
     default:
       return nameOf(operation);
   }
-}
-
-export const COLUMN_PX = 68;
-export const NAMES_PX = 88;
-
-/** Pixels from the left edge. */
-export function columnLeft(index: number): number {
-  return NAMES_PX + (index - 1) * COLUMN_PX;
-}
-
-export function cellId(node: string, index: number): string {
-  return `log-${node}-${index}`;
 }

@@ -7,7 +7,7 @@ import { useScrolledSpan } from '../events/scrolling.ts';
 import { RequestLine } from './request-line.tsx';
 import { describeDetails } from './request-words.ts';
 
-const REQUEST_PX = 52;
+const REQUEST_PX = 72;
 
 /** The requests of a person with their exact facts, newest first. */
 export function RequestList() {
@@ -71,7 +71,7 @@ const RequestRow = memo(function RequestRow({ request, nowUs, place, count }: Re
     <li style={{ top: place * REQUEST_PX }} aria-posinset={place + 1} aria-setsize={count}>
       <RequestLine request={request}>
         <span className="request-latency">{`${outcome === undefined ? 'for ' : ''}${durationOf(latencyUs)}`}</span>
-        <span className="request-details one-line">{hasOptions ? `${nameOf(operation)}: ${details}` : details}</span>
+        <span className="request-details">{hasOptions ? `${nameOf(operation)}: ${details}` : details}</span>
       </RequestLine>
     </li>
   );

@@ -46,7 +46,7 @@ function describePending(request: RequestView, view: View, timeline: Timeline, i
   const entry = findLoggedEntry(request, view, timeline);
   if (entry !== undefined) {
     const { held, needed } = countCopies(view, entry.index, entry.term);
-    if (held >= needed) return `on ${entry.actor}, has enough copies and waits for the answer`;
+    if (held >= needed) return `on ${entry.actor}, has enough copies to commit`;
     if (held === 0) return `on ${entry.actor}, is not on a disk yet`;
     return `on ${entry.actor}, has ${held} of the ${needed} copies that it needs`;
   }

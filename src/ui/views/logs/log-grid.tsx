@@ -1,0 +1,172 @@
+import { type CSSProperties, memo, useCallback, useId, useLayoutEffect, useMemo, useRef, useState } from 'react';
+import type { Breakpoint } from '../../../timeline/breakpoint.ts';
+import { lastIndexOf, type View } from '../../../timeline/view.ts';
+import { useBoxSize } from '../../shell/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { Tip } from '../../widgets/explained-text.tsx';
+import { BreakMenu } from '../actions/action-menu.tsx';
+import { useScrolledSpan } from '../events/scrolling.ts';
+import type { LogWindow } from './log-cells.tsx';
+import type { LogPlace } from './log-details.tsx';
+import { columnLeft, countLetters, layOutLogs } from './log-layout.ts';
+import { HIDDEN_COLUMNS, LogRows } from './log-rows.tsx';
+import { cellId, useLogPointing } from './use-log-pointing.tsx';
+import { usePacedView } from './use-paced-view.ts';
+
+interface LogGridProps {
+  /** The height of the grid with the line below it, in pixels. */
+  readonly height: number;
+  readonly showsProgress: boolean;
+}
+
+/** One row per node, one column per index. It follows the end of the logs until a person scrolls back. */
+export function LogGrid({ height, showsProgress }: LogGridProps) {
+  const view = usePacedView();
+  const entries = findLongestLog(view);
+  const hasLoad = view.world.load !== undefined;
+  const [showsNewest, setShowsNewest] = useState(false);
+  // Under load the uncommitted entries alone would fill the panel.
+  const last = hasLoad && !showsNewest ? Math.min(entries, findMedianCommit(view) + 1) : entries;
+  const scroller = useRef<HTMLDivElement>(null);
+  const { window, count, isFollowing, follow, reveal, onScroll } = useLogWindow(scroller, view, last, height);
+  const { layout } = window;
+  const pointing = useLogPointing(scroller, last, reveal);
+  const hint = useId();
+  const style = {
+    '--gutter': `${layout.gutterPx}px`,
+    '--names': `${layout.namesPx}px`,
+    '--column': `${layout.columnPx}px`,
+    '--row': `${layout.rowPx}px`,
+  } as CSSProperties;
+  return (
+    <>
+      <BreakMenu offersFor={(target) => offerBreakpoints(target, entries, pointing.active)}>
+        <div
+          ref={scroller}
+          className="log-grid"
+          style={style}
+          data-low={layout.isLow ? '' : undefined}
+          data-animated={window.isAnimated ? '' : undefined}
+          role="grid"
+          aria-label="Logs: one row per node, one column per index"
+          aria-describedby={hint}
+          aria-rowcount={view.world.nodes.length}
+          aria-colcount={entries + 1}
+          aria-activedescendant={pointing.active && cellId(pointing.active.node, pointing.active.index)}
+          tabIndex={0}
+          onScroll={onScroll}
+          {...pointing.handlers}
+        >
+          <div className="log-body" style={{ width: columnLeft(layout, count + 1) + layout.gutterPx }}>
+            <LogHeads window={window} />
+            <LogRows view={view} window={window} active={pointing.active} showsProgress={showsProgress} />
+          </div>
+        </div>
+      </BreakMenu>
+      <p id={hint} className="visually-hidden">
+        Arrow keys move from entry to entry.
+      </p>
+      <div className="log-foot">
+        {!isFollowing ? (
+          <p>
+            {'These are older entries. '}
+            <Button look="link" onClick={follow}>
+              Latest entry
+            </Button>
+          </p>
+        ) : hasLoad ? (
+          <p>
+            {showsNewest ? 'The newest entries. ' : 'The latest commits. '}
+            <Button look="link" className="log-newer" onClick={() => setShowsNewest(!showsNewest)}>
+              {showsNewest ? 'Show committed' : 'Show newest'}
+            </Button>
+          </p>
+        ) : (
+          <p>
+            {entries === 0
+              ? 'Entries appear here when there is a leader.'
+              : 'Filled entries are committed. The bar is the commit index.'}
+          </p>
+        )}
+      </div>
+      <Tip tip={pointing.tip} />
+    </>
+  );
+}
+
+/** Finds the sizes of the grid, and the columns to draw of those up to index `last`. */
+function useLogWindow(scroller: { readonly current: HTMLDivElement | null }, view: View, last: number, height: number) {
+  const { width } = useBoxSize(scroller);
+  const wanted = countLetters(view, last);
+  const [letters, setLetters] = useState(wanted);
+  const ids = view.world.nodes;
+  const nameLetters = Math.max(...ids.map((id) => id.length));
+  const termDigits = String(Math.max(...ids.map((id) => view.nodes[id]?.log.last()?.term ?? 0))).length;
+  const layout = useMemo(
+    () => layOutLogs(width, height, { nodes: ids.length, nameLetters, letters, termDigits }),
+    [width, height, ids.length, nameLetters, letters, termDigits],
+  );
+  const span = useScrolledSpan(scroller, {
+    direction: 'horizontal',
+    count: Math.max(last, layout.columns),
+    itemPx: layout.columnPx,
+    headPx: layout.namesPx + layout.gutterPx,
+    overscan: HIDDEN_COLUMNS,
+  });
+  const { isFollowing, follow, reveal: revealPlace } = span;
+  // Another width would move the entries that a person has scrolled to.
+  if (isFollowing && letters !== wanted) setLetters(wanted);
+  useLayoutEffect(() => {
+    if (isFollowing) follow();
+  }, [isFollowing, follow, layout]);
+  const [from, to, hues, isAnimated] = [span.from + 1, span.to + 1, view.termHues, view.world.load === undefined];
+  const window = useMemo(
+    (): LogWindow => ({ from, to, layout, hues, isAnimated }),
+    [from, to, layout, hues, isAnimated],
+  );
+  const reveal = useCallback((index: number) => revealPlace(index - 1), [revealPlace]);
+  return { ...span, window, reveal };
+}
+
+/** Breakpoints for the entry under the pointer, or for the one that the arrow keys have selected, and for the next entry. */
+function offerBreakpoints(target: Element, entries: number, active: LogPlace | undefined): readonly Breakpoint[] {
+  const cell = target.closest('[data-index]');
+  const index = Number(cell?.getAttribute('data-index') ?? active?.index ?? 0);
+  const actor = cell?.closest('[data-node]')?.getAttribute('data-node') ?? active?.node;
+  const next = { event: 'entries-appended', index: entries + 1 } as const;
+  if (index === 0 || actor === undefined) return [next];
+  return [{ event: 'commit-advanced', actor, index }, { event: 'entries-truncated', actor, index }, next];
+}
+
+/** Nodes whose commit index is further behind do not hold the panel back. */
+const MAX_COMMIT_LAG = 100;
+
+/** The median commit index, because followers learn of a commit later than the leader. */
+function findMedianCommit({ nodes, committed }: View): number {
+  const highest = committed.at(-1)?.to ?? 0;
+  const indexes = Object.values(nodes)
+    .map(({ commitIndex }) => commitIndex)
+    .filter((index) => index > Math.max(0, highest - MAX_COMMIT_LAG))
+    .sort((one, other) => one - other);
+  return indexes[Math.floor(indexes.length / 2)] ?? highest;
+}
+
+export function findLongestLog({ world, nodes }: View): number {
+  return Math.max(0, ...world.nodes.flatMap((id) => nodes[id] ?? []).map(lastIndexOf));
+}
+
+const LogHeads = memo(function LogHeads({ window: { from, to, layout } }: { readonly window: LogWindow }) {
+  const indexes = Array.from({ length: Math.max(0, to - from) }, (_, place) => from + place);
+  return (
+    <div className="log-heads" aria-hidden="true">
+      <div className="log-corner">index</div>
+      <div className="log-window" style={{ left: columnLeft(layout, from) }}>
+        {indexes.map((index) => (
+          <div key={index - from} className="log-head" style={{ left: (index - from) * layout.columnPx }}>
+            {index}
+          </div>
+        ))}
+      </div>
+    </div>
+  );
+});

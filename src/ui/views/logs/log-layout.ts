@@ -1,0 +1,83 @@
+import { entryAt, lastIndexOf, type View } from '../../../timeline/view.ts';
+import { entryBrief } from './log-details.tsx';
+
+// All sizes are in pixels. They follow from counts of letters, because measuring a text would lay the page out.
+
+/** The width of a letter of the monospaced typeface at 14 px. */
+export const LETTER_PX = 8.4;
+/** The indexes above the rows, the line below them, and the room of a scroll bar. */
+const HEADS_PX = 24;
+const FOOT_PX = 32;
+const SCROLL_BAR_PX = 8;
+const FRAME_PX = HEADS_PX + FOOT_PX + SCROLL_BAR_PX;
+const MIN_ROW_PX = 22;
+const MAX_ROW_PX = 44;
+/** In a lower row the term is beside the command, not above it. */
+const TALL_ROW_PX = 36;
+/** The borders and paddings of a cell with the gap to the next one, and a digit of a term beside the command. */
+const CELL_FRAME_PX = 16;
+const DIGIT_PX = 8;
+/** A column has room for `no-op` at least. Longer commands than the maximum are shortened. */
+const MIN_LETTERS = 6;
+const MAX_LETTERS = 18;
+/** The widths follow this many of the last entries of each log. */
+const RECENT_ENTRIES = 24;
+
+export interface LogLayout {
+  readonly rowPx: number;
+  readonly isLow: boolean;
+  readonly gutterPx: number;
+  /** The width of the names, with the left gutter. */
+  readonly namesPx: number;
+  readonly columnPx: number;
+  /** The number of visible columns. */
+  readonly columns: number;
+  /** The letters of a command that fit into a cell. */
+  readonly letters: number;
+}
+
+/** The least and the most height that the logs of that many nodes can use. */
+export function findLogHeights(nodes: number): { readonly minPx: number; readonly maxPx: number } {
+  return { minPx: FRAME_PX + nodes * MIN_ROW_PX, maxPx: FRAME_PX + nodes * MAX_ROW_PX };
+}
+
+/** The length of the longest recent command up to index `last`, within the limits of a column. */
+export function countLetters({ nodes }: View, last: number): number {
+  let letters = MIN_LETTERS;
+  for (const node of Object.values(nodes)) {
+    const end = Math.min(last, lastIndexOf(node));
+    for (let index = end; index > Math.max(node.base.index, end - RECENT_ENTRIES); index -= 1) {
+      const entry = entryAt(node, index);
+      if (entry !== undefined) letters = Math.max(letters, entryBrief(entry).length);
+    }
+  }
+  return Math.min(letters, MAX_LETTERS);
+}
+
+export interface LogContent {
+  readonly nodes: number;
+  /** The lengths of the longest name of a node, of the longest command, and of the highest term. */
+  readonly nameLetters: number;
+  readonly letters: number;
+  readonly termDigits: number;
+}
+
+/** Fits the rows into a box. A whole number of columns fills its width, so that no cell is cut at the end of the logs. */
+export function layOutLogs(width: number, height: number, content: LogContent): LogLayout {
+  const rowPx = Math.max(MIN_ROW_PX, Math.min(MAX_ROW_PX, Math.floor((height - FRAME_PX) / content.nodes)));
+  const isLow = rowPx < TALL_ROW_PX;
+  const gutterPx = width < 400 ? 16 : 20;
+  const leastNamesPx = gutterPx + Math.min(12, content.nameLetters) * 10 + 34;
+  const framePx = CELL_FRAME_PX + (isLow ? content.termDigits * DIGIT_PX + 4 : 0);
+  const wantedPx = Math.ceil(framePx + content.letters * LETTER_PX);
+  const roomPx = Math.max(framePx + MIN_LETTERS * LETTER_PX, width - leastNamesPx - gutterPx);
+  const columns = Math.max(1, Math.floor(roomPx / wantedPx));
+  const columnPx = Math.floor(roomPx / columns);
+  const namesPx = Math.max(leastNamesPx, width - gutterPx - columns * columnPx);
+  return { rowPx, isLow, gutterPx, namesPx, columnPx, columns, letters: Math.floor((columnPx - framePx) / LETTER_PX) };
+}
+
+/** The distance of a column from the left edge. */
+export function columnLeft({ namesPx, columnPx }: LogLayout, index: number): number {
+  return namesPx + (index - 1) * columnPx;
+}

@@ -1,0 +1,28 @@
+import { useRef } from 'react';
+import { useBoxSize, usePlayground } from '../../shell/hooks.ts';
+import { findLogHeights } from './log-layout.ts';
+import { LogsPanel } from './logs-panel.tsx';
+import { StatePanel } from './state-panel.tsx';
+
+/** The heights of the data in pixels: with two keys and the summary, and with one key. */
+const DATA_PX = 112;
+const LEAST_DATA_PX = 84;
+
+/** The logs above the data. The logs get the height that their rows need, so that a new key moves nothing. */
+export function LogsAndData() {
+  const box = useRef<HTMLDivElement>(null);
+  const { height } = useBoxSize(box);
+  const { minPx, maxPx } = findLogHeights(usePlayground(({ view }) => view.world.nodes.length));
+  const wantedPx = Math.max(minPx, Math.min(maxPx, height - DATA_PX));
+  const logsPx = Math.min(wantedPx, Math.max(height - LEAST_DATA_PX, findLogHeights(5).minPx));
+  return (
+    <div
+      ref={box}
+      className="logs-and-data"
+      style={{ gridTemplateRows: `${logsPx}px minmax(${LEAST_DATA_PX}px, 1fr)` }}
+    >
+      <LogsPanel />
+      <StatePanel />
+    </div>
+  );
+}

@@ -1,0 +1,23 @@
+/** Shortens a text in its middle, because keys such as `sensor-1` and `sensor-2` differ at their ends. */
+export function shortenMiddle(text: string, letters: number): string {
+  const characters = Array.from(text);
+  if (characters.length <= letters) return text;
+  const head = Math.floor((letters - 1) / 2);
+  return `${characters.slice(0, head).join('')}…${characters.slice(characters.length - (letters - 1 - head)).join('')}`;
+}
+
+/** Shortens a command such as `key=value`, so that some of its key and some of its value remain. */
+export function shortenCommand(command: string, letters: number): string {
+  if (command.length <= letters) return command;
+  const [, key, sign = '', rest = ''] = /^([^=+]+)([=+])(.*)$/s.exec(command) ?? [];
+  if (key === undefined) return shortenMiddle(command, letters);
+  const value = Array.from(rest);
+  const valueLetters = Math.min(value.length, Math.max(Math.floor((letters - 1) / 2), letters - 1 - key.length));
+  const shortValue = value.length > valueLetters ? `${value.slice(0, valueLetters - 1).join('')}…` : rest;
+  return `${shortenMiddle(key, letters - 1 - valueLetters)}${sign}${shortValue}`;
+}
+
+/** Returns true if all letters have the same width in a monospaced typeface. */
+export function isPlain(text: string): boolean {
+  return /^[\u0020-\u007E…]*$/.test(text);
+}

@@ -1,0 +1,204 @@
+import { useVirtualizer } from '@tanstack/react-virtual';
+import { type CSSProperties, memo, useMemo, useRef } from 'react';
+import type { NodeId } from '../../../raft/types.ts';
+import type { View } from '../../../timeline/view.ts';
+import { Tip } from '../../widgets/explained-text.tsx';
+import { LETTER_PX } from './log-layout.ts';
+import { shortenMiddle } from './shorten.ts';
+import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
+import { stateCellId, useStatePointing } from './use-state-pointing.tsx';
+
+const ROW_PX = 28;
+/** The limits of the columns, in letters. If the columns do not fit, the nodes scroll. */
+const MIN_KEY_LETTERS = 5;
+const MAX_KEY_LETTERS = 18;
+const MAX_VALUE_LETTERS = 8;
+/** The padding of a cell, and the word "old" beside a value, in pixels. */
+const PADDING_PX = 10;
+const MARK_PX = 24;
+const MAX_CELL_TEXT = 80;
+
+interface StateGridProps {
+  readonly view: View;
+  readonly rows: StoreRows;
+  readonly prefix: string;
+  readonly setPrefix: (prefix: string) => void;
+}
+
+/** One row per key, one column per node. */
+export function StateGrid({ view, rows, prefix, setPrefix }: StateGridProps) {
+  const scroller = useRef<HTMLDivElement>(null);
+  const virtual = useVirtualizer({
+    count: rows.keys.length,
+    getScrollElement: () => scroller.current,
+    estimateSize: () => ROW_PX,
+    paddingStart: ROW_PX,
+    scrollPaddingStart: ROW_PX,
+    overscan: 1,
+    useFlushSync: false,
+  });
+  const pointing = useStatePointing(scroller, rows, (row) => virtual.scrollToIndex(row));
+  const { nodes } = view.world;
+  const stores = nodes.map((id) => (isSilent(view, id) ? undefined : view.nodes[id]));
+  const reference = view.nodes[rows.reference ?? ''];
+  const visible = virtual.getVirtualItems().map(({ index, start }) => {
+    const key = rows.keys[index] ?? '';
+    const cells = stores.map((node): Cell => {
+      if (node === undefined) return { value: undefined, state: 'unknown' };
+      const value = node.store.get(key);
+      if (value === reference?.store.get(key)) return { value, state: 'same' };
+      return { value, state: node.lastApplied < (reference?.lastApplied ?? 0) ? 'old' : 'wrong' };
+    });
+    return { key, index, start, cells };
+  });
+  const keyLetters = useMemo(
+    () =>
+      Math.min(
+        MAX_KEY_LETTERS,
+        rows.keys.reduce((most, key) => Math.max(most, key.length), MIN_KEY_LETTERS),
+      ),
+    [rows.keys],
+  );
+  const cellPx = findCellWidth(
+    view,
+    visible.flatMap(({ cells }) => cells),
+  );
+  const keyPx = Math.ceil(keyLetters * LETTER_PX) + PADDING_PX;
+  const bodyStyle = {
+    height: virtual.getTotalSize(),
+    minWidth: keyPx + cellPx * nodes.length,
+    '--state-columns': `${keyPx}px repeat(${nodes.length}, minmax(${cellPx}px, 1fr))`,
+  } as CSSProperties;
+  return (
+    <>
+      <div
+        ref={scroller}
+        className="state-grid"
+        style={{ scrollPaddingLeft: keyPx }}
+        role="grid"
+        aria-label="Keys and their values on each node"
+        aria-rowcount={rows.keys.length + 1}
+        aria-colcount={nodes.length + 1}
+        aria-activedescendant={pointing.active && stateCellId(pointing.active.row, pointing.active.column)}
+        tabIndex={0}
+        {...pointing.handlers}
+      >
+        <div className="state-body" style={bodyStyle}>
+          <div className="state-head" role="row" aria-rowindex={1}>
+            <div role="columnheader">
+              <span className="visually-hidden">Key</span>
+              <input
+                className="state-prefix"
+                placeholder="key"
+                aria-label="Key prefix"
+                title="Show only the keys that start with this text"
+                autoCapitalize="none"
+                value={prefix}
+                onChange={(event) => setPrefix(event.target.value)}
+                // The arrow keys select a cell only outside this field.
+                onKeyDown={(event) => event.stopPropagation()}
+              />
+            </div>
+            {nodes.map((id) => (
+              <NodeHead key={id} id={id} absence={absenceOf(view, id)} />
+            ))}
+          </div>
+          {visible.map(({ key, index, start, cells }) => (
+            <StateRow
+              key={key}
+              label={shortenMiddle(makeVisible(key), keyLetters)}
+              row={index}
+              top={start}
+              nodes={nodes}
+              cells={cells}
+              activeColumn={pointing.active?.row === index ? pointing.active.column : undefined}
+            />
+          ))}
+        </div>
+      </div>
+      <Tip tip={pointing.tip} />
+    </>
+  );
+}
+
+/** A key on one node. `old`: the node has applied fewer entries than the reference. `wrong`: as many, but another value. */
+interface Cell {
+  readonly value: string | undefined;
+  readonly state: 'same' | 'old' | 'wrong' | 'unknown';
+}
+
+function findCellWidth({ world }: View, cells: readonly Cell[]): number {
+  // Under load the marks come and go all the time, and must not move the columns.
+  const markPx = world.load === undefined ? MARK_PX : 0;
+  const widths = cells.map(({ value = '–', state }) => {
+    return Math.min(MAX_VALUE_LETTERS, makeVisible(value).length) * LETTER_PX + (state === 'old' ? markPx : 0);
+  });
+  return Math.ceil(Math.max(...world.nodes.map((id) => id.length * LETTER_PX), ...widths)) + PADDING_PX;
+}
+
+function NodeHead({ id, absence }: { readonly id: NodeId; readonly absence: string | undefined }) {
+  return (
+    <div role="columnheader" className={absence && 'down'}>
+      {id}
+      {absence !== undefined && <span className="visually-hidden">{`, ${absence}`}</span>}
+    </div>
+  );
+}
+
+interface StateRowProps {
+  readonly label: string;
+  readonly row: number;
+  readonly top: number;
+  readonly nodes: readonly NodeId[];
+  readonly cells: readonly Cell[];
+  readonly activeColumn: number | undefined;
+}
+
+const StateRow = memo(function StateRow({ label, row, top, nodes, cells, activeColumn }: StateRowProps) {
+  return (
+    <div className="state-row" role="row" aria-rowindex={row + 2} style={{ top }} data-row={row}>
+      <div
+        className={activeColumn === 0 ? 'state-key active' : 'state-key'}
+        role="rowheader"
+        id={stateCellId(row, 0)}
+        data-column="0"
+      >
+        {label}
+      </div>
+      {cells.map(({ value, state }, position) => (
+        <div
+          key={nodes[position]}
+          className={`state-cell ${state}${activeColumn === position + 1 ? ' active' : ''}`}
+          role="gridcell"
+          id={stateCellId(row, position + 1)}
+          data-column={position + 1}
+          aria-label={nameCell({ value, state })}
+        >
+          <span>{value === undefined ? '–' : makeVisible(value)}</span>
+          {state === 'old' && <small>old</small>}
+        </div>
+      ))}
+    </div>
+  );
+}, hasSameProps);
+
+function nameCell({ value, state }: Cell): string | undefined {
+  if (state === 'unknown') return 'unknown';
+  if (value === undefined) return 'missing';
+  return state === 'same' ? undefined : `${state === 'old' ? 'old' : 'differs'}: ${makeVisible(value)}`;
+}
+
+/** Quotes a text that would be invisible, and cuts a long one. */
+function makeVisible(text: string): string {
+  return text.trim() === '' ? `"${text.slice(0, MAX_CELL_TEXT)}"` : text.slice(0, MAX_CELL_TEXT);
+}
+
+/** Each render creates new cells, so they are compared one by one. */
+function hasSameProps(before: StateRowProps, after: StateRowProps): boolean {
+  return (
+    (['label', 'row', 'top', 'nodes', 'activeColumn'] as const).every((name) => before[name] === after[name]) &&
+    before.cells.every(
+      ({ value, state }, place) => value === after.cells[place]?.value && state === after.cells[place]?.state,
+    )
+  );
+}

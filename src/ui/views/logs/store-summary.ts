@@ -1,0 +1,53 @@
+import type { NodeId } from '../../../raft/types.ts';
+import type { View } from '../../../timeline/view.ts';
+import { listed, pluralize } from '../../../timeline/words.ts';
+import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
+
+/** Says in one line whether the nodes agree on their keys. */
+export function summarizeStores({ keys, reference, differing }: StoreRows, view: View): string {
+  const absent = view.world.nodes.filter((id) => absenceOf(view, id) !== undefined);
+  const untold = view.world.nodes.filter((id) => isSilent(view, id) && !absent.includes(id));
+  const also = [
+    ...(['down', 'removed'] as const).map((absence) => {
+      const nodes = absent.filter((id) => absenceOf(view, id) === absence);
+      return nodes.length === 0 ? '' : ` ${nameNodes(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${absence}.`;
+    }),
+    untold.length === 0 ? '' : ` The keys of ${listed(untold)} are unknown.`,
+  ].join('');
+  const running = view.world.nodes.length - absent.length - untold.length;
+  if (reference === undefined) return 'All nodes are down. Their keys return with them.';
+  if (differing.length === 0) {
+    if (keys.length === 0) return `${describeEmptiness(view)}${also}`;
+    return running === 1
+      ? `${pluralize(keys.length, 'key')}.${also}`
+      : `${running === 2 ? 'Both' : `All ${running}`} running nodes agree on ${pluralize(keys.length, 'key')}.${also}`;
+  }
+  const counts = [...new Set(differing.map(({ keys: count }) => count))].sort((one, other) => one - other);
+  const clauses = counts.map((count, place) => {
+    const nodes = differing.filter((one) => one.keys === count).map(({ node }) => node);
+    const verb = place > 0 ? '' : ` ${nodes.length === 1 ? 'differs' : 'differ'} from ${reference}`;
+    return `${nameNodes(nodes)}${verb} in ${pluralize(count, 'key')}`;
+  });
+  return `${clauses.join('; ')}.${also}`;
+}
+
+const MAX_NAMED_NODES = 4;
+
+function nameNodes(nodes: readonly NodeId[]): string {
+  return nodes.length > MAX_NAMED_NODES ? `${nodes.length} nodes` : listed(nodes);
+}
+
+function describeEmptiness(view: View): string {
+  return awaitsLeader(view)
+    ? 'The keys return when a new leader commits (§5.4.2). Until then no node knows how much of its log is committed.'
+    : 'No keys yet. They appear here when a write is committed.';
+}
+
+/** After a restart of all nodes, their logs have commands, but no node knows a commit index. */
+function awaitsLeader({ nodes, world }: View): boolean {
+  const running = world.nodes.flatMap((id) => (world.machines[id]?.status === 'down' ? [] : (nodes[id] ?? [])));
+  return (
+    running.every(({ commitIndex }) => commitIndex === 0) &&
+    running.some(({ log }) => log.some(({ type }) => type === 'command'))
+  );
+}

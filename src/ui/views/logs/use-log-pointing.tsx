@@ -1,0 +1,103 @@
+import { type KeyboardEvent, type PointerEvent, useCallback, useMemo, useRef, useState } from 'react';
+import { usePlaygroundStore } from '../../shell/hooks.ts';
+import type { TipContent } from '../../widgets/explained-text.tsx';
+import { type LogPlace, PlaceDetails } from './log-details.tsx';
+
+/** Explains the entry under the pointer, or the one that the arrow keys select, up to index `last`. */
+export function useLogPointing(
+  scroller: { readonly current: HTMLDivElement | null },
+  last: number,
+  reveal: (index: number) => void,
+) {
+  const [active, setActive] = useState<LogPlace>();
+  const [tip, setTip] = useState<TipContent>();
+  const explained = useRef<string>(undefined);
+  const hide = useCallback(() => {
+    explained.current = undefined;
+    setTip(undefined);
+  }, []);
+  const explain = useCallback((place: LogPlace, element: Element) => {
+    explained.current = element.id;
+    setTip({ anchor: element.getBoundingClientRect(), content: <PlaceDetails place={place} /> });
+  }, []);
+  const move = useCallback(
+    (place: LogPlace): void => {
+      setActive(place);
+      reveal(place.index);
+      // Scrolling may have to draw the cell first.
+      requestAnimationFrame(() =>
+        requestAnimationFrame(() => {
+          const cell = elementAt(scroller.current, place);
+          if (cell instanceof Element) explain(place, cell);
+          else hide();
+        }),
+      );
+    },
+    [explain, hide, reveal, scroller],
+  );
+  const onKeyDown = useArrowKeys(active, last, move);
+  const point = useCallback(
+    (event: PointerEvent): void => {
+      const cell = event.target instanceof Element ? event.target.closest('[data-index]') : null;
+      const node = cell?.closest('[data-node]')?.getAttribute('data-node');
+      if (cell === null || node === null || node === undefined) hide();
+      else if (cell.id !== explained.current) explain({ node, index: Number(cell.getAttribute('data-index')) }, cell);
+    },
+    [explain, hide],
+  );
+  const handlers = useMemo(
+    () => ({
+      // Only a move of the pointer or a tap explains a cell. Scrolling does not.
+      onPointerMove: point,
+      onPointerUp: point,
+      // A finger leaves when it is lifted.
+      onPointerLeave: (event: PointerEvent) => event.pointerType !== 'touch' && hide(),
+      onPointerCancel: hide,
+      onWheel: hide,
+      onBlur: () => {
+        setActive(undefined);
+        hide();
+      },
+      onKeyDown,
+    }),
+    [point, hide, onKeyDown],
+  );
+  return { active, tip, handlers };
+}
+
+function useArrowKeys(active: LogPlace | undefined, last: number, move: (place: LogPlace) => void) {
+  const store = usePlaygroundStore();
+  return useCallback(
+    (event: KeyboardEvent) => {
+      const { nodes } = store.getState().view.world;
+      const row = Math.max(0, nodes.indexOf(active?.node ?? ''));
+      const index = active?.index ?? last;
+      const next = {
+        ArrowLeft: { row, index: index - 1 },
+        ArrowRight: { row, index: index + 1 },
+        ArrowUp: { row: row - 1, index },
+        ArrowDown: { row: row + 1, index },
+        PageUp: { row, index: index - 10 },
+        PageDown: { row, index: index + 10 },
+        Home: { row, index: 1 },
+        End: { row, index: last },
+      }[event.key];
+      if (next === undefined) return;
+      event.preventDefault();
+      const node = nodes[Math.max(0, Math.min(next.row, nodes.length - 1))];
+      if (node !== undefined) move({ node, index: Math.max(0, Math.min(next.index, last)) });
+    },
+    [active, last, move, store],
+  );
+}
+
+/** Finds the cell of an entry, or the block of the snapshot that replaces it. */
+function elementAt(grid: Element | null, { node, index }: LogPlace): Element | null | undefined {
+  const block = grid?.querySelector(`[data-node="${node}"] .log-snapshot`);
+  const isInBlock = index > 0 && index <= Number(block?.getAttribute('data-index') ?? 0);
+  return isInBlock ? block : grid?.querySelector(`[id="${cellId(node, index)}"]`);
+}
+
+export function cellId(node: string, index: number): string {
+  return `log-${node}-${index}`;
+}
