@@ -16,6 +16,8 @@ interface DiagramState {
   readonly height: number;
   /** The end of the run so far. */
   readonly endUs: () => number;
+  /** True while that end moves on by itself. */
+  readonly isRunning: boolean;
   /** The moment of the playhead. Undefined at the live end. */
   readonly shownUs: () => number | undefined;
   /** The moment that the moment shown is compared with. */
@@ -104,6 +106,11 @@ export class DiagramCanvas {
     return Math.max(this.#summary.whole.view.atUs, this.#state?.endUs() ?? 0);
   }
 
+  /** The moment of the oldest event held, roughly. */
+  get heldFromUs(): number {
+    return (this.#detail ?? this.#summary).heldFromUs;
+  }
+
   update(state: DiagramState): void {
     const before = this.#state;
     this.#state = state;
@@ -139,7 +146,7 @@ export class DiagramCanvas {
     if (state === undefined || state.width === 0 || state.height === 0) return;
     const { endUs } = this;
     const shownUs = this.heldUs ?? state.shownUs();
-    const window = this.#follow(endUs, frameMs);
+    const window = this.#follow(endUs, state.isRunning, frameMs);
     const { whole } = this.#summary;
     const { leaders, actions, violations } = whole.outline;
     const milestones = leaders.length + actions.length + violations.length;
@@ -152,7 +159,7 @@ export class DiagramCanvas {
       (drawn.isAhead && shownUs !== undefined) ||
       ((hasMoved || drawn.isAhead || drawn.revision !== whole.revision) && frameMs - drawn.frameMs >= intervalMs);
     if (isDue) {
-      const isAhead = hasMoved && shownUs === undefined;
+      const isAhead = hasMoved && state.isRunning && shownUs === undefined;
       this.#draw(state, { window, endUs, revision: whole.revision, milestones, isAhead, frameMs });
     }
     this.#place(this.#elements.playhead, shownUs ?? endUs, window);
@@ -160,9 +167,9 @@ export class DiagramCanvas {
   }
 
   /** Makes room for the run if the window follows it. Returns the window to draw, which may be on its way there. */
-  #follow(endUs: number, frameMs: number): TimeWindow {
+  #follow(endUs: number, isRunning: boolean, frameMs: number): TimeWindow {
     const window = this.#window.getState();
-    const next = this.heldUs === undefined ? followEnd(window, endUs) : window;
+    const next = this.heldUs === undefined ? followEnd(window, endUs, isRunning) : window;
     if (next !== window) {
       this.#window.setState(next, true);
       const isCalm = this.#summary.whole.view.world.load === undefined && endUs <= window.toUs;

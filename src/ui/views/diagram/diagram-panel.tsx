@@ -23,6 +23,7 @@ export function DiagramPanel() {
   const whole = usePlayground((playground) => playground.liveTimeline);
   const cursor = usePlayground((playground) => playground.cursor);
   const shownUs = usePlayground((playground) => (playground.cursor === undefined ? undefined : playground.shownUs));
+  const isRunning = usePlayground(({ clock }) => clock.playing);
   const comparedUs = usePlayground(({ marked }) => marked?.atUs);
   const { timeWindow, search } = useRunDiagram();
   const isSearching = useStore(search, ({ isOpen }) => isOpen);
@@ -78,7 +79,9 @@ export function DiagramPanel() {
             whole={whole}
             endUs={endUs}
             timeWindow={timeWindow}
+            isRunning={isRunning}
             shownUs={shownUs}
+            cursor={cursor}
             readShownUs={() => (store.getState().cursor === undefined ? undefined : store.getState().shownUs)}
             compared={comparedUs === undefined ? undefined : { atUs: comparedUs, move: compare }}
             trace={trace}

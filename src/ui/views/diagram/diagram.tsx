@@ -20,10 +20,14 @@ interface DiagramProps {
   readonly whole?: Timeline;
   /** The end of the run so far. Left out: the last event. */
   readonly endUs?: () => number;
+  /** True while that end moves on by itself. */
+  readonly isRunning?: boolean;
   /** The stretch of time shown. Diagrams with the same one move together. */
   readonly timeWindow: TimeWindowStore;
   /** The moment that the rest of the screen shows. Undefined at the live end. */
   readonly shownUs: number | undefined;
+  /** The index of the event shown, because a moment can have several. Left out: the last one of that moment. */
+  readonly cursor?: number | undefined;
   /** Reads that moment in each frame, if it changes more often than this component is drawn. */
   readonly readShownUs?: () => number | undefined;
   /** A second moment, which a person can drag, too. */
@@ -182,8 +186,9 @@ function useDrawing(props: DiagramProps) {
     };
   }, [timeline, whole, timeWindow, scheduler]);
   useEffect(() => {
-    const { readShownUs = () => shownUs } = props;
-    drawing.current?.update({ width, height, shownUs: readShownUs, comparedUs: compared?.atUs, trace, found, endUs });
+    const { readShownUs = () => shownUs, isRunning = false } = props;
+    const comparedUs = compared?.atUs;
+    drawing.current?.update({ width, height, shownUs: readShownUs, comparedUs, trace, found, endUs, isRunning });
   });
   return { drawing, box, canvas, overview, playhead, comparedMark };
 }
@@ -209,7 +214,7 @@ function pressKey(event: KeyboardEvent, props: DiagramProps, endUs: number): voi
   const next = windowAfterKey(event, shown, atUs, endUs);
   const stride = strides[key];
   if (next !== undefined) timeWindow.setState(next);
-  else if (key === 'Enter') onSelect(timeline.indexAt(atUs));
+  else if (key === 'Enter') onSelect(props.cursor ?? timeline.indexAt(atUs));
   else if (onStep !== undefined && (key === 'ArrowUp' || key === 'ArrowDown')) onStep(key === 'ArrowUp' ? 1 : -1);
   else if (stride === undefined) return;
   else {

@@ -2,7 +2,7 @@ import { sidesOf } from '../../../timeline/links.ts';
 import { type LeaderSpan, type NodeSpan, spanIndexAt } from '../../../timeline/outline.ts';
 import { durationOf } from '../../../timeline/words.ts';
 import type { ActorLane } from './lanes.ts';
-import { colorOfTerm, type Pen, writeWithin } from './pen.ts';
+import { colorOfTerm, type Pen, widthOf, writeWithin } from './pen.ts';
 
 /** The place where a state ends. A state that still holds ends with the run. */
 function endOf({ window, x, endUs, isAhead = false }: Pen, toUs: number): number {
@@ -62,11 +62,10 @@ export function drawPartitions(pen: Pen): void {
 
 /** The thickness of a leader's bar. */
 export function thicknessOf({ height }: { readonly height: number }): number {
-  return Math.max(4, Math.min(16, Math.round(height * 0.8)));
+  return height >= 13
+    ? Math.min(16, Math.max(HEAD_PX, 2 * Math.round(height * 0.4)))
+    : Math.max(4, 2 * Math.round(height * 0.4));
 }
-
-/** The least thickness of a bar that holds the number of its term. */
-export const MIN_NAMED_BAR_PX = 13;
 
 /** A line for each node in the hue of its term, with a gap while it is down. */
 export function drawNodes(pen: Pen): void {
@@ -106,17 +105,24 @@ function drawNodeSpan(pen: Pen, span: NodeSpan, lane: ActorLane, fromX: number, 
   }
 }
 
-/** A click on this much of a leader's bar selects its election. The rest of the bar is only a moment. */
-const ELECTION_PX = 52;
 /** How many later leaders are searched for one with a higher term. */
 const MAX_RIVALS = 3;
 
+/** The part of a leader's bar that is in sight and not pale. */
+interface Bar {
+  readonly span: LeaderSpan;
+  readonly lane: ActorLane;
+  readonly fromX: number;
+  readonly toX: number;
+}
+
 /** A thick bar for each leader. A leader that is cut off does not know of the next one: from then on its bar is pale. */
-export function drawLeaders(pen: Pen): void {
+export function drawLeaders(pen: Pen): readonly Bar[] {
   const { context, lanes, tables, window } = pen;
   const { leaders } = tables.whole.outline;
   const places = new Map(lanes.nodes.map((lane) => [lane.actor, lane]));
   const lastX = new Map<ActorLane, number>();
+  const bars: Bar[] = [];
   for (const [position, span] of leaders.entries()) {
     if (span.fromUs > window.toUs) break;
     const lane = places.get(span.node);
@@ -125,42 +131,75 @@ export function drawLeaders(pen: Pen): void {
     if (toX < (lastX.get(lane) ?? -Infinity) + 1) continue;
     lastX.set(lane, toX);
     const next = leaders.slice(position + 1, position + 1 + MAX_RIVALS).find(({ term }) => term > span.term);
-    drawLeader(pen, span, lane, next?.fromUs ?? Infinity);
+    bars.push(drawLeader(pen, span, lane, next?.fromUs ?? Infinity));
   }
   context.globalAlpha = 1;
+  return bars;
 }
 
-function drawLeader(pen: Pen, span: LeaderSpan, lane: ActorLane, replacedUs: number): void {
-  const { context, lanes, palette, tables, targets, x, isFaint } = pen;
+function drawLeader(pen: Pen, span: LeaderSpan, lane: ActorLane, replacedUs: number): Bar {
+  const { lanes, tables, x, isFaint } = pen;
   const thickness = thicknessOf(lane);
   // The round end of a bar that began before the window is out of sight.
   const fromX = Math.max(x(span.fromUs), lanes.left - thickness);
   const top = Math.round(lane.y - thickness / 2);
-  const bar = (toX: number, alpha: number): void => {
-    const width = Math.max(2, toX - fromX);
-    context.beginPath();
-    context.roundRect(fromX, top, width, thickness, Math.min(width, thickness) / 2);
-    context.globalAlpha = 1;
-    if (alpha < 1) {
-      // The line of the lane must not shine through a pale bar.
-      context.fillStyle = palette.paper;
-      context.fill();
-    }
-    context.globalAlpha = alpha;
-    context.fillStyle = colorOfTerm(pen, span.term);
-    context.fill();
-  };
-  const replacedX = endOf(pen, Math.min(span.toUs, replacedUs));
-  if (replacedUs < span.toUs) bar(endOf(pen, span.toUs), isFaint ? 0.15 : 0.3);
-  if (replacedX >= fromX) bar(replacedX, isFaint ? 0.3 : 1);
-  const textX = Math.max(fromX, lanes.left) + 8;
-  targets.add(span.index, textX - 8, lane.y, Math.max(textX - 8, Math.min(replacedX, textX + ELECTION_PX)), lane.y);
+  const toX = endOf(pen, Math.min(span.toUs, replacedUs));
+  if (replacedUs < span.toUs) {
+    fillBar(pen, span.term, [fromX, top, endOf(pen, span.toUs) - fromX, thickness], isFaint ? 0.15 : PALE);
+  }
+  if (toX >= fromX) fillBar(pen, span.term, [fromX, top, toX - fromX, thickness], isFaint ? PALE : 1);
   drawPauses(pen, span, tables.whole.outline.nodes.get(span.node) ?? [], top, thickness);
-  if (thickness < MIN_NAMED_BAR_PX) return;
+  return { span, lane, fromX, toX };
+}
+
+const PALE = 0.3;
+
+function fillBar(
+  pen: Pen,
+  term: number,
+  [left, top, length, height]: readonly [left: number, top: number, length: number, height: number],
+  alpha: number,
+): void {
+  const { context, palette } = pen;
+  const width = Math.max(2, length);
+  context.beginPath();
+  context.roundRect(left, top, width, height, Math.min(width, height) / 2);
   context.globalAlpha = 1;
-  context.fillStyle = isFaint ? palette.inkSoft : palette.onTerm;
+  if (alpha < 1) {
+    // The line of the lane must not shine through a pale bar.
+    context.fillStyle = palette.paper;
+    context.fill();
+  }
+  context.globalAlpha = alpha;
+  context.fillStyle = colorOfTerm(pen, term);
+  context.fill();
+}
+
+/** The least height of the head of a bar, and its room beside the text. */
+const HEAD_PX = 14;
+const PADDING_PX = 7;
+/** Thinner lanes do not all have their names. */
+export const MIN_NAMED_LANE_PX = 11;
+
+/** Writes the term on the head of each bar. A click there selects the election; the rest of the bar is only a moment. */
+export function nameLeaders(pen: Pen, bars: readonly Bar[]): void {
+  const { context, lanes, palette, targets, isFaint } = pen;
   context.font = palette.boldFont;
-  writeWithin(pen, [`term ${span.term}`, String(span.term)], textX, replacedX - 6, top + thickness / 2 + 0.5);
+  for (const { span, lane, fromX, toX } of bars) {
+    const { node, term, index } = span;
+    const textX = Math.max(fromX, lanes.left) + PADDING_PX;
+    const names = lane.height < MIN_NAMED_LANE_PX ? [`${node}, term ${term}`, node] : [`term ${term}`, String(term)];
+    const name = names.find((one) => textX + widthOf(context, one) + PADDING_PX <= toX);
+    const endX = name === undefined ? toX : textX + widthOf(context, name) + PADDING_PX;
+    if (endX >= lanes.left) targets.add(index, textX - PADDING_PX, lane.y, endX, lane.y);
+    if (name === undefined) continue;
+    const height = Math.max(HEAD_PX, thicknessOf(lane));
+    const top = Math.min(Math.max(Math.round(lane.y - height / 2), lanes.top - 2), lanes.bottom - height);
+    fillBar(pen, term, [fromX, top, endX - fromX, height], isFaint ? PALE : 1);
+    context.globalAlpha = 1;
+    context.fillStyle = isFaint ? palette.ink : palette.onTerm;
+    context.fillText(name, textX, top + height / 2 + 0.5);
+  }
   context.font = palette.font;
 }
 

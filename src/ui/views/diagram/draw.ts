@@ -4,7 +4,7 @@ import { drawActions, drawLabels, drawOutages, drawViolations } from './draw-act
 import { drawAxis, formatMoment } from './draw-axis.ts';
 import { drawCommitRate, drawMarks } from './draw-commits.ts';
 import { drawFound, drawSteps, drawTrace } from './draw-events.ts';
-import { drawLeaders, drawNodes, drawPartitions, drawStops } from './draw-lanes.ts';
+import { drawLeaders, drawNodes, drawPartitions, drawStops, MIN_NAMED_LANE_PX, nameLeaders } from './draw-lanes.ts';
 import { drawMessages, fillDots } from './draw-messages.ts';
 import { drawRequests } from './draw-requests.ts';
 import { drawKeyMessages } from './draw-summary.ts';
@@ -34,7 +34,8 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found }: DiagramMarks): 
   drawAxis(pen);
   context.save();
   context.beginPath();
-  context.rect(lanes.left - 1, 0, lanes.width - lanes.left + 1, lanes.height);
+  // The cross of a crash at the very end needs the margin.
+  context.rect(lanes.left - 1, 0, (pen.window.follows ? lanes.width : lanes.right) - lanes.left + 1, lanes.height);
   context.clip();
   drawPartitions(pen);
   drawCommitRate(pen);
@@ -47,8 +48,9 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found }: DiagramMarks): 
     drawMessages(pen);
     drawRequests(pen);
   }
-  drawLeaders(pen);
+  const bars = drawLeaders(pen);
   if (!tables.isSummary) drawSteps(pen);
+  nameLeaders(pen, bars);
   drawStops(pen);
   drawMarks(pen);
   drawViolations(pen);
@@ -59,9 +61,6 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found }: DiagramMarks): 
   drawLabels(pen, labels);
 }
 
-/** The least distance between the names of two lanes. */
-const NAME_PX = 11;
-
 function drawLaneNames({ context, lanes, palette }: Pen): void {
   const { commits, clients, nodes, left } = lanes;
   const nameX = left > 64 ? 20 : 12;
@@ -71,8 +70,8 @@ function drawLaneNames({ context, lanes, palette }: Pen): void {
   context.font = palette.boldFont;
   context.fillStyle = palette.ink;
   // With many nodes some names have no room.
-  const height = nodes[0]?.height ?? NAME_PX;
-  const every = height >= NAME_PX ? 1 : Math.ceil((NAME_PX + 3) / height);
+  const height = nodes[0]?.height ?? MIN_NAMED_LANE_PX;
+  const every = height >= MIN_NAMED_LANE_PX ? 1 : Math.ceil((MIN_NAMED_LANE_PX + 3) / height);
   for (const [place, { label, y }] of nodes.entries()) if (place % every === 0) context.fillText(label, nameX, y + 0.5);
 }
 

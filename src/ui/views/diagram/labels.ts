@@ -2,9 +2,8 @@ import type { Action } from '../../../timeline/action.ts';
 import { describeAction } from '../../../timeline/describe-action.ts';
 import { firstWhere, type OutlineMark } from '../../../timeline/outline.ts';
 import { capitalize, durationOf } from '../../../timeline/words.ts';
-import { MIN_NAMED_BAR_PX, thicknessOf } from './draw-lanes.ts';
 import { LABEL_LINE_PX } from './lanes.ts';
-import { colorOfTerm, type Pen, widthOf } from './pen.ts';
+import { type Pen, widthOf } from './pen.ts';
 
 /** Actions that break something. */
 const faults: ReadonlySet<Action['type']> = new Set([
@@ -67,9 +66,9 @@ export function visibleMarks<Mark extends OutlineMark>({ window, x }: Pen, marks
   return shown;
 }
 
-/** Places as many labels as fit without overlaps: violations first, then faults, other actions, writes and leaders. */
+/** Places as many labels as fit without overlaps: violations first, then faults, other actions and writes. */
 export function placeLabels(pen: Pen): readonly Label[] {
-  const { palette, tables, lanes } = pen;
+  const { palette, tables } = pen;
   const { outline } = tables.whole;
   const labels: Label[] = [];
   const placeAll = (subjects: readonly Subject[]): void => {
@@ -89,12 +88,6 @@ export function placeLabels(pen: Pen): readonly Label[] {
   const writes = visibleMarks(pen, tables.writes);
   if (writes.length <= MAX_NAMED_WRITES) {
     placeAll(writes.map((mark) => ({ ...mark, color: palette.ink, isBold: false, name: () => mark.text })));
-  }
-  if (thicknessOf(lanes.nodes[0] ?? lanes.commits) < MIN_NAMED_BAR_PX) {
-    const leaders = outline.leaders.map(({ fromUs: atUs, index, node, term }) => {
-      return { atUs, index, color: colorOfTerm(pen, term), isBold: true, name: () => `${node}, term ${term}` };
-    });
-    placeAll(visibleMarks(pen, leaders));
   }
   return labels;
 }

@@ -70,13 +70,13 @@ export function latest(endUs: number): TimeWindow {
 
 /**
  * Makes room when the run reaches the border of a window that follows it. A window that begins at the start of the run grows. Any
- * other window keeps its length and moves on. After a jump the clock usually stands still, so the run then gets the whole width.
+ * other window keeps its length and moves on. A run whose clock stands still gets the whole width.
  */
-export function followEnd(window: TimeWindow, endUs: number): TimeWindow {
+export function followEnd(window: TimeWindow, endUs: number, isRunning: boolean): TimeWindow {
   const { fromUs, toUs, follows } = window;
   if (!follows || endUs <= toUs - (toUs - fromUs) * MARGIN + 1) return window;
   if (fromUs > 0) return panWindow(window, endUs, endUs);
-  return endUs > toUs * (1 + MARGIN) ? wholeRun(endUs) : limitWindow({ fromUs, toUs: Infinity }, endUs);
+  return isRunning ? limitWindow({ fromUs, toUs: Infinity }, endUs) : wholeRun(endUs);
 }
 
 /** Moves the stretch only if it does not show the moment. */

@@ -91,6 +91,7 @@ function explainPlace(whole: Timeline, canvas: DiagramCanvas, x: number, y: numb
             : `${change.leader} leads term ${change.term}.`}
         </span>
       )}
+      {atUs < canvas.heldFromUs && <span className="note">The page no longer holds the events of this moment.</span>}
       {/* The cost is a long text, so only the rule of the outage above the lanes has it. */}
       {change !== undefined && y < lanes.top && <LeaderChangeCost timeline={whole} change={change} />}
     </>
