@@ -49,8 +49,8 @@ async function drawHere(browser: Browser, url: string, log: string): Promise<num
   const { page } = await openPage(browser, url);
   await page.evaluate(() => whitewater.pause());
   await watchDiagram(page);
-  await page.getByRole('tab', { name: 'Diagram' }).click();
-  await page.locator('.diagram-lanes canvas').waitFor();
+  await page.getByRole('button', { name: 'Maximise the diagram' }).click();
+  await page.locator('.diagram-lanes[data-detailed]').waitFor();
   await waitForDiagram(page);
   await page.evaluate(() => {
     document.querySelector('input[type="file"]')?.addEventListener('change', () => performance.mark('chosen'));

@@ -13,6 +13,7 @@ const END_US = 30_000_000;
 const limits = { fps: 50, frames: 2 };
 const GESTURES = 90;
 const JUMPS = 40;
+const MAXIMIZE = 'Maximise the diagram';
 
 /** Measures the page with 200,000 events, and its diagram, in headless Chromium. */
 export function run(report: Report): Promise<void> {
@@ -20,12 +21,12 @@ export function run(report: Report): Promise<void> {
     const { page, session } = await openPage(browser, url);
     report(`events held, of ${EVENTS}`, await fillTimeline(page), 'events');
     report('memory of the page with these events', await readMemory(session), 'MB');
-    // Earlier commits, with which `--against` compares the memory, have no diagram.
-    if ((await page.getByRole('tab', { name: 'Diagram' }).count()) === 0) return;
+    // Earlier commits, with which `--against` compares the memory, have no diagram below the clock.
+    if ((await page.getByRole('button', { name: MAXIMIZE }).count()) === 0) return;
     await watchDiagram(page);
     await countFrames(page);
-    report('from the click on the tab to the whole run on the screen', await openDiagram(page), 'ms');
-    report('memory with the diagram', await readMemory(session), 'MB');
+    report('from maximising the diagram to its detail on the screen', await openDiagram(page), 'ms');
+    report('memory with the detail of the diagram', await readMemory(session), 'MB');
     await measureGestures(page, session, report);
     const frames = await countFramesOfJumps(page);
     report('frames from a drag to another moment on the screen, median', median(frames), 'frames');
@@ -67,12 +68,10 @@ async function readMemory(session: CDPSession): Promise<number> {
 /** Opens the diagram in its full size. Resolves to the time until all events are read and drawn, milliseconds. */
 async function openDiagram(page: Page): Promise<number> {
   await page.evaluate(() => performance.mark('clicked'));
-  await page.getByRole('tab', { name: 'Diagram' }).click();
-  await page.locator('.diagram-lanes canvas').waitFor();
-  await page.getByRole('button', { name: 'Whole run' }).click();
+  await page.getByRole('button', { name: MAXIMIZE }).click();
+  await page.locator('.diagram-lanes[data-detailed]').waitFor();
   const drawnMs = await waitForDiagram(page);
   const clickedMs = await page.evaluate(() => performance.getEntriesByName('clicked')[0]?.startTime ?? NaN);
-  await page.locator('.tabbed:has(.diagram-panel) .maximize').click();
   return drawnMs - clickedMs;
 }
 

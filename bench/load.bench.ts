@@ -56,18 +56,20 @@ async function measureFastForward(browser: Browser, url: string, report: Report)
   await idle.page.context().close();
 }
 
+/** A click this far above the diagram's lower border is on its axis, and moves the playhead. */
+const AXIS_PX = 14;
+
 /** Measures the memory of a full timeline, and how long it takes to show any of its moments. */
 async function measureFullTimeline(page: Page, session: CDPSession, report: Report): Promise<void> {
   await session.send('HeapProfiler.collectGarbage');
   report('heap with a full timeline', (await readMetric(session, 'JSHeapUsedSize')) / 1e6, 'MB');
-  const slider = page.getByLabel('Moment shown');
-  const box = await slider.boundingBox();
+  const box = await page.locator('.diagram-lanes').boundingBox();
   if (box === null) throw new Error('The timeline is not on the screen.');
   await countFrames(page);
   const busyS = await readMetric(session, 'TaskDuration');
   for (let click = 1; click <= CLICKS; click += 1) {
     // Multiples of the golden ratio spread over the whole timeline without repetition.
-    await page.mouse.click(box.x + ((click * 0.618_034) % 1) * box.width, box.y + box.height / 2);
+    await page.mouse.click(box.x + ((click * 0.618_034) % 1) * box.width, box.y + box.height - AXIS_PX);
     await page.evaluate(() => new Promise(requestAnimationFrame));
   }
   report(

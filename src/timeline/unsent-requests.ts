@@ -13,7 +13,7 @@ interface LoadSpan extends Load {
   readonly toUs: number;
 }
 
-/** Estimates by their list of requests, because the scrubber asks again and again. */
+/** Estimates by their list of requests, because the screen asks again and again. */
 const estimates = new WeakMap<readonly AffectedRequest[], number>();
 
 /**

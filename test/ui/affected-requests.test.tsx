@@ -2,7 +2,7 @@
 import { act } from 'react';
 import { afterEach, expect, test, vi } from 'vitest';
 import { EventsPanel } from '../../src/ui/views/events/events-panel.tsx';
-import { Scrubber } from '../../src/ui/features/clock/scrubber.tsx';
+import { LeaderChangeList } from '../../src/ui/views/events/affected-requests.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
 let drawn: TestScreen;
@@ -50,7 +50,7 @@ test('status() names the requests that failed without a leader, and none from be
 
 test.each([
   ['event list', EventsPanel],
-  ['scrubber', Scrubber],
+  ['list of leader changes', LeaderChangeList],
 ])('the %s lists the requests of a change of leader, and each leads to its moment', async (_name, Part) => {
   drawn = await drawScreen(<Part />);
   await killLeaderUnderLoad();
@@ -58,7 +58,7 @@ test.each([
   const { timeline, view } = store.getState();
   await act(async () => actions.rewind(timeline.outline.leaders.at(-1)?.index));
   await drawn.click([...drawn.root.querySelectorAll('.affected-button')].at(-1) ?? null);
-  const rows = [...document.querySelectorAll('.affected li')];
+  const rows = [...document.querySelectorAll('.popover.affected li')];
   expect(rows.length).toBe(view.leaderChanges.at(-1)?.waiting);
   await drawn.click(rows.find((row) => row.textContent.includes('set x to 5'))?.querySelector('button') ?? null);
   expect(timeline.at(store.getState().cursor ?? 0)?.event).toMatchObject({
@@ -68,19 +68,19 @@ test.each([
 });
 
 test('the list plays the run again if the timeline has dropped the requests', async () => {
-  drawn = await drawScreen(<Scrubber />);
+  drawn = await drawScreen(<LeaderChangeList />);
   await killLeaderUnderLoad();
   await drawn.control.setLoad({ clients: 10, intervalMs: 20, readShare: 0 });
   const { timeline } = drawn.playground.store.getState();
   for (let atMs = 5_000; timeline.dropped < 20_000; atMs += 2_000) await drawn.playTo(atMs);
   await drawn.click([...drawn.root.querySelectorAll('.affected-button')].at(-1) ?? null);
-  expect(document.querySelector('.affected')?.textContent).toContain('has dropped');
+  expect(document.querySelector('.popover.affected')?.textContent).toContain('has dropped');
   // The replay stops between two slices of real time, so that time must pass.
   let nowMs = performance.now();
   vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 10));
-  await drawn.click(document.querySelector('.affected p button'));
-  await drawn.until(() => document.querySelector('.affected li'));
-  expect(document.querySelector('.affected')?.textContent).toContain('set x to 5answered after');
+  await drawn.click(document.querySelector('.popover.affected p button'));
+  await drawn.until(() => document.querySelector('.popover.affected li'));
+  expect(document.querySelector('.popover.affected')?.textContent).toContain('set x to 5answered after');
 });
 
 /** Kills the leader at 1.5 s under the default load of 200 requests a second, and plays to 5.5 s. */
@@ -110,26 +110,25 @@ test('requests that still go to the dead leader after the election are counted a
 test.each([1_000, 2_000])(
   'the count and the list include the requests that the load could not send in %i ms, and say why',
   async (ms) => {
-    drawn = await drawScreen(<Scrubber />);
+    drawn = await drawScreen(<LeaderChangeList />);
     await killWithTimeout(ms);
     const sent = (await drawn.control.events()).filter(({ event }) => event.type === 'request-submitted');
     const total = Number(/^~(\d+) requests$/.exec(drawn.text('.affected-button') ?? '')?.[1]);
     const waiting = (await drawn.control.status()).leaderChanges.at(-1)?.waiting ?? 0;
     expect(Math.abs((total - waiting) / (1_000 - sent.length) - 1)).toBeLessThan(0.15);
     await drawn.click(drawn.root.querySelector('.affected-button'));
-    const text = document.querySelector('.affected')?.textContent;
+    const text = document.querySelector('.popover.affected')?.textContent;
     expect(text).toContain(`About ${total} requests were affected. Only ${waiting} of them were sent, because`);
     expect(text).toContain('waits 400 ms');
   },
 );
 
-test('the scrubber lists every change of leader, also those without room on the track', async () => {
-  drawn = await drawScreen(<Scrubber />);
+test('the list has every change of leader, also those that are close together', async () => {
+  drawn = await drawScreen(<LeaderChangeList />);
   await killLeaderUnderLoad();
   await drawn.control.act({ type: 'set-load' });
   await drawn.control.kill((await drawn.control.status()).leader ?? '');
   await drawn.playTo(60_000);
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   const rows = document.querySelectorAll('.leader-changes li');
   expect(rows).toHaveLength(3);
   await drawn.click(rows[1]?.querySelector('.affected-button') ?? null);
@@ -150,7 +149,7 @@ async function transferUnderLoad(isTargetDown = false): Promise<void> {
 }
 
 test('the list of a transfer has every refused request, and does not blame the attempt timeout', async () => {
-  drawn = await drawScreen(<Scrubber />);
+  drawn = await drawScreen(<LeaderChangeList />);
   await transferUnderLoad();
   const refused = (await drawn.control.events()).flatMap(({ event }) =>
     event.type === 'request-attempted' && event.reason.includes('transferring') ? event.requestId : [],
@@ -159,24 +158,23 @@ test('the list of a transfer has every refused request, and does not blame the a
   const change = (await drawn.control.status()).leaderChanges.at(-1);
   expect(change?.requests.map(({ requestId }) => requestId)).toEqual(expect.arrayContaining(refused));
   await drawn.click(drawn.root.querySelector('.affected-button'));
-  const text = document.querySelector('.affected')?.textContent;
+  const text = document.querySelector('.popover.affected')?.textContent;
   expect(text).not.toContain('attempt timeout');
   expect(text).toContain('refused new writes during the transfer');
   expect(text).toContain(`No new writes for ${Math.round((change?.committedUs ?? 0) / 1_000 - 1_500)} ms`);
 });
 
 test('status() and the list of leader changes show a transfer that timed out', async () => {
-  drawn = await drawScreen(<Scrubber />);
+  drawn = await drawScreen(<LeaderChangeList />);
   await transferUnderLoad(true);
   expect((await drawn.control.status()).interruptions).toMatchObject([{ fromUs: 1_500_000 }]);
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   expect(document.querySelector('.leader-changes li')?.textContent).toMatch(
     /^1.500 sSame leader: no writes for \d+ ms/,
   );
 });
 
 test('each change of leader names its cause', async () => {
-  drawn = await drawScreen(<Scrubber />);
+  drawn = await drawScreen(<LeaderChangeList />);
   const { control } = drawn;
   await transferUnderLoad();
   await control.act({ type: 'set-load' });
@@ -186,7 +184,6 @@ test('each change of leader names its cause', async () => {
   const { leader: isolated = '' } = await control.status();
   await control.isolate(isolated);
   await drawn.playTo(7_000);
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   expect([...document.querySelectorAll('.change-cause')].map(({ textContent }) => textContent)).toEqual([
     `${isolated} lost its majority`,
     `${killed} was killed`,
@@ -196,12 +193,11 @@ test('each change of leader names its cause', async () => {
 });
 
 test('an outage of the same leader lists every refused request, below a summary', async () => {
-  drawn = await drawScreen(<Scrubber />);
+  drawn = await drawScreen(<LeaderChangeList />);
   await transferUnderLoad(true);
   const refused = (await drawn.control.events()).flatMap(({ event }) =>
     event.type === 'request-attempted' && event.reason.includes('transferring') ? event.requestId : [],
   );
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   const button = document.querySelector('.leader-changes li .affected-button');
   await drawn.click(button);
   const list = document.querySelector('[aria-label="Delayed and failed requests"]');
@@ -214,7 +210,7 @@ test('an outage of the same leader lists every refused request, below a summary'
 });
 
 test('an outage of the same leader lists a request that failed, and none from after its end', async () => {
-  drawn = await drawScreen(<Scrubber />);
+  drawn = await drawScreen(<LeaderChangeList />);
   const { control } = drawn;
   await drawn.playTo(1_000);
   const { leader, nodes } = await control.status();
@@ -227,7 +223,6 @@ test('an outage of the same leader lists a request that failed, and none from af
   for (const { id } of others) await control.restart(id);
   void control.set('after', '1');
   await drawn.playTo(8_000);
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   expect(document.querySelector('.leader-changes li')?.textContent).toContain('Same leader');
   await drawn.click(document.querySelector('.leader-changes li .affected-button'));
   const text = document.querySelector('[aria-label="Delayed and failed requests"]')?.textContent;
@@ -235,12 +230,11 @@ test('an outage of the same leader lists a request that failed, and none from af
 });
 
 test('each row of the leader changes has the start of its outage and the timeouts of that time', async () => {
-  drawn = await drawScreen(<Scrubber />);
+  drawn = await drawScreen(<LeaderChangeList />);
   await killWithTimeout(1_000);
   await drawn.control.act({ type: 'set-timing', nodes: ['n1'], heartbeatMs: 20 });
   await drawn.control.kill((await drawn.control.status()).leader ?? '');
   await drawn.playTo(9_000);
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   const texts = (selector: string) => [...document.querySelectorAll(selector)].map(({ textContent }) => textContent);
   expect.soft(texts('.leader-changes')[0]).toContain('Outage start');
   expect.soft(texts('.leader-changes li > :first-child')).toEqual(['5.500 s', '1.500 s', '0.000 s']);
@@ -249,16 +243,4 @@ test('each row of the leader changes has the start of its outage and the timeout
     'Election timeout 1,000–1,300 ms, heartbeat 50 ms',
     'Election timeout 150–300 ms, heartbeat 50 ms',
   ]);
-});
-
-test('the scrubber puts no count of requests above a longer outage', async () => {
-  drawn = await drawScreen(<Scrubber />);
-  await killLeaderUnderLoad();
-  const { control } = drawn;
-  await control.act({ type: 'set-load' });
-  const { leader, nodes } = await control.status();
-  const others = nodes.filter(({ id, status }) => id !== leader && status === 'up');
-  for (const { id } of others) await control.kill(id);
-  await drawn.playTo(40_000);
-  expect(drawn.root.querySelector('.leader-marks .affected-button')).toBeNull();
 });

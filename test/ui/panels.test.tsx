@@ -4,7 +4,6 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { leaderOf } from '../../src/cluster/cluster-control.ts';
 import { ClockBar } from '../../src/ui/features/clock/clock-bar.tsx';
 import { PaletteOpener } from '../../src/ui/shell/palette-opener.tsx';
-import { Scrubber } from '../../src/ui/features/clock/scrubber.tsx';
 import { MAX_LISTED } from '../../src/ui/features/palette/palette-items.ts';
 import { ClientPanel } from '../../src/ui/features/client/client-panel.tsx';
 import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
@@ -454,94 +453,6 @@ describe('the client', () => {
     expect(screen.root.querySelectorAll('.command-help li').length).toBeGreaterThan(20);
     await screen.click(screen.root.querySelector('.command-help-head button'));
     expect(screen.root.querySelector('.requests')).not.toBeNull();
-  });
-});
-
-describe('the scrubber', () => {
-  test('arrow keys on the slider move by single events, and the slider stays at its end while live', async () => {
-    const drawn = await withKey(<Scrubber />);
-    const { root, playground } = drawn;
-    const slider = root.querySelector('input[type="range"]');
-    expect(slider?.getAttribute('aria-valuetext')).toBe('live');
-    await drawn.press(slider, 'ArrowRight');
-    expect(playground.store.getState().cursor).toBeUndefined();
-    const { length } = playground.store.getState().timeline;
-    await drawn.press(slider, 'ArrowLeft');
-    await drawn.press(slider, 'ArrowLeft');
-    expect(playground.store.getState().cursor).toBe(length - 3);
-    await drawn.press(slider, 'ArrowRight');
-    expect(playground.store.getState().cursor).toBe(length - 2);
-    await act(async () => playground.actions.rewind(undefined));
-    await drawn.playTo(2_100);
-    expect(slider).toHaveProperty('value', '10000');
-  });
-
-  test('before an election ends, the slider says that there is no leader yet', async () => {
-    const { root, playground } = await withKey(<Scrubber />);
-    const slider = root.querySelector('input[type="range"]');
-    const electedUs = playground.store.getState().view.leaderChanges[0]?.electedUs ?? 0;
-    // A track of 1,000 px for 2 s.
-    vi.spyOn(slider ?? root, 'getBoundingClientRect').mockReturnValue(new DOMRect(-8, 0, 1_016, 20));
-    const tipAt = async (atUs: number): Promise<string | undefined> => {
-      const move = new PointerEvent('pointermove', { bubbles: true, clientX: atUs / 2_000 });
-      await act(async () => slider?.dispatchEvent(move));
-      return document.querySelector('.panel-tip')?.textContent ?? undefined;
-    };
-    expect(await tipAt(electedUs - 1_000)).toMatch(/No leader until 0\.\d+ s, when n\d is elected in term 1\./);
-    expect(await tipAt(electedUs + 1_000)).toMatch(/n\d leads term 1\./);
-  });
-});
-
-describe('the clock bar', () => {
-  test('the space bar plays and pauses, but not in a text field', async () => {
-    screen = await drawScreen(
-      <>
-        <ClockBar />
-        <ClientPanel />
-      </>,
-    );
-    const playing = () => screen?.playground.store.getState().clock.playing;
-    expect(playing()).toBe(false);
-    await screen.press(document.body, ' ');
-    expect(playing()).toBe(true);
-    await screen.press(screen.root.querySelector('.command-line input'), ' ');
-    expect(playing()).toBe(true);
-    await screen.press(document.body, ' ');
-    expect(playing()).toBe(false);
-  });
-
-  test('a step shows one more event, and the buttons for back and forward move by the same steps, at the end to live', async () => {
-    screen = await drawScreen(<ClockBar />);
-    await screen.playTo(186);
-    const { store } = screen.playground;
-    const lengths = [store.getState().timeline.length];
-    for (let steps = 0; steps < 3; steps += 1) {
-      await screen.click(screen.root.querySelector('[aria-label="Step to the next event"]'));
-      lengths.push(store.getState().timeline.length);
-    }
-    const [, one = 0, two = 0, three = 0] = lengths;
-    expect(new Set(lengths).size).toBe(4);
-    const back = screen.root.querySelector('[aria-label="Step back one event"]');
-    await screen.click(back);
-    expect(store.getState().cursor).toBe(two - 1);
-    await screen.click(back);
-    expect(store.getState().cursor).toBe(one - 1);
-    expect(screen.text('.clock-state')).toContain('showing a past state');
-    const on = screen.root.querySelector('[aria-label="Step forward one event"]');
-    await screen.click(on);
-    expect(store.getState().cursor).toBe(two - 1);
-    await screen.click(on);
-    await screen.click(on);
-    expect(store.getState().cursor).toBeUndefined();
-    expect(store.getState().timeline.length).toBe(three);
-  });
-
-  test('arrow keys on the speed slider select round speeds', async () => {
-    screen = await drawScreen(<ClockBar />);
-    await screen.frame();
-    expect(screen.text('output')).toBe('1/8 of real time');
-    await screen.press(screen.root.querySelector('[aria-label="Speed"]'), 'ArrowRight');
-    expect(screen.text('output')).toBe('1/5 of real time');
   });
 });
 

@@ -30,10 +30,11 @@ const pageKeys: readonly (readonly [key: string, effect: string])[] = [
 ];
 
 const diagramKeys: readonly (readonly [key: string, effect: string])[] = [
-  ['← and →', 'Move in time'],
-  ['↑ and ↓', 'Zoom in or out'],
-  ['Home', 'Show the whole run'],
-  ['End', 'Follow the end of the run'],
+  ['← and →', 'Move the playhead; with Shift, move the diagram'],
+  ['↑ and ↓', 'Show the next or previous event'],
+  ['Home, End', 'Go to the start, or back to live'],
+  ['+ and -', 'Zoom in or out'],
+  ['0', 'Show the whole run'],
   ['Enter', 'Mark what led to the present event, and what followed'],
 ];
 
@@ -67,7 +68,7 @@ export function HelpDialog() {
         <section>
           <h3>While a node has the focus</h3>
           <KeyList keys={nodeKeys()} />
-          <h3>While the diagram has the focus</h3>
+          <h3>While the playhead has the focus</h3>
           <KeyList keys={diagramKeys} />
         </section>
         <section className="help-words">

@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { ClockStatus } from '../../src/cluster/cluster-control.ts';
-import { ClusterState } from '../../src/ui/views/stage/cluster-state.tsx';
-import { drawScreen, type TestScreen } from './screen.tsx';
+import type { ClockStatus } from '../../../src/cluster/cluster-control.ts';
+import { ClusterState } from '../../../src/ui/views/stage/cluster-state.tsx';
+import { drawScreen, type TestScreen } from '../screen.tsx';
 
 let screen: TestScreen;
 beforeEach(async () => {

@@ -1,27 +1,29 @@
 import { describe, expect, it } from 'vitest';
-import { Simulator } from '../../src/sim/simulator.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import { Timeline } from '../../src/timeline/timeline.ts';
-import { detailOf } from '../../src/ui/views/diagram/draw-messages.ts';
-import { EventTables, fates, type MessageTable } from '../../src/ui/views/diagram/event-tables.ts';
-import { drawDiagram } from '../../src/ui/views/diagram/draw.ts';
-import { layOutLanes, summarizeWindow } from '../../src/ui/views/diagram/lanes.ts';
-import { type Palette, scaleOf, Targets } from '../../src/ui/views/diagram/pen.ts';
+import { Simulator } from '../../../../src/sim/simulator.ts';
+import { defaultRunConfig } from '../../../../src/timeline/run.ts';
+import type { TimelineEvent } from '../../../../src/timeline/event.ts';
+import { Timeline } from '../../../../src/timeline/timeline.ts';
+import { detailOf } from '../../../../src/ui/views/diagram/draw-messages.ts';
+import { EventTables, fates, type MessageTable } from '../../../../src/ui/views/diagram/event-tables.ts';
+import { drawDiagram } from '../../../../src/ui/views/diagram/draw.ts';
+import { summarizeWindow } from '../../../../src/ui/views/diagram/describe-window.ts';
+import { layOutLanes } from '../../../../src/ui/views/diagram/lanes.ts';
+import { type Palette, scaleOf, Targets } from '../../../../src/ui/views/diagram/pen.ts';
 import {
   followEnd,
   latest,
   limitWindow,
   MIN_WINDOW_US,
   panWindow,
+  wholeRun,
   zoomWindow,
-} from '../../src/ui/views/diagram/time-window.ts';
-import type { DrawingContext } from '../../src/ui/widgets/standalone-svg.ts';
+} from '../../../../src/ui/views/diagram/time-window.ts';
+import type { DrawingContext } from '../../../../src/ui/widgets/standalone-svg.ts';
 
 const noBudget = { budgetMs: Infinity, nowMs: () => 0 };
 
-function readAll(timeline: Timeline): EventTables {
-  const tables = new EventTables(timeline);
+function readAll(timeline: Timeline, scope: 'all' | 'summary' = 'all'): EventTables {
+  const tables = new EventTables(timeline, timeline, scope);
   tables.advance(noBudget.budgetMs, noBudget.nowMs);
   return tables;
 }
@@ -63,10 +65,10 @@ describe('The lanes', () => {
   const tables = readAll(timeline);
 
   it.each([600, 240, 130])('of the nodes can be told apart in a diagram that is %i pixels high', (height) => {
-    const { nodes, actions, clients } = layOutLanes(tables, 600, height);
+    const { nodes, bottom, clients } = layOutLanes(tables, 600, height);
     expect(nodes).toHaveLength(5);
     for (const lane of nodes) expect(lane.height).toBeGreaterThanOrEqual(12);
-    expect(actions.y).toBeLessThan(height);
+    expect(bottom).toBeLessThan(height);
     expect(clients).toHaveLength(height > 200 ? 1 : 0);
   });
 });
@@ -144,23 +146,115 @@ describe('The tables of a diagram', () => {
   });
 });
 
-/** Draws the events up to `untilUs` without a screen. Returns where the marks are. */
-function draw(events: readonly TimelineEvent[], untilUs: number) {
+/** The width of a letter in these tests. */
+const LETTER_PX = 7;
+
+interface Written {
+  readonly text: string;
+  readonly fromX: number;
+  readonly y: number;
+}
+
+/** Draws the events up to `untilUs` without a screen. Returns the texts, and where the marks are. */
+function draw(events: readonly TimelineEvent[], untilUs: number, { width = 1_000, isSummary = false } = {}) {
   const timeline = new Timeline(defaultRunConfig);
   timeline.append(events);
-  const tables = readAll(timeline);
-  const lanes = layOutLanes(tables, 1_000, 600);
-  const window = { fromUs: 0, toUs: untilUs, follows: false };
+  const tables = readAll(timeline, isSummary ? 'summary' : 'all');
+  const lanes = layOutLanes(tables, width, isSummary ? 150 : 600);
+  const window = wholeRun(untilUs);
+  const written: Written[] = [];
+  const methods: Record<string | symbol, unknown> = {
+    measureText: (text: string) => ({ width: LETTER_PX * text.length }),
+    fillText: (text: string, fromX: number, y: number) => written.push({ text, fromX, y }),
+  };
   const context = new Proxy({} as DrawingContext, {
-    get: (_, name) => (name === 'measureText' ? (text: string) => ({ width: 7 * text.length }) : () => undefined),
+    get: (_, name) => methods[name] ?? (() => undefined),
     set: () => true,
   });
   const palette = { terms: [] } as unknown as Palette;
   const [targets, x] = [new Targets(), scaleOf(window, lanes)];
   const pen = { context, tables, window, lanes, palette, targets, endUs: untilUs, x, isFaint: false };
   drawDiagram(pen, { shownUs: undefined, trace: undefined, found: undefined });
-  return { lanes, find: (atUs: number, y: number, reach: number) => targets.find(x(atUs), y, reach) };
+  return {
+    lanes,
+    labels: written.filter(({ y }) => y < lanes.top),
+    ticks: written.filter(({ y }) => y > lanes.bottom),
+    find: (atUs: number, y: number, reach: number) => targets.find(x(atUs), y, reach),
+  };
 }
+
+function expectApart(texts: readonly Written[]): void {
+  const sorted = [...texts].sort((one, other) => one.fromX - other.fromX);
+  for (const [place, { text, fromX }] of sorted.entries()) {
+    expect(fromX + LETTER_PX * text.length).toBeLessThanOrEqual(sorted[place + 1]?.fromX ?? Infinity);
+  }
+}
+
+/** A write, the loss of the leader n5, its return, and a split, in 2.5 s. */
+function playFaults(): readonly TimelineEvent[] {
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  simulator.advance(500_000);
+  simulator.act({ type: 'request', client: 'c1', requestId: 'r1', operation: { type: 'set', key: 'x', value: '5' } });
+  simulator.advance(900_000);
+  simulator.act({ type: 'kill', node: 'n5' });
+  simulator.advance(1_700_000);
+  simulator.act({ type: 'revive', node: 'n5' });
+  simulator.advance(2_000_000);
+  simulator.act({
+    type: 'split',
+    groups: [
+      ['n1', 'n2'],
+      ['n3', 'n4', 'n5'],
+    ],
+  });
+  simulator.advance(2_500_000);
+  return simulator.takeEvents();
+}
+
+describe('The summary', () => {
+  it('names writes and actions, and the time without a leader', () => {
+    const { labels } = draw(playFaults(), 2_500_000, { width: 1_400, isSummary: true });
+    expect(labels.map(({ text }) => text)).toEqual(
+      expect.arrayContaining(['x=5', 'Kill n5', '· 353 ms without a leader', 'Revive n5', 'Split 2 | 3']),
+    );
+  });
+
+  it.each([320, 390, 911])('has labels that stay apart and inside at a width of %i pixels', (width) => {
+    const { labels, ticks } = draw(playFaults(), 2_500_000, { width, isSummary: true });
+    expect(labels.map(({ text }) => text)).toContain('Kill n5');
+    expectApart([...labels, { text: '', fromX: width, y: 0 }]);
+    expect(ticks.length).toBeGreaterThan(1);
+    expectApart(ticks);
+  });
+
+  it('has an axis in tenths of a second before anything has happened', () => {
+    const { ticks } = draw([], 0, { isSummary: true });
+    expect(ticks.map(({ text }) => text)).toEqual(['0 s', '0.2 s', '0.4 s', '0.6 s', '0.8 s', '1 s']);
+  });
+
+  it('has the votes and one copy of a write for each follower, but no heartbeats', () => {
+    const timeline = new Timeline(defaultRunConfig);
+    timeline.append(playFaults().filter(({ atUs }) => atUs < 900_000));
+    const types = rowsOf(readAll(timeline, 'summary')).map(([table, row]) => {
+      const event = timeline.at(table.get(row, 'sent'))?.event;
+      return event?.type === 'message-sent' ? event.message.type : '';
+    });
+    expect(new Set(types)).toEqual(new Set(['request-vote', 'request-vote-reply', 'append-entries']));
+    expect(types.filter((type) => type === 'append-entries')).toHaveLength(4);
+  });
+
+  it('does not grow under load, and knows from when on the timeline holds events', () => {
+    const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+    simulator.act({ type: 'set-load', load: { clients: 10, intervalMs: 50, readShare: 0 } });
+    simulator.advance(4_000_000);
+    const timeline = new Timeline(defaultRunConfig, { maxEvents: 8_192 });
+    timeline.append(simulator.takeEvents());
+    const tables = readAll(timeline, 'summary');
+    expect(timeline.first).toBeGreaterThan(0);
+    expect([rowsOf(tables).length, tables.writes.length, tables.marks.end, tables.requests.end]).toEqual([0, 0, 0, 0]);
+    expect(tables.heldFromUs).toBe(timeline.at(timeline.first)?.atUs);
+  });
+});
 
 describe('The drawing', () => {
   it('of an hour with hundreds of faults leaves the lanes visible, and each fault can be pointed at', () => {
@@ -174,7 +268,7 @@ describe('The drawing', () => {
     const [first, second] = lanes.nodes;
     const betweenLanes = ((first?.y ?? 0) + (second?.y ?? 0)) / 2;
     expect(new Set(moments.map((atUs) => find(atUs, betweenLanes, 0.6))).size).toBeLessThan(60);
-    const above = lanes.actions.y - lanes.actions.height / 2 - 2;
+    const above = lanes.top - 2;
     for (const atUs of moments) expect(find(atUs, above, 3)).toBeDefined();
   });
 
@@ -188,8 +282,8 @@ describe('The drawing', () => {
       event: { type: 'action', action: { type: 'kill', node: 'n2' } },
     } as const;
     const { lanes, find } = draw([lead(100_000, 'n1', 1), lead(400_000, 'n2', 2), stop], 1_000_000);
-    expect(find(250_000, lanes.leader.y, 1)).toBe(0);
-    expect(find(550_000, lanes.leader.y, 1)).toBe(1);
+    expect(find(110_000, lanes.nodes[0]?.y ?? 0, 1)).toBe(0);
+    expect(find(410_000, lanes.nodes[1]?.y ?? 0, 1)).toBe(1);
   });
 });
 
@@ -210,12 +304,25 @@ describe('The window of time', () => {
   });
 
   it('follows the end of the run until it is moved away', () => {
-    expect(followEnd(limitWindow({ fromUs: 0, toUs: Infinity }, 4_000_000), 5_000_000)).toMatchObject({ fromUs: 0 });
-    const live = followEnd(latest(4_000_000), 5_000_000);
+    expect(followEnd(limitWindow({ fromUs: 0, toUs: Infinity }, 4_000_000), 5_000_000, true)).toMatchObject({
+      fromUs: 0,
+    });
+    const live = followEnd(latest(4_000_000), 5_000_000, true);
     expect(live.toUs - live.fromUs).toBeCloseTo(3_000_000, 0);
     expect(live.toUs).toBeGreaterThan(5_000_000);
     expect(panWindow(live, -500_000, 5_000_000).follows).toBe(false);
     expect(panWindow(live, 9_000_000, 5_000_000)).toEqual(live);
+  });
+
+  it('gives a running cluster at least three quarters of the width, and seldom changes', () => {
+    let shown = wholeRun(0);
+    const windows = new Set([shown]);
+    for (let endUs = 1_000_000; endUs <= 60_000_000; endUs += 16_000) {
+      shown = followEnd(shown, endUs, true);
+      windows.add(shown);
+      expect([shown.fromUs, endUs / shown.toUs > 0.75, endUs < shown.toUs]).toEqual([0, true, true]);
+    }
+    expect(windows.size).toBeLessThan(25);
   });
 
   it('has a summary in words', () => {
