@@ -5,6 +5,9 @@ import { EventsPanel } from '../../src/ui/views/events/events-panel.tsx';
 import { LeaderChangeList } from '../../src/ui/views/events/affected-requests.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
 
+/** The button of the second change of leader. */
+const AFTER_KILL = '.affected-button:not([title*="term 1 "])';
+
 let drawn: TestScreen;
 afterEach(() => drawn.dispose());
 
@@ -57,7 +60,7 @@ test.each([
   const { store, actions } = drawn.playground;
   const { timeline, view } = store.getState();
   await act(async () => actions.rewind(timeline.outline.leaders.at(-1)?.index));
-  await drawn.click([...drawn.root.querySelectorAll('.affected-button')].at(-1) ?? null);
+  await drawn.click(drawn.root.querySelector(AFTER_KILL));
   const rows = [...document.querySelectorAll('.popover.affected li')];
   expect(rows.length).toBe(view.leaderChanges.at(-1)?.waiting);
   await drawn.click(rows.find((row) => row.textContent.includes('set x to 5'))?.querySelector('button') ?? null);
@@ -73,7 +76,7 @@ test('the list plays the run again if the timeline has dropped the requests', as
   await drawn.control.setLoad({ clients: 10, intervalMs: 20, readShare: 0 });
   const { timeline } = drawn.playground.store.getState();
   for (let atMs = 5_000; timeline.dropped < 20_000; atMs += 2_000) await drawn.playTo(atMs);
-  await drawn.click([...drawn.root.querySelectorAll('.affected-button')].at(-1) ?? null);
+  await drawn.click(drawn.root.querySelector(AFTER_KILL));
   expect(document.querySelector('.popover.affected')?.textContent).toContain('has dropped');
   // The replay stops between two slices of real time, so that time must pass.
   let nowMs = performance.now();

@@ -7,9 +7,9 @@ export function statePhrase({ clock, playback, replayedShare, liveTimeline }: Pl
   if (replayedShare !== undefined) return `playing the run again up to there: ${Math.round(replayedShare * 100)} %`;
   if (playback?.isPlaying === true) return 'playing the past';
   if (playback === undefined && !clock.playing && clock.busy === undefined) {
-    // At a breakpoint its event is the last one, and no time has passed since.
+    // At a breakpoint its event is the last one, and the clock stands one microsecond after it.
     const last = liveTimeline.at(liveTimeline.length - 1);
-    const reached = last && last.atUs >= clock.nowUs ? findBreakpoint(clock.breakpoints ?? [], last) : undefined;
+    const reached = last && last.atUs + 1 >= clock.nowUs ? findBreakpoint(clock.breakpoints ?? [], last) : undefined;
     if (reached !== undefined) return `paused at a breakpoint: ${describeBreakpoint(reached)}`;
   }
   return clockPhrase(clock, playback !== undefined);

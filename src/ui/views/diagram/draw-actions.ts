@@ -3,7 +3,7 @@ import { heightOfLine, isFault, type Label, visibleMarks } from './labels.ts';
 import type { Pen } from './pen.ts';
 
 /** Between nearer lines the lanes could not be seen. */
-const LINE_GAP_PX = 24;
+const LINE_GAP_PX = 32;
 const SHORT_LINE_PX = 6;
 
 /** A line through the lanes for each action. In a crowd most lines are short. */

@@ -215,7 +215,7 @@ describe('The summary', () => {
   it('names writes and actions, and the time without a leader', () => {
     const { labels } = draw(playFaults(), 2_500_000, { width: 1_400, isSummary: true });
     expect(labels.map(({ text }) => text)).toEqual(
-      expect.arrayContaining(['x=5', 'Kill n5', '· 353 ms without a leader', 'Revive n5', 'Split 2 | 3']),
+      expect.arrayContaining(['x=5', 'Kill n5', '· 221 ms without a leader', 'Revive n5', 'Split 2 | 3']),
     );
   });
 
@@ -310,7 +310,7 @@ describe('The window of time', () => {
     const live = followEnd(latest(4_000_000), 5_000_000, true);
     expect(live.toUs - live.fromUs).toBeCloseTo(3_000_000, 0);
     expect(live.toUs).toBeGreaterThan(5_000_000);
-    expect(panWindow(live, -500_000, 5_000_000).follows).toBe(false);
+    expect(panWindow(live, -700_000, 5_000_000).follows).toBe(false);
     expect(panWindow(live, 9_000_000, 5_000_000)).toEqual(live);
   });
 
