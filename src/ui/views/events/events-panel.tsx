@@ -27,6 +27,7 @@ export function EventsPanel() {
           <ExportButton />
         </div>
         <EventList index={index} />
+        <SelectedEvent index={index} />
         <div className="events-folds" role="group" aria-label="Show more events">
           <Checkbox
             checked={!foldsDetails(filter)}
@@ -44,7 +45,6 @@ export function EventsPanel() {
             Heartbeats {!filter.noise && <Folded count={index.folded} />}
           </Checkbox>
         </div>
-        <SelectedEvent index={index} />
       </div>
     </section>
   );
