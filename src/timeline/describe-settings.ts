@@ -1,5 +1,5 @@
 import type { Run } from './run.ts';
-import { pluralize } from './words.ts';
+import { listed, pluralize } from './words.ts';
 
 /** For each setting in which two runs differ at their start, its text in the first and in the second: `seed 7`, `preVote on`. */
 export function describeDifferentSettings(first: Run, second: Run): readonly (readonly [string, string])[] {
@@ -11,12 +11,16 @@ export function describeDifferentSettings(first: Run, second: Run): readonly (re
 
 /** The rarer settings have the names of docs/configuration.md. */
 function describeSettings({ seed, config }: Run): Readonly<Record<string, string>> {
-  const { nodes, electionTimeoutMs, heartbeatMs, ...others } = config;
+  const { nodes, electionTimeoutMs, heartbeatMs, sabotages = [], ...others } = config;
   const texts: Record<string, string> = {
     nodes: pluralize(nodes, 'node'),
     timeout: `election timeout ${electionTimeoutMs.min} to ${electionTimeoutMs.max} ms`,
     heartbeat: `heartbeat ${heartbeatMs} ms`,
     seed: `seed ${seed}`,
+    sabotages:
+      sabotages.length === 0
+        ? 'no broken rule'
+        : `the ${sabotages.length === 1 ? 'broken rule' : 'broken rules'} ${listed(sabotages)}`,
   };
   const add = (settings: object, prefix: string): void => {
     for (const [name, value] of Object.entries(settings) as readonly [string, unknown][]) {

@@ -1,32 +1,19 @@
-import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { openPage } from './browser.ts';
 import {
   chooseForNode,
   getEvents,
   getRun,
-  getStatus,
   openPlayground,
   playUntil,
+  readLink,
   stopClock,
   toPlainData,
   waitForStatus,
 } from './playground.ts';
 
-/** Clicks the name of an action below the lanes of the diagram, which shows the whole run. */
-async function clickAction(page: Page, atUs: number): Promise<void> {
-  const canvas = page.locator('.diagram-lanes canvas');
-  const box = await canvas.boundingBox();
-  if (box === null) throw new Error('The diagram is not on the screen.');
-  const { nowUs } = (await getStatus(page)).clock;
-  // The names of the lanes are at the left, and a small margin is at the right. A short run does not fill the diagram.
-  const share = (atUs / Math.max(nowUs, 3_000_000)) * 0.98;
-  await canvas.click({ position: { x: 64 + share * (box.width - 64) + 4, y: box.height - 8 } });
-}
-
-it('a person kills the leader, finds that in the diagram, branches before it, compares both, and sends a link', async () => {
-  const { page, context, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
-  await context.grantPermissions(['clipboard-read', 'clipboard-write']);
+it('a person kills the leader, finds that in the events, branches before it, compares both, and sends a link', async () => {
+  const { page, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
   await stopClock(page);
   const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
   await chooseForNode(page, leader, 'Kill');
@@ -34,11 +21,11 @@ it('a person kills the leader, finds that in the diagram, branches before it, co
   const parent = await getEvents(page);
   const killed = parent.findIndex(({ event }) => event.type === 'action');
 
-  await page.getByRole('tab', { name: 'Diagram' }).click();
-  await page.getByRole('button', { name: 'Whole run' }).click();
-  await clickAction(page, parent[killed]?.atUs ?? 0);
-  const chosen = page.locator('.diagram-selected');
-  await chosen.getByText(`Kill ${leader}.`).waitFor();
+  await page.getByRole('tab', { name: 'Events' }).click();
+  await page.getByRole('searchbox', { name: 'Search events' }).fill('kill');
+  await page.getByRole('option', { name: `You kill ${leader}` }).click();
+  const chosen = page.locator('.explained');
+  await chosen.getByText(`You kill ${leader}.`).waitFor();
   await chosen.getByRole('button', { name: 'What if…' }).click();
   await page.getByRole('menuitem', { name: `What if without “kill ${leader}”?` }).click();
   const branch = await waitForStatus(page, 'the branch runs', ({ clock, nodes }) => {
@@ -57,21 +44,19 @@ it('a person kills the leader, finds that in the diagram, branches before it, co
   await comparison.getByText(`only the first run has the action “kill ${leader}”`).waitFor();
   const row = comparison.getByRole('row', { name: new RegExp(`^${leader} `) });
   await expect.poll(() => row.textContent()).toMatch(/down.*leader/);
+  await comparison.getByRole('slider', { name: 'Moment shown of both runs' }).press('Home');
+  await expect.poll(() => row.textContent()).not.toMatch(/down|leader/);
   await page.keyboard.press('Escape');
 
-  await page.getByRole('tab', { name: 'Diagram' }).click();
-  await page.locator('.tabbed').getByRole('button', { name: 'Maximise the panel' }).click();
+  await page.getByRole('button', { name: 'Maximise the diagram' }).click();
   await page.getByRole('button', { name: 'Step back one event' }).click();
-  await page.getByRole('button', { name: 'File', exact: true }).click();
-  await page.getByRole('menuitem', { name: /^Copy link/ }).click();
-  await page.getByText(/^Link copied/).waitFor();
-  const link = await page.evaluate(() => navigator.clipboard.readText());
+  const link = await readLink(page);
   const moment = await page.locator('.clock-time').textContent();
   const visitor = await openPage({ path: link, viewport: { width: 1440, height: 900 } });
-  await visitor.page.getByText('past state', { exact: true }).waitFor();
+  await visitor.page.getByRole('button', { name: 'Back to live' }).waitFor();
   await expect.poll(() => visitor.page.locator('.clock-time').textContent()).toBe(moment);
   expect(toPlainData((await getRun(visitor.page)).actions)).toEqual(toPlainData((await getRun(page)).actions));
-  await visitor.page.getByRole('button', { name: 'Restore the panel' }).waitFor();
+  await visitor.page.getByRole('button', { name: 'Restore the diagram' }).waitFor();
   await visitor.page.locator('[data-maximized] .diagram-panel').waitFor();
 
   // Nothing is lost: the first run can be opened again, also after a reload.
@@ -94,8 +79,10 @@ it('an action on the ring at a past moment begins a branch there', async () => {
   await playUntil(page, ({ nodes }) => nodes.every((node) => node.leader === leader), 'all nodes follow it');
   const parent = await getEvents(page);
   const elected = parent.find(({ event }) => event.type === 'became-leader');
+  await page.getByRole('button', { name: 'Time tools' }).click();
   await page.getByRole('button', { name: 'Previous election' }).click();
-  await page.getByText('past state', { exact: true }).waitFor();
+  await page.getByRole('button', { name: 'Back to live' }).waitFor();
+  await page.keyboard.press('Escape');
   await chooseForNode(page, leader, 'Kill');
   await waitForStatus(page, 'the node is down in the branch', ({ nodes }) =>
     nodes.some(({ id, status }) => id === leader && status === 'down'),

@@ -15,17 +15,18 @@ describe('The fuzzer in the page', () => {
   it('finds a broken rule, reduces the run, replays it and pauses just after the event that shows the failure', async () => {
     opened = await openPlayground({ viewport: { width: 1440, height: 900 } });
     const { page } = opened;
-    await page.getByRole('button', { name: 'File', exact: true }).click();
-    await page.getByRole('menuitem', { name: /Fuzz for bugs/ }).click();
+    await page.getByRole('tab', { name: 'Checks' }).click();
+    await page.getByRole('button', { name: 'Fuzz for bugs…' }).click();
     const dialog = page.getByRole('dialog', { name: 'Fuzz for bugs' });
-    await dialog.getByLabel('Rule to break on purpose').selectOption('half-is-majority');
+    await dialog.getByLabel('Rule to break on purpose').click();
+    await page.getByRole('group', { name: 'Elections' }).getByRole('option', { name: 'half-is-majority' }).click();
     await dialog.getByRole('button', { name: 'Start', exact: true }).click();
     await dialog.getByRole('button', { name: 'Replay' }).click();
 
     const { found } = playSeeds(1, 500, { sabotages: ['half-is-majority'] });
     if (found === undefined) throw new Error('Nothing was found.');
     const { run, failure } = shrink(found.run, found.failure);
-    await page.locator('.rewound').waitFor();
+    await page.getByRole('button', { name: 'Back to live' }).waitFor();
     const { clock } = await getStatus(page);
     expect(clock.playing).toBe(false);
     expect(clock.nowUs).toBeGreaterThanOrEqual(failure.atUs);

@@ -30,13 +30,13 @@ describe('The invariant checker', () => {
 
   it('reports that all invariants of a correct cluster hold, each with its section and the number of checks', async () => {
     await stopClock(page);
-    await page.getByRole('tab', { name: 'Invariants' }).click();
+    await page.getByRole('tab', { name: 'Checks' }).click();
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     const rows = page.getByRole('list', { name: 'Invariants' }).getByRole('listitem');
     await expect.poll(() => rows.count()).toBe(invariantNames.length + 1);
     await expect
       .poll(() => rows.filter({ hasText: 'Election Safety' }).textContent())
-      .toMatch(/§5\.2.*[1-9] elections?.*holds/);
+      .toMatch(/[1-9] elections?, holds.*§5\.2/);
     expect(await page.locator('.invariant[data-result=violated], .violation').count()).toBe(0);
   });
 
@@ -44,25 +44,34 @@ describe('The invariant checker', () => {
     await brokenCluster(page);
     await violationShown(page);
     await expect.poll(async () => (await getStatus(page)).clock.playing).toBe(false);
-    expect(await page.getByRole('tab', { name: 'Invariants' }).getAttribute('aria-selected')).toBe('true');
+    expect(await page.getByRole('tab', { name: 'Checks' }).getAttribute('aria-selected')).toBe('true');
     const evidence = page.getByRole('region', { name: 'Violated: Persist before replying' });
-    expect(await evidence.getByRole('heading').textContent()).toBe('Violated: Persist before replying §5.1, Figure 2');
+    expect(await evidence.getByRole('heading').textContent()).toBe('Violated: Persist before replying');
+    expect(await evidence.getByRole('link').allTextContents()).toEqual(['§5.1', 'Figure 2']);
     expect(await page.getByRole('alert').textContent()).toMatch(/^Violated: Persist before replying\. /);
     expect(await page.locator('.notice').count()).toBe(0);
-    expect(await evidence.textContent()).toContain('broken on purpose: vote-before-disk');
+    expect(await page.locator('.checked-range').textContent()).toContain('Broken on purpose: vote-before-disk');
     await evidence.getByRole('list', { name: 'Evidence' }).getByRole('button').last().press('Enter');
     await expect
-      .poll(() => page.locator('.invariants .panel-foot').textContent())
-      .toContain('the screen shows an earlier moment');
+      .poll(() => page.locator('.checked-range').textContent())
+      .toContain('The screen shows an earlier moment');
     expect(await evidence.getByRole('button').last().getAttribute('aria-current')).toBe('step');
+  });
+
+  it('starts a cluster that breaks a chosen rule, and shows the violation', async () => {
+    await page.getByRole('tab', { name: 'Checks' }).click();
+    await page.getByRole('button', { name: 'Break a rule…' }).click();
+    await page.getByRole('checkbox', { name: /vote-before-disk/ }).click();
+    await page.getByRole('button', { name: 'Start new cluster' }).click();
+    await violationShown(page);
   });
 
   it('marks its tab while another one is open, and announces a violation once', async () => {
     await brokenCluster(page);
     await violationShown(page);
     const alert = await page.getByRole('alert').elementHandle();
-    await page.getByRole('tab', { name: 'Timeline' }).click();
-    const tab = page.getByRole('tab', { name: 'Invariants (violation found)' });
+    await page.getByRole('tab', { name: 'Events' }).click();
+    const tab = page.getByRole('tab', { name: 'Checks (violation found)' });
     expect(await tab.locator('.tab-mark').isVisible()).toBe(true);
     await tab.click();
     await violationShown(page);

@@ -1,4 +1,5 @@
 import { describeAction } from '../../timeline/describe-action.ts';
+import { describeOperation } from '../../timeline/describe-message.ts';
 import { describeDifferentSettings } from '../../timeline/describe-settings.ts';
 import { checkRun } from '../../timeline/run-file.ts';
 import type { Run } from '../../timeline/run.ts';
@@ -11,12 +12,20 @@ const MAX_STEM_LENGTH = 80;
 const MAX_DIFFERENCE_LENGTH = 64;
 const MAX_NAMED_ACTIONS = 2;
 
+type TimedAction = Run['actions'][number];
+
 /** Names a run by what a person did in it. */
 export function nameRun({ seed, config, actions }: Run): string {
-  const named = actions.filter(isOwn).map(({ action }) => describeAction(action));
-  if (named.length === 0) return `${pluralize(config.nodes, 'node')}, seed ${seed}`;
-  const text = named.slice(0, MAX_NAMED_ACTIONS).join(', ');
-  return capitalize(named.length > MAX_NAMED_ACTIONS ? `${text}, …` : text).replace(/^c\d+ requests: /i, '');
+  const own = actions.filter(isOwn);
+  if (own.length === 0)
+    return [pluralize(config.nodes, 'node'), `seed ${seed}`, ...(config.sabotages ?? [])].join(', ');
+  const text = own.slice(0, MAX_NAMED_ACTIONS).map(nameAction).join(', ');
+  // Without their number, because the run can go on under this name.
+  return capitalize(own.length > MAX_NAMED_ACTIONS ? `${text} and more` : text);
+}
+
+function nameAction({ action }: TimedAction): string {
+  return action.type === 'request' ? describeOperation(action.operation) : describeAction(action);
 }
 
 /** Not done by a person: a reload of the page, and failures of the machine. */
@@ -27,7 +36,7 @@ export function hasOwnActions({ actions }: Run): boolean {
   return actions.some(isOwn);
 }
 
-function isOwn({ action }: Run['actions'][number]): boolean {
+function isOwn({ action }: TimedAction): boolean {
   return !machineActions.has(action.type);
 }
 
@@ -44,6 +53,8 @@ export function makeNameUnique({ name, run }: NamedRun, others: readonly NamedRu
   const stem = shorten(name, MAX_STEM_LENGTH);
   const namesakes = others.filter((other) => other.name === wanted || other.name.startsWith(`${stem} (`));
   const names = namesakes
+    // The run with the plain name first, because the addition reads as a difference from that one.
+    .sort((one, other) => Number(other.name === wanted) - Number(one.name === wanted))
     // A saved run is checked only when it is used.
     .filter((other) => !('error' in checkRun(other.run)))
     .flatMap((other) => describeDifferences(run, other.run))
@@ -58,11 +69,9 @@ function describeDifferences(run: Run, other: Run): readonly string[] {
   const [own, others] = [run.actions.filter(isOwn), other.actions.filter(isOwn)];
   const place = own.findIndex(({ action }, at) => !isSameData(action, others[at]?.action));
   const different = own[place];
-  if (different !== undefined) return [...settings, describeAction(different.action)];
+  if (different !== undefined) return [...settings, nameAction(different)];
   const moved = own.find(({ atUs }, at) => atUs !== others[at]?.atUs);
-  return moved === undefined
-    ? settings
-    : [...settings, `${describeAction(moved.action)} at ${secondsOf(moved.atUs)} s`];
+  return moved === undefined ? settings : [...settings, `${nameAction(moved)} at ${secondsOf(moved.atUs)} s`];
 }
 
 function shorten(text: string, length: number): string {

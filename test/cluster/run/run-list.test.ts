@@ -31,6 +31,38 @@ describe('The list of saved runs', () => {
     expect(runs.map(({ name }) => name)).toEqual(['Kill n1, revive n1', '5 nodes, seed 1']);
   });
 
+  it('gives runs that begin alike names that say how they differ', async () => {
+    const { list } = memoryRuns();
+    const endingWith = (node: string, atUs: number): Run => ({
+      ...longer,
+      actions: [...longer.actions, { atUs, action: { type: 'pause', node } }],
+      untilUs: 9_000,
+    });
+    const first = endingWith('n2', 1_000);
+    const withPreVote = { ...first, config: { ...first.config, preVote: true } };
+    for (const one of [first, endingWith('n3', 1_000), endingWith('n2', 2_000), withPreVote]) await list.add(one);
+    const { runs } = await list.read();
+    expect(runs.map(({ name }) => name).reverse()).toEqual([
+      'Kill n1, revive n1 and more',
+      'Kill n1, revive n1 and more (pause n3)',
+      'Kill n1, revive n1 and more (pause n2 at 0.002 s)',
+      'Kill n1, revive n1 and more (preVote on)',
+    ]);
+  });
+
+  it('never gives two runs the same name, also if it is long or the run was deleted in between', async () => {
+    const { list } = memoryRuns();
+    const name = 'long '.repeat(50);
+    await list.add(run, { name });
+    const [deleted] = (await list.read()).runs;
+    await list.delete(deleted?.id ?? '');
+    for (const one of [run, run, other]) await list.add(one, { name });
+    if (deleted !== undefined) await list.restore(deleted);
+    const { runs, damaged } = await list.read();
+    expect(new Set(runs.map((saved) => saved.name)).size).toBe(4);
+    expect(damaged).toEqual([]);
+  });
+
   it('replaces a saved run only by one that continues it, and saves any other as its branch', async () => {
     const { list } = memoryRuns();
     const id = await list.add(run, { name: 'Mine' });

@@ -33,7 +33,7 @@ export function ChangesPanel() {
             <Moment view={before} />
             {' to '}
             <Moment view={after} />
-            {marked === undefined && faultIndex !== undefined && <span className="note">, since the last fault</span>}
+            {marked === undefined && faultIndex !== undefined && <span className="note"> since the last fault</span>}
           </p>
           {marked !== undefined && (
             <Button look="quiet" onClick={() => store.setState({ marked: undefined })}>

@@ -73,6 +73,7 @@ const screenItems: readonly PaletteItem[] = [
   requestItem('Saved runs and branches', 'Run', 'runs'),
   requestItem('Leader changes and outages', 'Run', 'leader-changes'),
   requestItem('Fuzz for bugs…', 'Checks', 'fuzz'),
+  requestItem('Break rules on purpose…', 'Checks', 'break-rules'),
   { ...requestItem('Checks: invariants', 'Checks', 'invariants'), keepsPlace: false },
   { ...requestItem('Break rules on purpose…', 'Checks', 'invariants'), keepsPlace: false },
   requestItem('Attach to a real cluster…', 'Cluster', 'attach'),

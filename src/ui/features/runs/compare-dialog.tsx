@@ -86,6 +86,9 @@ function Comparison({ one, other }: { readonly one: ListedRun; readonly other: L
 
 /** An arrow key moves the slider by the last digit of the time shown. */
 const STEP_US = 1_000;
+/** The height of a diagram without its nodes, and of each node's lane. */
+const DIAGRAM_FRAME_PX = 108;
+const LANE_PX = 16;
 
 interface PlayedRunsProps extends Played {
   readonly runs: readonly ListedRun[];
@@ -152,7 +155,11 @@ function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: Pl
         </Button>
       </div>
       {timelines.map((timeline, place) => (
-        <figure key={runNames[place]} className="compare-wide compare-diagram">
+        <figure
+          key={runNames[place]}
+          className="compare-wide compare-diagram"
+          style={{ height: DIAGRAM_FRAME_PX + timeline.view.world.nodes.length * LANE_PX }}
+        >
           <figcaption>{runNames[place]}</figcaption>
           <Diagram
             timeline={timeline}

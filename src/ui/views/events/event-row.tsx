@@ -58,9 +58,9 @@ export const EventRow = memo(function EventRow(props: EventRowProps) {
       <Icon size={16} aria-hidden="true" style={isBroken ? undefined : { color }} />
       <span className="event-text">
         {leaderChange === undefined ? text : `${leaderChange.leader} leads term ${leaderChange.term}`}
-        {leaderChange !== undefined && <span className="event-cost"> {describeLeaderChange(leaderChange)}</span>}
       </span>
       {section !== undefined && <span className="event-section">{section}</span>}
+      {leaderChange !== undefined && <span className="event-cost">{describeLeaderChange(leaderChange)}</span>}
     </div>
   );
 });

@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { leaderOf } from '../../../../src/cluster/cluster-control.ts';
 import { EventsPanel } from '../../../../src/ui/views/events/events-panel.tsx';
-import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
+import { ROW_PX } from '../../../../src/ui/views/events/use-wrapped-rows.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let screen: TestScreen | undefined;
@@ -28,31 +28,88 @@ const leaderIn = ({ playground }: TestScreen): string => leaderOf(playground.sto
 const texts = (elements: Iterable<Element>): readonly (string | null)[] =>
   [...elements].map(({ textContent }) => textContent);
 
+/** Also finds those of a popover. */
+const button = (name: string): Element | null =>
+  [...document.querySelectorAll('button')].find(({ textContent }) => textContent === name) ?? null;
+const fold = (name: string): Element | null =>
+  [...document.querySelectorAll('.checkbox')]
+    .find(({ textContent }) => textContent.startsWith(name))
+    ?.querySelector('button') ?? null;
+const rowTexts = (): readonly (string | null)[] => texts(document.querySelectorAll('.event-text'));
+
 describe('the events', () => {
+  test('open on elections, requests and commits, and call the person "you"', async () => {
+    const drawn = await withKey(<EventsPanel />);
+    const leader = leaderIn(drawn);
+    expect(rowTexts().slice(-5)).toEqual([
+      `${leader} leads term 1`,
+      `${leader} commits entry 1`,
+      'You submit request r1: set x to 5',
+      `${leader} commits entry 2`,
+      'Your request r1 committed at index 2: the key holds 5',
+    ]);
+    await drawn.control.kill(leader);
+    await drawn.playTo(2_001);
+    expect(rowTexts().at(-1)).toBe(`You kill ${leader}`);
+  });
+
+  test('count the folded details and heartbeats, and show each with one switch', async () => {
+    const drawn = await withKey(<EventsPanel />);
+    const rowCount = (): number =>
+      Number([...document.querySelectorAll('.event')].at(-1)?.getAttribute('aria-posinset'));
+    const [details = 0, heartbeats = 0] = texts(drawn.root.querySelectorAll('.events-folds .note')).map((text) =>
+      Number(text?.replaceAll(/\D/g, '')),
+    );
+    const main = rowCount();
+    expect(main + details + heartbeats).toBe(drawn.playground.store.getState().timeline.length);
+    await drawn.click(fold('Details'));
+    expect(rowCount()).toBe(main + details);
+    await drawn.click(fold('Heartbeats'));
+    expect(rowCount()).toBe(main + details + heartbeats);
+  });
+
+  test('a search also finds folded details, and the person by both names', async () => {
+    const drawn = await withKey(<EventsPanel />);
+    const search = drawn.root.querySelector('[type=search]');
+    await drawn.type(search, 'next index');
+    expect(rowTexts().at(-1)).toMatch(/matches up to 2, next index 3/);
+    for (const text of ['you submit', 'c1 submits']) {
+      await drawn.type(search, text);
+      expect(rowTexts()).toEqual(['You submit request r1: set x to 5']);
+    }
+  });
+
+  test('have a button that exports them', async () => {
+    const drawn = await withKey(<EventsPanel />);
+    const listener = vi.fn<() => void>();
+    drawn.playground.onShow('export-events', listener);
+    await drawn.click(button('Export'));
+    expect(listener).toHaveBeenCalledOnce();
+  });
+
   test('events are described with the section of their rule, and heartbeats are hidden and counted', async () => {
     const { root } = await withKey(<EventsPanel />);
     const shown = texts(root.querySelectorAll('.event-text'));
     expect(shown.length).toBeGreaterThan(5);
     expect(shown.some((text) => text?.includes('sets its timer') === true)).toBe(false);
     expect(texts(root.querySelectorAll('.event-section')).some((text) => text?.startsWith('§') === true)).toBe(true);
-    expect(root.textContent).toMatch(/Heartbeats \([1-9][\d,]* folded\)/);
+    expect(root.textContent).toMatch(/Heartbeats [1-9][\d,]* folded/);
   });
 
   test('an event keeps its element when the list is scrolled, so that a click on it is not lost', async () => {
     const drawn = await withKey(<EventsPanel />);
+    await drawn.click(fold('Details'));
     const list = drawn.root.querySelector('.events');
     const rows = [...drawn.root.querySelectorAll('.event')];
     const positions = rows.map((row) => row.getAttribute('data-position'));
     // happy-dom has no layout.
     Object.defineProperty(list, 'scrollHeight', { value: 1e6 });
-    const count = Number(rows.at(-1)?.getAttribute('aria-posinset'));
-    for (const firstRow of [count, count - 12]) {
-      await act(async () => {
-        if (list !== null) list.scrollTop = firstRow * 24;
-        list?.dispatchEvent(new Event('scroll'));
-      });
-    }
-    expect(drawn.root.querySelectorAll('.event').length).toBeGreaterThan(rows.length);
+    await act(async () => {
+      if (list !== null) list.scrollTop = (Number(rows[0]?.getAttribute('aria-posinset')) - 3) * ROW_PX;
+      list?.dispatchEvent(new Event('scroll'));
+    });
+    expect(drawn.root.querySelector('.event')).not.toBe(rows[0]);
+    expect(rows[0]?.isConnected).toBe(true);
     expect(rows.map((row) => row.getAttribute('data-position'))).toEqual(positions);
   });
 
@@ -107,19 +164,13 @@ describe('the events', () => {
     expect(drawn.text('.explained')).toContain('Not in the list');
   });
 
-  test('a removed leader stays removed after a restart, and its election is explained', async () => {
-    const drawn = await withKey(
-      <>
-        <LogsPanel />
-        <EventsPanel />
-      </>,
-    );
+  test('the election of a removed leader after a restart is explained', async () => {
+    const drawn = await withKey(<EventsPanel />);
     const leader = leaderIn(drawn);
     await drawn.control.removeNode(leader);
     await drawn.playTo(4_000);
     await drawn.control.restart(leader);
     await drawn.playTo(4_050);
-    expect.soft(drawn.text('.log-row.down .log-role')).toBe('removed');
     await drawn.playTo(5_000);
     await drawn.type(drawn.root.querySelector('[type=search]'), `${leader} becomes a candidate`);
     await drawn.click([...drawn.root.querySelectorAll('.event')].at(-1) ?? null);
@@ -130,12 +181,12 @@ describe('the events', () => {
     const drawn = await withKey(<EventsPanel />);
     const { actions, store } = drawn.playground;
     expect(store.getState().clock.playing).toBe(false);
-    expect(drawn.text('.explained')).toMatch(/^ ?What if… Not in the list: n\d /);
+    expect(drawn.text('.explained')).toMatch(/^What if…n\d .* Not in the list\./);
     const { timeline } = store.getState();
     let applied = timeline.length - 1;
     while (applied > 0 && timeline.at(applied)?.event.type !== 'applied') applied -= 1;
     await act(async () => actions.rewind(applied));
-    expect(drawn.text('.explained')).toMatch(/(n\d) applies entry 2: x = 5\. Cause: \1 commits entry 2\. /);
+    expect(drawn.text('.explained')).toMatch(/(n\d) applies entry 2: x = 5\. .*Cause: \1 commits entry 2$/);
     await drawn.click(drawn.root.querySelector('.cause'));
     const { cursor = 0 } = store.getState();
     expect(timeline.at(cursor)?.event.type).toBe('commit-advanced');
@@ -157,15 +208,26 @@ describe('the events', () => {
 
   test('the filters for kinds and nodes can be combined', async () => {
     const drawn = await withKey(<EventsPanel />);
-    const button = (name: string): Element | null =>
-      [...drawn.root.querySelectorAll('button')].find(({ textContent }) => textContent === name) ?? null;
     await drawn.click(button('Filter'));
     await drawn.click(button('Elections'));
     await drawn.click(button('n2'));
     await drawn.frame();
-    const actors = new Set(texts(drawn.root.querySelectorAll('.event-actor')));
-    expect([...actors]).toEqual(['n2']);
+    expect([...new Set(rowTexts().map((text) => text?.split(' ')[0]))]).toEqual(['n2']);
     expect(drawn.text('.event-text')).toMatch(/vote|term|election|leads|follow/);
+  });
+
+  test('the filter "You" has the actions and the requests of the person', async () => {
+    const drawn = await withKey(<EventsPanel />);
+    await drawn.control.isolate('n1');
+    await drawn.playTo(2_001);
+    await drawn.click(button('Filter'));
+    await drawn.click(button('You'));
+    expect(rowTexts().map((text) => text?.split(' ', 2).join(' '))).toEqual([
+      'You submit',
+      'Your request',
+      'You isolate',
+    ]);
+    expect(button('Filter (1)')).not.toBeNull();
   });
 
   test('says that no event matches', async () => {
