@@ -11,6 +11,8 @@ export const MAX_NAME_LENGTH = 160;
 const MAX_STEM_LENGTH = 80;
 const MAX_DIFFERENCE_LENGTH = 64;
 const MAX_NAMED_ACTIONS = 2;
+/** Each comparison reads a whole run. */
+const MAX_COMPARED_RUNS = 3;
 
 type TimedAction = Run['actions'][number];
 
@@ -55,6 +57,7 @@ export function makeNameUnique({ name, run }: NamedRun, others: readonly NamedRu
   const names = namesakes
     // The run with the plain name first, because the addition reads as a difference from that one.
     .sort((one, other) => Number(other.name === wanted) - Number(one.name === wanted))
+    .slice(0, MAX_COMPARED_RUNS)
     // A saved run is checked only when it is used.
     .filter((other) => !('error' in checkRun(other.run)))
     .flatMap((other) => describeDifferences(run, other.run))

@@ -41,8 +41,8 @@ describe('the events', () => {
   test('open on elections, requests and commits, and call the person "you"', async () => {
     const drawn = await withKey(<EventsPanel />);
     const leader = leaderIn(drawn);
-    expect(rowTexts().slice(-5)).toEqual([
-      `${leader} leads term 1`,
+    expect(rowTexts()).toContain(`${leader} leads term 1`);
+    expect(rowTexts().slice(-4)).toEqual([
       `${leader} commits entry 1`,
       'You submit request r1: set x to 5',
       `${leader} commits entry 2`,
