@@ -38,7 +38,7 @@ function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly is
   const canUnfold = isUnfolded || hasRequests || hasHadLoad || (answer?.text.length ?? 0) > LONG_ANSWER;
   const isOpen = isFull || isUnfolded || help !== undefined;
   const listHint = hasRequests ? 'Click a request to see its moment.' : '';
-  const hint = help === undefined ? listHint : 'Write a node as 3, n3 or leader. Quote text that contains spaces.';
+  const hint = help === undefined ? listHint : 'Click an example to run it.';
   return (
     <section className="client" data-size={isFull ? 'full' : isOpen ? 'open' : 'small'} aria-label="Write box">
       <CommandInput runLine={runLine} />

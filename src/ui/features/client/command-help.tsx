@@ -13,6 +13,7 @@ export function CommandHelp({ topic, runLine }: CommandHelpProps) {
   const listed = topic === undefined ? commandHelp : commandHelp.filter(({ name }) => name === topic);
   return (
     <div className="command-help" role="region" aria-label="Commands">
+      <p className="note">Write a node as 3, n3 or leader. Quote text that contains spaces.</p>
       <ul>
         {listed.map(({ name, usage, example, summary }) => (
           <li key={name}>
