@@ -1,10 +1,10 @@
 // @vitest-environment happy-dom
 import { List } from 'immutable';
 import { afterEach, expect, test } from 'vitest';
-import type { Entry } from '../../src/raft/types.ts';
-import { findStripes } from '../../src/ui/views/logs/dense-logs.tsx';
-import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
-import { drawScreen, type TestScreen } from './screen.tsx';
+import type { Entry } from '../../../../src/raft/types.ts';
+import { findStripes } from '../../../../src/ui/views/logs/dense-logs.tsx';
+import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let screen: TestScreen | undefined;
 afterEach(async () => {
@@ -36,14 +36,16 @@ test('neighbouring entries of one term form a stripe, which ends at the commit i
   );
 });
 
-test('a button shows all entries of all nodes at once, also after a reload', async () => {
-  await import('../../src/ui/views/logs/dense-logs.tsx');
+test('an option shows all entries of all nodes at once, also after a reload', async () => {
+  await import('../../../../src/ui/views/logs/dense-logs.tsx');
   screen = await drawScreen(<LogsPanel />);
   await screen.playTo(1_000);
   const { root } = screen;
-  await screen.click(
-    [...root.querySelectorAll('button')].find(({ textContent }) => textContent === 'All entries') ?? null,
-  );
+  const write = screen.control.set('x', '5');
+  await screen.playTo(2_000);
+  await write;
+  await screen.click(root.querySelector('[aria-label^=Options]'));
+  await screen.click(document.querySelector('.log-options [role=checkbox]'));
   await screen.until(() => root.querySelector('.dense-row'));
   expect(root.querySelectorAll('.dense-row')).toHaveLength(5);
   expect(root.querySelectorAll('.stripe')).toHaveLength(5);

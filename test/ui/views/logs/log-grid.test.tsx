@@ -3,12 +3,10 @@ import fc from 'fast-check';
 import { List } from 'immutable';
 import { act, useEffect, useRef } from 'react';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Entry } from '../../src/raft/types.ts';
-import { shortenToFit } from '../../src/ui/views/logs/log-rows.tsx';
-import { COLUMN_PX } from '../../src/ui/views/logs/log-details.tsx';
-import { LogsPanel } from '../../src/ui/views/logs/logs-panel.tsx';
-import { spanOf, useScrolledSpan } from '../../src/ui/views/events/scrolling.ts';
-import { drawScreen, type TestScreen } from './screen.tsx';
+import type { Entry } from '../../../../src/raft/types.ts';
+import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
+import { spanOf, useScrolledSpan } from '../../../../src/ui/views/events/scrolling.ts';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let screen: TestScreen | undefined;
 afterEach(async () => {
@@ -33,26 +31,28 @@ async function withLogsOf(length: number): Promise<{ readonly root: HTMLElement;
   await act(async () => store.setState({ view: { ...view, nodes } }));
   const grid = screen.root.querySelector<HTMLElement>('.log-grid');
   if (grid === null) throw new Error('The logs panel has no grid.');
-  Object.defineProperty(grid, 'scrollWidth', { configurable: true, value: (length + 2) * COLUMN_PX });
+  Object.defineProperty(grid, 'scrollWidth', { configurable: true, value: (length + 2) * columnWidthOf(grid) });
   return { root: screen.root, grid };
 }
+
+const columnWidthOf = (grid: HTMLElement): number => Number.parseFloat(grid.style.getPropertyValue('--column'));
 
 const indexesIn = (root: HTMLElement): readonly number[] =>
   [...root.querySelectorAll('[data-node="n1"] .log-cell')].map((cell) => Number(cell.getAttribute('data-index')));
 
 describe('the logs panel', () => {
   test('draws only the cells that are visible, at any scroll position of a log with 10,000 entries', async () => {
-    // 700 px have room for nine columns beside the names. A few more are drawn on each side.
-    const mostColumns = 9 + 2 * 2 + 3 * 2;
+    // 700 px have room for six columns beside the names. One more is drawn on each side.
+    const mostColumns = 6 + 2;
     const { root, grid } = await withLogsOf(10_000);
     expect(indexesIn(root).at(-1)).toBe(10_000);
-    for (const first of [9_990, 9_000, 5_001, 17, 0, 7_777]) {
+    for (const first of [9_994, 9_990, 9_000, 5_001, 17, 0, 7_777]) {
       await act(async () => {
-        grid.scrollLeft = first * COLUMN_PX;
+        grid.scrollLeft = first * columnWidthOf(grid);
         grid.dispatchEvent(new Event('scroll'));
       });
       const drawn = indexesIn(root);
-      const inSight = Array.from({ length: 9 }, (_, place) => first + 1 + place).filter((index) => index <= 10_000);
+      const inSight = Array.from({ length: 6 }, (_, place) => first + 1 + place).filter((index) => index <= 10_000);
       expect(drawn).toEqual(expect.arrayContaining(inSight));
       expect(drawn.length).toBeLessThanOrEqual(mostColumns);
       expect(root.querySelectorAll('.log-cell').length).toBe(5 * drawn.length);
@@ -116,18 +116,4 @@ test('spanOf includes all items that are visible until the next scroll step, few
       }
     }),
   );
-});
-
-describe('a command in a cell', () => {
-  test('is complete if it fits, and otherwise ends in an ellipsis at the available width', () => {
-    expect(shortenToFit('x=5', 5)).toBe('x=5');
-    expect(shortenToFit('k1=v1', 5)).toBe('k1=v1');
-    expect(shortenToFit('k1=v10', 5)).toBe('k1=v…');
-    expect(shortenToFit('', 5)).toBe('');
-  });
-
-  test('is clipped by the browser if its letters differ in width', () => {
-    expect(shortenToFit('鍵=値', 5)).toBeUndefined();
-    expect(shortenToFit('a\tb', 5)).toBeUndefined();
-  });
 });

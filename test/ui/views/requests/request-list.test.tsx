@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { expect, onTestFinished, test } from 'vitest';
-import { RequestList } from '../../src/ui/views/requests/request-list.tsx';
-import { drawScreen } from './screen.tsx';
+import { RequestList } from '../../../../src/ui/views/requests/request-list.tsx';
+import { drawScreen } from '../../screen.tsx';
 
 test('a write that two leaders have appended is called logged twice and applied once', async () => {
   const screen = await drawScreen(<RequestList />);
@@ -10,7 +10,7 @@ test('a write that two leaders have appended is called logged twice and applied 
   const { control } = screen;
   void control.set('x', '1');
   await screen.playTo(1_000);
-  expect(screen.text('.request-outcome')).toMatch(/^committed/);
+  expect(screen.text('.request-details')).toMatch(/^committed/);
   const { leader = '' } = await control.status();
   await act(async () => {
     void control.set('y', '1');
@@ -21,5 +21,5 @@ test('a write that two leaders have appended is called logged twice and applied 
   await screen.playTo(1_100);
   await act(() => control.kill(leader));
   await screen.playTo(4_000);
-  expect(screen.text('.request-outcome')).toMatch(/^logged twice, applied once; committed/);
+  expect(screen.text('.request-details')).toMatch(/^logged twice, applied once; committed/);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { EventBody, TimelineEvent } from '../../src/timeline/event.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
-import { Timeline } from '../../src/timeline/timeline.ts';
-import { MAX_ENDED_REQUESTS, RequestHistory } from '../../src/ui/views/requests/request-history.ts';
+import type { EventBody, TimelineEvent } from '../../../../src/timeline/event.ts';
+import { defaultRunConfig } from '../../../../src/timeline/run.ts';
+import { Timeline } from '../../../../src/timeline/timeline.ts';
+import { MAX_ENDED_REQUESTS, RequestHistory } from '../../../../src/ui/views/requests/request-history.ts';
 
 const of = (atMs: number, event: EventBody, actor = 'c101'): TimelineEvent => ({ atUs: atMs * 1_000, actor, event });
 const submitted = (atMs: number, requestId: string): TimelineEvent =>

@@ -1,0 +1,65 @@
+import axe from 'axe-core';
+import type { Page } from 'playwright-core';
+import { describe, expect, it } from 'vitest';
+import { openPlayground, playUntil, runCommand, stopClock, writeKey } from './playground.ts';
+
+async function openWithLeader(width: number, height: number): Promise<Page> {
+  const { page } = await openPlayground({ viewport: { width, height } });
+  await stopClock(page);
+  await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+  return page;
+}
+
+/** The texts of the elements that are whole inside a box, with nothing cut off. */
+function findWholeTexts(page: Page, box: string, selector: string): Promise<readonly (string | null)[]> {
+  return page.locator(box).evaluate((element, wanted) => {
+    const outer = element.getBoundingClientRect();
+    const isWhole = (inner: Element): boolean => {
+      const { top, bottom, left, right } = inner.getBoundingClientRect();
+      const isInside = top >= outer.top && bottom <= outer.bottom && left >= outer.left && right <= outer.right;
+      return isInside && inner.scrollWidth <= inner.clientWidth;
+    };
+    return [...element.querySelectorAll(wanted)].filter(isWhole).map(({ textContent }) => textContent);
+  }, selector);
+}
+
+async function findViolations(page: Page): Promise<readonly string[]> {
+  await page.evaluate(axe.source);
+  return page.evaluate(async () => {
+    // An entry that lands is half transparent.
+    for (const animation of document.querySelector('.side')?.getAnimations({ subtree: true }) ?? []) animation.finish();
+    const checker = (globalThis as unknown as { readonly axe: typeof axe }).axe;
+    const { violations } = await checker.run({ include: ['.client', '.logs-and-data'] });
+    return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
+  });
+}
+
+describe('The write box and the logs', () => {
+  it('show five logs and two keys whole at 1366 x 768, and axe finds no violation', async () => {
+    const page = await openWithLeader(1366, 768);
+    await writeKey(page, 'grade', 'A');
+    await writeKey(page, 'user:42', 'Ada');
+    await writeKey(page, 'grade', 'B');
+    await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['grade'] === 'B'), 'all nodes apply it');
+    await expect
+      .poll(async () => (await findWholeTexts(page, '.log-grid', '.log-cell')).filter((text) => text !== '1no-op'))
+      .toEqual(Array.from({ length: 5 }, () => ['1grade=A', '1user:42=Ada', '1grade=B']).flat());
+    await expect.poll(() => findWholeTexts(page, '.state-grid', '.state-key')).toEqual(['grade', 'user:42']);
+    await runCommand(page, 'kill leader');
+    await page.locator('.log-row.down').waitFor();
+    expect(await findViolations(page)).toEqual([]);
+    await page.getByRole('button', { name: 'All requests' }).click();
+    await page.getByRole('combobox', { name: /^Command line/ }).click();
+    expect(await findViolations(page)).toEqual([]);
+  });
+
+  it('take a write from a suggestion on a phone, and say when it is safe', async () => {
+    const page = await openWithLeader(390, 844);
+    await page.getByRole('combobox', { name: /^Command line/ }).click();
+    await page.getByRole('option', { name: /Write a value/ }).click();
+    await page.getByRole('button', { name: 'Write', exact: true }).click();
+    await playUntil(page, ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'), 'all nodes store x');
+    await page.getByRole('button', { name: 'x=5 is safe: 5 of 5 nodes have it on disk.' }).waitFor();
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
+  });
+});

@@ -1,0 +1,110 @@
+// @vitest-environment happy-dom
+import { act } from 'react';
+import { describe, expect, test } from 'vitest';
+import { parseCommandLine } from '../../../../src/cluster/commands/parse.ts';
+import { WriteBox } from '../../../../src/ui/features/client/client-panel.tsx';
+import { suggestStarters } from '../../../../src/ui/features/client/suggestions.ts';
+import type { TestScreen } from '../../screen.tsx';
+import { drawForTest, leaderIn, texts, withKey } from '../../with-key.ts';
+
+const field = ({ root }: TestScreen): HTMLInputElement | null => root.querySelector('.command-line input');
+const lines = ({ root }: TestScreen) => texts(root.querySelectorAll('.latest-lines .request'));
+
+async function enter(drawn: TestScreen, line: string): Promise<void> {
+  await drawn.type(field(drawn), line);
+  await drawn.press(field(drawn), 'Enter');
+}
+
+function choose(drawn: TestScreen, label: string): Promise<void> {
+  return drawn.click([...drawn.root.querySelectorAll('.offer-label')].find((one) => one.textContent === label) ?? null);
+}
+
+describe('the lines below the box', () => {
+  test('count the copies of a write that cannot commit, above the write before it', async () => {
+    const drawn = await withKey(<WriteBox />);
+    const leader = leaderIn(drawn);
+    for (const id of ['n1', 'n2', 'n3', 'n4', 'n5'].filter((one) => one !== leader).slice(1))
+      await drawn.control.kill(id);
+    await enter(drawn, 'x = 7');
+    await drawn.playTo(2_100);
+    expect(lines(drawn)).toEqual([
+      `x=7 on ${leader}, has 2 of the 3 copies that it needs`,
+      'x=5 is safe: 5 of 5 nodes have it on disk.',
+    ]);
+  });
+
+  test('show the answer to a read that follows the help, which closes', async () => {
+    const drawn = await withKey(<WriteBox />);
+    await enter(drawn, 'help get');
+    expect(drawn.text('.command-help')).toContain('via lease');
+    await enter(drawn, 'get x');
+    await drawn.playTo(3_000);
+    expect(drawn.root.querySelector('.command-help')).toBeNull();
+    expect(lines(drawn)[0]).toBe('get x returned 5.');
+  });
+
+  test('stop saying that the clock is paused when it plays', async () => {
+    const drawn = await withKey(<WriteBox />);
+    await enter(drawn, 'pause');
+    await drawn.until(() => (drawn.text('.said') === 'The clock is paused.' ? true : undefined));
+    await act(async () => drawn.playground.actions.playback.play());
+    await drawn.frame();
+    expect(drawn.text('.said')).toBe('');
+  });
+
+  test('unfold to all requests, which a maximised client shows at once', async () => {
+    const drawn = await withKey(<WriteBox />);
+    for (const isShown of [true, false]) {
+      await drawn.click(drawn.root.querySelector('[aria-label="All requests"]'));
+      expect(drawn.root.querySelector('.requests') !== null).toBe(isShown);
+    }
+    await act(async () => drawn.playground.store.setState({ maximized: 'client' }));
+    expect(drawn.text('.requests')).toContain('x=5 is safe');
+  });
+});
+
+describe('the suggestions', () => {
+  test('of an empty box are valid commands, unless they say why they are not possible', async () => {
+    const drawn = await withKey(<WriteBox />);
+    await drawn.control.kill('n1');
+    await drawn.control.isolate('n2');
+    await drawn.frame();
+    const playground = drawn.playground.store.getState();
+    const starters = suggestStarters(playground);
+    expect(starters.map(({ line }) => line.split(' ')[0]).join(' ')).toBe(
+      'x get del append cas load kill revive split heal help',
+    );
+    for (const { line, reason } of starters) {
+      expect(reason).toBeUndefined();
+      expect(parseCommandLine(line, playground.view.world.nodes, leaderIn(drawn))).toHaveProperty('command');
+    }
+  });
+
+  test('build a read with all its options by clicks alone', async () => {
+    const drawn = await withKey(<WriteBox />);
+    await drawn.click(field(drawn));
+    for (const label of ['get x', 'via', 'stale', 'on', '2', 'not-before', 'seen']) await choose(drawn, label);
+    expect(drawn.text('.command-line > button')).toBe('Run');
+    await drawn.click(drawn.root.querySelector('.command-line > button'));
+    const read = drawn.playground.store.getState().view.requests.last()?.operation;
+    expect(read).toEqual({ type: 'get', key: 'x', mode: 'stale', node: 'n2', notBefore: 'seen' });
+  });
+
+  test('kill the leader by keyboard alone, and do not cover the answer', async () => {
+    const drawn = await withKey(<WriteBox />);
+    const leader = leaderIn(drawn);
+    await drawn.click(field(drawn));
+    for (let row = 0; row < 7; row += 1) await drawn.press(field(drawn), 'ArrowDown');
+    await drawn.press(field(drawn), 'Enter');
+    expect(drawn.text('.said')).toBe(`Done: kill ${leader}.`);
+    expect(field(drawn)?.getAttribute('aria-expanded')).toBe('false');
+  });
+});
+
+test('a draft fills the box, focuses it and selects its value', async () => {
+  const drawn = await drawForTest(<WriteBox />);
+  await act(async () => drawn.playground.actions.draft('x=7 on 3'));
+  await drawn.frame();
+  expect(document.activeElement).toBe(field(drawn));
+  expect(field(drawn)).toMatchObject({ value: 'x=7 on 3', selectionStart: 2, selectionEnd: 3 });
+});

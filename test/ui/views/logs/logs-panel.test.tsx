@@ -1,0 +1,184 @@
+// @vitest-environment happy-dom
+import { act } from 'react';
+import { afterEach, describe, expect, test } from 'vitest';
+import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
+import { drawForTest, leaderIn, names, removeFollower, texts, withKey } from '../../with-key.ts';
+
+afterEach(() => localStorage.clear());
+
+const showProgress = (): void => localStorage.setItem('whitewater.log-progress', 'true');
+
+describe('the logs', () => {
+  test('an empty panel says what will appear and how', async () => {
+    const screen = await drawForTest(<LogsPanel />);
+    expect(screen.text('.log-foot')).toContain('Entries appear here when there is a leader');
+  });
+
+  test('each node has a row with its entries, and committed entries have no marks for uncommitted or volatile ones', async () => {
+    const { root } = await withKey(<LogsPanel />);
+    const rows = [...root.querySelectorAll('.log-row')];
+    expect(rows).toHaveLength(5);
+    for (const row of rows) {
+      expect(names(row.querySelectorAll('.log-cell'))).toEqual(['no-op, term 1', 'x=5, term 1']);
+      expect(texts(row.querySelectorAll('.log-cell'))).toEqual(['1no-op', '1x=5']);
+      expect(row.querySelectorAll('.uncommitted, .volatile, .gone')).toHaveLength(0);
+    }
+  });
+
+  test('the match index of each follower is marked in the row of that follower, not in that of the leader', async () => {
+    showProgress();
+    const drawn = await withKey(<LogsPanel />);
+    const leader = leaderIn(drawn);
+    const marked = [...drawn.root.querySelectorAll('.log-row:has([data-mark="match"])')];
+    expect(marked.map((row) => row.getAttribute('data-node'))).toEqual(
+      ['n1', 'n2', 'n3', 'n4', 'n5'].filter((id) => id !== leader),
+    );
+  });
+
+  test('an entry that only an isolated leader has is dashed, and struck out when another leader overwrites it', async () => {
+    const drawn = await withKey(<LogsPanel />);
+    const old = leaderIn(drawn);
+    await drawn.control.isolate(old);
+    // The client sends this write to the old leader, which cannot replicate it.
+    const isolatedWrite = drawn.control.set('lost', '1');
+    await drawn.playTo(2_060);
+    const oldRow = (): Element | null => drawn.root.querySelector(`[data-node="${old}"]`);
+    expect(names(oldRow()?.querySelectorAll('.uncommitted') ?? [])).toEqual(['lost=1, term 1']);
+    await drawn.playTo(4_000);
+    await drawn.control.heal();
+    await drawn.playTo(4_300);
+    expect(names(oldRow()?.querySelectorAll('.gone') ?? [])).toContain('lost=1, term 1');
+    await drawn.playTo(9_000);
+    expect(oldRow()?.querySelectorAll('.gone')).toHaveLength(0);
+    await isolatedWrite;
+  });
+
+  test('the leader’s row has a mark per follower, and the tooltip of its name shows the progress of each', async () => {
+    showProgress();
+    const drawn = await withKey(<LogsPanel />);
+    const leader = leaderIn(drawn);
+    const row = drawn.root.querySelector('.log-row:has(.log-progress)');
+    expect(row?.getAttribute('data-node')).toBe(leader);
+    const marks = [...(row?.querySelectorAll('.progress-mark') ?? [])];
+    expect(marks.map((mark) => mark.getAttribute('data-state'))).toEqual(Array(4).fill('replicate'));
+    const grid = drawn.root.querySelector('.log-grid');
+    await drawn.press(grid, 'Home');
+    await drawn.press(grid, 'ArrowLeft');
+    for (let row = 1; row < Number(leader.slice(1)); row++) await drawn.press(grid, 'ArrowDown');
+    for (let frames = 0; frames < 3; frames++) await drawn.frame();
+    expect(grid?.getAttribute('aria-activedescendant')).toBe(`log-${leader}-0`);
+    const lines = texts(document.querySelectorAll('.panel-tip span'));
+    expect(lines).toHaveLength(4);
+    expect(lines[0]).toMatch(/^n\d: matches up to 2, next index 3; 0 of 256 appends in flight\.$/);
+  });
+
+  test('a follower that does not reply is shown as probed in its own row and in that of the leader', async () => {
+    showProgress();
+    const screen = await drawForTest(<LogsPanel />);
+    await screen.control.reset({ nodes: 3, seed: 7, config: { maxInflightMessages: 2, probeSilent: true } });
+    await screen.playTo(1_000);
+    const leader = leaderIn(screen);
+    const away = leader === 'n2' ? 'n3' : 'n2';
+    await screen.control.isolate(away);
+    const write = screen.control.set('x', '1');
+    await screen.playTo(2_000);
+    await write;
+    await screen.frame();
+    expect(screen.text(`[data-node="${leader}"] .log-progress`)).toContain(`${away}: probe`);
+    expect(screen.root.querySelector(`[data-node="${away}"] .log-next`)?.classList).toContain('probe');
+  });
+
+  test('the row of a node that is down is marked and labelled', async () => {
+    const drawn = await withKey(<LogsPanel />);
+    await drawn.control.kill('n2');
+    await drawn.frame();
+    expect(drawn.text('.log-row.down .log-name')).toContain('down');
+  });
+
+  test('committed entries stay committed on nodes that are down, and an entry that only one of them has does not', async () => {
+    const drawn = await withKey(<LogsPanel />);
+    const old = leaderIn(drawn);
+    await drawn.control.isolate(old);
+    const isolatedWrite = drawn.control.set('lost', '1', { node: old });
+    await drawn.playTo(2_060);
+    await drawn.control.kill(old);
+    // The next leader commits another entry at the same index.
+    await drawn.playTo(9_000);
+    await isolatedWrite;
+    for (const id of ['n1', 'n2', 'n3', 'n4', 'n5']) if (id !== old) await drawn.control.kill(id);
+    await drawn.frame();
+    expect(drawn.root.querySelectorAll('.log-row.down .log-cell')).toHaveLength(15);
+    expect(names(drawn.root.querySelectorAll('.uncommitted'))).toEqual(['lost=1, term 1']);
+  });
+
+  test('a removed node is marked as removed', async () => {
+    const drawn = await withKey(<LogsPanel />);
+    await removeFollower(drawn);
+    expect(drawn.text('.log-row.down .log-role')).toBe('removed');
+  });
+
+  test('arrow keys select an entry and explain it', async () => {
+    const drawn = await withKey(<LogsPanel />);
+    const grid = drawn.root.querySelector('.log-grid');
+    await drawn.press(grid, 'End');
+    await drawn.frame();
+    await drawn.frame();
+    await drawn.press(grid, 'Home');
+    await drawn.press(grid, 'ArrowRight');
+    for (let frames = 0; frames < 3; frames++) await drawn.frame();
+    expect(grid?.getAttribute('aria-activedescendant')).toBe('log-n1-2');
+    const tip = document.querySelector('.panel-tip')?.textContent;
+    expect(tip).toContain('set x to 5');
+    expect(tip).toContain('committed, and all nodes know it');
+  });
+
+  test('keys and values are whole, so that similar writes differ', async () => {
+    const drawn = await withKey(<LogsPanel />);
+    const writes = [
+      drawn.control.set('grade', 'A'),
+      drawn.control.set('grade', 'B'),
+      drawn.control.set('user:42', 'Ada'),
+    ];
+    await drawn.playTo(3_000);
+    await Promise.all(writes);
+    const cells = texts(drawn.root.querySelectorAll('[data-node=n1] .log-cell'));
+    expect(cells.slice(-3).sort()).toEqual(['1grade=A', '1grade=B', '1user:42=Ada']);
+  });
+
+  test('a new entry lands and then locks, and the entries that were there do neither', async () => {
+    const drawn = await withKey(<LogsPanel />);
+    const leader = leaderIn(drawn);
+    const row = drawn.root.querySelector(`[data-node=${leader}]`);
+    const changes = () =>
+      [...(row?.querySelectorAll('.log-cell') ?? [])].map((cell) => cell.getAttribute('data-change'));
+    await act(async () => {
+      for (const cell of row?.querySelectorAll('.log-cell') ?? [])
+        cell.dispatchEvent(new Event('animationend', { bubbles: true }));
+    });
+    await drawn.control.act({ type: 'set-disk', nodes: undefined, latency: { meanMs: 80, spreadMs: 0 } });
+    const write = drawn.control.set('y', '6');
+    await drawn.playTo(2_050);
+    expect(changes()).toEqual([null, null, 'lands']);
+    await drawn.playTo(2_500);
+    await write;
+    expect(changes()).toEqual([null, null, 'locks']);
+  });
+
+  test('under load they follow the committed entries without animations, and say where a shorter log ends', async () => {
+    const drawn = await drawForTest(<LogsPanel />);
+    await drawn.playTo(500);
+    await drawn.control.act({ type: 'set-disk', nodes: undefined, latency: { meanMs: 100, spreadMs: 1 } });
+    await drawn.control.setLoad({ clients: 10, intervalMs: 50, readShare: 0 });
+    await drawn.playTo(1_500);
+    const follower = leaderIn(drawn) === 'n1' ? 'n2' : 'n1';
+    await drawn.control.kill(follower);
+    await drawn.playTo(2_500);
+    const findCommitted = () => drawn.root.querySelectorAll('.log-cell:not(.uncommitted)');
+    expect(findCommitted().length).toBeGreaterThan(12);
+    for (const text of texts(findCommitted())) expect(text).toMatch(/^\dload\d=\d\d\.\d+$/);
+    expect(drawn.root.querySelector('[data-animated]')).toBeNull();
+    expect(drawn.text(`[data-node=${follower}] .log-end`)).toMatch(/ends at index \d+/);
+    await drawn.click(drawn.root.querySelector('.log-newer'));
+    expect(findCommitted()).toHaveLength(0);
+  });
+});
