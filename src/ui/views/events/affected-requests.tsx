@@ -101,14 +101,14 @@ export function LeaderChangeList() {
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   return (
     <div className="affected leader-changes">
-      <header>
+      <div className="leader-changes-head">
         <h2>Leader changes</h2>
         {!isFile && (
           <Button look="link" onClick={() => actions.show('timing')}>
             Timeouts…
           </Button>
         )}
-      </header>
+      </div>
       <LeaderChangeRows />
     </div>
   );
