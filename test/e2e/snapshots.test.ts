@@ -108,6 +108,7 @@ describe('Snapshots in the browser', () => {
     const openMenu = async (): Promise<void> => {
       await node.focus();
       await page.keyboard.press('Enter');
+      await page.getByRole('button', { name: 'More actions' }).click();
     };
     await openMenu();
     await page.getByRole('menuitem', { name: /^Snapshot/ }).click();
