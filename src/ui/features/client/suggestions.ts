@@ -77,7 +77,7 @@ function suggestFaults({ view, clock }: Playground): readonly Suggestion[] {
       'Start it again',
       revive === undefined ? 'No node is down.' : revive.reason,
     ),
-    fault(`split ${groups.join(' | ')}`, 'Split the network', split?.reason),
+    fault(`split ${groups.join(' | ')}`, 'Split in two', split?.reason),
     fault(
       'heal',
       'Heal all cuts',

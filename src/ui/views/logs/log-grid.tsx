@@ -28,7 +28,10 @@ export function LogGrid({ height, showsProgress }: LogGridProps) {
   // Under load the uncommitted entries alone would fill the panel.
   const last = hasLoad && !showsNewest ? Math.min(entries, findMedianCommit(view) + 1) : entries;
   const scroller = useRef<HTMLDivElement>(null);
-  const { window, count, isFollowing, follow, reveal, onScroll } = useLogWindow(scroller, view, last, height);
+  const { window, count, isFollowing, follow, reveal, onScroll } = useLogWindow(scroller, view, last, {
+    height,
+    showsProgress,
+  });
   const { layout } = window;
   const pointing = useLogPointing(scroller, last, reveal);
   const hint = useId();
@@ -95,7 +98,12 @@ export function LogGrid({ height, showsProgress }: LogGridProps) {
 }
 
 /** Finds the sizes of the grid, and the columns to draw of those up to index `last`. */
-function useLogWindow(scroller: { readonly current: HTMLDivElement | null }, view: View, last: number, height: number) {
+function useLogWindow(
+  scroller: { readonly current: HTMLDivElement | null },
+  view: View,
+  last: number,
+  { height, showsProgress }: LogGridProps,
+) {
   const { width } = useBoxSize(scroller);
   const wanted = countLetters(view, last);
   const [letters, setLetters] = useState(wanted);
@@ -103,8 +111,8 @@ function useLogWindow(scroller: { readonly current: HTMLDivElement | null }, vie
   const nameLetters = Math.max(...ids.map((id) => id.length));
   const termDigits = String(Math.max(...ids.map((id) => view.nodes[id]?.log.last()?.term ?? 0))).length;
   const layout = useMemo(
-    () => layOutLogs(width, height, { nodes: ids.length, nameLetters, letters, termDigits }),
-    [width, height, ids.length, nameLetters, letters, termDigits],
+    () => layOutLogs(width, height, { nodes: ids.length, nameLetters, letters, termDigits, showsProgress }),
+    [width, height, ids.length, nameLetters, letters, termDigits, showsProgress],
   );
   const span = useScrolledSpan(scroller, {
     direction: 'horizontal',

@@ -8,7 +8,7 @@ export const LETTER_PX = 8.4;
 /** The indexes above the rows, the line below them, and the room of a scroll bar. */
 const HEADS_PX = 24;
 const FOOT_PX = 32;
-const SCROLL_BAR_PX = 8;
+const SCROLL_BAR_PX = 12;
 const FRAME_PX = HEADS_PX + FOOT_PX + SCROLL_BAR_PX;
 const MIN_ROW_PX = 22;
 const MAX_ROW_PX = 44;
@@ -20,6 +20,9 @@ const DIGIT_PX = 8;
 /** A column has room for `no-op` at least. Longer commands than the maximum are shortened. */
 const MIN_LETTERS = 6;
 const MAX_LETTERS = 18;
+/** A long command is shortened to keep this many columns visible, but not to fewer letters than these. */
+const MIN_COLUMNS = 3;
+const READABLE_LETTERS = 11;
 /** The widths follow this many of the last entries of each log. */
 const RECENT_ENTRIES = 24;
 
@@ -60,6 +63,8 @@ export interface LogContent {
   readonly nameLetters: number;
   readonly letters: number;
   readonly termDigits: number;
+  /** True if the term and the marks of replication are drawn below the names. */
+  readonly showsProgress: boolean;
 }
 
 /** Fits the rows into a box. A whole number of columns fills its width, so that no cell is cut at the end of the logs. */
@@ -67,11 +72,12 @@ export function layOutLogs(width: number, height: number, content: LogContent): 
   const rowPx = Math.max(MIN_ROW_PX, Math.min(MAX_ROW_PX, Math.floor((height - FRAME_PX) / content.nodes)));
   const isLow = rowPx < TALL_ROW_PX;
   const gutterPx = width < 400 ? 16 : 20;
-  const leastNamesPx = gutterPx + Math.min(12, content.nameLetters) * 10 + 34;
+  const leastNamesPx = gutterPx + Math.min(12, content.nameLetters) * 10 + (content.showsProgress && !isLow ? 50 : 34);
   const framePx = CELL_FRAME_PX + (isLow ? content.termDigits * DIGIT_PX + 4 : 0);
   const wantedPx = Math.ceil(framePx + content.letters * LETTER_PX);
   const roomPx = Math.max(framePx + MIN_LETTERS * LETTER_PX, width - leastNamesPx - gutterPx);
-  const columns = Math.max(1, Math.floor(roomPx / wantedPx));
+  const leastColumns = Math.min(MIN_COLUMNS, Math.floor(roomPx / (framePx + READABLE_LETTERS * LETTER_PX)));
+  const columns = Math.max(1, leastColumns, Math.floor(roomPx / wantedPx));
   const columnPx = Math.floor(roomPx / columns);
   const namesPx = Math.max(leastNamesPx, width - gutterPx - columns * columnPx);
   return { rowPx, isLow, gutterPx, namesPx, columnPx, columns, letters: Math.floor((columnPx - framePx) / LETTER_PX) };

@@ -2,6 +2,7 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { type CSSProperties, memo, useMemo, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import type { View } from '../../../timeline/view.ts';
+import { useBoxSize } from '../../shell/hooks.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { LETTER_PX } from './log-layout.ts';
 import { shortenMiddle } from './shorten.ts';
@@ -16,6 +17,8 @@ const MAX_VALUE_LETTERS = 8;
 /** The padding of a cell, and the word "old" beside a value, in pixels. */
 const PADDING_PX = 10;
 const MARK_PX = 24;
+/** Long values are cut, so that all nodes are visible, but not to less than this width in pixels. */
+const READABLE_CELL_PX = 52;
 const MAX_CELL_TEXT = 80;
 
 interface StateGridProps {
@@ -28,6 +31,7 @@ interface StateGridProps {
 /** One row per key, one column per node. */
 export function StateGrid({ view, rows, prefix, setPrefix }: StateGridProps) {
   const scroller = useRef<HTMLDivElement>(null);
+  const { width } = useBoxSize(scroller);
   const virtual = useVirtualizer({
     count: rows.keys.length,
     getScrollElement: () => scroller.current,
@@ -59,11 +63,13 @@ export function StateGrid({ view, rows, prefix, setPrefix }: StateGridProps) {
       ),
     [rows.keys],
   );
-  const cellPx = findCellWidth(
+  const wantedPx = findCellWidth(
     view,
     visible.flatMap(({ cells }) => cells),
   );
   const keyPx = Math.ceil(keyLetters * LETTER_PX) + PADDING_PX;
+  const sharePx = Math.floor((width - keyPx) / nodes.length);
+  const cellPx = sharePx < READABLE_CELL_PX ? wantedPx : Math.min(wantedPx, sharePx);
   const bodyStyle = {
     height: virtual.getTotalSize(),
     minWidth: keyPx + cellPx * nodes.length,

@@ -40,7 +40,7 @@ function nameNodes(nodes: readonly NodeId[]): string {
 function describeEmptiness(view: View): string {
   return awaitsLeader(view)
     ? 'The keys return when a new leader commits (§5.4.2). Until then no node knows how much of its log is committed.'
-    : 'No keys yet. They appear here when a write is committed.';
+    : 'No keys yet. Committed writes appear here.';
 }
 
 /** After a restart of all nodes, their logs have commands, but no node knows a commit index. */

@@ -6,21 +6,25 @@ import { countCopies } from '../../../timeline/entry-copies.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { RequestView, View } from '../../../timeline/view.ts';
 import { shown } from '../../../timeline/words.ts';
+import { shortenCommand, shortenMiddle } from '../logs/shorten.ts';
 import { countLoggings, findLoggedEntry, wasOverwritten } from './request-entries.ts';
 
 export const OVERWRITTEN = 'unknown to the client; its entry was overwritten';
+
+/** A longer name would push the outcome out of its line. */
+const MAX_NAME = 20;
 
 /** The subject of {@link describeProgress}: `x=5`, `get x`. */
 export function nameBriefly(operation: Operation): string {
   const key = shown(operation.key);
   switch (operation.type) {
     case 'set':
-      return `${key}=${shown(operation.value)}`;
+      return shortenCommand(`${key}=${shown(operation.value)}`, MAX_NAME);
     case 'get':
-      return `get ${key}`;
+      return `get ${shortenMiddle(key, MAX_NAME - 4)}`;
     default: {
       const { node: _node, ...anywhere } = operation;
-      return nameOf(anywhere);
+      return shortenMiddle(nameOf(anywhere), MAX_NAME);
     }
   }
 }

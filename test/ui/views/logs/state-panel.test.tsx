@@ -6,7 +6,7 @@ import { drawForTest, leaderIn, names, removeFollower, texts, withKey } from '..
 describe('the data', () => {
   test('an empty panel says what will appear and how', async () => {
     const screen = await drawForTest(<StatePanel />);
-    expect(screen.text('.state-summary')).toContain('No keys yet. They appear here when a write is committed.');
+    expect(screen.text('.state-summary')).toContain('No keys yet. Committed writes appear here.');
   });
 
   test('explains why it is empty after a restart of all nodes', async () => {
