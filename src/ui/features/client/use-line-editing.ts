@@ -66,10 +66,10 @@ export function useLineEditing(runLine: (line: string) => boolean): LineEditing 
     },
     take({ line: text, isImmediate, reason }) {
       if (reason !== undefined) return;
-      if (isImmediate === true) return run(text);
       // The options of a whole command follow a space, which a person with a mouse does not type.
       const following = complete(parses(text) && !text.endsWith(' ') ? `${text} ` : text);
-      setEditing({ ...empty, line: text, suggestions: following });
+      if (isImmediate === true) run(text);
+      else setEditing({ ...empty, line: text, suggestions: following });
     },
     recall(direction) {
       const place = Math.max(0, (past ?? history.current.length) + direction);

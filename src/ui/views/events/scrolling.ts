@@ -4,8 +4,6 @@ import { useBoxSize } from '../../shell/hooks.ts';
 interface ScrolledSpanOptions {
   readonly direction: 'horizontal' | 'vertical';
   readonly count: number;
-  /** True if more items follow where `count` items leave room. */
-  readonly fillsBox?: boolean;
   /** The height of a row or the width of a column, in pixels. */
   readonly itemPx: number;
   /** Size of the fixed header, in pixels. */
@@ -22,8 +20,6 @@ interface ScrolledSpan {
   /** The first item to draw, and the one after the last. */
   readonly from: number;
   readonly to: number;
-  /** The number of items, with those that fill the box. */
-  readonly count: number;
   /** True while the box stays at its end as items are added, until the person scrolls back. */
   readonly isFollowing: boolean;
   /** Handler for scroll events of the box. */
@@ -42,11 +38,10 @@ const NEAR_PX = 32;
  * virtualizer rebuilds its records for all items when one is added, which is too slow for 10,000 items.
  */
 export function useScrolledSpan(box: RefObject<HTMLElement | null>, options: ScrolledSpanOptions): ScrolledSpan {
-  const { direction, itemPx, headPx = 0, overscan, step = 1, canFollow = true } = options;
+  const { direction, count, itemPx, headPx = 0, overscan, step = 1, canFollow = true } = options;
   const isHorizontal = direction === 'horizontal';
   const size = useBoxSize(box);
   const room = Math.ceil(Math.max(0, (isHorizontal ? size.width : size.height) - headPx) / itemPx);
-  const count = options.fillsBox === true ? Math.max(options.count, room - 1) : options.count;
   const [sight, setSight] = useState({ first: 0, isAtEnd: true });
   const isFollowing = sight.isAtEnd && canFollow;
   // React would draw the box again for some updates that change nothing, so they are not sent.
@@ -106,7 +101,7 @@ export function useScrolledSpan(box: RefObject<HTMLElement | null>, options: Scr
   }, [toEnd, update]);
   // At the end, the span is known before the browser scrolls. This avoids drawing twice.
   const { from, to } = spanOf({ first: isFollowing ? count : sight.first, room, count, overscan, step });
-  return { from, to, count, isFollowing, onScroll, reveal, follow };
+  return { from, to, isFollowing, onScroll, reveal, follow };
 }
 
 /** Returns the items to draw if `first` is the first visible one. */

@@ -109,14 +109,15 @@ function useLogWindow(
   const [letters, setLetters] = useState(wanted);
   const ids = view.world.nodes;
   const nameLetters = Math.max(...ids.map((id) => id.length));
-  const termDigits = String(Math.max(...ids.map((id) => view.nodes[id]?.log.last()?.term ?? 0))).length;
+  const termDigits = String(Math.max(...ids.map((id) => view.nodes[id]?.term ?? 0))).length;
   const layout = useMemo(
     () => layOutLogs(width, height, { nodes: ids.length, nameLetters, letters, termDigits, showsProgress }),
     [width, height, ids.length, nameLetters, letters, termDigits, showsProgress],
   );
+  const count = Math.max(last, layout.columns);
   const span = useScrolledSpan(scroller, {
     direction: 'horizontal',
-    count: Math.max(last, layout.columns),
+    count,
     itemPx: layout.columnPx,
     headPx: layout.namesPx + layout.gutterPx,
     overscan: HIDDEN_COLUMNS,
@@ -133,7 +134,7 @@ function useLogWindow(
     [from, to, layout, hues, isAnimated],
   );
   const reveal = useCallback((index: number) => revealPlace(index - 1), [revealPlace]);
-  return { ...span, window, reveal };
+  return { ...span, count, window, reveal };
 }
 
 /** Breakpoints for the entry under the pointer, or for the one that the arrow keys have selected, and for the next entry. */

@@ -1,4 +1,4 @@
-import { CircleCheck, CircleHelp, CircleMinus, CircleX, Hourglass, type LucideIcon } from 'lucide-react';
+import { CircleCheck, CircleHelp, CircleMinus, CircleX, Hourglass } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { nameOf } from '../../../cluster/commands/run.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
@@ -46,7 +46,7 @@ export function RequestLine({ request, children }: RequestLineProps) {
     progress === OVERWRITTEN && 'Its entry was overwritten. The client cannot know that.',
     'Click to see that moment.',
   ];
-  const Icon = iconOf(request);
+  const Icon = icons[classify(request)];
   return (
     <button
       type="button"
@@ -64,17 +64,19 @@ export function RequestLine({ request, children }: RequestLineProps) {
   );
 }
 
-function iconOf({ outcome }: RequestView): LucideIcon {
-  if (outcome === undefined) return Hourglass;
-  if (outcome.type !== 'committed') return outcome.type === 'failed' ? CircleX : CircleHelp;
-  if (outcome.result.type === 'ok') return CircleCheck;
-  return outcome.result.type === 'mismatch' ? CircleMinus : CircleX;
+const icons = { pending: Hourglass, done: CircleCheck, unchanged: CircleMinus, refused: CircleX, unknown: CircleHelp };
+
+function classify({ outcome }: RequestView): keyof typeof icons {
+  if (outcome === undefined) return 'pending';
+  if (outcome.type !== 'committed') return outcome.type === 'failed' ? 'refused' : 'unknown';
+  if (outcome.result.type === 'ok') return 'done';
+  return outcome.result.type === 'mismatch' ? 'unchanged' : 'refused';
 }
 
 /** Red for a refusal, otherwise the hue of the term of the request's entry, if it has one. */
 function findColor(request: RequestView, { view, timeline }: Playground): string | undefined {
   const { outcome } = request;
-  if (iconOf(request) === CircleX) return 'var(--broken)';
+  if (classify(request) === 'refused') return 'var(--broken)';
   let term: number | undefined;
   if (outcome === undefined) term = findLoggedEntry(request, view, timeline)?.term;
   else if (outcome.type === 'committed' && outcome.via === undefined) {

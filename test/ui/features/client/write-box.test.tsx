@@ -23,8 +23,9 @@ describe('the lines below the box', () => {
   test('count the copies of a write that cannot commit, above the write before it', async () => {
     const drawn = await withKey(<WriteBox />);
     const leader = leaderIn(drawn);
-    for (const id of ['n1', 'n2', 'n3', 'n4', 'n5'].filter((one) => one !== leader).slice(1))
+    for (const id of ['n1', 'n2', 'n3', 'n4', 'n5'].filter((one) => one !== leader).slice(1)) {
       await drawn.control.kill(id);
+    }
     await enter(drawn, 'x = 7');
     await drawn.playTo(2_100);
     expect(lines(drawn)).toEqual([

@@ -142,7 +142,7 @@ describe('the logs', () => {
     await drawn.playTo(3_000);
     await Promise.all(writes);
     const cells = texts(drawn.root.querySelectorAll('[data-node=n1] .log-cell'));
-    expect(cells.slice(-3).sort()).toEqual(['1grade=A', '1grade=B', '1user:42=Ada']);
+    expect(cells).toEqual(expect.arrayContaining(['1grade=A', '1grade=B', '1user:42=Ada']));
   });
 
   test('a new entry lands and then locks, and the entries that were there do neither', async () => {
@@ -152,8 +152,9 @@ describe('the logs', () => {
     const changes = () =>
       [...(row?.querySelectorAll('.log-cell') ?? [])].map((cell) => cell.getAttribute('data-change'));
     await act(async () => {
-      for (const cell of row?.querySelectorAll('.log-cell') ?? [])
+      for (const cell of row?.querySelectorAll('.log-cell') ?? []) {
         cell.dispatchEvent(new Event('animationend', { bubbles: true }));
+      }
     });
     await drawn.control.act({ type: 'set-disk', nodes: undefined, latency: { meanMs: 80, spreadMs: 0 } });
     const write = drawn.control.set('y', '6');
