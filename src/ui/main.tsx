@@ -1,3 +1,10 @@
+// First, so that the styles of the parts override these.
+import '@fontsource-variable/inter/wght.css';
+import '@fontsource-variable/jetbrains-mono/wght.css';
+import './widgets/tokens.css';
+import './widgets/base.css';
+import './widgets/controls.css';
+import './widgets/panel.css';
 import { startTransition, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import type { ClusterControl, AttachedCluster } from '../cluster/cluster-control.ts';
@@ -11,12 +18,6 @@ import { showFailure } from './shell/failure.ts';
 import { createFrameScheduler } from './shell/hooks.ts';
 import { startPlaces } from './shell/places.ts';
 import { startTheme } from './widgets/theme.ts';
-import '@fontsource-variable/inter/wght.css';
-import '@fontsource-variable/jetbrains-mono/wght.css';
-import './widgets/tokens.css';
-import './widgets/base.css';
-import './widgets/controls.css';
-import './widgets/panel.css';
 
 // Before anything else can read the address.
 takeTokenFromAddress();

@@ -3,7 +3,7 @@ import type { EventDescription } from '../../../timeline/describe.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { leaderChangeAt } from '../../../timeline/view.ts';
 import { secondsOf } from '../../../timeline/words.ts';
-import { isRemoved } from '../stage/node-mark.tsx';
+import { isRemoved } from '../stage/node-status.ts';
 import { describeOnScreen } from './event-words.ts';
 import { LeaderChangeCost } from './leader-change.tsx';
 

@@ -3,7 +3,7 @@ import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
 import { countOf, pluralize } from '../../../timeline/words.ts';
 import { committedSpan, PlaceDetails } from './log-details.tsx';
-import { isRemoved } from '../stage/node-mark.tsx';
+import { isRemoved } from '../stage/node-status.ts';
 import { RoleMark } from './role-mark.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
 import { usePacedView } from './use-paced-view.ts';

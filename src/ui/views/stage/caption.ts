@@ -44,19 +44,8 @@ export function captionOf(narrated: Narrated): CaptionText {
   if (presentConfiguration(view).voters.length === 0)
     return { text: 'The nodes start, and read their disks.', why: [] };
   const { advice } = diagnose(view, config);
-  if (advice !== undefined) {
-    // The first sentence names the voters, and the others say what helps.
-    const remedy = advice.startsWith(`${workingLeader(view)?.id} leads but`)
-      ? advice
-      : `Too few nodes can answer, so no write is safe. ${advice.slice(advice.indexOf('. ') + 2)}`;
-    return {
-      text: remedy
-        .split(/(?<=\.) /)
-        .slice(0, remedy === advice ? 1 : 2)
-        .join(' '),
-      why: [advice, ...cite('majority', 'commit-majority')],
-    };
-  }
+  if (advice !== undefined)
+    return { text: tellStuck(view, advice), why: [advice, ...cite('majority', 'commit-majority')] };
   const action = lastAction(narrated);
   if (view.leadership.state !== 'leader') return tellLeaderless(view, action);
   const all = [tellElection(view), tellOverwrite(view), tellRequest(view), action && tellAction(view, action)];
@@ -70,6 +59,16 @@ export function captionOf(narrated: Narrated): CaptionText {
       why: cite('election-timeout'),
     }
   );
+}
+
+/** Says in short why nothing can commit. `advice` is the long form: its first sentence is the problem, and its second what helps. */
+function tellStuck(view: View, advice: string): string {
+  const [problem = '', remedy = ''] = advice.split(/(?<=\.) /);
+  if (problem.includes('leads but')) return problem;
+  if (remedy.includes('cut off'))
+    return 'No group of connected nodes is a majority, so nothing new can commit. Heal the cut.';
+  const short = view.world.nodes.length > 9 ? remedy.replace(/^.*? (is|are) /, 'Too many are ') : remedy;
+  return `Too few nodes can answer, so nothing new can commit. ${short}`;
 }
 
 interface Acted {

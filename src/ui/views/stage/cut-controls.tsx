@@ -1,12 +1,13 @@
 import { Bandage, X } from 'lucide-react';
 import { useEffect } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { linkKey, sidesOf } from '../../../timeline/links.ts';
+import { linkKey } from '../../../timeline/links.ts';
 import { listed } from '../../../timeline/words.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { halves } from '../actions/cluster-actions.ts';
 import { between, cutShare, linksOf, type Scene } from './geometry.ts';
+import { findSpotOnBorder } from './layout.ts';
 import { cutOff } from './cut-off.ts';
 
 /** Takes the place of the caption while the tool that cuts the network is active. */
@@ -40,23 +41,20 @@ export function CutBar({ picked }: { readonly picked: readonly NodeId[] }) {
   );
 }
 
-/** Sits on the cut: on the first border of a partition, or else beside the first link that is cut. */
+/** The size of the button, in pixels. */
+const HEAL_WIDTH = 80;
+const HEAL_HEIGHT = 36;
+
+/** Sits on the cut: on a border of a partition, or else beside the first link that is cut. */
 export function HealButton({ scene }: { readonly scene: Scene }) {
   const actions = useActions();
   const world = usePlayground(({ view }) => view.world);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
-  const [border] = sidesOf(world).length > 1 ? scene.borders : [];
   const link = linksOf(scene).find(
     ({ from, to }) => world.cuts.has(linkKey(from.id, to.id)) || world.cuts.has(linkKey(to.id, from.id)),
   );
   const cut = link && between(link.from, link.to, cutShare(scene, link.from.id, link.to.id));
-  // At the end of a border no node and no label is near.
-  const at =
-    border === undefined
-      ? cut && { x: cut.x, y: cut.y + 30 }
-      : border.from.x === border.to.x
-        ? { x: border.to.x, y: border.to.y - 18 }
-        : { x: border.to.x - 48, y: border.to.y };
+  const at = findSpotOnBorder(scene, HEAL_WIDTH, HEAL_HEIGHT) ?? (cut && { x: cut.x, y: cut.y + HEAL_HEIGHT });
   if (at === undefined || isFile) return null;
   return (
     <Button

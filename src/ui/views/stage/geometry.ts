@@ -26,8 +26,8 @@ export interface Island extends Box {
 /** The layout of the stage: one ring, or in a partition one for each side. */
 export interface Scene {
   readonly nodeRadius: number;
-  /** What a label has room for: role and commit index, the commit index alone, or nothing. */
-  readonly labels: 'full' | 'brief' | 'none';
+  /** What a label has room for: role and commit index, the commit index alone, only its number, or nothing. */
+  readonly labels: 'full' | 'brief' | 'number' | 'none';
   readonly nodes: readonly NodePlace[];
   readonly clients: readonly (Point & { readonly id: string })[];
   readonly places: ReadonlyMap<string, Point>;
@@ -112,17 +112,6 @@ function crossingOf(lane: Lane, border: Lane): number | undefined {
   const [start, end] = [sideOf(lane.from, border.from, border.to), sideOf(lane.to, border.from, border.to)];
   const passesEnds = sideOf(border.from, lane.from, lane.to) * sideOf(border.to, lane.from, lane.to) > 0;
   return start * end >= 0 || passesEnds ? undefined : start / (start - end);
-}
-
-/** Returns the places of the vote dots around a candidate, each on the side of its voter. */
-export function voteDots(
-  scene: Scene,
-  candidate: NodePlace,
-  dotDistance: number,
-): readonly (Point & { readonly id: NodeId })[] {
-  return scene.nodes
-    .filter((voter) => distance(candidate, voter) > 0)
-    .map((voter) => ({ id: voter.id, ...between(candidate, voter, dotDistance / distance(candidate, voter)) }));
 }
 
 export type Target =

@@ -46,7 +46,7 @@ export function headlineOf({ view, config, shownUs, clock }: Narrated): Headline
     const detail =
       outgoing.length > 0
         ? `Joint: it needs ${majorityOf(outgoing.length)} of ${outgoing.length} old and ${majorityOf(voters.length)} of ${voters.length} new voters.`
-        : `Term ${leader.term}. ${describeReach(view, leader.id)}`;
+        : `Term ${leader.term}, ${describeReach(view, leader.id)}.`;
     return say(`${leader.id} is the leader`, detail);
   }
 
@@ -61,10 +61,8 @@ function describeReach(view: View, leader: string): string {
   const configuration = presentConfiguration(view);
   const { length } = configuration.voters;
   const reached = configuration.voters.filter((id) => obstacleOf(view, configuration, id, leader) === undefined).length;
-  if (length === 1) return 'It is a majority by itself.';
-  return reached === length
-    ? `All ${length} nodes are connected.`
-    : `${reached} of ${length} nodes are connected: a majority.`;
+  if (length === 1) return 'as a majority by itself';
+  return reached === length ? `with all ${length} nodes` : `with a majority: ${reached} of ${length} nodes`;
 }
 
 function countWord(count: number): string {

@@ -53,7 +53,8 @@ const SMALLEST: NodeSize = { nodeRadius: 8, labels: 'none' };
 /** The sizes that are tried, the best one first. */
 const nodeSizes = [
   ...sizesOf('full', [42, 38, 34, 30, 27, SMALL_RADIUS]),
-  ...sizesOf('brief', [SMALL_RADIUS, 20, 17, 15]),
+  ...sizesOf('brief', [22, 20, 18]),
+  ...sizesOf('number', [20, 18, 16, 15]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
 
@@ -122,7 +123,33 @@ function arrangeRing(
 
 /** The gap between two islands, and the height of the title of one. */
 const ISLAND_GAP = 28;
-export const ISLAND_TITLE_HEIGHT = 32;
+const ISLAND_TITLE_HEIGHT = 32;
+
+/** Returns the box of an island's title; undefined if the island is too low for one. */
+export function titleBox({ x, y, width, height }: Island): Box | undefined {
+  const titleWidth = Math.min(width, width > 170 ? 156 : 108);
+  return height < 96
+    ? undefined
+    : { x: x + (width - titleWidth) / 2, y, width: titleWidth, height: ISLAND_TITLE_HEIGHT };
+}
+
+/** Finds the point on the borders between islands at which a box of this size covers the least, the lowest one of equals. */
+export function findSpotOnBorder(scene: Scene, width: number, height: number): Point | undefined {
+  const taken = [
+    ...scene.nodes.map((place) => reachOf(place, scene)),
+    ...scene.islands.flatMap((island) => titleBox(island) ?? []),
+  ];
+  const spots = scene.borders.flatMap(({ from, to }) => {
+    const end = (from.x === to.x ? height : width) / 2 / distance(from, to);
+    return Array.from({ length: 21 }, (_, step) => between(to, from, end + ((1 - 2 * end) * step) / 20));
+  });
+  const coveredAt = ({ x, y }: Point): number =>
+    taken.reduce((sum, box) => sum + sharedArea(box, { x: x - width / 2, y: y - height / 2, width, height }), 0);
+  return spots.reduce<Point | undefined>(
+    (best, spot) => (best === undefined || coveredAt(spot) < coveredAt(best) ? spot : best),
+    undefined,
+  );
+}
 
 /** Places the sides in rows, with as few rows as fit. They keep their order from left to right, so that nodes travel little. */
 function arrangeIslands(
@@ -142,8 +169,14 @@ function arrangeIslands(
     );
     const { islands, borders } = divide(rows, box, size.labels === 'none' ? ISLAND_GAP / 2 : ISLAND_GAP);
     const rings = islands.map((island) => {
-      const top = size.labels === 'none' ? 0 : ISLAND_TITLE_HEIGHT;
-      const ground = { x: island.x + 4, y: island.y + top, width: island.width - 8, height: island.height - top - 8 };
+      const top = titleBox(island)?.height ?? 0;
+      const edge = size.labels === 'full' && box.width > 500 ? 16 : 4;
+      const ground = {
+        x: island.x + edge,
+        y: island.y + top,
+        width: island.width - 2 * edge,
+        height: island.height - top - edge,
+      };
       // Two nodes stand above each other, or else side by side. Four make a square.
       const turns = island.nodes.length === 4 ? [-1 / 8] : island.nodes.length === 2 ? [0, -1 / 4] : [0];
       return fitRing(island.nodes, ground, [], turns, size);
@@ -189,7 +222,12 @@ function share(length: number, gap: number, weights: readonly number[]): readonl
   return weights.map((weight) => ((length - gap * (weights.length - 1)) * weight) / total);
 }
 
-const labelSizes = { full: { width: 92, height: 36 }, brief: { width: 62, height: 14 }, none: { width: 0, height: 0 } };
+const labelSizes = {
+  full: { width: 92, height: 36 },
+  brief: { width: 62, height: 14 },
+  number: { width: 34, height: 12 },
+  none: { width: 0, height: 0 },
+};
 
 /** The room that the timer and the badges need around a node: a write at its top, and its term at its bottom. */
 function marginsOf({ nodeRadius }: NodeSize): { readonly top: number; readonly side: number; readonly bottom: number } {
@@ -222,8 +260,8 @@ function fitRing(
   const apart =
     size.nodeRadius * 2 + (size.labels === 'full' ? Math.max(36, size.nodeRadius * 1.5) : size.nodeRadius * 0.7);
   for (const turn of turns) {
-    for (const isBeside of [true, false]) {
-      const places = placeOnRing(ids, box, turn, size, isBeside);
+    for (const labelling of ['beside', 'top-beside', 'outward'] as const) {
+      const places = placeOnRing(ids, box, turn, size, labelling);
       const discs = places.map((place) => squareAround(place, size.nodeRadius + 4));
       const labels = size.labels === 'none' ? [] : places.map((place) => labelBox(place, size));
       const isSpaced = places.every((one, at) => places.slice(at + 1).every((other) => distance(one, other) >= apart));
@@ -239,21 +277,25 @@ function fitRing(
   return undefined;
 }
 
-/** `turn` is the place of the first node, as a share of the ring from its top. With `isBeside`, nodes at the sides have their labels there. */
+/** Labels are above the upper and below the lower nodes, except for those that have room beside their node. */
+type Labelling = 'beside' | 'top-beside' | 'outward';
+
+/** `turn` is the place of the first node, as a share of the ring from its top. */
 function placeOnRing(
   ids: readonly NodeId[],
   box: Box,
   turn: number,
   size: NodeSize,
-  isBeside = false,
+  labelling: Labelling = 'outward',
 ): readonly NodePlace[] {
   const count = ids.length;
   const center = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
   if (count === 1)
     return ids.map((id) => ({ id, ...center, y: center.y - labelSizes[size.labels].height / 3, labelAt: 'below' }));
   const labelAt = ({ x, y }: Point): NodePlace['labelAt'] => {
-    // Few nodes leave room beside all of them. The label of the top node is then clear of the headline at the left.
-    if (isBeside && (Math.abs(x) > 0.45 || (count < 7 && size.labels === 'full'))) return x < -0.01 ? 'left' : 'right';
+    const isFew = count < 7 && size.labels === 'full';
+    if (labelling === 'beside' && (isFew || Math.abs(x) > 0.45)) return x < -0.01 ? 'left' : 'right';
+    if (labelling === 'top-beside' && isFew && y < -0.99) return 'right';
     return y < -0.01 ? 'above' : 'below';
   };
   const units = (stretch: number): readonly NodePlace[] =>
@@ -323,13 +365,14 @@ function squareAround({ x, y }: Point, reach: number): Box {
   return { x: x - reach, y: y - reach, width: 2 * reach, height: 2 * reach };
 }
 
+function sharedArea(one: Box, other: Box): number {
+  const width = Math.min(one.x + one.width, other.x + other.width) - Math.max(one.x, other.x);
+  const height = Math.min(one.y + one.height, other.y + other.height) - Math.max(one.y, other.y);
+  return Math.max(0, width) * Math.max(0, height);
+}
+
 export function overlaps(one: Box, other: Box): boolean {
-  return (
-    one.x < other.x + other.width &&
-    other.x < one.x + one.width &&
-    one.y < other.y + other.height &&
-    other.y < one.y + one.height
-  );
+  return sharedArea(one, other) > 0;
 }
 
 function contains(outer: Box, { x, y, width, height }: Box): boolean {

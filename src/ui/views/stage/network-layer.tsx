@@ -6,6 +6,7 @@ import type { View } from '../../../timeline/view.ts';
 import { hasLinkFault } from '../../../timeline/world.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { type Island, type Link, linksOf, type Scene } from './geometry.ts';
+import { titleBox } from './layout.ts';
 import { LinkMarks } from './link-marks.tsx';
 import { majorityOf } from './node-status.ts';
 
@@ -14,7 +15,7 @@ export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly sce
   return (
     <svg className="stage-drawing">
       {scene.islands.map((island) => (
-        <IslandMark key={island.nodes.join()} island={island} hasTitle={scene.labels !== 'none'} />
+        <IslandMark key={island.nodes.join()} island={island} />
       ))}
       {scene.borders.map(({ from, to }) => (
         <line key={`${from.x} ${from.y} ${to.x}`} className="cut-line" x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
@@ -25,10 +26,7 @@ export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly sce
 });
 
 /** Says whether the running voters among these nodes are a majority; in a joint configuration, of both sets. */
-export function describeSide(
-  view: View,
-  side: readonly NodeId[],
-): { readonly hasMajority: boolean; readonly count: string } {
+function describeSide(view: View, side: readonly NodeId[]): { readonly hasMajority: boolean; readonly count: string } {
   const configuration = presentConfiguration(view);
   const sets = [configuration.voters, configuration.outgoing].filter((voters) => voters.length > 0);
   const counts = sets.map((voters) => ({
@@ -40,7 +38,7 @@ export function describeSide(
   return { hasMajority: short === undefined && all > 0, count: `${running} of ${all}` };
 }
 
-function IslandMark({ island, hasTitle }: { readonly island: Island; readonly hasTitle: boolean }) {
+function IslandMark({ island }: { readonly island: Island }) {
   const { x, y, width, height, nodes } = island;
   const hasMajority = usePlayground(({ view }) => describeSide(view, nodes).hasMajority);
   const count = usePlayground(({ view }) => describeSide(view, nodes).count);
@@ -50,9 +48,9 @@ function IslandMark({ island, hasTitle }: { readonly island: Island; readonly ha
   return (
     <g className="island" data-majority={hasMajority ? '' : undefined}>
       <rect x={x} y={y} width={width} height={height} rx={Math.min(24, width / 4, height / 4)} />
-      {hasTitle && width > 110 && (
+      {titleBox(island) !== undefined && width > 48 && (
         <text x={x + width / 2} y={y + 24}>
-          <tspan className="island-verdict">{verdict}</tspan>
+          <tspan className="island-verdict">{width > 108 ? verdict : count}</tspan>
           {width > 170 && <tspan dx={8}>{count}</tspan>}
         </text>
       )}

@@ -1,14 +1,13 @@
 import { Lock } from 'lucide-react';
 import { type CSSProperties, memo } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { countCopies } from '../../../timeline/entry-copies.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
 import { type NodeView, termAt } from '../../../timeline/view.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { chipLabel, followedWrites } from './followed-writes.ts';
 import { SMALL_RADIUS } from './geometry.ts';
-import { countVotes } from './node-status.ts';
+import { countConfirmed, countVotes } from './node-status.ts';
 
 /** The widths of characters in badges, in pixels. Measuring a text would force a layout. */
 const DIGIT_WIDTH = 7.8;
@@ -55,8 +54,7 @@ function describeWriteOn(id: NodeId, { view, shownUs, playback, clock }: Playgro
     // A node that restarts has forgotten what is committed, but such a write is old news.
     if ((isLocked || request.outcome?.type === 'committed') && shownUs > (request.endedUs ?? shownUs) + stayUs)
       return '';
-    const copies = node.role === 'leader' && !isLocked ? countCopies(view, entry.index, entry.term) : undefined;
-    const count = copies === undefined ? '' : `${Math.min(copies.held, copies.needed)} of ${copies.needed}`;
+    const count = node.role === 'leader' && !isLocked ? countConfirmed(node, entry.index) : '';
     return [
       isLocked ? 'locked' : 'open',
       termColor(entry.term, view.termHues),

@@ -49,7 +49,13 @@ export function nodeFacts(
 function votesFact(node: NodeView): string {
   const votes = Object.values(node.votes).filter(Boolean).length;
   if (votes === 1 && !tellsLog(node)) return 'The votes of the others are unknown.';
-  return `${pluralize(votes, 'vote')} so far, its own included.`;
+  const votersWith = (vote: boolean): readonly string[] =>
+    Object.keys(node.votes).filter((id) => id !== node.id && node.votes[id] === vote);
+  const [granted, refused] = [votersWith(true), votersWith(false)];
+  const answers =
+    (granted.length > 0 ? ` Granted by ${listed(granted)}.` : '') +
+    (refused.length > 0 ? ` Refused by ${listed(refused)}.` : '');
+  return `${pluralize(votes, 'vote')} so far, its own included.${answers}`;
 }
 
 function logFact(node: NodeView): string {

@@ -1,17 +1,17 @@
 import { Crown, Power, TriangleAlert } from 'lucide-react';
 import { type CSSProperties, memo, useState } from 'react';
-import { isVoter, type NodeId } from '../../../raft/types.ts';
+import type { NodeId } from '../../../raft/types.ts';
 import { presentConfiguration } from '../../../timeline/membership.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
 import type { NodeView } from '../../../timeline/view.ts';
 import { capitalize } from '../../../timeline/words.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
-import { type NodePlace, type Scene, SMALL_RADIUS, voteDots } from './geometry.ts';
+import { type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { labelBox } from './layout.ts';
 import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
 import { leaderTrouble, membershipNow, membershipWord, nodeLabel, statusOf, voteShare } from './node-status.ts';
-import { JointHalves, RimMarks, VoteDot } from './rim-marks.tsx';
+import { JointHalves, RimMarks } from './rim-marks.tsx';
 
 export { isRemoved } from './node-status.ts';
 
@@ -73,6 +73,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       aria-label={nodeLabel(node, machine, membership) + (trouble === undefined ? '' : ', cannot commit')}
     >
       <circle className="node-halo" r={radius + (isLarge ? 12 : 7)} />
+      {isLarge && node.role !== 'leader' && status !== 'down' && <circle className="node-track" r={radius + 7} />}
       <circle className="node-hull" r={radius} />
       {(membership === 'learner' || membership === 'joining') && <circle className="node-learning" r={radius - 5} />}
       {isJoint && <JointHalves membership={membership} radius={radius - 5} />}
@@ -90,11 +91,6 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       />
       {radius >= 13 && <TermBadge term={node.term} radius={radius} />}
       <RimMarks node={node} machine={machine} isNewDisk={membership === 'new-disk'} radius={radius} />
-      {isCampaigning &&
-        isLarge &&
-        voteDots(scene, place, radius + 18)
-          .filter((dot) => isVoter(node.configuration, dot.id))
-          .map((dot) => <VoteDot key={dot.id} x={dot.x - place.x} y={dot.y - place.y} vote={node.votes[dot.id]} />)}
       {isLarge &&
         (isCampaigning ? (
           <VoteBadge node={node} radius={radius} />
@@ -161,6 +157,20 @@ const NodeLabel = memo(function NodeLabel({ scene, place, word, commit }: NodeLa
   const box = labelBox({ ...place, x: 0, y: 0 }, scene);
   const x = labelAt === 'left' ? box.x + box.width : labelAt === 'right' ? box.x : 0;
   const textAnchor = labelAt === 'left' ? 'end' : labelAt === 'right' ? 'start' : 'middle';
+  if (scene.labels === 'number') {
+    if (commit === undefined) return null;
+    // The bar is that of the commit index in the logs.
+    const width = 6 + String(commit).length * 7.5;
+    const left = labelAt === 'left' ? x - width : labelAt === 'right' ? x : -width / 2;
+    return (
+      <>
+        <rect className="commit-bar" x={left} y={box.y} width={2} height={12} />
+        <text className="node-commit brief" x={left + 6} y={box.y + 10}>
+          {commit}
+        </text>
+      </>
+    );
+  }
   if (scene.labels === 'brief') {
     return (
       <text className="node-commit brief" textAnchor={textAnchor} x={x} y={box.y + 11}>

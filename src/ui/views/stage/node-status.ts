@@ -109,17 +109,30 @@ export function leaderTrouble(view: View, id: NodeId): LeaderTrouble | undefined
   return findShortage(view, node.configuration, id) === undefined ? undefined : 'stuck';
 }
 
-/** Counts the votes of a candidate; in a joint configuration those of the set that lacks more. */
-export function countVotes({ configuration, votes }: Pick<NodeView, 'configuration' | 'votes'>): {
+interface Tally {
   readonly granted: number;
   readonly needed: number;
-} {
-  const countAmong = (members: readonly NodeId[]) => ({
-    granted: members.filter((id) => votes[id] === true).length,
-    needed: members.length === 0 ? 0 : majorityOf(members.length),
+}
+
+/** Counts the voters that agree; in a joint configuration those of the set that lacks more. */
+function tally({ voters, outgoing }: Configuration, agrees: (id: NodeId) => boolean): Tally {
+  const countAmong = (members: readonly NodeId[]): Tally => ({
+    granted: members.filter(agrees).length,
+    needed: majorityOf(members.length),
   });
-  const [incoming, outgoing] = [countAmong(configuration.voters), countAmong(configuration.outgoing)];
-  return outgoing.needed - outgoing.granted > incoming.needed - incoming.granted && outgoing.needed > 0
-    ? outgoing
-    : incoming;
+  const [incoming, old] = [countAmong(voters), countAmong(outgoing)];
+  return outgoing.length > 0 && old.needed - old.granted > incoming.needed - incoming.granted ? old : incoming;
+}
+
+export function countVotes({ configuration, votes }: Pick<NodeView, 'configuration' | 'votes'>): Tally {
+  return tally(configuration, (id) => votes[id] === true);
+}
+
+/** `2 of 3`: the copies of an entry that a leader knows of, and those that it needs. */
+export function countConfirmed({ id: leader, configuration, progress, durableIndex }: NodeView, index: number): string {
+  const { granted, needed } = tally(
+    configuration,
+    (id) => (id === leader ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
+  );
+  return `${Math.min(granted, needed)} of ${needed}`;
 }

@@ -1,5 +1,6 @@
 import type { NodeView } from '../../../timeline/view.ts';
 import { isDiskBad, isSlow, type Machine } from '../../../timeline/world.ts';
+import { SMALL_RADIUS } from './geometry.ts';
 import { type MembershipNow, statusOf } from './node-status.ts';
 
 /** In a joint configuration: one half of the rim for each configuration in which the node votes, the old one dashed. */
@@ -30,7 +31,7 @@ export function RimMarks({ node, machine, isNewDisk, radius }: RimMarksProps) {
   const driftPpm = machine?.clock.driftPpm ?? 0;
   return (
     <>
-      {(isBad || (node.diskWrite !== undefined && !isDown)) && (
+      {(isBad || (node.diskWrite !== undefined && !isDown && radius >= SMALL_RADIUS)) && (
         <g transform={`translate(${far} ${high})`}>
           <DiskMark isBad={isBad} />
         </g>
@@ -78,24 +79,6 @@ export function ClockMark({ isFast }: { readonly isFast: boolean }) {
     <g className="clock-mark" data-clock={isFast ? 'fast' : 'slow'}>
       <circle r={7} />
       <path d={`M0,-4.5 V0 L${isFast ? 3.6 : -3.6},-2.1`} />
-    </g>
-  );
-}
-
-export function VoteDot({
-  x,
-  y,
-  vote,
-}: {
-  readonly x: number;
-  readonly y: number;
-  readonly vote: boolean | undefined;
-}) {
-  const name = vote === undefined ? 'none' : vote ? 'granted' : 'refused';
-  return (
-    <g className="vote" data-vote={name} transform={`translate(${x} ${y})`}>
-      <circle r={4} />
-      {vote === false && <path d="M-4.5,-4.5 L4.5,4.5 M-4.5,4.5 L4.5,-4.5" />}
     </g>
   );
 }

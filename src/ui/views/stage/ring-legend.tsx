@@ -3,7 +3,7 @@ import { noTermHues } from '../../../timeline/term-hues.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { drawBurst, drawMessage, type MessageShape } from './message-mark.ts';
 import { createInk } from '../../widgets/ink.ts';
-import { ClockMark, DiskMark, SlowMark, VoteDot } from './rim-marks.tsx';
+import { ClockMark, DiskMark, SlowMark } from './rim-marks.tsx';
 import './legend.css';
 
 const plain: MessageShape = { form: 'ballot', hollow: false, crossed: false, dashed: false, ticks: [], term: 1 };
@@ -55,10 +55,8 @@ export function RingLegend() {
         <Sample meaning="Time until its election timer runs out. Around a leader: its lease.">
           <circle className="timer-sample" r={9} pathLength={100} strokeDasharray="60 40" transform="rotate(125)" />
         </Sample>
-        <Sample meaning="Votes for a candidate: granted, refused, no answer yet.">
-          <VoteDot x={-10} y={0} vote />
-          <VoteDot x={0} y={0} vote={false} />
-          <VoteDot x={10} y={0} vote={undefined} />
+        <Sample meaning="A bar with a number, in a large cluster: the commit index.">
+          <rect className="commit-bar" x={-1} y={-6} width={2} height={12} />
         </Sample>
         <Sample meaning="A disk write. Struck out: the disk has a fault.">
           <DiskMark isBad={false} />

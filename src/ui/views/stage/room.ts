@@ -30,7 +30,10 @@ export function roomOf(width: number, height: number, hasTools: boolean): Room {
     { ...INVITATION, x: width - INVITATION.width, y: 0 },
   ];
   return {
-    box: { x: 8, y: 12, width: width - 16, height: bottom - 16 },
+    box:
+      shape === 'low'
+        ? { x: 8, y: 4, width: width - 16, height: bottom - 8 }
+        : { x: 8, y: 16, width: width - 16, height: bottom - 24 },
     covered: [{ ...headline, x: 0, y: 0 }, ...(hasTools ? tools : [])],
     clear: { x: left, y: headline.height, width: width - left - CLIENT_WIDTH, height: bottom - headline.height - 4 },
     client: { x: width - CLIENT_WIDTH / 2 - 2, y: bottom - 44 },
