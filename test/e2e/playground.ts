@@ -178,8 +178,18 @@ export async function readLink(page: Page): Promise<string> {
   return link;
 }
 
-/** Clicks a node on the ring, and an item of its menu. */
-export async function chooseForNode(page: Page, node: string | undefined, item: string): Promise<void> {
-  await page.locator(`.stage [data-node=${node}] circle`).first().click();
-  await page.getByRole('menuitem', { name: item, exact: true }).click();
+/** Opens the toolbar of a node, and clicks one of its buttons. */
+export async function chooseForNode(page: Page, node: string | undefined, button: string): Promise<void> {
+  await page.locator(`.stage [data-node=${node}]`).press('Enter');
+  await page
+    .getByRole('toolbar', { name: `Actions on ${node}` })
+    .getByRole('button', { name: button, exact: true })
+    .click();
+}
+
+/** Returns the center of a node on the stage, in pixels of the page. */
+export async function findCenter(page: Page, node: string | undefined): Promise<{ x: number; y: number }> {
+  const box = await page.locator(`.stage [data-node=${node}] .node-hull`).boundingBox();
+  if (box === null) throw new Error(`${node} is not on the stage.`);
+  return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
 }

@@ -1,9 +1,9 @@
 import { TERM_HUES } from '../term-hues.ts';
 
 /** The colours are those of tokens.css, so that a term looks as it does in the playground. */
-const termColors = `:root { --term-0: oklch(55.5% 0.2 286); --term-1: oklch(54% 0.1 179); --term-2: oklch(57.3% 0.145 55); --term-3: oklch(56.5% 0.2 350); --term-4: oklch(54.6% 0.2 258); --term-5: oklch(52.4% 0.178 142); --term-6: oklch(55.4% 0.2 315); --term-7: oklch(53.9% 0.112 102); }
+const termColors = `:root { --term-0: oklch(55.5% 0.2 286); --term-1: oklch(54% 0.1 179); --term-2: oklch(57.3% 0.145 55); --term-3: oklch(53% 0.2 342); --term-4: oklch(54.6% 0.2 258); --term-5: oklch(52.4% 0.178 142); --term-6: oklch(55.4% 0.2 315); --term-7: oklch(53.9% 0.112 102); }
 @media (prefers-color-scheme: dark) {
-  :root { --term-0: oklch(71% 0.15 284); --term-1: oklch(79% 0.135 180); --term-2: oklch(74% 0.15 58); --term-3: oklch(77% 0.15 348); --term-4: oklch(70% 0.15 256); --term-5: oklch(75.4% 0.15 135); --term-6: oklch(72.6% 0.15 311); --term-7: oklch(80.5% 0.15 102); }
+  :root { --term-0: oklch(71% 0.15 284); --term-1: oklch(79% 0.135 180); --term-2: oklch(71% 0.15 58); --term-3: oklch(78% 0.15 345); --term-4: oklch(70% 0.15 256); --term-5: oklch(75.4% 0.15 135); --term-6: oklch(72.6% 0.15 311); --term-7: oklch(80.5% 0.15 102); }
 }`;
 
 const hues = Array.from({ length: TERM_HUES }, (_, hue) => hue);

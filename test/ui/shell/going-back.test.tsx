@@ -2,12 +2,12 @@
 import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ClockStatus } from '../../../src/cluster/cluster-control.ts';
-import { ClusterState } from '../../../src/ui/views/stage/cluster-state.tsx';
+import { Headline } from '../../../src/ui/views/stage/stage-words.tsx';
 import { drawScreen, type TestScreen } from '../screen.tsx';
 
 let screen: TestScreen;
 beforeEach(async () => {
-  screen = await drawScreen(<ClusterState />);
+  screen = await drawScreen(<Headline />);
   await screen.playTo(1_000);
 });
 afterEach(() => screen.dispose());
@@ -34,7 +34,7 @@ test('an undo says all the way that it goes back, and keeps the breakpoints in s
   expect(new Set(clocks.slice(1, -1).map(({ busy }) => busy))).toEqual(new Set(['going back']));
   await screen.frame();
   await act(async () => playground.store.setState(({ clock }) => ({ clock: { ...clock, busy: 'going back' } })));
-  await expect.poll(() => screen.text('.cluster-state')).toBe('Going back…');
+  await expect.poll(() => screen.text('h2')).toBe('Going back…');
 });
 
 test.each(

@@ -5,7 +5,7 @@ import { termColor } from '../../../timeline/term-hues.ts';
 import { lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
 import { pluralize, shareOf } from '../../../timeline/words.ts';
 import type { Machine } from '../../../timeline/world.ts';
-import { isRemoved } from '../stage/node-mark.tsx';
+import { isRemoved } from '../stage/node-status.ts';
 import { LogCells, type LogWindow } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { columnLeft } from './log-layout.ts';

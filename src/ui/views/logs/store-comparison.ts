@@ -1,7 +1,7 @@
 import type { Map as ImmutableMap } from 'immutable';
 import type { NodeId } from '../../../raft/types.ts';
 import { tellsLog, type View } from '../../../timeline/view.ts';
-import { isRemoved } from '../stage/node-mark.tsx';
+import { isRemoved } from '../stage/node-status.ts';
 
 /** Why the keys of a node are not compared with the others. */
 export function absenceOf(view: View, id: NodeId): 'removed' | 'down' | undefined {

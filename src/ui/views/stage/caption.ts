@@ -48,7 +48,13 @@ export function captionOf(narrated: Narrated): CaptionText {
     return { text: tellStuck(view, advice), why: [advice, ...cite('majority', 'commit-majority')] };
   const action = lastAction(narrated);
   if (view.leadership.state !== 'leader') return tellLeaderless(view, action);
-  const all = [tellElection(view), tellOverwrite(view), tellRequest(view), action && tellAction(view, action)];
+  const all = [
+    tellElection(view),
+    tellInterruption(view),
+    tellOverwrite(view),
+    tellRequest(view),
+    action && tellAction(view, action),
+  ];
   const latest = all.reduce(
     (best, news) => (news !== undefined && news.atUs >= (best?.atUs ?? -1) ? news : best),
     undefined,
@@ -163,16 +169,24 @@ function tellElection(view: View): News | undefined {
         : 'Its heartbeats keep the timers of the others from running out.';
     return { atUs, text: `${leader} won the election. ${rest}`, why: cite('majority', 'election-timeout'), change };
   }
-  const cost =
-    committedUs === undefined
-      ? ''
-      : ` The change of leader stopped all writes for ${durationOf(committedUs - lostUs)}.`;
+  const cause = change.noQuorumUs === undefined ? 'The change of leader' : 'A lost quorum';
+  const cost = committedUs === undefined ? '' : ` ${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`;
   return {
     atUs,
     text: `${leader} won the election for term ${term}.${cost}`,
     why: cite('majority', 'log-behind'),
     change,
   };
+}
+
+/** An outage after which the leader stayed. */
+function tellInterruption({ interruptions }: View): News | undefined {
+  const last = interruptions.at(-1);
+  if (last === undefined) return undefined;
+  const { fromUs, toUs: atUs, transferTo } = last;
+  const cause = transferTo === undefined ? 'The outage' : `The failed transfer to ${transferTo}`;
+  const text = `${cause} stopped all writes for ${durationOf(atUs - fromUs)}. The leader did not change.`;
+  return { atUs, text, why: transferTo === undefined ? cite('commit-majority') : cite('transfer', 'transfer-timeout') };
 }
 
 function tellOverwrite(view: View): News | undefined {
@@ -184,7 +198,7 @@ function tellOverwrite(view: View): News | undefined {
   const what = write === undefined ? pluralize(entries.size, 'entry', 'entries') : chipLabel(write);
   return {
     atUs,
-    text: `${node.id} drops ${what}, which never reached a majority, and takes the leader’s entries.`,
+    text: `${node.id} drops ${what}, which was never committed, and takes the leader’s entries.`,
     why: cite('overwrite-conflict'),
   };
 }
@@ -221,11 +235,11 @@ function tellRequest(view: View): News | undefined {
     return { atUs: endedUs, text, why: cite('commit-majority', 'overwrite-conflict') };
   }
   if (outcome !== undefined) {
-    // If its entry was overwritten, that is the better news.
     const why = [
       'A write succeeds when its entry is committed and applied. Without an answer its outcome is unknown (§8).',
     ];
     return {
+      // If its entry was overwritten since, that says more.
       atUs: entry === undefined ? submittedUs : endedUs,
       text: `${label} got no answer in time, so you cannot know whether it was written.`,
       why,

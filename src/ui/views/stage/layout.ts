@@ -11,8 +11,11 @@ import {
   type NodePlace,
   type Point,
   type Scene,
+  sharedArea,
   SMALL_RADIUS,
+  squareAround,
 } from './geometry.ts';
+import { fitRing, type NodeSize, placeOnRing, reachOf } from './ring.ts';
 
 /** The room for the nodes, and what else stands on the stage. */
 export interface Room {
@@ -44,8 +47,6 @@ export function clientsOf({ requests }: Pick<View, 'requests'>): readonly string
 export function sceneOf(view: View, room: Room): Scene {
   return layOut(view.world.nodes, sidesOf(view.world), clientsOf(view), room);
 }
-
-type NodeSize = Pick<Scene, 'nodeRadius' | 'labels'>;
 
 const sizesOf = (labels: Scene['labels'], radii: readonly number[]): readonly NodeSize[] =>
   radii.map((nodeRadius) => ({ nodeRadius, labels }));
@@ -105,7 +106,7 @@ export function blend(from: Scene, to: Scene, share: number): Scene {
 }
 
 /** The insets at the top and at both sides that are tried, so that a ring keeps clear of what covers the corners. */
-const insets = [0, 24, 48, 72].flatMap((top) => [0, 40, 80].map((side) => ({ top, side })));
+const insets = [0, 32, 68].flatMap((top) => [0, 40, 80].map((side) => ({ top, side })));
 
 function arrangeRing(
   nodes: readonly NodeId[],
@@ -220,161 +221,4 @@ function divide(
 function share(length: number, gap: number, weights: readonly number[]): readonly number[] {
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   return weights.map((weight) => ((length - gap * (weights.length - 1)) * weight) / total);
-}
-
-const labelSizes = {
-  full: { width: 92, height: 36 },
-  brief: { width: 62, height: 14 },
-  number: { width: 34, height: 12 },
-  none: { width: 0, height: 0 },
-};
-
-/** The room that the timer and the badges need around a node: a write at its top, and its term at its bottom. */
-function marginsOf({ nodeRadius }: NodeSize): { readonly top: number; readonly side: number; readonly bottom: number } {
-  return nodeRadius < SMALL_RADIUS ? { top: 8, side: 7, bottom: 10 } : { top: 19, side: 14, bottom: 14 };
-}
-
-/** Returns the box of a node's label. */
-export function labelBox({ x, y, labelAt }: NodePlace, size: NodeSize): Box {
-  const { width, height } = labelSizes[size.labels];
-  const { top, side, bottom } = marginsOf(size);
-  const radius = size.nodeRadius;
-  const corners = {
-    left: { x: x - radius - side - 2 - width, y: y - height / 2 },
-    right: { x: x + radius + side + 2, y: y - height / 2 },
-    above: { x: x - width / 2, y: y - radius - top - height },
-    below: { x: x - width / 2, y: y + radius + bottom },
-  };
-  return { ...corners[labelAt], width, height };
-}
-
-/** Returns the largest ring in the box on which nodes and labels cover nothing; undefined if there is none. */
-function fitRing(
-  ids: readonly NodeId[],
-  box: Box,
-  covered: readonly Box[],
-  turns: readonly number[],
-  size: NodeSize,
-): readonly NodePlace[] | undefined {
-  // Messages need a way to travel.
-  const apart =
-    size.nodeRadius * 2 + (size.labels === 'full' ? Math.max(36, size.nodeRadius * 1.5) : size.nodeRadius * 0.7);
-  for (const turn of turns) {
-    for (const labelling of ['beside', 'top-beside', 'outward'] as const) {
-      const places = placeOnRing(ids, box, turn, size, labelling);
-      const discs = places.map((place) => squareAround(place, size.nodeRadius + 4));
-      const labels = size.labels === 'none' ? [] : places.map((place) => labelBox(place, size));
-      const isSpaced = places.every((one, at) => places.slice(at + 1).every((other) => distance(one, other) >= apart));
-      const isFree = [...discs, ...labels].every(
-        (part) => contains(box, part) && !covered.some((one) => overlaps(one, part)),
-      );
-      const isReadable = labels.every(
-        (label, at) => ![...discs, ...labels.slice(at + 1)].some((one) => overlaps(one, label)),
-      );
-      if (isSpaced && isFree && isReadable) return places;
-    }
-  }
-  return undefined;
-}
-
-/** Labels are above the upper and below the lower nodes, except for those that have room beside their node. */
-type Labelling = 'beside' | 'top-beside' | 'outward';
-
-/** `turn` is the place of the first node, as a share of the ring from its top. */
-function placeOnRing(
-  ids: readonly NodeId[],
-  box: Box,
-  turn: number,
-  size: NodeSize,
-  labelling: Labelling = 'outward',
-): readonly NodePlace[] {
-  const count = ids.length;
-  const center = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
-  if (count === 1)
-    return ids.map((id) => ({ id, ...center, y: center.y - labelSizes[size.labels].height / 3, labelAt: 'below' }));
-  const labelAt = ({ x, y }: Point): NodePlace['labelAt'] => {
-    const isFew = count < 7 && size.labels === 'full';
-    if (labelling === 'beside' && (isFew || Math.abs(x) > 0.45)) return x < -0.01 ? 'left' : 'right';
-    if (labelling === 'top-beside' && isFew && y < -0.99) return 'right';
-    return y < -0.01 ? 'above' : 'below';
-  };
-  const units = (stretch: number): readonly NodePlace[] =>
-    anglesOf(count, turn, stretch).map((angle, at) => {
-      const unit = { x: Math.sin(angle), y: -Math.cos(angle) };
-      return { id: ids[at] ?? '', ...unit, labelAt: labelAt(unit) };
-    });
-  const rough = radiiOf(units(1), box, size);
-  const ring = units(count < 7 ? 1 : rough.x / rough.y);
-  const radii = radiiOf(ring, box, size);
-  const places = ring.map((unit) => ({ ...unit, x: unit.x * radii.x, y: unit.y * radii.y }));
-  const reaches = places.map((place) => reachOf(place, size));
-  const top = Math.min(...reaches.map(({ y }) => y));
-  const bottom = Math.max(...reaches.map(({ y, height }) => y + height));
-  return places.map((place) => ({ ...place, x: place.x + center.x, y: place.y + center.y - (top + bottom) / 2 }));
-}
-
-/** The box of a node with its badges and its label. */
-function reachOf(place: NodePlace, size: NodeSize): Box {
-  const { top, side, bottom } = marginsOf(size);
-  const label = labelBox(place, size);
-  const radius = size.nodeRadius;
-  const [x, y] = [Math.min(label.x, place.x - radius - side), Math.min(label.y, place.y - radius - top)];
-  const right = Math.max(label.x + label.width, place.x + radius + side);
-  return { x, y, width: right - x, height: Math.max(label.y + label.height, place.y + radius + bottom) - y };
-}
-
-/** Returns the largest half axes with which a ring of these unit places fits into the box. */
-function radiiOf(units: readonly NodePlace[], box: Box, size: NodeSize): Point {
-  const reaches = units.map((unit) => ({ unit, reach: reachOf({ ...unit, x: 0, y: 0 }, size) }));
-  // More nodes need a longer ring. A small ring in a large box would look lost if its nodes were far apart.
-  const most = size.nodeRadius * (units.length < 3 ? 2.6 : 3 + units.length * 0.8);
-  let [x, y] = [most, most];
-  for (const { unit, reach } of reaches) {
-    const outward = unit.x < 0 ? -reach.x : reach.x + reach.width;
-    if (Math.abs(unit.x) > 0.01) x = Math.min(x, (box.width / 2 - outward - 1) / Math.abs(unit.x));
-    for (const upper of reaches) {
-      const room = box.height - (reach.y + reach.height - upper.reach.y) - 1;
-      if (unit.y - upper.unit.y > 0.01) y = Math.min(y, room / (unit.y - upper.unit.y));
-    }
-  }
-  const stretch = units.length < 7 ? 1.3 : 1.9;
-  return {
-    x: Math.max(1, Math.min(x, y * stretch)),
-    y: Math.max(1, Math.min(y, units.length === 2 ? y : x * stretch)),
-  };
-}
-
-const ARC_STEPS = 360;
-
-/** Returns the angles of places at equal distances along an ellipse that is `stretch` times as wide as high. */
-function anglesOf(count: number, turn: number, stretch: number): readonly number[] {
-  if (stretch === 1) return Array.from({ length: count }, (_, at) => 2 * Math.PI * (turn + at / count));
-  const angleAt = (step: number): number => 2 * Math.PI * (turn + step / ARC_STEPS);
-  const lengths = [0];
-  for (let step = 0; step < ARC_STEPS; step += 1) {
-    const angle = angleAt(step + 0.5);
-    lengths.push((lengths[step] ?? 0) + Math.hypot(stretch * Math.cos(angle), Math.sin(angle)));
-  }
-  const total = lengths.at(-1) ?? 0;
-  return Array.from({ length: count }, (_, at) =>
-    angleAt(lengths.findIndex((length) => length >= (total * at) / count - 0.5)),
-  );
-}
-
-function squareAround({ x, y }: Point, reach: number): Box {
-  return { x: x - reach, y: y - reach, width: 2 * reach, height: 2 * reach };
-}
-
-function sharedArea(one: Box, other: Box): number {
-  const width = Math.min(one.x + one.width, other.x + other.width) - Math.max(one.x, other.x);
-  const height = Math.min(one.y + one.height, other.y + other.height) - Math.max(one.y, other.y);
-  return Math.max(0, width) * Math.max(0, height);
-}
-
-export function overlaps(one: Box, other: Box): boolean {
-  return sharedArea(one, other) > 0;
-}
-
-function contains(outer: Box, { x, y, width, height }: Box): boolean {
-  return x >= outer.x && y >= outer.y && x + width <= outer.x + outer.width && y + height <= outer.y + outer.height;
 }

@@ -8,12 +8,10 @@ import { capitalize } from '../../../timeline/words.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
-import { labelBox } from './layout.ts';
+import { labelBox } from './ring.ts';
 import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
 import { leaderTrouble, membershipNow, membershipWord, nodeLabel, statusOf, voteShare } from './node-status.ts';
 import { JointHalves, RimMarks } from './rim-marks.tsx';
-
-export { isRemoved } from './node-status.ts';
 
 interface NodeMarkProps {
   readonly scene: Scene;

@@ -1,14 +1,15 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { initialView } from '../../src/timeline/fold.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
-import type { View } from '../../src/timeline/view.ts';
-import { layOut } from '../../src/ui/views/stage/geometry.ts';
-import { createStamps, shapeOf } from '../../src/ui/views/stage/message-mark.ts';
-import { createMotion, type Motion, shareLeft } from '../../src/ui/views/stage/motion.ts';
+import { initialView } from '../../../../src/timeline/fold.ts';
+import { defaultRunConfig } from '../../../../src/timeline/run.ts';
+import type { View } from '../../../../src/timeline/view.ts';
+import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
+import { createStamps, shapeOf } from '../../../../src/ui/views/stage/message-mark.ts';
+import { createMotion, type Motion, shareLeft } from '../../../../src/ui/views/stage/motion.ts';
+import { chooseTheme } from '../../../../src/ui/widgets/theme.ts';
 
 const base = initialView(defaultRunConfig);
-const scene = layOut(base.world.nodes, ['c1'], { x: 0, y: 0, width: 800, height: 480 });
+const scene = layOut(base.world.nodes, [], ['c1'], emptyRoom({ x: 0, y: 0, width: 800, height: 480 }));
 /** Five followers whose timers end after a second. */
 const waiting: View = {
   ...base,
@@ -17,14 +18,11 @@ const waiting: View = {
   ),
 };
 
-let themes: EventTarget;
 let arcs: number;
 let motion: Motion;
 let dispose: () => void;
 
 beforeEach(() => {
-  themes = new EventTarget();
-  vi.stubGlobal('matchMedia', () => themes);
   arcs = 0;
   const canvas = document.createElement('canvas');
   // happy-dom has no canvas, so this one counts the arcs.
@@ -39,7 +37,7 @@ beforeEach(() => {
   };
   Object.defineProperty(canvas, 'getContext', { value: () => context });
   document.body.append(canvas);
-  motion = createMotion(canvas, scene);
+  motion = createMotion(canvas);
   dispose = () => {
     motion.dispose();
     canvas.remove();
@@ -47,29 +45,30 @@ beforeEach(() => {
 });
 afterEach(() => {
   dispose();
+  chooseTheme('light');
   vi.unstubAllGlobals();
 });
 
 test('each moment is drawn once', () => {
-  expect(motion.draw(waiting, 1_000, false)).toEqual([]);
+  expect(motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false })).toEqual([]);
   expect(arcs).toBe(5);
-  expect(motion.draw(waiting, 1_000, false)).toBeUndefined();
+  expect(motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false })).toBeUndefined();
   expect(arcs).toBe(5);
-  expect(motion.draw(waiting, 2_000, false)).toEqual([]);
+  expect(motion.draw({ view: waiting, scene, nowUs: 2_000, isStepwise: false })).toEqual([]);
   expect(arcs).toBe(10);
 });
 
 test('a change of theme draws the same moment again', () => {
-  motion.draw(waiting, 1_000, false);
-  themes.dispatchEvent(new Event('change'));
-  expect(motion.draw(waiting, 1_000, false)).toEqual([]);
+  motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false });
+  chooseTheme('dark');
+  expect(motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false })).toEqual([]);
   expect(arcs).toBe(10);
 });
 
 test('a change of the screen density draws the same moment again', () => {
-  motion.draw(waiting, 1_000, false);
+  motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false });
   vi.stubGlobal('devicePixelRatio', 2);
-  expect(motion.draw(waiting, 1_000, false)).toEqual([]);
+  expect(motion.draw({ view: waiting, scene, nowUs: 1_000, isStepwise: false })).toEqual([]);
   expect(arcs).toBe(10);
 });
 

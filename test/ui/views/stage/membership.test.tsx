@@ -1,31 +1,18 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { addNodeItems, leaveJointAction, membershipActions } from '../../src/ui/views/actions/action-list.ts';
-import { usePlayground } from '../../src/ui/shell/hooks.ts';
-import { AddNode, StageDrawing } from '../../src/ui/views/stage/stage.tsx';
-import { layOut } from '../../src/ui/views/stage/geometry.ts';
-import { nodeFacts } from '../../src/ui/views/stage/node-facts.ts';
-import { voteShare } from '../../src/ui/views/stage/node-mark.tsx';
-import { explainPlace } from '../../src/ui/views/logs/log-details.tsx';
-import { presentConfiguration } from '../../src/timeline/membership.ts';
-import type { View } from '../../src/timeline/view.ts';
-import { drawScreen, type TestScreen } from './screen.tsx';
-
-/** The ring in a window of this size, because happy-dom has no layout. */
-function Ring() {
-  const nodes = usePlayground(({ view: shown }) => shown.world.nodes);
-  const scene = layOut(nodes, ['c1'], { x: 0, y: 0, width: 900, height: 600 });
-  return (
-    <>
-      <StageDrawing scene={scene} tabStop="n1" drag={undefined} />
-      <AddNode />
-    </>
-  );
-}
+import { addNodeItems, leaveJointAction, membershipActions } from '../../../../src/ui/views/actions/action-list.ts';
+import { headlineOf } from '../../../../src/ui/views/stage/headline.ts';
+import { nodeFacts } from '../../../../src/ui/views/stage/node-facts.ts';
+import { voteShare } from '../../../../src/ui/views/stage/node-status.ts';
+import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
+import { presentConfiguration } from '../../../../src/timeline/membership.ts';
+import type { View } from '../../../../src/timeline/view.ts';
+import { Drawing } from './drawing.tsx';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let screen: TestScreen;
 beforeEach(async () => {
-  screen = await drawScreen(<Ring />);
+  screen = await drawScreen(<Drawing />);
   await screen.playTo(1_000);
 });
 afterEach(() => screen.dispose());
@@ -44,33 +31,8 @@ async function advanceBy(ms = 400): Promise<void> {
 }
 
 describe('The ring', () => {
-  it('marks a single cut link, and tints and names the sides while a cut splits the network', async () => {
-    await import('../../src/ui/views/stage/fault-marks.tsx');
-    await screen.control.cut([
-      { from: 'n1', to: 'n2' },
-      { from: 'n2', to: 'n1' },
-    ]);
-    await screen.until(() => screen.root.querySelector('.cut'));
-    expect(screen.root.querySelectorAll('.cut')).toHaveLength(1);
-    expect(screen.root.querySelectorAll('.split-side')).toHaveLength(0);
-    await screen.control.split([
-      ['n1', 'n2'],
-      ['n3', 'n4', 'n5'],
-    ]);
-    await screen.until(() => screen.root.querySelector('.split-side'));
-    expect([...screen.root.querySelectorAll('.sides text')].map(({ textContent }) => textContent)).toEqual([
-      'n1 n2',
-      'n3 n4 n5',
-    ]);
-    expect(screen.root.querySelectorAll('.link[data-severed]')).toHaveLength(6);
-    await screen.control.heal();
-    await screen.frame();
-    expect(screen.root.querySelectorAll('.split-side, .cut, .link[data-severed]')).toHaveLength(0);
-  });
-
-  it('adds a node with its button, and marks learners and nodes that are not members', async () => {
-    const button = [...screen.root.querySelectorAll('button')].find((one) => one.textContent === 'Add a node') ?? null;
-    await screen.click(button);
+  it('marks learners and nodes that are not members', async () => {
+    await screen.control.addNode();
     await advanceBy();
     expect(mark('n6')?.getAttribute('data-membership')).toBe('voter');
     await screen.control.addNode({ voter: false });
@@ -85,10 +47,11 @@ describe('The ring', () => {
   });
 
   it('names both majorities of a joint configuration, and marks the voters of each', async () => {
-    expect(screen.root.querySelector('.joint-caption')).toBeNull();
     await screen.control.changeMembers(['n1', 'n2', 'n6'], { autoLeave: false });
     await advanceBy();
-    expect(screen.text('.joint-caption')).toBe('Joint (§6)Old: 3 of n1 n2 n3 n4 n5New: 2 of n1 n2 n6');
+    expect(headlineOf(screen.playground.store.getState()).detail).toBe(
+      'Joint: it needs 3 of 5 old and 2 of 3 new voters.',
+    );
     const halves = (node: string): readonly (string | null)[] =>
       [...(mark(node)?.querySelectorAll('.joint-half') ?? [])].map((half) => half.getAttribute('class'));
     expect(halves('n1')).toEqual(['joint-half old', 'joint-half']);
@@ -159,7 +122,7 @@ describe('The tooltips', () => {
     await screen.control.kill(other);
     await advanceBy();
     expect(facts(other)).toContain('Removed from the cluster. Data that');
-    expect(mark(other)?.querySelector('.node-role')?.textContent).toBe('removed');
+    expect(mark(other)?.querySelector('.node-role')?.textContent).toBe('Removed');
   });
 
   it('say that a node with a new disk does not count, and offer to take it in again', async () => {

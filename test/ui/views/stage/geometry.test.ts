@@ -1,65 +1,28 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { nodeIds } from '../../src/timeline/world.ts';
+import { nodeIds } from '../../../../src/timeline/world.ts';
 import {
+  between,
   cutShare,
-  distance,
   distanceToSegment,
   laneOf,
-  findSectors,
-  layOut,
   linksOf,
   MIN_SPLIT_LINE,
   type Scene,
   splitAlong,
   targetAt,
-  voteDots,
-} from '../../src/ui/views/stage/geometry.ts';
+} from '../../../../src/ui/views/stage/geometry.ts';
+import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 
 const wide = { x: 264, y: 0, width: 788, height: 475 };
-const phone = { x: 0, y: 0, width: 390, height: 340 };
-const ring = (count: number, box = wide): Scene => layOut(nodeIds(count), ['c1'], box);
+const ring = (count: number, sides = [nodeIds(count)]): Scene => layOut(nodeIds(count), sides, ['c1'], emptyRoom(wide));
+const center = { x: wide.x + wide.width / 2, y: wide.height / 2 };
 
 function placeOf(scene: Scene, id: string) {
   const place = scene.nodes.find((node) => node.id === id);
   if (place === undefined) throw new Error(`${id} is not on the stage`);
   return place;
 }
-
-describe('The ring', () => {
-  it('has n1 at the top and the others clockwise', () => {
-    const scene = ring(4);
-    const [n1, n2, n3, n4] = ['n1', 'n2', 'n3', 'n4'].map((id) => placeOf(scene, id));
-    expect(n1?.y).toBeLessThan(scene.center.y);
-    expect(n2?.x).toBeGreaterThan(scene.center.x);
-    expect(n3?.y).toBeGreaterThan(scene.center.y);
-    expect(n4?.x).toBeLessThan(scene.center.x);
-  });
-
-  it('keeps every node inside its box and apart from the others, from 1 to 25 nodes', () => {
-    for (const box of [wide, phone, { x: 208, y: 0, width: 496, height: 380 }]) {
-      for (let count = 1; count <= 25; count += 1) {
-        const scene = ring(count, box);
-        for (const node of scene.nodes) {
-          expect(node.x - scene.nodeRadius, `${count} nodes`).toBeGreaterThanOrEqual(box.x);
-          expect(node.x + scene.nodeRadius).toBeLessThanOrEqual(box.x + box.width);
-          expect(node.y - scene.nodeRadius).toBeGreaterThanOrEqual(box.y);
-          expect(node.y + scene.nodeRadius).toBeLessThanOrEqual(box.y + box.height);
-        }
-        for (const { from, to } of linksOf(scene)) expect(distance(from, to)).toBeGreaterThan(scene.nodeRadius * 2);
-      }
-    }
-  });
-
-  it('places the client away from the nodes', () => {
-    for (let count = 1; count <= 9; count += 1) {
-      const scene = ring(count);
-      const [client] = scene.clients;
-      if (client === undefined) throw new Error('no client');
-      for (const node of scene.nodes) expect(distance(node, client)).toBeGreaterThan(scene.nodeRadius + 40);
-    }
-  });
-});
 
 describe('Links', () => {
   it('include each pair of nodes once', () => {
@@ -76,30 +39,22 @@ describe('Links', () => {
     expect(distanceToSegment(there.from, back.from, back.to)).toBeGreaterThan(6);
   });
 
+  it('do not lead from one island to another, and their messages stop at the border', () => {
+    const scene = ring(5, [
+      ['n1', 'n3'],
+      ['n2', 'n4', 'n5'],
+    ]);
+    expect(linksOf(scene).map(({ from, to }) => `${from.id}-${to.id}`)).toEqual(['n1-n3', 'n2-n4', 'n2-n5', 'n4-n5']);
+    const [border] = scene.borders;
+    const lane = laneOf(scene, 'n1', 'n5');
+    expect(lane && between(lane.from, lane.to, cutShare(scene, 'n1', 'n5')).x).toBeCloseTo(border?.from.x ?? NaN);
+  });
+
   it('through the centre are cut at different points', () => {
     const scene = ring(6);
     expect(cutShare(scene, 'n1', 'n4')).not.toBe(0.5);
     expect(cutShare(scene, 'n1', 'n4') + cutShare(scene, 'n4', 'n1')).toBe(1);
     expect(cutShare(scene, 'n1', 'n2')).toBe(0.5);
-  });
-});
-
-describe('A vote dot', () => {
-  it('lies on the side of its voter, and no two overlap', () => {
-    for (let count = 2; count <= 9; count += 1) {
-      const scene = ring(count);
-      for (const candidate of scene.nodes) {
-        const dots = voteDots(scene, candidate, scene.nodeRadius + 15);
-        expect(dots).toHaveLength(count);
-        for (const dot of dots) {
-          if (dot.id === candidate.id) continue;
-          const voter = placeOf(scene, dot.id);
-          expect(distance(dot, voter)).toBeLessThan(distance(candidate, voter));
-        }
-        const pairs = dots.flatMap((one, position) => dots.slice(position + 1).map((other) => distance(one, other)));
-        expect(Math.min(...pairs)).toBeGreaterThan(8);
-      }
-    }
   });
 });
 
@@ -135,10 +90,8 @@ describe('A line across the ring', () => {
   it('splits nothing if all nodes are on one side, or if it is too short', () => {
     const scene = ring(5);
     expect(splitAlong(scene, { x: 300, y: 0 }, { x: 300, y: 470 })).toBeUndefined();
-    expect(
-      splitAlong(scene, scene.center, { x: scene.center.x + MIN_SPLIT_LINE - 1, y: scene.center.y }),
-    ).toBeUndefined();
-    expect(splitAlong(scene, scene.center, { x: scene.center.x + MIN_SPLIT_LINE, y: scene.center.y })).toBeDefined();
+    expect(splitAlong(scene, center, { x: center.x + MIN_SPLIT_LINE - 1, y: center.y })).toBeUndefined();
+    expect(splitAlong(scene, center, { x: center.x + MIN_SPLIT_LINE, y: center.y })).toBeDefined();
   });
 });
 
@@ -164,40 +117,5 @@ describe('A pointer', () => {
     const [n1, n2] = [placeOf(scene, 'n1'), placeOf(scene, 'n2')];
     const near = { x: n1.x * 0.6 + n2.x * 0.4, y: n1.y * 0.6 + n2.y * 0.4 - 4 };
     expect(targetAt(scene, near, [])).toEqual({ type: 'link', link: { from: 'n1', to: 'n2' } });
-  });
-});
-
-describe('The sectors of a split', () => {
-  const places = layOut(['n1', 'n2', 'n3', 'n4', 'n5'], [], { x: 0, y: 0, width: 900, height: 600 });
-  const inDegrees = (sides: readonly (readonly string[])[]): readonly (readonly number[])[] =>
-    findSectors(places, sides).map(({ side, from, to }) => [
-      side,
-      ...[from, to].map((one) => Math.round((one * 180) / Math.PI)),
-    ]);
-
-  it('divide the ring between neighbours on different sides', () => {
-    expect(
-      inDegrees([
-        ['n1', 'n2'],
-        ['n3', 'n4', 'n5'],
-      ]),
-    ).toEqual([
-      [0, -36, 108],
-      [1, 108, 324],
-    ]);
-  });
-
-  it('are several for a side whose nodes are not neighbours', () => {
-    expect(
-      inDegrees([
-        ['n1', 'n3'],
-        ['n2', 'n4', 'n5'],
-      ]),
-    ).toEqual([
-      [0, -36, 36],
-      [1, 36, 108],
-      [0, 108, 180],
-      [1, 180, 324],
-    ]);
   });
 });

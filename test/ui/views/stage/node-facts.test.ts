@@ -1,10 +1,16 @@
 import { expect, test } from 'vitest';
-import { Simulator } from '../../src/sim/simulator.ts';
-import { fold, initialView } from '../../src/timeline/fold.ts';
-import type { Action } from '../../src/timeline/action.ts';
-import { defaultRunConfig, leasesToSee } from '../../src/timeline/run.ts';
-import { changeWorld } from '../../src/timeline/world.ts';
-import { diskSpeedFacts, leaseFacts, linkFacts, machineFacts, nodeFacts } from '../../src/ui/views/stage/node-facts.ts';
+import { Simulator } from '../../../../src/sim/simulator.ts';
+import { fold, initialView } from '../../../../src/timeline/fold.ts';
+import type { Action } from '../../../../src/timeline/action.ts';
+import { defaultRunConfig, leasesToSee } from '../../../../src/timeline/run.ts';
+import { changeWorld } from '../../../../src/timeline/world.ts';
+import {
+  diskSpeedFacts,
+  leaseFacts,
+  linkFacts,
+  machineFacts,
+  nodeFacts,
+} from '../../../../src/ui/views/stage/node-facts.ts';
 
 const config = { ...defaultRunConfig, nodes: 3, leases: leasesToSee };
 

@@ -1,8 +1,10 @@
 // @vitest-environment happy-dom
+import { DropdownMenu } from 'radix-ui';
 import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
-import { FaultForms } from '../../src/ui/features/faults/fault-forms.tsx';
-import { drawScreen, type TestScreen } from './screen.tsx';
+import { FaultForms } from '../../../../src/ui/features/faults/fault-forms.tsx';
+import { FaultItems } from '../../../../src/ui/views/actions/cluster-items.tsx';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let drawn: TestScreen;
 afterEach(() => drawn.dispose());
@@ -10,8 +12,7 @@ afterEach(() => drawn.dispose());
 test('the form for disks shows no latency for all nodes if their disks differ, and then leaves the disks as they are', async () => {
   drawn = await drawScreen(<FaultForms />);
   const openForm = async (): Promise<readonly (string | undefined)[]> => {
-    const buttons = [...drawn.root.querySelectorAll('button')];
-    await drawn.click(buttons.find(({ textContent }) => textContent.startsWith('Disks…')) ?? null);
+    await act(async () => drawn.playground.actions.show('disk'));
     return ['write', 'spread'].map((name) => document.querySelector<HTMLInputElement>(`input[name=${name}]`)?.value);
   };
   const submitForm = async (): Promise<void> => {
@@ -33,12 +34,25 @@ test('the form for disks shows no latency for all nodes if their disks differ, a
   expect(machines['n2']).toMatchObject({ disk: latency, handling: { meanMs: 40 } });
 });
 
-test('the buttons show the disks and timeouts that differ from the start of the run', async () => {
-  drawn = await drawScreen(<FaultForms />);
-  expect(drawn.text('.changed-setting')).toBeUndefined();
+test('the menu shows the network, disks and timeouts that differ from the start of the run', async () => {
+  drawn = await drawScreen(
+    <DropdownMenu.Root open>
+      <DropdownMenu.Content>
+        <FaultItems />
+      </DropdownMenu.Content>
+    </DropdownMenu.Root>,
+  );
+  const labels = () =>
+    [...drawn.root.querySelectorAll('[role=menuitem]')].slice(0, 3).map(({ textContent }) => textContent);
+  await drawn.playTo(50);
+  expect(labels().join()).not.toContain('Now');
+  await drawn.control.act({ type: 'set-links', links: undefined, quality: { loss: 0.1 } });
   await drawn.control.act({ type: 'set-disk', nodes: undefined, latency: { meanMs: 100, spreadMs: 1 } });
   await drawn.control.act({ type: 'set-timing', nodes: ['n2'], electionTimeoutMs: { min: 500, max: 1_000 } });
   await drawn.playTo(100);
-  const labels = [...drawn.root.querySelectorAll('button')].map(({ textContent }) => textContent);
-  expect(labels).toEqual(['Network…', 'Disks…100 ms', 'Timeouts…n2: 0.5–1 s']);
+  expect(labels()).toEqual([
+    expect.stringMatching(/^Network…Now .* ms, 10 % lost$/),
+    'Disks…Now 100 ms',
+    'Timeouts…Now n2: 0.5–1 s',
+  ]);
 });

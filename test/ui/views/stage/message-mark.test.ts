@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { Entry } from '../../src/raft/types.ts';
-import type { AnyMessage } from '../../src/timeline/event.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
-import type { MessageView } from '../../src/timeline/view.ts';
-import { changeWorld, initialWorld, nodeIds } from '../../src/timeline/world.ts';
-import { between, cutShare, distance, laneOf, layOut } from '../../src/ui/views/stage/geometry.ts';
-import { BURST_US, flightOf, MAX_TICKS, shapeOf } from '../../src/ui/views/stage/message-mark.ts';
+import type { Entry } from '../../../../src/raft/types.ts';
+import type { AnyMessage } from '../../../../src/timeline/event.ts';
+import { defaultRunConfig } from '../../../../src/timeline/run.ts';
+import type { MessageView } from '../../../../src/timeline/view.ts';
+import { changeWorld, initialWorld, nodeIds } from '../../../../src/timeline/world.ts';
+import { between, cutShare, distance, laneOf } from '../../../../src/ui/views/stage/geometry.ts';
+import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
+import { BURST_US, flightOf, MAX_TICKS, shapeOf } from '../../../../src/ui/views/stage/message-mark.ts';
 
 const entries = (count: number): readonly Entry[] =>
   Array.from({ length: count }, (_, position) => ({ type: 'no-op', index: position + 1, term: 1 + (position % 3) }));
@@ -42,8 +43,8 @@ describe('The mark of a message', () => {
 
   it('is hollow for a reply, and crossed for a refusal', () => {
     expect(shapeOf(appendReply(true, 4))).toMatchObject({ form: 'heartbeat', hollow: true, crossed: false });
-    expect(shapeOf(appendReply(true, 6))).toMatchObject({ form: 'entries', hollow: true, crossed: false });
-    expect(shapeOf(appendReply(false, 0))).toMatchObject({ form: 'entries', hollow: true, crossed: true });
+    expect(shapeOf(appendReply(true, 6))).toMatchObject({ form: 'check', hollow: true, crossed: false });
+    expect(shapeOf(appendReply(false, 0))).toMatchObject({ form: 'check', hollow: true, crossed: true });
     const vote = { type: 'request-vote-reply', term: 2 } as const;
     expect(shapeOf({ ...vote, granted: true })).toMatchObject({ form: 'ballot', hollow: true, crossed: false });
     expect(shapeOf({ ...vote, granted: false })).toMatchObject({ form: 'ballot', hollow: true, crossed: true });
@@ -76,7 +77,7 @@ describe('The mark of a message', () => {
 });
 
 const world = initialWorld(defaultRunConfig);
-const scene = layOut(nodeIds(5), ['c1'], { x: 0, y: 0, width: 800, height: 480 });
+const scene = layOut(nodeIds(5), [], ['c1'], emptyRoom({ x: 0, y: 0, width: 800, height: 480 }));
 const lane = laneOf(scene, 'n1', 'n3');
 if (lane === undefined) throw new Error('no lane');
 

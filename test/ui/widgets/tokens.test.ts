@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
-import { exportTimeline } from '../../src/timeline/export/formats.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
-import { noTermHues, TERM_HUES, termColor } from '../../src/timeline/term-hues.ts';
-import { Timeline } from '../../src/timeline/timeline.ts';
+import { exportTimeline } from '../../../src/timeline/export/formats.ts';
+import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { noTermHues, TERM_HUES, termColor } from '../../../src/timeline/term-hues.ts';
+import { Timeline } from '../../../src/timeline/timeline.ts';
 
-const css = readFileSync(new URL('../../src/ui/widgets/tokens.css', import.meta.url), 'utf8');
+const css = readFileSync(new URL('../../../src/ui/widgets/tokens.css', import.meta.url), 'utf8');
 const [light = '', dark = ''] = css.split("[data-theme='dark']");
 
 interface Oklch {
@@ -113,6 +113,8 @@ describe.each([
       for (const name of ['ink', 'ink-soft', 'accent', 'broken']) {
         expect(contrast(token(block, name), token(block, paper)), `${name} on ${paper}`).toBeGreaterThanOrEqual(4.5);
       }
+      // On the stage a hue is a line or a fill, and never a text.
+      if (paper === 'stage') continue;
       for (const [term, color] of terms.entries()) {
         expect(contrast(color, token(block, paper)), `term ${term} on ${paper}`).toBeGreaterThanOrEqual(4.5);
       }

@@ -1,0 +1,123 @@
+import { describe, expect, it } from 'vitest';
+import { nodeIds } from '../../../../src/timeline/world.ts';
+import { type Box, distance, overlaps, type Scene } from '../../../../src/ui/views/stage/geometry.ts';
+import { blend, findSpotOnBorder, layOut, titleBox } from '../../../../src/ui/views/stage/layout.ts';
+import { labelBox } from '../../../../src/ui/views/stage/ring.ts';
+import { roomOf } from '../../../../src/ui/views/stage/room.ts';
+
+/** The stage in windows of 1440 x 900, of 1366 x 768 also at 150 %, and on a phone. */
+const stages = [
+  [907, 619],
+  [860, 523],
+  [511, 424],
+  [390, 580],
+] as const;
+
+function sceneWith(
+  count: number,
+  groups: readonly (readonly number[])[],
+  [width, height]: readonly [number, number],
+): Scene {
+  const nodes = nodeIds(count);
+  const named = groups.map((group) => group.map((number) => `n${number}`));
+  const sides = [...named, nodes.filter((id) => !named.flat().includes(id))].filter((side) => side.length > 0);
+  return layOut(nodes, sides, ['c1'], roomOf(width, height, true));
+}
+
+const discsOf = ({ nodes, nodeRadius }: Scene): readonly Box[] =>
+  nodes.map(({ x, y }) => ({ x: x - nodeRadius, y: y - nodeRadius, width: 2 * nodeRadius, height: 2 * nodeRadius }));
+
+function expectNoOverlap(scene: Scene, [width, height]: readonly [number, number]): void {
+  const name = `${scene.nodes.length} nodes on ${scene.islands.length} islands in ${width} x ${height}`;
+  const labels = scene.labels === 'none' ? [] : scene.nodes.map((place) => labelBox(place, scene));
+  const others = [...roomOf(width, height, true).covered, ...scene.islands.flatMap((island) => titleBox(island) ?? [])];
+  for (const box of [...discsOf(scene), ...labels]) {
+    expect(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, name).toBe(true);
+    expect(
+      others.filter((other) => overlaps(other, box)),
+      name,
+    ).toEqual([]);
+  }
+  for (const label of labels)
+    expect(
+      [...discsOf(scene), ...labels].filter((other) => overlaps(other, label)),
+      name,
+    ).toEqual([label]);
+  for (const [place, node] of scene.nodes.entries()) {
+    for (const other of [...scene.nodes.slice(place + 1), ...scene.clients]) {
+      expect(distance(node, other), name).toBeGreaterThan(2 * scene.nodeRadius);
+    }
+  }
+}
+
+describe('The ring', () => {
+  it('has n1 at the top and the others clockwise', () => {
+    const [n1, n2, n3, n4] = sceneWith(4, [], stages[0]).nodes;
+    expect(n1?.y).toBeLessThan(n2?.y ?? NaN);
+    expect(n2?.x).toBeGreaterThan(n1?.x ?? NaN);
+    expect(n3?.y).toBeGreaterThan(n2?.y ?? NaN);
+    expect(n4?.x).toBeLessThan(n1?.x ?? NaN);
+  });
+
+  it('keeps nodes and labels apart, and clear of the headline and the tools, from 1 to 25 nodes', () => {
+    for (const stage of stages) {
+      for (let count = 1; count <= 25; count += 1) expectNoOverlap(sceneWith(count, [], stage), stage);
+    }
+  });
+
+  it('has room for roles with 5 nodes everywhere and with 9 on a laptop, and for commit indexes with 25', () => {
+    expect(stages.map((stage) => sceneWith(5, [], stage).labels)).toEqual(['full', 'full', 'full', 'full']);
+    expect(sceneWith(9, [], stages[1]).labels).toBe('full');
+    expect(sceneWith(25, [], stages[1]).labels).toBe('number');
+  });
+});
+
+describe('A partition', () => {
+  const partitions = [
+    [2, [[1]]],
+    [5, [[1, 3]]],
+    [5, [[2]]],
+    [5, [[1], [2], [3], [4]]],
+    [
+      9,
+      [
+        [1, 2, 3],
+        [4, 5, 6],
+      ],
+    ],
+    [25, [[1, 2, 3, 4, 5, 6, 7]]],
+    [25, Array.from({ length: 25 }, (_, place) => [place + 1])],
+  ] as const;
+
+  it('puts each side on one island, also if its nodes are not neighbours', () => {
+    for (const stage of stages) {
+      for (const [count, groups] of partitions) {
+        const scene = sceneWith(count, groups, stage);
+        expectNoOverlap(scene, stage);
+        for (const [place, disc] of discsOf(scene).entries()) {
+          const under = scene.islands.filter((island) => overlaps(island, disc));
+          expect(under.map(({ nodes }) => nodes.includes(`n${place + 1}`))).toEqual([true]);
+        }
+      }
+    }
+  });
+
+  it('has a place for Heal that covers no node', () => {
+    for (const stage of stages) {
+      for (const [count, groups] of partitions.slice(0, 3)) {
+        const scene = sceneWith(count, groups, stage);
+        const { x, y } = findSpotOnBorder(scene, 80, 36) ?? { x: NaN, y: NaN };
+        expect(x).not.toBeNaN();
+        expect(
+          discsOf(scene).filter((disc) => overlaps(disc, { x: x - 40, y: y - 18, width: 80, height: 36 })),
+        ).toEqual([]);
+      }
+    }
+  });
+
+  it('moves the nodes from the ring to their islands', () => {
+    const [ring, split] = [sceneWith(5, [], stages[0]), sceneWith(5, [[1, 3]], stages[0])];
+    expect(blend(ring, split, 0).places).toEqual(ring.places);
+    expect(blend(ring, split, 1)).toBe(split);
+  });
+});

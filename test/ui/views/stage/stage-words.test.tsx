@@ -1,0 +1,159 @@
+// @vitest-environment happy-dom
+import { act } from 'react';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { captionOf } from '../../../../src/ui/views/stage/caption.ts';
+import { headlineOf } from '../../../../src/ui/views/stage/headline.ts';
+import { Caption } from '../../../../src/ui/views/stage/stage-words.tsx';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
+
+let screen: TestScreen;
+let leader: string;
+let others: readonly [string, string, string, string];
+beforeEach(async () => {
+  screen = await drawScreen(<Caption />);
+  await screen.playTo(1_000);
+  const status = await screen.control.status();
+  leader = status.leader ?? '';
+  others = status.nodes.map(({ id }) => id).filter((id) => id !== leader) as never;
+});
+afterEach(() => screen.dispose());
+
+const now = () => screen.playground.store.getState();
+const headline = (): string => `${headlineOf(now()).title}: ${headlineOf(now()).detail}`;
+const caption = (): string => captionOf(now()).text;
+const advanceBy = (ms: number) => screen.playTo(now().shownUs / 1_000 + ms);
+
+async function perform(work: () => Promise<unknown>, thenMs = 0): Promise<void> {
+  await act(work);
+  await screen.frame();
+  if (thenMs > 0) await advanceBy(thenMs);
+}
+
+async function advanceUntil(pattern: RegExp): Promise<void> {
+  for (let step = 0; step < 1_000 && !pattern.test(caption()); step += 1) await advanceBy(2);
+  expect(caption()).toMatch(pattern);
+}
+
+/** Opens "Why?", reads it and closes it. */
+async function askWhy(): Promise<string> {
+  await screen.click(screen.root.querySelector('button'));
+  const text = await screen.until(() => document.querySelector('.why h2')?.parentElement?.textContent);
+  await screen.click(screen.root.querySelector('button'));
+  return text;
+}
+
+describe('The headline and the caption', () => {
+  it('follow a write from the client to its commit', async () => {
+    expect(headline()).toBe(`${leader} is the leader: Term 1, with all 5 nodes.`);
+    void screen.control.set('x', '5');
+    await advanceUntil(/^x=5 is on its way to the leader\.$/);
+    await advanceUntil(/copies x=5 to the others\. It is safe when 3 of 5 nodes have it on disk\.$/);
+    await advanceUntil(/^x=5 is safe: [345] of 5 nodes have it on disk\.$/);
+    void screen.control.get('x');
+    await advanceUntil(/^You read: x is 5\.$/);
+  });
+
+  it('follow a crash of the leader to the next election, and say how long writes stopped', async () => {
+    await perform(() => screen.control.kill(leader));
+    expect(headline()).toMatch(/^No leader: /);
+    expect(caption()).toMatch(`The leader ${leader} is down, so its heartbeats have stopped.`);
+    await advanceUntil(/asks the others to vote for it\. It has 1 of the 3 votes that it needs\.$/);
+    expect(headline()).toMatch(/^Electing a leader: No leader for 0\.\d s\.$/);
+    await advanceUntil(/won the election for term \d\. The change of leader stopped all writes for \d+ ms\.$/);
+    expect(headline()).toMatch(/with a majority: 4 of 5 nodes\.$/);
+    await perform(() => screen.control.revive(leader));
+    expect(caption()).toBe(`${leader} is back. It waits for the leader to send what it has missed.`);
+    await advanceUntil(/is back\. It follows n\d and has what it missed\.$/);
+  });
+
+  it('tell of two leaders, of a write that cannot commit, and of its end', async () => {
+    await perform(() => screen.control.split([[leader, others[0]]]));
+    expect(headline()).toMatch(`${leader} has lost its majority: `);
+    await advanceBy(1_000);
+    expect(headline()).toBe(`Two leaders, one majority: Only ${(await screen.control.status()).leader} can commit.`);
+    expect(caption()).toMatch(`${leader} has not heard of it, and still believes that it leads.`);
+    screen.control.set('x', '7', { node: leader }).catch(() => undefined);
+    await advanceUntil(/took x=7, but cannot commit it: it gets only 2 of the 3 copies that it needs\.$/);
+    await perform(() => screen.control.heal());
+    await advanceUntil(/drops x=7, which was never committed/);
+  });
+
+  it('say why there is no quorum and what helps, and do not blame the outage on the next election', async () => {
+    await perform(() => screen.control.split([['n1', 'n2'], ['n3', 'n4'], ['n5']]), 2_000);
+    expect(headline()).toBe('No quorum: The largest connected group has 2 of 5 voters, 3 needed.');
+    expect(caption()).toMatch(/Heal the cut\.$/);
+    await perform(() => screen.control.heal(), 2_000);
+    expect(caption()).toMatch(/A lost quorum stopped all writes for 2\.\d+ s\.$/);
+    for (const node of ['n1', 'n2', 'n3']) await perform(() => screen.control.kill(node));
+    expect(headline()).toBe('No quorum: 2 of 5 voters running, 3 needed.');
+    expect(caption()).toMatch(/n1, n2 and n3 are down: revive one of them\.$/);
+  });
+
+  it('tell of an outage after which the leader stayed', async () => {
+    await perform(() => screen.control.kill(others[0]));
+    expect(caption()).toBe(`${others[0]} is down. The others go on, because 3 of 5 are enough.`);
+    await perform(() => screen.control.transfer(others[0]), 1_000);
+    expect(caption()).toMatch(
+      /^The failed transfer to n\d stopped all writes for \d+ ms\. The leader did not change\.$/,
+    );
+  });
+
+  it('are those of the moment shown in the past', async () => {
+    const before = [headline(), caption()];
+    const cursor = now().timeline.length - 1;
+    await perform(() => screen.control.kill(leader), 1_000);
+    await act(async () => screen.playground.actions.rewind(cursor));
+    await screen.frame();
+    expect([headline(), caption()]).toEqual(before);
+  });
+});
+
+describe('Why?', () => {
+  it('names the logs for which a vote was refused, with the section of the paper', async () => {
+    await perform(() => screen.control.isolate(others[0]));
+    void screen.control.set('x', '5', { node: leader });
+    await advanceBy(100);
+    await perform(() => screen.control.kill(leader));
+    await perform(() => screen.control.heal());
+    await perform(() => screen.control.act({ type: 'time-out-now', node: others[0] }), 60);
+    expect(await askWhy()).toMatch(
+      /n\d rejected n\d’s vote request: n\d’s log ends at index 1, n\d’s at 2 \(§5\.4\.1\)/,
+    );
+  });
+
+  it('says what shortens a change of leader: the timeout, or a transfer', async () => {
+    await perform(() => screen.control.kill(leader), 2_000);
+    expect(await askWhy()).toContain('A shorter election timeout (here 150 to 300 ms)');
+    const { leader: from = '' } = await screen.control.status();
+    const to = others.find((node) => node !== from) ?? '';
+    await perform(() => screen.control.act({ type: 'transfer', from, to }), 1_000);
+    expect(await askWhy()).toContain('The leader handed over to a node that had its whole log');
+    await perform(
+      () => screen.control.act({ type: 'change-membership', from: to, change: { type: 'remove', node: to } }),
+      2_000,
+    );
+    expect(await askWhy()).toContain('Transfer leadership first');
+  });
+
+  it('advises pre-vote and check quorum if a removed node deposed a leader that worked', async () => {
+    const node = leader === 'n1' ? 'n2' : 'n1';
+    await perform(
+      () => screen.control.act({ type: 'change-membership', from: leader, change: { type: 'remove', node } }),
+      3_000,
+    );
+    const why = await askWhy();
+    expect(why).toMatch(/(n\d) still worked, but n\d asked for votes in term 2, so \1 stepped down \(thesis §4.2.3\)/);
+    expect(why).toContain('Pre-vote and check quorum');
+  });
+
+  it('says that the clients of a load stop at a number of open requests, if an outage lasts so long', async () => {
+    const askAfterKill = async (intervalMs: number): Promise<string> => {
+      await perform(() => screen.control.setLoad({ clients: 3, intervalMs, readShare: 0 }));
+      await perform(async () => screen.control.kill((await screen.control.status()).leader ?? ''), 2_000);
+      return askWhy();
+    };
+    const limit = 'each client of the load stops at 8 open requests';
+    expect(await askAfterKill(1_000)).not.toContain(limit);
+    expect(await askAfterKill(5)).toContain(limit);
+  });
+});
