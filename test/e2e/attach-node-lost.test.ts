@@ -25,28 +25,36 @@ describe('A page that a node of a real cluster serves', () => {
     await waitForStatus(page, 'n1 is down', ({ nodes }) =>
       nodes.some(({ id, status: is }) => id === 'n1' && is === 'down'),
     );
-    for (const tab of ['State', 'Logs', 'Timeline', 'Invariants']) {
-      await page.getByRole('tab', { name: tab }).click();
-      await page.locator(`.panel.${tab.toLowerCase()}`).waitFor();
+    for (const name of ['Events', 'Checks', 'Changes', 'Runs', 'Logs and data']) {
+      await page.getByRole('tab', { name }).click();
+      await page.getByRole('tabpanel', { name }).locator('.panel').first().waitFor();
     }
-    for (const [item, dialog] of Object.entries({
+    for (const [item, name] of Object.entries({
       'Fuzz for bugs…': 'Fuzz for bugs',
-      'Attach to a real cluster…': 'Attach to a real cluster',
+      'Share and export…': 'Share and export',
     })) {
-      await page.getByRole('button', { name: 'Menu' }).click();
-      await page.getByRole('menuitem', { name: item }).click();
-      await page.getByRole('dialog', { name: dialog }).waitFor();
+      await page.getByRole('button', { name: 'Search', exact: true }).click();
+      await page.getByRole('combobox', { name: /^Find an action/ }).fill(item);
+      await page.keyboard.press('Enter');
+      await page.getByRole('dialog', { name }).waitFor();
       await page.keyboard.press('Escape');
-      await page.getByRole('dialog', { name: dialog }).waitFor({ state: 'hidden' });
+      await page.getByRole('dialog', { name }).waitFor({ state: 'hidden' });
     }
-    await page.getByRole('button', { name: 'Menu' }).click();
+    for (const [place, name] of Object.entries({ Learn: 'Challenges', Inspect: 'Attach to a real cluster' })) {
+      await page.getByRole('link', { name: place }).click();
+      await page.getByRole('region', { name }).waitFor();
+    }
+    await page.getByRole('link', { name: 'Play' }).click();
+    await page.getByRole('banner').getByRole('button', { name: 'More' }).click();
     await page.getByRole('menuitem', { name: 'New cluster…' }).click();
     await page.getByText('A real cluster cannot be reset').waitFor();
     await waitForStatus(page, 'another node leads', ({ leader }) => leader !== undefined && leader !== 'n1');
+    await page.getByRole('button', { name: 'Details' }).click();
     await page.getByRole('button', { name: 'Join as a learner' }).click();
     await waitForStatus(page, 'the page is a member', ({ clock: { real } }) => real?.member !== undefined);
     await page.getByRole('button', { name: 'Leave the cluster' }).click();
     await page.getByRole('button', { name: 'Join as a learner' }).waitFor();
+    await page.keyboard.press('Escape');
     await page.evaluate(() => whitewater.revive('n1'));
     await page.getByRole('button', { name: 'Detach' }).click();
     await waitForStatus(

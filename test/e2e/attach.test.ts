@@ -28,9 +28,11 @@ describe('A cluster of processes', () => {
     // The killed leader may be the node that serves the page, so the page must be complete before.
     await waitForAllParts(page);
     await waitForStatus(page, 'all nodes store x', ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'));
-    const box = await page.locator(`.stage [data-node=${first}] circle`).first().boundingBox();
-    await page.mouse.click((box?.x ?? 0) + (box?.width ?? 0) / 2, (box?.y ?? 0) + (box?.height ?? 0) / 2);
-    await page.getByRole('menuitem', { name: 'Kill' }).click();
+    await page.locator(`.stage [data-node=${first}] circle`).first().click({ force: true });
+    await page
+      .getByRole('toolbar', { name: `Actions on ${first}` })
+      .getByRole('button', { name: 'Kill' })
+      .click();
     await waitForStatus(page, 'the old leader is down', ({ nodes }) =>
       nodes.some(({ id, status: is }) => id === first && is === 'down'),
     );
@@ -59,27 +61,28 @@ describe('A cluster of processes', () => {
     await page.waitForFunction(() => whitewater.status().then(({ leader }) => leader !== undefined));
     const workers = page.workers().length;
     await page.evaluate(() => whitewater.set('mine', '1'));
-    await page.getByRole('button', { name: 'File', exact: true }).click();
-    await page.getByRole('menuitem', { name: /^Attach to a real cluster/ }).click();
-    const dialog = page.getByRole('dialog', { name: 'Attach to a real cluster' });
-    await dialog.getByLabel('Address of any node').fill('127.0.0.1:1');
-    await dialog.getByRole('button', { name: 'Attach' }).click();
-    await dialog.getByText('No node of a cluster can be reached at ws://127.0.0.1:1').waitFor();
-    await dialog.getByLabel('Address of any node').fill(urls[0] ?? '');
-    await dialog.getByRole('button', { name: 'Attach' }).click();
-    await dialog.getByText('This cluster requires a token.').waitFor();
-    await dialog.getByLabel('Token, if the cluster needs one').fill(token);
-    await dialog.getByRole('button', { name: 'Attach' }).click();
+    await page.getByRole('link', { name: 'Inspect' }).click();
+    const form = page.getByRole('region', { name: 'Attach to a real cluster' });
+    await form.getByLabel('Address of any node').fill('127.0.0.1:1');
+    await form.getByRole('button', { name: 'Attach' }).click();
+    await form.getByText('No node of a cluster can be reached at ws://127.0.0.1:1').waitFor();
+    await form.getByLabel('Address of any node').fill(urls[0] ?? '');
+    await form.getByRole('button', { name: 'Attach' }).click();
+    await form.getByText('This cluster requires a token.').waitFor();
+    await form.getByLabel('Token, if the cluster needs one').fill(token);
+    await form.getByRole('button', { name: 'Attach' }).click();
     await page.getByText('Real cluster at 127.0.0.1').waitFor();
     const now = await waitForStatus(page, 'all nodes follow one leader', agreesOnLeader);
     expect(now.nodes).toHaveLength(3);
     expect(page.workers()).toHaveLength(workers);
-    expect(await page.getByRole('button', { name: 'Network…' }).getAttribute('aria-disabled')).toBe('false');
-    await page.getByRole('button', { name: 'Disks…' }).press('Enter');
+    await page.getByRole('button', { name: 'Faults' }).click();
+    expect(await page.getByRole('menuitem', { name: /^Network/ }).getAttribute('aria-disabled')).toBeNull();
+    await page.getByRole('menuitem', { name: /^Disks/ }).press('Enter');
     await page.getByText('The disks, clocks and speeds of real machines cannot be changed from here.').waitFor();
+    await page.keyboard.press('Escape');
     await runCommand(page, 'pause');
     await page.getByText('view paused; the cluster keeps running').waitFor();
-    await page.getByRole('button', { name: 'Detach' }).click();
+    await page.getByRole('button', { name: 'Back to my cluster' }).click();
     const own = await waitForStatus(
       page,
       'the page shows its own cluster',

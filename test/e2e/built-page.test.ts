@@ -6,29 +6,33 @@ describe('The built page', () => {
     [1440, 900],
     [1024, 768],
     [390, 844],
-  ])('fits a %i x %i screen in light and dark mode without scrolling and without errors', async (width, height) => {
-    for (const colorScheme of ['light', 'dark'] as const) {
-      const { page, context, consoleErrors, pageErrors } = await openPlayground({
-        viewport: { width, height },
-        colorScheme,
-      });
-      await stopClock(page);
-      await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
-      await page.evaluate(() =>
-        whitewater.split([
-          ['n1', 'n2'],
-          ['n3', 'n4', 'n5'],
-        ]),
-      );
-      const overflowPx = await page.evaluate(
-        () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
-      );
-      expect(overflowPx).toBe(0);
-      expect(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight)).toBe(true);
-      expect([...consoleErrors, ...pageErrors]).toEqual([]);
-      await context.close();
-    }
-  });
+  ])(
+    'fits a %i x %i screen in light and dark mode without sideways scrolling and without errors',
+    async (width, height) => {
+      for (const colorScheme of ['light', 'dark'] as const) {
+        const { page, context, consoleErrors, pageErrors } = await openPlayground({
+          viewport: { width, height },
+          colorScheme,
+        });
+        await stopClock(page);
+        await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+        await page.evaluate(() =>
+          whitewater.split([
+            ['n1', 'n2'],
+            ['n3', 'n4', 'n5'],
+          ]),
+        );
+        const overflowPx = await page.evaluate(
+          () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
+        );
+        expect(overflowPx).toBe(0);
+        // On a phone the panels are a sheet below the first screen.
+        expect(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight)).toBe(width > 390);
+        expect([...consoleErrors, ...pageErrors]).toEqual([]);
+        await context.close();
+      }
+    },
+  );
 
   it('sets a Content-Security-Policy for itself that allows no inline script and no eval', async () => {
     const { page } = await openPlayground();

@@ -20,9 +20,11 @@ describe('A cluster of etcd', () => {
       await runCommand(page, 'x=5');
       await waitForStatus(page, 'all nodes store x', ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'));
       await waitForAllParts(page);
-      const box = await page.locator(`.stage [data-node=${first}] circle`).first().boundingBox();
-      await page.mouse.click((box?.x ?? 0) + (box?.width ?? 0) / 2, (box?.y ?? 0) + (box?.height ?? 0) / 2);
-      await page.getByRole('menuitem', { name: 'Kill' }).click();
+      await page.locator(`.stage [data-node=${first}] circle`).first().click({ force: true });
+      await page
+        .getByRole('toolbar', { name: `Actions on ${first}` })
+        .getByRole('button', { name: 'Kill' })
+        .click();
       const { leaderChanges, nodes } = await waitForStatus(
         page,
         'another node leads and commits',

@@ -32,17 +32,18 @@ async function drop(name: string, text: string): Promise<void> {
 }
 
 describe('A dropped file', () => {
-  it('is shown, and the own cluster is there again afterwards', async () => {
+  it('is shown in Play, and the own cluster is there again afterwards', async () => {
     const timeline = new Timeline(defaultRunConfig);
     const run = { format: 'whitewater-run', version: 2, seed: 9, config: defaultRunConfig, actions: [] } as const;
     timeline.append(playRun({ ...run, untilUs: 20_000_000 }));
     const text = [...exportTimeline(timeline, { format: 'ndjson', seed: 9 })].map((piece) => piece.text).join('');
     const { seed } = await getRun(page);
+    await page.getByRole('link', { name: 'Learn' }).click();
     await drop('saved.ndjson', text);
     const panel = page.getByRole('region', { name: 'Opened file' });
     await panel.getByText('This is a Whitewater timeline').waitFor();
     expect(await getEvents(page)).toHaveLength(timeline.length);
-    await panel.getByRole('button', { name: 'Back to my cluster' }).click();
+    await page.getByRole('button', { name: 'Back to my cluster' }).click();
     await panel.waitFor({ state: 'detached' });
     expect((await getRun(page)).seed).toBe(seed);
     expect((await getStatus(page)).clock.playing).toBe(true);
@@ -66,8 +67,20 @@ describe('A dropped file', () => {
 });
 
 it('A sample trace shows the bug that the invariants find in it', async () => {
-  await page.getByRole('button', { name: 'File', exact: true }).click();
-  await page.getByRole('menuitem', { name: 'Sample traces' }).click();
-  await page.getByRole('menuitem', { name: /^A bug/ }).click();
+  await page.getByRole('link', { name: 'Inspect' }).click();
+  await page.getByRole('button', { name: /^A bug/ }).click();
   await page.getByText('is elected in term 4 without entry 3 of term 2').first().waitFor();
+});
+
+it('A run that is chosen in the menu is replayed in Play', async () => {
+  const run = { format: 'whitewater-run', version: 2, seed: 9, config: defaultRunConfig, actions: [], untilUs: 0 };
+  await page.getByRole('link', { name: 'Inspect' }).click();
+  await page.getByRole('button', { name: 'More', exact: true }).click();
+  const chooser = page.waitForEvent('filechooser');
+  await page.getByRole('menuitem', { name: 'Open file…' }).click();
+  await (
+    await chooser
+  ).setFiles({ name: 'my.run.json', mimeType: 'application/json', buffer: Buffer.from(JSON.stringify(run)) });
+  await page.getByRole('region', { name: 'Cluster', exact: true }).waitFor();
+  expect((await getRun(page)).seed).toBe(9);
 });

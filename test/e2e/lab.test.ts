@@ -12,7 +12,10 @@ it('plots how long there is no leader after a crash, and opens a run that shows 
   expect(await results.getByRole('img').locator('path.lab-line').count()).toBe(5);
   await row.getByRole('button', { name: 'Watch a typical run' }).click();
   await expect.poll(async () => (await getRun(page)).config.electionTimeoutMs).toEqual({ min: 100, max: 200 });
-  expect(new URL(page.url()).search).toBe('');
+  expect(new URL(page.url())).toMatchObject({ search: '', hash: '' });
+  await page.getByRole('region', { name: 'Cluster', exact: true }).waitFor();
+  await page.goBack();
+  await row.waitFor();
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 
@@ -34,14 +37,18 @@ it('measures the settings of the cluster when it is opened from its timeouts', a
   const { page } = await openPlayground({ viewport: { width: 1366, height: 640 } });
   const timing = { electionTimeoutMs: { min: 1_000, max: 2_000 }, heartbeatMs: 100 };
   await page.evaluate((all) => whitewater.act({ type: 'set-timing', nodes: undefined, ...all }), timing);
-  await page.getByRole('button', { name: 'Timeouts…' }).click();
+  await page.getByRole('button', { name: 'Search' }).click();
+  await page.getByRole('option', { name: /^Timeouts/ }).click();
   await page.getByRole('button', { name: 'Measure many crashes in the lab…' }).click();
-  const lab = page.getByRole('dialog', { name: 'Lab' });
+  const lab = page.locator('.lab');
   await lab.getByText('1000–2000 ms').first().waitFor();
   expect(await lab.getByLabel('Latency, one way (ms)').inputValue()).toBe('18');
   expect(new URL(page.url()).searchParams.get('heartbeat')).toBe('100');
   expect(await lab.getByLabel('Own heartbeat (ms)').inputValue()).toBe('100');
   // Also in this low window, the button is visible.
-  const button = await lab.getByRole('button', { name: 'Stop' }).boundingBox();
+  const button = await lab.getByRole('button', { name: /^(Stop|Measure)$/ }).boundingBox();
   expect((button?.y ?? 640) + (button?.height ?? 0)).toBeLessThan(620);
+  await page.goBack();
+  await page.getByRole('region', { name: 'Cluster', exact: true }).waitFor();
+  expect(new URL(page.url()).search).toBe('');
 });

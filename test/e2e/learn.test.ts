@@ -6,13 +6,12 @@ import { getStatus, openPlayground, runCommand, waitForStatus } from './playgrou
 it('tells the first story on a phone, and then gives back the cluster of the person', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground({ viewport: { width: 390, height: 844 } });
   const { nodes } = await getStatus(page);
-  await page.getByRole('button', { name: 'Menu' }).click();
-  await page.getByRole('menuitem', { name: 'Learn' }).click();
+  await page.getByRole('link', { name: 'Learn' }).click();
   await page.getByRole('button', { name: /^The first election/ }).click();
   const story = page.getByRole('region', { name: 'Story: The first election' });
   await story.getByText('1 of 5').waitFor();
-  // The ring answers as well as the buttons.
-  await page.locator('g[data-node=n3] .node-hull').click({ force: true });
+  // The stage answers as well as the buttons.
+  await page.locator('.stage [data-node=n3] circle').first().click({ force: true });
   await story.getByText('Right.').waitFor();
   await story.getByRole('button', { name: '1', exact: true }).click();
   await story.getByText('Not quite. The answer is: 2.').waitFor();
@@ -33,9 +32,10 @@ it('tells the first story on a phone, and then gives back the cluster of the per
 
 it('tells a story by keyboard alone, and waits before each step', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
-  await page.getByRole('button', { name: 'Learn', exact: true }).focus();
+  await page.getByRole('link', { name: 'Learn' }).focus();
   await page.keyboard.press('Enter');
-  await page.locator('.learn-item:focus').waitFor();
+  await page.locator('.page h2:focus').waitFor();
+  await page.keyboard.press('Tab');
   const story = page.getByRole('region', { name: 'Story: The first election' });
   for (const step of ['1 of 5', '2 of 5', '3 of 5', '4 of 5', '5 of 5']) {
     await page.keyboard.press('Enter');
@@ -48,7 +48,7 @@ it('tells a story by keyboard alone, and waits before each step', async () => {
 
 it('shows the last step of every story, also when a person skips to the end', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
-  await page.getByRole('button', { name: 'Learn', exact: true }).click();
+  await page.getByRole('link', { name: 'Learn' }).click();
   const stories = page.getByRole('list', { name: 'Stories' }).getByRole('button');
   await stories.first().waitFor();
   const count = await stories.count();
@@ -56,9 +56,9 @@ it('shows the last step of every story, also when a person skips to the end', as
   for (let place = 0; place < count; place += 1) {
     await stories.nth(place).click();
     const story = page.getByRole('region', { name: /^Story: / });
-    await story.getByText(/, 1 of /).waitFor();
+    await story.getByText(/^1 of \d+$/).waitFor();
     await page.getByRole('button', { name: 'Skip to end' }).click();
-    await story.getByText(/, (\d+) of \1$/).waitFor();
+    await story.getByText(/^(\d+) of \1$/).waitFor();
     await story.getByRole('button', { name: 'More stories' }).click();
   }
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
@@ -66,7 +66,7 @@ it('shows the last step of every story, also when a person skips to the end', as
 
 it('detects that a challenge is solved', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
-  await page.getByRole('button', { name: 'Learn', exact: true }).click();
+  await page.getByRole('link', { name: 'Learn' }).click();
   await page.getByRole('button', { name: /^Two leaders/ }).click();
   const challenge = page.getByRole('region', { name: 'Challenge: Two leaders' });
   // Until then the page shows its own cluster, which can have a leader already.
@@ -106,9 +106,9 @@ it('continues a story at its step after a reload, unless the person has left it'
   const { page, consoleErrors, pageErrors } = await openPlayground();
   const story = await openSplitStory(page);
   await story.locator('.story-next').first().click();
-  await story.getByText(', 2 of 5').waitFor();
+  await story.getByText('2 of 5').waitFor();
   await page.reload();
-  await story.getByText(', 2 of 5').waitFor();
+  await story.getByText('2 of 5').waitFor();
   await page.getByRole('button', { name: 'Back to my cluster' }).click();
   await page.getByRole('button', { name: 'Pause', exact: true }).waitFor();
   // The page reads and clears this text when it starts.
@@ -120,10 +120,10 @@ it('continues a story at its step after a reload, unless the person has left it'
 
 /** Opens the story of a split network, and returns its card. */
 async function openSplitStory(page: Page): Promise<Locator> {
-  await page.getByRole('button', { name: 'Learn', exact: true }).click();
+  await page.getByRole('link', { name: 'Learn' }).click();
   await page.getByRole('button', { name: /^A network splits/ }).click();
   const story = page.getByRole('region', { name: /^Story: A network splits/ });
-  await story.getByText(', 1 of 5').waitFor();
+  await story.getByText('1 of 5').waitFor();
   return story;
 }
 
@@ -137,7 +137,7 @@ async function playOn(page: Page, story: Locator, next: string): Promise<void> {
 it('shows all answers of each question, and the buttons at the end, in every window', async () => {
   const { page } = await openPlayground({ viewport: { width: 1440, height: 900 } });
   const story = await openSplitStory(page);
-  for (const next of [', 2 of 5', ', 3 of 5', ', 4 of 5', ', 5 of 5', undefined]) {
+  for (const next of ['2 of 5', '3 of 5', '4 of 5', '5 of 5', undefined]) {
     for (const [width, height] of [
       [1440, 900],
       [1366, 700],
@@ -148,8 +148,7 @@ it('shows all answers of each question, and the buttons at the end, in every win
       await page.setViewportSize({ width, height });
       const isVisible = () =>
         story.evaluate((card) => {
-          const clock = document.querySelector('.clock-slot')?.getBoundingClientRect().top ?? 0;
-          const end = Math.min(clock, card.getBoundingClientRect().bottom);
+          const end = Math.min(innerHeight, card.parentElement?.getBoundingClientRect().bottom ?? 0);
           const buttons = [...card.querySelectorAll('button')];
           return buttons.length > 1 && buttons.every((button) => button.getBoundingClientRect().bottom <= end);
         });
@@ -160,45 +159,75 @@ it('shows all answers of each question, and the buttons at the end, in every win
   }
 });
 
-it('leaves room for the logs and for the button back to the own cluster', async () => {
+it('leaves room for the logs of all nodes, which follow the card on a phone', async () => {
   const { page } = await openPlayground({ viewport: { width: 1440, height: 900 } });
-  await openSplitStory(page);
+  const story = await openSplitStory(page);
+  await playOn(page, story, '2 of 5');
+  const panels = page.locator('.side-panels');
   for (const [width, height] of [
+    [1366, 768],
     [1024, 768],
     [390, 844],
   ] as const) {
     await page.setViewportSize({ width, height });
-    const isInFull = () =>
-      page.getByRole('button', { name: 'Back to my cluster' }).evaluate((button) => {
-        const line = button.parentElement?.getBoundingClientRect();
-        const { left, right } = button.getBoundingClientRect();
-        return line !== undefined && left >= line.left && right <= line.right;
-      });
-    await expect.poll(isInFull, { message: `${width} x ${height}` }).toBe(true);
     const hasLogs = () =>
-      page.locator('.log-row').evaluateAll((rows) => {
-        const clock = document.querySelector('.clock-slot')?.getBoundingClientRect().top ?? 0;
-        const panel = document.querySelector('.log-grid')?.getBoundingClientRect().bottom ?? 0;
-        return rows.some((row) => row.getBoundingClientRect().bottom <= Math.min(clock, panel));
+      panels.evaluate((box) => {
+        const end = box.getBoundingClientRect().bottom;
+        const rows = [...box.querySelectorAll('.log-row')];
+        return rows.length === 5 && rows.every((row) => row.getBoundingClientRect().bottom <= end);
       });
     await expect.poll(hasLogs, { message: `${width} x ${height}` }).toBe(true);
   }
+  const card = await story.boundingBox();
+  expect((await panels.boundingBox())?.y).toBeCloseTo((card?.y ?? 0) + (card?.height ?? 0), 0);
+});
+
+it('keeps a story and its question while the person visits another place, and reloads there', async () => {
+  const { page, consoleErrors, pageErrors } = await openPlayground({ path: '#/learn' });
+  await page.getByRole('button', { name: /^The first election/ }).click();
+  const story = page.getByRole('region', { name: 'Story: The first election' });
+  await story.getByText('1 of 5').waitFor();
+  await page.getByRole('link', { name: 'Inspect' }).click();
+  await page.goBack();
+  await page.locator('.stage [data-node=n3] circle').first().click({ force: true });
+  await story.getByText('2 of 5').waitFor();
+  await page.getByRole('link', { name: 'Inspect' }).click();
+  await page.reload();
+  await page.getByRole('banner').getByText('The first election').waitFor();
+  await page.getByRole('heading', { name: 'Inspect a Raft cluster' }).waitFor();
+  await page.getByRole('link', { name: 'Play' }).click();
+  await story.getByText('2 of 5').waitFor();
+  expect([...consoleErrors, ...pageErrors]).toEqual([]);
+});
+
+it('names the mistake of a story file beside its button, and shows a good file in Play', async () => {
+  const { page } = await openPlayground({ path: '#/learn' });
+  const choose = (text: string) =>
+    page
+      .getByLabel('Open a story file')
+      .setInputFiles({ name: 'mine.yaml', mimeType: 'text/yaml', buffer: Buffer.from(text) });
+  await choose('title: Mine');
+  const problem = page.getByRole('alert').getByText(/^mine.yaml: summary/);
+  await problem.waitFor();
+  await choose('title: Mine\nsummary: Short\nseed: 1\nsteps:\n  - say: That is all.');
+  await page.getByRole('region', { name: 'Story: Mine' }).waitFor();
+  expect(await problem.count()).toBe(0);
 });
 
 it('returns to the step before, with the cluster as it was', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
   const story = await openSplitStory(page);
-  await playOn(page, story, ', 2 of 5');
+  await playOn(page, story, '2 of 5');
   const { clock, nodes } = await getStatus(page);
-  await playOn(page, story, ', 3 of 5');
+  await playOn(page, story, '3 of 5');
   await story.getByRole('button', { name: 'Back', exact: true }).click();
-  await story.getByText(', 2 of 5').waitFor();
+  await story.getByText('2 of 5').waitFor();
   const now = await getStatus(page);
   expect(now.clock.nowUs).toBe(clock.nowUs);
   expect(now.nodes).toEqual(nodes);
   // The story goes on from there, and can go back to its start.
-  await playOn(page, story, ', 3 of 5');
-  for (const step of [', 2 of 5', ', 1 of 5']) {
+  await playOn(page, story, '3 of 5');
+  for (const step of ['2 of 5', '1 of 5']) {
     await story.getByRole('button', { name: 'Back', exact: true }).click();
     await story.getByText(step).waitFor();
   }
@@ -209,10 +238,11 @@ it('returns to the step before, with the cluster as it was', async () => {
 it('explains the moment that the screen shows, also an earlier one', async () => {
   const { page } = await openPlayground({ viewport: { width: 1440, height: 900 } });
   const story = await openSplitStory(page);
-  await playOn(page, story, ', 2 of 5');
+  await playOn(page, story, '2 of 5');
   await story.getByText('Now two nodes lead').waitFor();
-  await page.getByRole('button', { name: 'Previous election' }).click();
-  await story.getByText(', 1 of 5').waitFor();
+  // Shift-E shows the previous election.
+  await page.keyboard.press('E');
+  await story.getByText('1 of 5').waitFor();
   expect(await story.getByText('Now two nodes lead').count()).toBe(0);
   await story.getByRole('button', { name: 'Return to step 2' }).click();
   await story.getByText('Now two nodes lead').waitFor();
@@ -225,13 +255,13 @@ it('does not mark an answer that appears under a resting mouse', async () => {
   const answer = story.locator('.story-question button').last();
   const colorOf = (button: Locator) => button.evaluate((element) => getComputedStyle(element).backgroundColor);
   const plain = await colorOf(answer);
-  await playOn(page, story, ', 2 of 5');
+  await playOn(page, story, '2 of 5');
   const box = await answer.boundingBox();
   if (box === null) throw new Error('There is no answer.');
-  await playOn(page, story, ', 3 of 5');
+  await playOn(page, story, '3 of 5');
   await page.mouse.move(box.x + 20, box.y + 10);
   await story.getByRole('button', { name: 'Back', exact: true }).press('Enter');
-  await story.getByText(', 2 of 5').waitFor();
+  await story.getByText('2 of 5').waitFor();
   await expect.poll(() => answer.evaluate((element) => element.matches(':hover'))).toBe(true);
   expect(await colorOf(answer)).toBe(plain);
   await page.mouse.move(box.x + 24, box.y + 12);

@@ -17,7 +17,6 @@ async function waitUntilAttached(page: Page): Promise<void> {
   });
 }
 
-/** Saves a file from the menu and returns its text. */
 describe('The token in the address of a page', () => {
   it('disappears at once, keeps working in that tab, and is in nothing that the page shows, sends or saves', async () => {
     const { token, urls, pages } = cluster;
@@ -51,18 +50,19 @@ describe('The token in the address of a page', () => {
   it('is needed by another tab, which can get it from the form or from an address that is pasted into it', async () => {
     const { token, urls, pages } = cluster;
     const { page } = await openPage({ path: `${urls[1]}/` });
-    const dialog = page.getByRole('dialog', { name: 'Attach to a real cluster' });
-    await dialog.waitFor();
+    const form = page.getByRole('region', { name: 'Attach to a real cluster' });
+    await form.locator('input[type=password]:focus').waitFor();
     await page.getByText('This cluster requires a token.').waitFor();
-    expect(await dialog.getByLabel('Address of any node').inputValue()).toBe(new URL(urls[1] ?? '').host);
-    await dialog.getByLabel('Token').fill(token);
-    await dialog.getByRole('button', { name: 'Attach' }).click();
+    expect(await form.getByLabel('Address of any node').inputValue()).toBe(new URL(urls[1] ?? '').host);
+    await form.getByLabel('Token').fill(token);
+    await form.getByRole('button', { name: 'Attach' }).click();
     await waitUntilAttached(page);
     const { page: another } = await openPage({ path: `${urls[1]}/` });
     await another.getByText('This cluster requires a token.').waitFor();
     // Does not load the page again, because only the part behind the # differs.
     await another.goto(pages[1] ?? '');
     await waitUntilAttached(another);
+    await another.getByRole('region', { name: 'Real cluster' }).waitFor();
     expect(another.url()).toBe(`${urls[1]}/`);
   });
 

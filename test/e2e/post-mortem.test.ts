@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { openPlayground } from './playground.ts';
+import { openPlayground, waitForStatus } from './playground.ts';
 
 /** Two lines of etcd 3.5, with IDs and times of no real cluster. */
 const log = [
@@ -18,21 +18,19 @@ it('explains the logs of another system that are dropped on the page', async () 
     return transfer;
   }, log);
   await page.dispatchEvent('.app', 'drop', { dataTransfer: dropped });
-  const report = page.getByRole('dialog', { name: 'What happened to this cluster' });
+  const report = page.getByRole('region', { name: 'What happened to this cluster' });
   await report.getByText('term 2: n1, 2026-01-02T03:04:06.200000Z (seen: n1.log:2)').waitFor();
   await report.getByText('old.log.gz is left out').waitFor();
-  await report.getByRole('button', { name: 'Show on the ring' }).click();
+  await report.getByRole('button', { name: 'Show on the stage' }).click();
   await page.getByRole('heading', { name: 'The logs and disks of the servers' }).waitFor();
-  await page
-    .getByText(/^n1 leads term 2/)
-    .first()
-    .waitFor();
+  await page.locator('.stage [data-node=n1]').getByText('term 2').waitFor();
+  await waitForStatus(page, 'n1 leads', ({ leader }) => leader === 'n1');
   await page.getByRole('button', { name: 'What happened?' }).click();
   await report.getByText('System: etcd').waitFor();
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 
-it('shows one of several Raft groups on the ring', async () => {
+it('shows one of several Raft groups on the stage', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground();
   const elect = (group: string, term: number): readonly string[] =>
     [
@@ -48,12 +46,11 @@ it('shows one of several Raft groups on the ring', async () => {
     [...elect('_meta_', 2), ...elect('S-R3F-abcdefgh', 5)].join('\n'),
   );
   await page.dispatchEvent('.app', 'drop', { dataTransfer: dropped });
-  const report = page.getByRole('dialog', { name: 'What happened to this cluster' });
-  await report.getByRole('combobox', { name: 'Raft group to show' }).selectOption('S-R3F-abcdefgh');
-  await report.getByRole('button', { name: 'Show on the ring' }).click();
-  await page
-    .getByText(/^n1 leads term 5/)
-    .first()
-    .waitFor();
+  const report = page.getByRole('region', { name: 'What happened to this cluster' });
+  await report.getByRole('combobox', { name: 'Raft group to show' }).click();
+  await page.getByRole('option', { name: 'S-R3F-abcdefgh' }).click();
+  await report.getByRole('button', { name: 'Show on the stage' }).click();
+  await page.locator('.stage [data-node=n1]').getByText('term 5').waitFor();
+  await waitForStatus(page, 'n1 leads', ({ leader }) => leader === 'n1');
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });

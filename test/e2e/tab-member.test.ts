@@ -21,12 +21,18 @@ async function openAttached(node: number): Promise<Page> {
   return page;
 }
 
+async function chooseInDetails(page: Page, button: string): Promise<void> {
+  await page.getByRole('button', { name: 'Details' }).click();
+  await page.getByRole('button', { name: button }).click();
+}
+
 /** Adds the tab to the cluster. Returns the name of its node. */
 async function join(page: Page, as: 'learner' | 'voter'): Promise<string> {
-  await page.getByRole('button', { name: `Join as a ${as}` }).click();
+  await chooseInDetails(page, `Join as a ${as}`);
   const { clock } = await waitForStatus(page, 'the tab is a member', ({ clock: { real }, nodes }) =>
     nodes.some(({ id, membership }) => id === real?.member && membership === as),
   );
+  await page.keyboard.press('Escape');
   return clock.real?.member ?? '';
 }
 
@@ -64,7 +70,7 @@ describe('Browser tabs that join a cluster of processes', () => {
     await writeUntilCommitted(first, '3');
     await waitForStatus(second, 'the voter has caught up', stores(voter, 'x', '3'));
     for (const page of [first, second]) {
-      await page.getByRole('button', { name: 'Leave the cluster' }).click();
+      await chooseInDetails(page, 'Leave the cluster');
       await page.getByRole('button', { name: 'Join as a learner' }).waitFor();
     }
     const { configuration } = await waitForStatus(

@@ -1,7 +1,6 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Header } from '../../src/ui/shell/header.tsx';
 import { LeaderChangeList } from '../../src/ui/views/events/affected-requests.tsx';
 import { ClientPanel } from '../../src/ui/features/client/client-panel.tsx';
 import { drawScreen, type TestScreen } from './screen.tsx';
@@ -12,7 +11,6 @@ let others: readonly string[];
 beforeEach(async () => {
   drawn = await drawScreen(
     <>
-      <Header />
       <ClientPanel />
       <LeaderChangeList />
     </>,
@@ -62,19 +60,6 @@ test('each outage of the same leader names its cause', async () => {
     `The transfer to ${to} timed out`,
     'First election',
   ]);
-});
-
-test('the header speaks of the latest outage, also if the leader stayed', async () => {
-  const [to = ''] = others;
-  await act(() => drawn.control.kill(to));
-  await act(() => drawn.control.transfer(to));
-  await drawn.playTo(2_000);
-  expect(drawn.text('.header-tagline')).not.toContain('Servers that keep');
-  await drawn.until(() => drawn.root.querySelector('.header-tagline button'));
-  expect(drawn.text('.header-tagline')).toMatch(/^A failed transfer stopped all writes for \d+ ms/);
-  await act(() => drawn.control.kill(leader));
-  await drawn.playTo(4_000);
-  expect(drawn.text('.header-tagline')).toMatch(/^The last change of leader/);
 });
 
 test('the list says that a later write went to the old leader and was overwritten, as the client does', async () => {

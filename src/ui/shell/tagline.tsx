@@ -3,6 +3,7 @@ import { Button } from '../widgets/button.tsx';
 import { useActions, usePlayground, usePlaygroundStore } from './hooks.ts';
 import { openPlace } from './places.ts';
 import { SabotageMark } from './registry.ts';
+import { returnToOwnCluster } from './runs/own-cluster.ts';
 
 /** Describes the page, or what is special about the cluster: it is from a link, a story or a file, it is real, or it breaks rules. */
 export function Tagline() {
@@ -35,10 +36,7 @@ function BackButton() {
   const actions = useActions();
   const store = usePlaygroundStore();
   const goBack = async (): Promise<void> => {
-    const { opened, clock } = store.getState();
-    if (opened !== undefined) await (await import('./runs/links.ts')).closeLink(store, actions);
-    else if (clock.file === undefined) await actions.clusters.detach();
-    else await actions.clusters.closeFile();
+    await returnToOwnCluster(store, actions);
     openPlace('play');
   };
   return (

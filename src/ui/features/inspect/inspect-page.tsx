@@ -58,7 +58,7 @@ function DropZone() {
   return (
     <div className="inspect-drop">
       <FileUp size={32} strokeWidth={1.5} aria-hidden="true" />
-      <p>Drop files or folders anywhere on this page</p>
+      <p>Drop files or folders on this page</p>
       <Button look={hasReport ? undefined : 'primary'} onClick={() => actions.show('open-run')}>
         Choose files…
       </Button>

@@ -7,6 +7,8 @@ const PLOT_HEIGHT = 340;
 const TOP = 24;
 const BOTTOM = PLOT_HEIGHT - 44;
 const LEFT = 52;
+/** A narrower plot has fewer ticks, and its panels are below each other, pixels. */
+const WIDE_PLOT_WIDTH = 680;
 
 /** Uses the colours of Raft terms, because they can be told apart in both themes. */
 export function seriesColor(place: number): string {
@@ -121,14 +123,16 @@ export function FailoverPlot({ width, summaries, samples, hasPublishedTimes, onO
               <text className="lab-tick" x={LEFT - 8} dy="0.35em" textAnchor="end">{`${share * 100} %`}</text>
             </g>
           ))}
-          {roundTicks(x.ticks()).map((ms) => (
-            <g key={ms} transform={`translate(${x(ms)} 0)`}>
-              <line className="lab-grid" y1={TOP} y2={BOTTOM} />
-              <text className="lab-tick" y={BOTTOM + 16} textAnchor="middle">
-                {ms}
-              </text>
-            </g>
-          ))}
+          {roundTicks(x.ticks())
+            .filter((ms) => width >= WIDE_PLOT_WIDTH || Number.isInteger(Math.log10(ms)))
+            .map((ms) => (
+              <g key={ms} transform={`translate(${x(ms)} 0)`}>
+                <line className="lab-grid" y1={TOP} y2={BOTTOM} />
+                <text className="lab-tick" y={BOTTOM + 16} textAnchor="middle">
+                  {ms}
+                </text>
+              </g>
+            ))}
           <text className="lab-tick" x={(LEFT + barsLeft) / 2} y={PLOT_HEIGHT - 8} textAnchor="middle">
             virtual ms from the crash to the next leader
           </text>
@@ -238,22 +242,18 @@ interface LoadPlotProps {
 
 type Loads = Extract<Summary, { readonly type: 'load' }>;
 
-/** In a narrower plot the latency is below the throughput, pixels. */
-const SIDE_BY_SIDE_WIDTH = 680;
-
 /** Shows throughput and latency. A click on a point opens its run. */
 export function LoadPlot({ width, summaries, xTitle, onOpen }: LoadPlotProps) {
   const all = summaries.filter((summary): summary is Loads => summary.type === 'load');
   const measured = all.filter(({ seeds }) => seeds > 0);
   const latencies = measured.flatMap(({ p50Ms, p99Ms }) => [p50Ms, p99Ms]).filter(Number.isFinite);
-  const isStacked = width < SIDE_BY_SIDE_WIDTH;
+  const isStacked = width < WIDE_PLOT_WIDTH;
   const panelWidth = isStacked ? width : width / 2;
   const legend = layOutLegend([...new Set(all.map(({ series }) => series))], width);
   const xs = [...new Set(all.map(({ x }) => x))];
-  const throughput = scaleLinear(
-    [0, Math.max(100, ...measured.map(({ perSecond }) => perSecond))],
-    [BOTTOM, TOP],
-  ).nice();
+  const throughput = scaleLinear([0, Math.max(100, ...measured.map(({ perSecond }) => perSecond))], [BOTTOM, TOP]).nice(
+    5,
+  );
   const latency = scaleLog([Math.min(1, ...latencies), Math.max(10, ...latencies)], [BOTTOM, TOP]).nice();
   const panels = [
     {

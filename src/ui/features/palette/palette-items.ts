@@ -6,6 +6,7 @@ import { validateAction } from '../../../timeline/validate-action.ts';
 import type { View } from '../../../timeline/view.ts';
 import { openPlace, type PlaceId } from '../../shell/places.ts';
 import { openSample, sampleTraces, saveRun } from '../../shell/runs/files.ts';
+import { returnToOwnCluster } from '../../shell/runs/own-cluster.ts';
 import { jumpKinds } from '../../shell/shortcuts.ts';
 import type {
   PlaybackActions,
@@ -75,7 +76,7 @@ const screenItems: readonly PaletteItem[] = [
   requestItem('Fuzz for bugs…', 'Checks', 'fuzz'),
   requestItem('Break rules on purpose…', 'Checks', 'break-rules'),
   { ...requestItem('Checks: invariants', 'Checks', 'invariants'), keepsPlace: false },
-  { ...requestItem('Break rules on purpose…', 'Checks', 'invariants'), keepsPlace: false },
+  requestItem('Break rules on purpose…', 'Checks', 'break-rules'),
   requestItem('Attach to a real cluster…', 'Cluster', 'attach'),
   requestItem('What changed?', 'Run', 'changes'),
   requestItem('Shortcuts and glossary', 'Help', 'help'),
@@ -95,7 +96,7 @@ const screenItems: readonly PaletteItem[] = [
 ];
 
 /** Lists every action by name, the most frequent first. */
-export function paletteItems({ view, clock, cursor, timeline, playback }: Playground): readonly PaletteItem[] {
+export function paletteItems({ view, clock, cursor, timeline, playback, opened }: Playground): readonly PaletteItem[] {
   const { real, file, undoable } = clock;
   const undo = undoable === undefined ? 'Undo' : `Undo: ${describeUndo(undoable, clock.undoBackToUs)}`;
   return [
@@ -157,6 +158,12 @@ export function paletteItems({ view, clock, cursor, timeline, playback }: Playgr
       group: 'Run',
       run: ({ store, actions }) => actions.attempt(() => saveRun(store.getState().control)),
       reason: real === undefined && file === undefined ? undefined : 'Only simulated clusters can be played again.',
+    },
+    {
+      label: 'Back to my cluster',
+      group: 'Run',
+      run: ({ store, actions }) => actions.attempt(() => returnToOwnCluster(store, actions)),
+      reason: (opened ?? real ?? file) === undefined ? 'The page shows your cluster.' : undefined,
     },
     ...screenItems,
     {
@@ -223,11 +230,11 @@ function commandItem(group: string, label: string, command: Command, reason?: st
 
 /**
  * Finds the items whose name holds all words of the text; those that start with it come first. If the text is itself a command,
- * that leads the list, except one that starts a new cluster.
+ * that leads the list, except one that starts a new cluster. Without a text, only possible actions are listed.
  */
 export function findItems(text: string, items: readonly PaletteItem[], { view }: Playground): readonly PaletteItem[] {
   const search = text.trim().toLowerCase().replace(/\s+/g, ' ');
-  if (search === '') return items.slice(0, MAX_LISTED);
+  if (search === '') return items.filter(({ reason }) => reason === undefined).slice(0, MAX_LISTED);
   const parsed = parseCommandLine(text, view.world.nodes, leaderOf(view));
   const typed = 'command' in parsed ? typedItem(text.trim(), parsed.command, view) : [];
   const found = items.filter((item) => {

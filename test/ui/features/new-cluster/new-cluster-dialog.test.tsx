@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
-import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../src/timeline/run.ts';
-import { NewClusterDialog, switchesOf } from '../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
-import { drawScreen, type TestScreen } from './screen.tsx';
+import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../../../src/timeline/run.ts';
+import { NewClusterDialog, switchesOf } from '../../../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let screen: TestScreen | undefined;
 afterEach(async () => {

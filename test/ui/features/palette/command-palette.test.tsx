@@ -1,27 +1,16 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { ClockBar } from '../../src/ui/features/clock/clock-bar.tsx';
-import { PaletteOpener } from '../../src/ui/shell/palette-opener.tsx';
-import { MAX_LISTED } from '../../src/ui/features/palette/palette-items.ts';
-import { drawScreen, type TestScreen } from './screen.tsx';
+import { ClockBar } from '../../../../src/ui/features/clock/clock-bar.tsx';
+import { MAX_LISTED } from '../../../../src/ui/features/palette/palette-items.ts';
+import { PaletteOpener } from '../../../../src/ui/shell/palette-opener.tsx';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let screen: TestScreen | undefined;
 afterEach(async () => {
   await screen?.dispose();
   screen = undefined;
 });
-
-/** A cluster that has elected a leader, with `x=5` committed and applied everywhere. */
-async function withKey(part: Parameters<typeof drawScreen>[0]): Promise<TestScreen> {
-  screen = await drawScreen(part);
-  await screen.playTo(1_000);
-  const outcome = screen.control.set('x', '5');
-  await screen.playTo(2_000);
-  await outcome;
-  await screen.frame();
-  return screen;
-}
 
 const texts = (elements: Iterable<Element>): readonly (string | null)[] =>
   [...elements].map(({ textContent }) => textContent);
@@ -87,6 +76,24 @@ describe('the command palette', () => {
     await screen.press(document.body, 'k', { ctrlKey: true });
     await screen.type(input(), 'breakpoint');
     expect(texts(lines()).join()).toMatch(/Pause when a leader is elected.*Remove all breakpoints/);
+  });
+
+  test.each(['Go to Learn', 'Go to Lab', 'Go to Inspect', 'Save run', 'Sample trace', 'Fuzz', 'Break rules', 'Attach'])(
+    'finds “%s”',
+    async (name) => {
+      screen = await drawScreen(<PaletteOpener />);
+      await screen.press(document.body, 'k', { ctrlKey: true });
+      await screen.type(input(), name);
+      expect(texts(lines()).some((line) => line?.startsWith(name))).toBe(true);
+    },
+  );
+
+  test('changes the theme', async () => {
+    screen = await drawScreen(<PaletteOpener />);
+    await screen.press(document.body, 'k', { ctrlKey: true });
+    await screen.type(input(), 'dark');
+    await screen.press(input(), 'Enter');
+    expect(document.documentElement.dataset['theme']).toBe('dark');
   });
 
   test('explains a word of the glossary', async () => {

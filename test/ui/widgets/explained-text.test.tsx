@@ -1,6 +1,7 @@
+import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
-import { ruleCatalog } from '../../src/raft/rule-catalog.ts';
-import { explainText, glossary, sectionAddress } from '../../src/ui/widgets/explained-text.tsx';
+import { ruleCatalog } from '../../../src/raft/rule-catalog.ts';
+import { ExplainedText, explainText, glossary, sectionAddress } from '../../../src/ui/widgets/explained-text.tsx';
 
 const partsOf = (text: string): readonly string[] =>
   explainText(text).map((part) => `${part.text}${part.term === undefined ? '' : ` (${part.term.name})`}`);
@@ -17,6 +18,15 @@ describe('An explained text', () => {
       ' follows that leader',
     ]);
     expect(partsOf('terminated')).toEqual(['terminated']);
+  });
+
+  it('keeps punctuation on the line of its term, and loses no character', () => {
+    const text = 'Ask the leader, its log’s end (term), or a voter/learner.';
+    const markup = renderToStaticMarkup(<ExplainedText text={text} />);
+    const plain = (html: string): string => html.replaceAll(/<[^>]*>/g, '');
+    expect(plain(markup)).toBe(text);
+    const unbroken = markup.match(/<span class="unbroken">.*?<\/span>/g) ?? [];
+    expect(unbroken.map(plain)).toEqual(['leader,', 'log’s', '(term),', 'voter', 'learner.']);
   });
 
   it('links the sections of the paper to their pages, and those of the thesis to their headings', () => {

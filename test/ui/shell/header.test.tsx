@@ -1,0 +1,40 @@
+// @vitest-environment happy-dom
+import { act } from 'react';
+import { afterEach, expect, test } from 'vitest';
+import { sabotageCatalog } from '../../../src/raft/sabotage.ts';
+import { Header } from '../../../src/ui/shell/header.tsx';
+import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
+import { drawScreen, type TestScreen } from '../screen.tsx';
+
+const SENTENCE = 'A live Raft cluster. Try to break it.';
+
+let drawn: TestScreen;
+afterEach(() => drawn.dispose());
+
+test('the header names the rules that a cluster breaks on purpose, and otherwise describes the page', async () => {
+  // Loaded first, so that the lazy part takes only a few frames.
+  await import('../../../src/ui/features/checks/sabotage-mark.tsx');
+  drawn = await drawScreen(<Header />);
+  expect(drawn.text('.header-tagline')).toMatch(SENTENCE);
+  await act(() => drawn.control.reset({ config: { sabotages: ['figure-8', 'half-is-majority'] } }));
+  const mark = await drawn.until(() => drawn.root.querySelector('button.sabotage-mark'));
+  expect(mark.textContent).toBe('Broken on purpose: figure-8 and 1 more');
+  await drawn.click(mark);
+  const told = await drawn.until(() => document.querySelector('.sabotage-list')?.textContent);
+  expect(told).toContain(sabotageCatalog['half-is-majority'].description);
+  await act(() => drawn.control.reset());
+  await drawn.frame();
+  expect(drawn.text('.header-tagline')).toMatch(SENTENCE);
+});
+
+test('the header names the run of a link and its broken rules, and leads back to the own cluster', async () => {
+  drawn = await drawScreen(<Header />);
+  const other = createSimulatedCluster({ seed: 3 });
+  await other.reset({ config: { sabotages: ['figure-8'] } });
+  await act(() => drawn.playground.actions.clusters.showFile(other, 'Two leaders'));
+  await drawn.until(() => drawn.root.querySelector('.header-broken'));
+  expect(drawn.text('.header-title')).toBe('Two leaders');
+  await drawn.click(drawn.root.querySelector('.header-back'));
+  await drawn.until(() => drawn.text('.header-tagline') === SENTENCE || undefined);
+  expect(drawn.playground.store.getState().control).toBe(drawn.control);
+});
