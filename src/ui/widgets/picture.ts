@@ -15,6 +15,9 @@ const CAPTION_HEIGHT = 32;
 /** How much larger a PNG is than the drawing, so that it stays sharp on every screen. */
 const PNG_SCALE = 2;
 
+/** Keys and values can have characters that no XML file can hold. */
+const NOT_XML = /[^\t\n\r -\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu;
+
 interface Parts {
   readonly width: number;
   readonly height: number;
@@ -36,7 +39,7 @@ export function framePicture({ width, height, markup, caption, ink, ground = 'va
     `<text x="24" y="${full - 14}" font-family="${SANS}" font-size="12" fill="${hexOf(ink('var(--ink-soft)'))}">${escapeXml(caption)}</text>`,
     '</svg>',
   ].join('\n');
-  return { svg, width, height: full };
+  return { svg: svg.replaceAll(NOT_XML, '\uFFFD'), width, height: full };
 }
 
 /** Returns the picture with the page's typefaces inside, so that it looks the same on every machine. */

@@ -14,7 +14,8 @@ import { createOutlines, drawMessages, drawTimers } from '../../views/stage/moti
 import { NetworkLayer } from '../../views/stage/network-layer.tsx';
 import { NodeLayer } from '../../views/stage/node-layer.tsx';
 import { createPlaygroundStore, type Playground } from '../../shell/store.ts';
-import { LogsDrawing, logsHeight } from './logs-drawing.tsx';
+import { LogsDrawing } from './logs-drawing.tsx';
+import { layOutLogs } from './logs-layout.ts';
 import { framePicture, type Picture } from '../../widgets/picture.ts';
 import type { Theme } from '../../widgets/theme.ts';
 import { hexOf, MONO, SANS, standaloneMarkup, SvgContext } from '../../widgets/standalone-svg.ts';
@@ -93,8 +94,11 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
       const frame = { width: WIDTH, height: HEIGHT, caption: captionOf(subject, playground, stretch), ink };
       if (subject === 'ring') return framePicture({ ...frame, markup: drawRing(playground) });
       if (subject === 'diagram') return framePicture({ ...frame, markup: drawStretch(playground, stretch) });
-      const markup = markupOf(<LogsDrawing view={view} width={WIDTH} />);
-      return framePicture({ ...frame, height: logsHeight(view), markup });
+      const ruler = new SvgContext(hexOf, MONO);
+      ruler.font = `600 14px ${MONO}`;
+      const layout = layOutLogs(view, (text) => ruler.measureText(text).width);
+      const markup = markupOf(<LogsDrawing view={view} layout={layout} />);
+      return framePicture({ ...frame, width: layout.width, height: layout.height, markup });
     },
     dispose() {
       root.unmount();

@@ -1,115 +1,132 @@
+import { Crown } from 'lucide-react';
 import type { Entry } from '../../../raft/types.ts';
-import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
-import { entryBrief } from '../../views/logs/log-details.tsx';
-import { shortenToFit } from '../../views/logs/log-rows.tsx';
 import { termColor } from '../../../timeline/term-hues.ts';
+import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
+import { isCommitted } from '../../views/logs/log-details.tsx';
+import { type Column, entryText, type LogsLayout, MARGIN, NAMES_WIDTH, ROW_HEIGHT, TOP } from './logs-layout.ts';
 
-const NAMES_WIDTH = 92;
-const HEAD_HEIGHT = 30;
-const ROW_HEIGHT = 44;
-const COLUMN_WIDTH = 70;
-const TERM_WIDTH = 20;
-/** Letters of a command that fit beside its term. */
-const MAX_LETTERS = 5;
-
-export function logsHeight(view: View): number {
-  return HEAD_HEIGHT + view.world.nodes.length * ROW_HEIGHT;
-}
+const CELL_HEIGHT = 36;
+const GAP = 4;
+const soft = { fill: 'var(--ink-soft)' };
 
 /** The last entries of all logs, one row per node and one column per index. */
-export function LogsDrawing({ view, width }: { readonly view: View; readonly width: number }) {
-  const rows = view.world.nodes.flatMap((id) => view.nodes[id] ?? []);
-  const columns = Math.floor((width - NAMES_WIDTH - 8) / COLUMN_WIDTH);
-  const first = Math.max(1, Math.max(0, ...rows.map(lastIndexOf)) - columns + 1);
-  const indexes = Array.from({ length: columns }, (_, place) => first + place);
-  const leftOf = (index: number): number => NAMES_WIDTH + (index - first) * COLUMN_WIDTH;
+export function LogsDrawing({ view, layout }: { readonly view: View; readonly layout: LogsLayout }) {
+  const { rows, columns, width, height } = layout;
   return (
-    <svg
-      width={width}
-      height={logsHeight(view)}
-      style={{ fontSize: 12, fill: 'var(--ink)', fontFamily: 'var(--sans)' }}
-    >
-      <g style={{ fill: 'var(--ink-soft)' }}>
-        <text x={16} y={20}>
+    <svg width={width} height={height} style={{ fontSize: 14, fill: 'var(--ink)', fontFamily: 'var(--sans)' }}>
+      <g style={{ ...soft, fontSize: 12 }}>
+        <text x={MARGIN} y={TOP - 10}>
           index
         </text>
-        {indexes.map((index) => (
-          <text key={index} x={leftOf(index) + COLUMN_WIDTH / 2 - 3} y={20} textAnchor="middle">
+        {columns.map(({ index, left, width: room }) => (
+          <text key={index} x={left + (room - GAP) / 2} y={TOP - 10} textAnchor="middle">
             {index}
           </text>
         ))}
       </g>
       {rows.map((node, row) => (
-        <g key={node.id} transform={`translate(0 ${HEAD_HEIGHT + row * ROW_HEIGHT})`}>
-          <line x1={16} x2={width - 16} style={{ stroke: 'var(--line-soft)' }} />
-          <RowName node={node} isDown={view.world.machines[node.id]?.status === 'down'} />
-          {node.base.index >= first && (
-            <text x={leftOf(first)} y={21} style={{ fill: 'var(--ink-soft)' }}>
-              {`snapshot up to ${node.base.index}`}
-            </text>
-          )}
-          {indexes.map((index) => {
-            const entry = entryAt(node, index);
-            if (entry === undefined) return null;
-            const isCommitted = index <= node.commitIndex;
-            return (
-              <g key={index} transform={`translate(${leftOf(index)} 5)`}>
-                <EntryCell entry={entry} color={termColor(entry.term, view.termHues)} isCommitted={isCommitted} />
-              </g>
-            );
-          })}
+        <g key={node.id} transform={`translate(0 ${TOP + row * ROW_HEIGHT})`}>
+          <LogRow node={node} view={view} columns={columns} />
         </g>
       ))}
+      <text x={MARGIN} y={height - 8} style={soft}>
+        Filled entries are committed. The bar is the commit index. Colour is the term.
+      </text>
     </svg>
   );
 }
 
-function RowName({ node, isDown }: { readonly node: NodeView; readonly isDown: boolean }) {
+interface LogRowProps {
+  readonly node: NodeView;
+  readonly view: View;
+  readonly columns: readonly Column[];
+}
+
+function LogRow({ node, view, columns }: LogRowProps) {
+  const { id, role, term, base, commitIndex } = node;
+  const isDown = view.world.machines[id]?.status === 'down';
+  const left = MARGIN + NAMES_WIDTH;
+  const endOf = (wanted: number): number | undefined => {
+    const column = columns.find(({ index }) => index === wanted);
+    return column && column.left + column.width;
+  };
+  const [snapshotEnd, commitEnd] = [endOf(base.index), endOf(commitIndex)];
   return (
     <>
-      <text x={16} y={19} style={{ fontSize: 13, fontWeight: 600 }}>
-        {node.id}
-        {node.role === 'leader' && !isDown && (
-          <tspan dx={5} style={{ fill: 'var(--ink-soft)', fontSize: 12, fontWeight: 400 }}>
-            leader
-          </tspan>
-        )}
+      <text x={MARGIN} y={24} style={{ fontSize: 16, fontWeight: 600, ...(isDown && soft) }}>
+        {id}
       </text>
-      <text x={16} y={35} style={{ fill: 'var(--ink-soft)' }}>
-        {isDown ? 'down' : `term ${node.term}`}
-      </text>
+      {isDown && (
+        <text x={left - 10} y={23} textAnchor="end" style={soft}>
+          down
+        </text>
+      )}
+      {!isDown && role === 'leader' && (
+        <Crown x={left - 34} y={9} size={18} style={{ stroke: termColor(term, view.termHues) }} />
+      )}
+      {lastIndexOf(node) < (columns[0]?.index ?? 1) && (
+        <text x={left + 8} y={23} style={soft}>
+          {lastIndexOf(node) === 0 ? 'empty' : `ends at index ${lastIndexOf(node)}`}
+        </text>
+      )}
+      {snapshotEnd !== undefined && (
+        <>
+          <rect x={left} width={snapshotEnd - left - GAP} height={CELL_HEIGHT} rx={6} style={{ fill: 'var(--wash)' }} />
+          <text x={(left + snapshotEnd - GAP) / 2} y={23} textAnchor="middle" style={soft}>
+            snapshot
+          </text>
+        </>
+      )}
+      {columns.map((column) => {
+        const entry = entryAt(node, column.index);
+        if (entry === undefined) return null;
+        // A node that is down has no commit index, but its entries stay committed.
+        const isFilled = isCommitted(entry, commitIndex, isDown ? view.committed : undefined);
+        const color = termColor(entry.term, view.termHues);
+        return <EntryCell key={column.index} entry={entry} column={column} color={color} isFilled={isFilled} />;
+      })}
+      {commitEnd !== undefined && !isDown && (
+        <rect x={commitEnd - GAP + 0.5} y={-2} width={3} height={CELL_HEIGHT + 4} rx={1.5} />
+      )}
     </>
   );
 }
 
 interface EntryCellProps {
   readonly entry: Entry;
+  readonly column: Column;
   readonly color: string;
-  readonly isCommitted: boolean;
+  readonly isFilled: boolean;
 }
 
-function EntryCell({ entry, color, isCommitted }: EntryCellProps) {
-  const brief = entryBrief(entry);
+function EntryCell({ entry, column, color, isFilled }: EntryCellProps) {
+  const width = column.width - GAP;
   return (
-    <>
+    <g transform={`translate(${column.left} 0)`}>
       <rect
-        width={COLUMN_WIDTH - 6}
-        height={24}
-        rx={3}
+        x={0.75}
+        y={0.75}
+        width={width - 1.5}
+        height={CELL_HEIGHT - 1.5}
+        rx={6}
         style={{
           stroke: color,
           strokeWidth: 1.5,
-          strokeDasharray: isCommitted ? 'none' : '4 3',
-          fill: isCommitted ? `color-mix(in oklab, ${color} 13%, var(--paper))` : 'none',
+          strokeDasharray: isFilled ? 'none' : '4 3',
+          fill: isFilled ? color : 'none',
         }}
       />
-      <rect width={TERM_WIDTH} height={24} rx={3} style={{ fill: color }} />
-      <text x={TERM_WIDTH / 2} y={16} textAnchor="middle" style={{ fill: 'var(--on-term)', fontWeight: 600 }}>
+      <text x={7} y={15} style={{ fill: isFilled ? 'var(--on-term)' : color, fontSize: 12, fontWeight: 600 }}>
         {entry.term}
       </text>
-      <text x={TERM_WIDTH + 4} y={16} style={{ fontFamily: 'var(--mono)', fontSize: 11 }}>
-        {shortenToFit(brief, MAX_LETTERS) ?? brief.slice(0, 3)}
+      <text
+        x={(width + column.termWidth) / 2}
+        y={23}
+        textAnchor="middle"
+        style={{ fill: isFilled ? 'var(--on-term)' : 'var(--ink)', fontFamily: 'var(--mono)', fontWeight: 600 }}
+      >
+        {entryText(entry)}
       </text>
-    </>
+    </g>
   );
 }
