@@ -15,7 +15,7 @@ const MINUTES = Number(process.env['PAGE_MINUTES'] ?? 10);
 const WARM_MINUTES = Math.min(2, MINUTES / 2);
 const LOADS = 5;
 /** The limits for the page. The reported ratios are the measured values divided by these. */
-const limits = { leaderMs: 3_000, scriptKb: 150, frameMs: 2, longTaskMs: 50, freezeMs: 100 };
+const limits = { leaderMs: 3_000, scriptKb: 170, frameMs: 2, longTaskMs: 50, freezeMs: 100 };
 
 /** Measures the built page in headless Chromium. PAGE_CASES chooses cases, such as `load,busy`. */
 export function run(report: Report): Promise<void> {

@@ -1,10 +1,8 @@
-import { readFile } from 'node:fs/promises';
-import { afterEach, describe, expect, inject, it } from 'vitest';
-import { decodeLink, encodeLink } from '../../src/cluster/run/run-link.ts';
+import { afterEach, describe, expect, it } from 'vitest';
+import { encodeLink } from '../../src/cluster/run/run-link.ts';
 import { defaultRunConfig } from '../../src/timeline/run.ts';
-import { secondsOf } from '../../src/timeline/words.ts';
 import { type OpenedPage, openPage } from './browser.ts';
-import { getRun, openPlayground, playUntil, stopClock, waitForStatus, writeKey } from './playground.ts';
+import { getRun, openPlayground, openShare, playUntil, stopClock, waitForStatus, writeKey } from './playground.ts';
 
 const wide = { width: 1440, height: 900 };
 
@@ -27,11 +25,12 @@ describe('A copied link', () => {
     await playUntil(page, ({ leader }) => leader !== undefined, 'there is a leader');
     await writeKey(page, 'x', '5');
     for (let step = 0; step < 12; step += 1) await page.getByRole('button', { name: 'Step back one event' }).click();
-    await page.getByRole('tab', { name: 'Invariants' }).click();
-    await page.getByRole('button', { name: 'File', exact: true }).click();
-    await page.getByRole('menuitem', { name: /^Copy link/ }).click();
-    await page.getByText(/^Link copied/).waitFor();
+    await page.getByRole('tab', { name: 'Checks' }).click();
+    const dialog = await openShare(page, 'Link');
+    await dialog.getByRole('button', { name: 'Copy link' }).click();
+    await dialog.getByText(/^Link copied/).waitFor();
     const link = await page.evaluate(() => navigator.clipboard.readText());
+    expect(await dialog.getByRole('textbox').inputValue()).toBe(link);
     const moment = await page.locator('.clock-time').textContent();
     const ring = await page.locator('.stage-drawing').textContent();
 
@@ -43,10 +42,10 @@ describe('A copied link', () => {
     await visitor.page.close();
 
     const { page: shared } = await open(openPage({ context: visitor.context, path: link }));
-    await shared.getByText('past state', { exact: true }).waitFor();
+    await shared.getByRole('button', { name: 'Back to live' }).waitFor();
     await expect.poll(() => shared.locator('.clock-time').textContent()).toBe(moment);
     expect(await shared.locator('.stage-drawing').textContent()).toBe(ring);
-    expect(await shared.getByRole('tab', { name: 'Invariants' }).getAttribute('aria-selected')).toBe('true');
+    expect(await shared.getByRole('tab', { name: 'Checks' }).getAttribute('aria-selected')).toBe('true');
     expect((await getRun(shared)).actions).toEqual((await getRun(page)).actions);
 
     // A reload keeps the run that was opened.
@@ -63,6 +62,19 @@ describe('A copied link', () => {
       nodes.some(({ store }) => seed === 4_711 && store['mine'] === 'kept'),
     );
     await expect.poll(() => shared.getByText(/is a power failure/).count()).toBeGreaterThan(0);
+  });
+
+  it('is selected in its field if the browser has no clipboard', async () => {
+    const { page } = await open(openPlayground());
+    await page.evaluate(() => Object.defineProperty(navigator, 'clipboard', { value: undefined }));
+    const dialog = await openShare(page, 'Link');
+    await dialog.getByRole('button', { name: 'Copy link' }).click();
+    await dialog.getByText('The text is selected').waitFor();
+    const selected = await page.evaluate(() => {
+      const { value, selectionStart, selectionEnd } = document.activeElement as HTMLInputElement;
+      return value.slice(selectionStart ?? 0, selectionEnd ?? 0);
+    });
+    expect(selected).toMatch(/^http.*#run=.+\.2$/);
   });
 
   it('loses no change of its visitor when another link replaces it', async () => {
@@ -88,45 +100,5 @@ describe('A copied link', () => {
     await page.getByText('The link has no readable run: it was cut off or changed.').waitFor();
     expect(await page.getByRole('button', { name: 'Back to my cluster' }).count()).toBe(0);
     expect(new URL(page.url()).hash).toBe('');
-  });
-});
-
-describe('An embedded playground', () => {
-  it('runs beside others as the docs describe, stores nothing, and opens the same moment in the playground', async () => {
-    const docs = await readFile(new URL('../../docs/sharing.md', import.meta.url), 'utf8');
-    const [example = ''] = /<iframe.*<\/iframe>/.exec(docs) ?? [];
-    const frame = example.replace('http://localhost:5173/', inject('siteUrl'));
-    const { page, context } = await open(openPage({ path: 'about:blank' }));
-    const blog = `${inject('siteUrl')}blog.html`;
-    await page.route(blog, (route) =>
-      route.fulfill({ contentType: 'text/html', body: `<body>${frame}${frame}</body>` }),
-    );
-    await page.goto(blog);
-    const [first, second] = [0, 1].map((place) => page.locator('iframe').nth(place).contentFrame());
-    if (first === undefined || second === undefined) throw new Error('There are no frames.');
-    for (const one of [first, second]) {
-      await one.getByText(/^Leader n\d/).waitFor();
-      await one.getByRole('grid', { name: /^Logs/ }).waitFor();
-    }
-    await first.getByRole('button', { name: 'Pause' }).click();
-    await second.getByRole('button', { name: 'Pause' }).waitFor();
-    expect(await page.evaluate(async () => [await indexedDB.databases(), localStorage.length])).toEqual([[], 0]);
-
-    const link = first.getByRole('link', { name: 'Open in Whitewater' });
-    const linkedMoment = async (): Promise<string | undefined> => {
-      const { hash } = new URL((await link.getAttribute('href')) ?? '', inject('siteUrl'));
-      const linked = await decodeLink(hash);
-      return linked !== undefined && 'moment' in linked ? secondsOf(linked.moment?.atUs ?? 0) : undefined;
-    };
-    // The clock plays its last frame to the end, and the link is made again after that.
-    await first.getByRole('button', { name: 'Play', exact: true }).waitFor();
-    const shownMoment = () => first.locator('.clock-time').textContent();
-    await expect.poll(async () => (await linkedMoment()) === (await shownMoment())).toBe(true);
-    const moment = await shownMoment();
-    const opening = context.waitForEvent('page');
-    await link.click();
-    const playground = await opening;
-    await playground.getByRole('button', { name: 'Back to my cluster' }).waitFor();
-    await expect.poll(() => playground.locator('.clock-time').textContent()).toBe(moment);
   });
 });

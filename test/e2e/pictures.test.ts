@@ -1,10 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import { decode, decodeFrame } from 'modern-gif';
 import type { Page } from 'playwright-core';
 import UPNG from 'upng-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { OpenedPage } from './browser.ts';
-import { getStatus, openPlayground, playUntil, stopClock, writeKey } from './playground.ts';
+import { getStatus, openPlayground, openShare, playUntil, saveShared, stopClock, writeKey } from './playground.ts';
 
 let opened: OpenedPage;
 let page: Page;
@@ -19,59 +18,97 @@ afterEach(() => {
   expect([...opened.consoleErrors, ...opened.pageErrors]).toEqual([]);
 });
 
-/** Saves a picture through the form, and returns the content of the file. */
-async function savePicture(format: string, subject?: string, fromMs = 0): Promise<Buffer> {
-  await page.getByRole('button', { name: 'File', exact: true }).click();
-  await page.getByRole('menuitem', { name: /^Save picture/ }).click();
-  const dialog = page.getByRole('dialog', { name: 'Save a picture' });
-  if (subject !== undefined) await dialog.getByLabel('Show').selectOption(subject);
-  await dialog.getByLabel('Format').selectOption(format);
-  await dialog.getByRole('img').waitFor();
-  if (fromMs > 0) await dialog.getByLabel('From').fill(String(fromMs / 1_000));
-  const download = page.waitForEvent('download');
-  await dialog.getByRole('button', { name: 'Save' }).click();
-  const content = await readFile(await (await download).path());
-  await dialog.waitFor({ state: 'hidden' });
-  return content;
+/** Saves a picture through the dialog after those choices, and returns the content of the file. */
+async function savePicture(...choices: readonly string[]): Promise<Buffer> {
+  const dialog = await openShare(page, 'Picture');
+  for (const name of choices) await dialog.getByRole('radio', { name }).click();
+  return saveShared(dialog);
+}
+
+function parseSvg(svg: string): Promise<{ readonly error: string | undefined; readonly texts: readonly string[] }> {
+  return page.evaluate((markup) => {
+    const { documentElement: root } = new DOMParser().parseFromString(markup, 'image/svg+xml');
+    const texts = [...root.querySelectorAll('text')].map(({ textContent }) => textContent);
+    return { error: root.querySelector('parsererror')?.textContent, texts };
+  }, svg);
+}
+
+/** The red, green, blue and alpha of the ground of the stage in a theme. */
+function readGround(theme: string): Promise<readonly number[]> {
+  return page.evaluate((name) => {
+    const probe = document.body.appendChild(document.createElement('div'));
+    probe.dataset['theme'] = name;
+    const context = new OffscreenCanvas(1, 1).getContext('2d');
+    if (context === null) return [];
+    context.fillStyle = getComputedStyle(probe).getPropertyValue('--stage');
+    context.fillRect(0, 0, 1, 1);
+    probe.remove();
+    return [...context.getImageData(0, 0, 1, 1).data];
+  }, theme);
 }
 
 describe('A saved picture', () => {
-  it('is an SVG with all names, terms and a caption, which needs neither style sheets nor new kinds of colours', async () => {
-    for (const subject of ['ring', 'logs', 'diagram']) {
-      const svg = (await savePicture('svg', subject)).toString();
-      const { error, text } = await page.evaluate((markup) => {
-        const { documentElement: root } = new DOMParser().parseFromString(markup, 'image/svg+xml');
-        return { error: root.querySelector('parsererror')?.textContent, text: root.textContent };
-      }, svg);
+  it('is an SVG with all names, a caption and its typeface, which needs neither style sheets nor new kinds of colours', async () => {
+    for (const subject of ['Stage', 'Logs', 'Diagram']) {
+      const svg = (await savePicture(subject, 'SVG')).toString();
+      const { error, texts } = await parseSvg(svg);
       expect(error).toBeUndefined();
-      for (const part of ['n1', 'n5', 'Virtual time', 'seed 77']) expect(text).toContain(part);
-      expect(svg).not.toMatch(/var\(|oklch|oklab|color\(|class=|style=|system-ui/);
+      for (const part of ['n1', 'n5', 'Virtual time', 'seed 77']) expect(texts.join()).toContain(part);
+      expect(svg).toMatch(/@font-face\{font-family:"Inter Variable"[^}]*src:url\(data:font\/woff2;base64,d09GMg/);
+      expect(svg.replaceAll(/base64,[^)]*/g, '')).not.toMatch(/var\(|oklch|oklab|color\(|class=|style=|system-ui/);
     }
   });
 
-  it('is a PNG on the paper of the present theme', async () => {
-    const { width, height, ...image } = UPNG.decode(await savePicture('png'));
-    expect([width, height]).toEqual([1_600, 1_064]);
-    const [pixels = new ArrayBuffer(0)] = UPNG.toRGBA8({ width, height, ...image });
-    expect(new Set(new Uint32Array(pixels)).size).toBeGreaterThan(20);
-    const paper = await page.evaluate(() => {
-      const context = new OffscreenCanvas(1, 1).getContext('2d');
-      if (context === null) return [];
-      context.fillStyle = getComputedStyle(document.body).backgroundColor;
-      context.fillRect(0, 0, 1, 1);
-      return [...context.getImageData(0, 0, 1, 1).data];
-    });
-    expect([...new Uint8Array(pixels.slice(0, 4))]).toEqual(paper);
+  it('of the stage has the headline of the screen', async () => {
+    const headline = await page.locator('.headline h2').textContent();
+    const { texts } = await parseSvg((await savePicture('SVG')).toString());
+    expect(texts).toContain(headline);
   });
 
-  it('is a GIF in which the ring moves', async () => {
+  it('of the logs has whole keys and values as text, and keeps the entries of a dead node committed', async () => {
+    await writeKey(page, 'grade:of:student:number:42', 'A');
+    await writeKey(page, '<b>\uFFFF', '&\u0000');
+    await playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex === 4), 'all have committed');
+    await page.evaluate(() => whitewater.kill('n1'));
+    await page.locator('.stage [data-node=n1][data-status=down]').waitFor();
+    const svg = (await savePicture('Logs', 'SVG')).toString();
+    const { error, texts } = await parseSvg(svg);
+    expect(error).toBeUndefined();
+    expect(texts.filter((text) => text === 'grade:of:student:number:42=A')).toHaveLength(5);
+    expect(texts).toEqual(expect.arrayContaining(['down', '<b>\uFFFD=& ']));
+    expect(svg).not.toContain('stroke-dasharray');
+  });
+
+  it('is a PNG in the theme of the page, or in the chosen one', async () => {
+    for (const [theme, choices] of [
+      ['light', []],
+      ['dark', ['Dark']],
+    ] as const) {
+      const image = UPNG.decode(await savePicture(...choices));
+      expect([image.width, image.height]).toEqual([1_760, 1_144]);
+      const [pixels = new ArrayBuffer(0)] = UPNG.toRGBA8(image);
+      expect(new Set(new Uint32Array(pixels)).size).toBeGreaterThan(20);
+      expect([...new Uint8Array(pixels.slice(0, 4))]).toEqual(await readGround(theme));
+    }
+  });
+
+  it('is a GIF in which the stage moves', async () => {
     const { nowUs } = (await getStatus(page)).clock;
+    const dialog = await openShare(page, 'Animation');
     // A tenth of real time, with 60 ms for each frame.
-    const source = new Uint8Array(await savePicture('gif', undefined, nowUs / 1_000 - 61));
+    await dialog.getByLabel('From').fill(String((nowUs / 1_000 - 63) / 1_000));
+    const source = new Uint8Array(await saveShared(dialog));
     const gif = decode(source);
-    expect([gif.width, gif.height]).toEqual([800, 532]);
+    expect([gif.width, gif.height]).toEqual([880, 572]);
     expect(gif.frames.length).toBe(11);
     const [first, last] = [0, 10].map((frame) => decodeFrame(source, frame, gif).data);
     expect(first).not.toEqual(last);
+  });
+
+  it('is refused in the dialog as an animation that would be too long', async () => {
+    const dialog = await openShare(page, 'Animation');
+    await dialog.getByRole('radio', { name: '1/100 speed' }).click();
+    await dialog.getByRole('button', { name: 'Save GIF' }).click();
+    await dialog.getByText('Choose less time or a higher speed.').waitFor();
   });
 });

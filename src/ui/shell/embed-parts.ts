@@ -43,8 +43,9 @@ export function addressOfFrame(parts: readonly FramePart[], link: string | undef
   return `${location.origin}${location.pathname}?embed=${ids}${link === undefined ? '' : `#${link}`}`;
 }
 
-/** The height that a panel or the diagram needs, in CSS pixels. */
-const PART_HEIGHT = 220;
+/** The heights that a panel and the diagram need, in CSS pixels. */
+const PANEL_HEIGHT = 260;
+const DIAGRAM_HEIGHT = 180;
 
 /** The HTML of a frame that is large enough for its parts. */
 export function htmlOfFrame(parts: readonly FramePart[], link: string | undefined): string {
@@ -52,6 +53,6 @@ export function htmlOfFrame(parts: readonly FramePart[], link: string | undefine
   const width = stage !== undefined && panels.length > 0 ? 1_000 : 800;
   const rows = stage === undefined ? Math.ceil(panels.length / 2) : panels.length;
   const hasDiagramBelow = diagram !== undefined && parts.length > 1;
-  const height = Math.max(500, rows * PART_HEIGHT + 60) + (hasDiagramBelow ? PART_HEIGHT : 0);
+  const height = Math.max(500, rows * PANEL_HEIGHT + 60) + (hasDiagramBelow ? DIAGRAM_HEIGHT : 0);
   return `<iframe src="${addressOfFrame(parts, link)}" title="A Raft cluster in Whitewater" width="${width}" height="${height}" loading="lazy" style="border: 0; max-width: 100%"></iframe>`;
 }

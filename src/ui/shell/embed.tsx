@@ -1,13 +1,22 @@
+import { ArrowUpRight, Waves } from 'lucide-react';
 import { StrictMode, useEffect, useState } from 'react';
 import type { Root } from 'react-dom/client';
 import { pageFrames } from '../../cluster/run/clock.ts';
 import { decodeLink } from '../../cluster/run/run-link.ts';
 import { createSimulatedCluster } from '../../cluster/run/simulated-engine.ts';
+import { type FramePart, layOutFrame, parseFrameParts } from './embed-parts.ts';
 import { ClockBar, framePanels } from './registry.ts';
-import { createFrameScheduler, PlaygroundContext, usePlayground, usePlaygroundStore } from './hooks.ts';
+import {
+  createFrameScheduler,
+  PlaygroundContext,
+  usePlayground,
+  usePlaygroundStore,
+  useThrottledSelector,
+} from './hooks.ts';
 import { createLink, showLinked } from './runs/links.ts';
 import { Notices } from './notices.tsx';
 import { wirePlayground } from './playground.ts';
+import { headlineOf } from '../views/stage/headline.ts';
 import { Stage } from '../views/stage/stage.tsx';
 import './embed.css';
 
@@ -33,7 +42,7 @@ export async function startEmbed(root: Root): Promise<void> {
   root.render(
     <StrictMode>
       <PlaygroundContext value={playground}>
-        <Embed panels={asked.split(',').map((name) => name.trim().toLowerCase())} />
+        <Embed parts={parseFrameParts(asked)} />
       </PlaygroundContext>
     </StrictMode>,
   );
@@ -42,32 +51,53 @@ export async function startEmbed(root: Root): Promise<void> {
   else playground.actions.attempt(() => showLinked(playground, linked));
 }
 
-/** The ring and the chosen panels, in the order of the address. */
-function Embed({ panels }: { readonly panels: readonly string[] }) {
-  const shown = [...new Set(panels)].flatMap((name) => framePanels.find(({ id }) => id === name) ?? []);
+function Embed({ parts }: { readonly parts: readonly FramePart[] }) {
+  const { stage, panels, diagram } = layOutFrame(parts);
   return (
     <div className="embed">
-      <main className="embed-parts" data-parts={shown.length + (panels.includes('ring') ? 1 : 0)}>
-        {(panels.includes('ring') || shown.length === 0) && <Stage />}
-        {shown.map(({ id, title, question, Content }) => (
-          <section key={id} className="slot" data-slot={id} aria-label={title}>
-            <div className="slot-title">
-              <h2>{title}</h2>
-              <p className="note one-line">{question}</p>
-            </div>
-            <div className="slot-body">
-              <Content showsLoadFailure />
-            </div>
-          </section>
-        ))}
+      <main className="embed-parts">
+        <h1 className="visually-hidden">A Raft cluster in Whitewater</h1>
+        {(stage !== undefined || panels.length > 0) && (
+          <div className="embed-row">
+            {stage && <Stage />}
+            {panels.length > 0 && (
+              <div className="embed-panels">
+                {panels.map((part) => (
+                  <Part key={part.id} part={part} />
+                ))}
+              </div>
+            )}
+          </div>
+        )}
+        {diagram && <Part part={diagram} />}
       </main>
       <footer className="embed-foot">
-        <ClockBar />
+        <ClockBar isCompact />
+        {stage === undefined && <StateLine />}
         <PageLink />
       </footer>
       <Notices />
     </div>
   );
+}
+
+/** These parts explain themselves, and need their room. */
+const untitledParts = new Set(['client', 'diagram']);
+
+function Part({ part: { id, title } }: { readonly part: FramePart }) {
+  const panel = framePanels.find((one) => one.id === id);
+  return (
+    <div className="embed-part" data-part={id}>
+      <h2 className={untitledParts.has(id) ? 'visually-hidden' : undefined}>{title}</h2>
+      <div className="slot-body">{panel && <panel.Content showsLoadFailure />}</div>
+    </div>
+  );
+}
+
+/** The headline, for a frame without the stage. */
+function StateLine() {
+  const title = useThrottledSelector((playground) => headlineOf(playground).title);
+  return <p className="embed-state one-line">{title}</p>;
 }
 
 /** Opens the same run and moment in the playground. */
@@ -85,7 +115,7 @@ function PageLink() {
   useEffect(refresh, [store, moment]);
   return (
     <a
-      className="embed-link"
+      className="button quiet embed-link"
       href={`${location.pathname}${hash}`}
       target="_blank"
       rel="noopener"
@@ -93,7 +123,9 @@ function PageLink() {
       onPointerDown={refresh}
       onFocus={refresh}
     >
+      <Waves size={18} strokeWidth={2.25} aria-hidden="true" />
       Open in Whitewater
+      <ArrowUpRight size={16} aria-hidden="true" />
     </a>
   );
 }

@@ -1,7 +1,7 @@
 import { download } from './download.ts';
 import { embedFontFaces } from './font-faces.ts';
 import type { Ink } from './ink.ts';
-import { escapeXml, hexOf, SANS } from './standalone-svg.ts';
+import { escapeXml, hexOf, SANS } from './svg-values.ts';
 
 /** An SVG document. Its size is in CSS pixels. */
 export interface Picture {

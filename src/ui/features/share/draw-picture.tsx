@@ -1,24 +1,28 @@
 import type { ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
-import { diagnose } from '../../../timeline/diagnosis.ts';
 import { drawDiagram } from '../../views/diagram/draw.ts';
 import { EventTables } from '../../views/diagram/event-tables.ts';
 import { layOutLanes } from '../../views/diagram/lanes.ts';
 import { readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
 import { PlaygroundContext, type PlaygroundContextValue } from '../../shell/hooks.ts';
 import { secondsOf } from '../../../timeline/words.ts';
-import { emptyRoom, sceneOf } from '../../views/stage/layout.ts';
+import { headlineOf } from '../../views/stage/headline.ts';
+import { sceneOf } from '../../views/stage/layout.ts';
+import { roomOf } from '../../views/stage/room.ts';
 import { createInk } from '../../widgets/ink.ts';
 import { createOutlines, drawMessages, drawTimers } from '../../views/stage/motion.ts';
 import { NetworkLayer } from '../../views/stage/network-layer.tsx';
 import { NodeLayer } from '../../views/stage/node-layer.tsx';
 import { createPlaygroundStore, type Playground } from '../../shell/store.ts';
+import { drawWords } from './draw-words.ts';
 import { LogsDrawing } from './logs-drawing.tsx';
 import { layOutLogs } from './logs-layout.ts';
 import { framePicture, type Picture } from '../../widgets/picture.ts';
 import type { Theme } from '../../widgets/theme.ts';
-import { hexOf, MONO, SANS, standaloneMarkup, SvgContext } from '../../widgets/standalone-svg.ts';
+import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
+import { measureText, SvgContext } from '../../widgets/svg-context.ts';
+import { MONO, SANS } from '../../widgets/svg-values.ts';
 
 export type Subject = 'ring' | 'logs' | 'diagram';
 
@@ -28,8 +32,8 @@ export interface Stretch {
   readonly toUs: number;
 }
 
-const WIDTH = 800;
-const HEIGHT = 500;
+const WIDTH = 880;
+const HEIGHT = 540;
 
 export interface Drawer {
   /** Draws a moment, or the diagram of a stretch of time. */
@@ -64,22 +68,23 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
 
   const drawRing = (playground: Playground): string => {
     const { view, shownUs } = playground;
-    flushSync(() => store.setState({ ...playground, selection: undefined }, true));
-    const scene = sceneOf(view, emptyRoom({ x: 0, y: 0, width: WIDTH, height: HEIGHT }));
-    const marks = new SvgContext(hexOf, SANS);
+    flushSync(() => store.setState({ ...playground, selection: undefined, cutting: undefined }, true));
+    const scene = sceneOf(view, roomOf(WIDTH, HEIGHT, false));
+    const marks = new SvgContext();
     const moment = { view, scene, nowUs: shownUs, isStepwise: false, ink };
     drawTimers(marks, moment);
     drawMessages(marks, moment, createOutlines(marks, ink));
-    return markupOf(<NetworkLayer scene={scene} />) + marks.markup + markupOf(<NodeLayer scene={scene} />);
+    const [network, nodes] = [markupOf(<NetworkLayer scene={scene} />), markupOf(<NodeLayer scene={scene} />)];
+    return network + marks.markup + nodes + drawWords(playground, WIDTH, HEIGHT, ink);
   };
 
   const drawStretch = ({ timeline, cursor, shownUs }: Playground, { fromUs, toUs }: Stretch): string => {
     const tables = new EventTables(timeline);
     tables.advance(Infinity, () => 0);
-    const lanes = layOutLanes(tables, WIDTH - 24, HEIGHT);
+    const lanes = layOutLanes(tables, WIDTH - 24, HEIGHT - 20);
     const window = { fromUs, toUs, follows: false };
-    const marks = new SvgContext(hexOf, SANS);
-    marks.translate(12, 0);
+    const marks = new SvgContext();
+    marks.translate(12, 16);
     const pen = { tables, window, lanes, palette: readPalette(box), targets: new Targets(), isFaint: false };
     drawDiagram(
       { ...pen, context: marks, endUs: toUs, x: scaleOf(window, lanes) },
@@ -91,12 +96,10 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
   return {
     draw(subject, playground, stretch) {
       const { view } = playground;
-      const frame = { width: WIDTH, height: HEIGHT, caption: captionOf(subject, playground, stretch), ink };
-      if (subject === 'ring') return framePicture({ ...frame, markup: drawRing(playground) });
+      const frame = { width: WIDTH, height: HEIGHT, caption: describeSource(subject, playground, stretch), ink };
+      if (subject === 'ring') return framePicture({ ...frame, markup: drawRing(playground), ground: 'var(--stage)' });
       if (subject === 'diagram') return framePicture({ ...frame, markup: drawStretch(playground, stretch) });
-      const ruler = new SvgContext(hexOf, MONO);
-      ruler.font = `600 14px ${MONO}`;
-      const layout = layOutLogs(view, (text) => ruler.measureText(text).width);
+      const layout = layOutLogs(view, (text) => measureText(text, `600 14px ${MONO}`).width);
       const markup = markupOf(<LogsDrawing view={view} layout={layout} />);
       return framePicture({ ...frame, width: layout.width, height: layout.height, markup });
     },
@@ -108,14 +111,11 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
   };
 }
 
-function captionOf(
-  subject: Subject,
-  { view, config, shownUs, seed, clock }: Playground,
-  { fromUs, toUs }: Stretch,
-): string {
+/** The line at the foot of a picture, with which a person can find its moment again. */
+function describeSource(subject: Subject, playground: Playground, { fromUs, toUs }: Stretch): string {
+  const { shownUs, seed, clock } = playground;
   const time = subject === 'diagram' ? `${secondsOf(fromUs)} to ${secondsOf(toUs)} s` : `${secondsOf(shownUs)} s`;
-  const { state } = diagnose(view, config, shownUs);
-  const title = subject === 'diagram' ? '' : `${state}. `;
+  const title = subject === 'logs' ? `${headlineOf(playground).title}. ` : '';
   if (clock.real !== undefined) return `${title}${clock.real.cluster}, real time ${time}. Whitewater`;
   return `${title}Virtual time ${time}, seed ${seed}. Whitewater`;
 }

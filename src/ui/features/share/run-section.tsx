@@ -1,14 +1,15 @@
 import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
+import { hasRun } from '../../../cluster/cluster-control.ts';
 import { formatRun } from '../../../timeline/run-file.ts';
 import { byteCount, errorMessage, pluralize } from '../../../timeline/words.ts';
 import { saveRun } from '../../shell/runs/files.ts';
-import { hasRun, NO_RUN, SectionForm, type SectionProps } from './section.tsx';
+import { NO_RUN, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 
 export function RunSection({ playground }: SectionProps) {
   const { control } = playground;
-  const canSave = hasRun(playground);
+  const canSave = hasRun(playground.clock);
   const [{ start, remark }, setPreview] = useState({ start: '', remark: '' });
   useEffect(() => {
     if (!canSave) return;

@@ -9,11 +9,6 @@ export interface SectionProps {
   readonly playground: Playground;
 }
 
-/** Returns true for a simulated cluster. Real clusters and files of events cannot be played again. */
-export function hasRun({ clock }: Playground): boolean {
-  return clock.real === undefined && clock.file === undefined;
-}
-
 export const NO_RUN = 'Only simulated clusters can be played again. Save a picture or the event timeline instead.';
 
 type Outcome =

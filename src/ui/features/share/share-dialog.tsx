@@ -1,6 +1,7 @@
 import { Code, Film, FileJson, Image, Link, ListOrdered, type LucideIcon } from 'lucide-react';
 import { Tabs } from 'radix-ui';
 import { type FunctionComponent, useState } from 'react';
+import { hasRun } from '../../../cluster/cluster-control.ts';
 import { useMedia, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { AnimationSection } from './animation-section.tsx';
@@ -9,7 +10,7 @@ import { EventsSection } from './events-section.tsx';
 import { LinkSection } from './link-section.tsx';
 import { PictureSection } from './picture-section.tsx';
 import { RunSection } from './run-section.tsx';
-import { hasRun, type SectionProps } from './section.tsx';
+import type { SectionProps } from './section.tsx';
 import './share.css';
 
 interface SectionEntry {
@@ -35,7 +36,7 @@ type SectionId = (typeof sections)[number]['id'];
 export function ShareDialog() {
   const store = usePlaygroundStore();
   const [first, setFirst] = useState<SectionId>();
-  useShown('export', () => setFirst(hasRun(store.getState()) ? 'link' : 'events'));
+  useShown('export', () => setFirst(hasRun(store.getState().clock) ? 'link' : 'events'));
   useShown('export-events', () => setFirst('events'));
   useShown('picture', () => setFirst('picture'));
   return (

@@ -1,9 +1,10 @@
 import { useEffect, useState } from 'react';
+import { hasRun } from '../../../cluster/cluster-control.ts';
 import { errorMessage } from '../../../timeline/words.ts';
 import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
 import { createLink, nameOfRun, TOO_LONG } from '../../shell/runs/links.ts';
 import type { Playground } from '../../shell/store.ts';
-import { hasRun, NO_RUN } from './section.tsx';
+import { NO_RUN } from './section.tsx';
 
 /** Both are missing while the link is made. */
 interface Linked {
@@ -19,7 +20,7 @@ export function useLink(playground: Playground): Linked {
   const actions = useActions();
   const [linked, setLinked] = useState<Linked>({});
   useEffect(() => {
-    if (!hasRun(playground)) return;
+    if (!hasRun(playground.clock)) return;
     nameOfRun(store, actions)
       .then((name) => createLink(playground, name))
       .then(
@@ -27,5 +28,5 @@ export function useLink(playground: Playground): Linked {
         (error: unknown) => setLinked({ problem: errorMessage(error) }),
       );
   }, [store, actions, playground]);
-  return hasRun(playground) ? linked : { problem: NO_RUN };
+  return hasRun(playground.clock) ? linked : { problem: NO_RUN };
 }

@@ -1,4 +1,4 @@
-import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { thicknessOf } from './draw-lanes.ts';
 import { markKinds } from './event-tables.ts';
 import { type Pen, writeWithin } from './pen.ts';

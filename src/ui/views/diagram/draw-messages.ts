@@ -1,4 +1,4 @@
-import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { fates, messageRanks } from './event-tables.ts';
 import { thicknessOf } from './draw-lanes.ts';
 import { hueIndex, type Pen } from './pen.ts';

@@ -3,7 +3,7 @@ import type { AnyMessage } from '../../../timeline/event.ts';
 import { isLoadClient } from '../../../timeline/load.ts';
 import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
 import type { Ink } from '../../widgets/ink.ts';
-import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { chipLabel, personalOperation } from './followed-writes.ts';
 
 /** A message that is drawn with a label, because it carries a person's request or decides an election. */

@@ -3,7 +3,7 @@ import { isVoter } from '../../../raft/types.ts';
 import { presentConfiguration } from '../../../timeline/membership.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
 import type { MessageView, NodeView, View } from '../../../timeline/view.ts';
-import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { useMedia, usePlaygroundStore, useScheduler } from '../../shell/hooks.ts';
 import { type Box, type Point, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { type Chip, chipOf, drawChip } from './message-chip.ts';

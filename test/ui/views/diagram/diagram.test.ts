@@ -18,7 +18,7 @@ import {
   wholeRun,
   zoomWindow,
 } from '../../../../src/ui/views/diagram/time-window.ts';
-import type { DrawingContext } from '../../../../src/ui/widgets/standalone-svg.ts';
+import type { DrawingContext } from '../../../../src/ui/widgets/svg-context.ts';
 
 const noBudget = { budgetMs: Infinity, nowMs: () => 0 };
 
