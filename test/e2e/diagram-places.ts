@@ -5,6 +5,13 @@ interface Point {
   readonly y: number;
 }
 
+/** Places in the window. */
+interface DiagramPlaces {
+  readonly x: (atUs: number) => number;
+  readonly labelY: number;
+  readonly laneY: (node: string) => number;
+}
+
 /** The middle of the playhead's knob in the window, once the diagram has drawn the present state. */
 export async function findKnob(page: Page): Promise<Point> {
   const knob = page.getByRole('slider', { name: 'Moment shown' });
@@ -18,7 +25,7 @@ export async function findKnob(page: Page): Promise<Point> {
 }
 
 /** Measures the diagram of a paused cluster by its playhead. Returns where a moment, the labels and the lanes of a summary are. */
-export async function measureDiagram(page: Page) {
+export async function measureDiagram(page: Page): Promise<DiagramPlaces> {
   const knob = page.getByRole('slider', { name: 'Moment shown' });
   await knob.press('0');
   await knob.press('Home');

@@ -62,8 +62,7 @@ const wallMs = (): number => performance.now();
  */
 export class DiagramCanvas {
   lanes: Lanes | undefined;
-  /** The moment at which a person holds the playhead. The window stands still meanwhile. */
-  heldUs: number | undefined;
+  #heldUs: number | undefined;
   readonly #elements: DiagramElements;
   readonly #window: TimeWindowStore;
   readonly #summary: EventTables;
@@ -111,6 +110,15 @@ export class DiagramCanvas {
     return (this.#detail ?? this.#summary).heldFromUs;
   }
 
+  get heldUs(): number | undefined {
+    return this.#heldUs;
+  }
+
+  /** Keeps the playhead at the moment where a person holds it, and the window still. Undefined releases both. */
+  hold(atUs: number | undefined): void {
+    this.#heldUs = atUs;
+  }
+
   update(state: DiagramState): void {
     const before = this.#state;
     this.#state = state;
@@ -145,7 +153,7 @@ export class DiagramCanvas {
     const state = this.#state;
     if (state === undefined || state.width === 0 || state.height === 0) return;
     const { endUs } = this;
-    const shownUs = this.heldUs ?? state.shownUs();
+    const shownUs = this.#heldUs ?? state.shownUs();
     const window = this.#follow(endUs, state.isRunning, frameMs);
     const { whole } = this.#summary;
     const { leaders, actions, violations } = whole.outline;
@@ -169,7 +177,7 @@ export class DiagramCanvas {
   /** Makes room for the run if the window follows it. Returns the window to draw, which may be on its way there. */
   #follow(endUs: number, isRunning: boolean, frameMs: number): TimeWindow {
     const window = this.#window.getState();
-    const next = this.heldUs === undefined ? followEnd(window, endUs, isRunning) : window;
+    const next = this.#heldUs === undefined ? followEnd(window, endUs, isRunning) : window;
     if (next !== window) {
       this.#window.setState(next, true);
       const isCalm = this.#summary.whole.view.world.load === undefined && endUs <= window.toUs;
@@ -208,7 +216,8 @@ export class DiagramCanvas {
     box.toggleAttribute('data-detailed', !tables.isSummary);
     const context = contextOf(canvas, width, height);
     if (context === undefined) return;
-    const palette = (this.#palette ??= readPalette(canvas));
+    this.#palette ??= readPalette(canvas);
+    const palette = this.#palette;
     const isFaint = trace !== undefined || found !== undefined;
     const x = scaleOf(window, lanes);
     const pen = { context, tables, window, lanes, palette, targets: this.#targets, endUs, x, isFaint, isAhead };

@@ -110,7 +110,7 @@ export function Diagram(props: DiagramProps) {
             role="slider"
             tabIndex={0}
             aria-label={label === undefined ? 'Moment shown' : `Playhead: ${label}`}
-            aria-description="Plus and minus zoom. Enter selects the event at this moment."
+            aria-keyshortcuts="Enter = - 0"
             aria-valuemin={0}
             aria-valuemax={100}
             aria-valuenow={Math.min(100, Math.round((100 * (shownUs ?? endUs)) / endUs))}
@@ -177,7 +177,7 @@ function useDrawing(props: DiagramProps) {
     };
     const created = new DiagramCanvas(elements, timeline, whole, timeWindow);
     // A drag can lead from an older stretch back to the live timeline.
-    created.heldUs = drawing.current?.heldUs;
+    created.hold(drawing.current?.heldUs);
     drawing.current = created;
     const stop = scheduler.add('draw', (frameMs) => created.frame(frameMs));
     return () => {

@@ -100,7 +100,8 @@ function drawNodeSpan(pen: Pen, span: NodeSpan, lane: ActorLane, fromX: number, 
   else if (span.role === 'candidate') line(color, thin * 3, [4, 2]);
   else if (span.role === 'pre-candidate') line(color, thin * 2, [2, 3]);
   else {
-    if (thin === 1) context.globalAlpha *= 0.6;
+    // Many lanes at full strength would merge into one block.
+    context.globalAlpha *= Math.min(1, lane.height / 12);
     line(color, thin, []);
   }
 }

@@ -55,7 +55,7 @@ function drawRows(pen: Pen, { columns }: MessageTable, first: number, end: numbe
     (fate === fates.lost ? lost : linesOf(isReply ? replies : requests, hue)).push(x1, y1, x2, y2);
     if (fate === fates.received && !isReply && isRoomy) linesOf(dots, hue).push(x2, y2);
   }
-  const strength = (isFaint ? 0.3 : 1) * (isRoomy ? 1 : 0.45);
+  const strength = (isFaint ? 0.3 : 1) * (isRoomy ? 1 : 0.28);
   const paint = (groups: Map<number, number[]>, alpha: number, draw: (group: number[]) => void): void => {
     context.globalAlpha = alpha * strength;
     for (const [hue, group] of groups) {

@@ -12,7 +12,7 @@ import { placeLabels } from './labels.ts';
 import { type Pen, widthOf } from './pen.ts';
 
 /** The marks above the events of the run. */
-export interface DiagramMarks {
+interface DiagramMarks {
   /** The moment of a playhead that is part of the drawing, as in a picture. */
   readonly shownUs: number | undefined;
   /** The chosen event. */

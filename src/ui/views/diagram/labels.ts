@@ -114,8 +114,9 @@ function place({ context, lanes, palette, x }: Pen, subject: Subject, labels: re
     const textWidth = widthOf(context, text);
     const fromX = atX + INDENT_PX + textWidth <= lanes.width ? atX + INDENT_PX : atX - INDENT_PX - textWidth;
     const toX = fromX + textWidth;
-    if (fromX >= 0 && isFree(labels, line, fromX, toX))
+    if (fromX >= 0 && isFree(labels, line, fromX, toX)) {
       return { ...subject, line, text, textWidth, remark: '', fromX, toX };
+    }
   }
   return undefined;
 }

@@ -24,7 +24,7 @@ export function useScrubbing(
     const atUs = canvas?.heldUs;
     drag.current = undefined;
     if (canvas === undefined || atUs === undefined) return;
-    canvas.heldUs = undefined;
+    canvas.hold(undefined);
     onMoment(atUs, false);
   };
   return {
@@ -40,14 +40,15 @@ export function useScrubbing(
       drag.current = { pointerId, startX: clientX, left, hasMoved: false };
       currentTarget.setPointerCapture(pointerId);
     },
-    move({ pointerId, clientX }: PointerEvent): void {
+    move: ({ pointerId, clientX }: PointerEvent): void => {
       const [held, canvas] = [drag.current, drawing.current];
       if (held?.pointerId !== pointerId || canvas === undefined) return;
       held.hasMoved ||= Math.abs(clientX - held.startX) >= DRAG_PX;
       if (!held.hasMoved) return;
       wasDragged.current = true;
-      canvas.heldUs = Math.min(canvas.momentAt(clientX - held.left), canvas.endUs);
-      onMoment(canvas.heldUs, true);
+      const atUs = Math.min(canvas.momentAt(clientX - held.left), canvas.endUs);
+      canvas.hold(atUs);
+      onMoment(atUs, true);
     },
     end,
   };
