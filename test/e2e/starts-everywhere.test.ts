@@ -1,11 +1,12 @@
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import sirv from 'sirv';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { encodeLink } from '../../src/cluster/run/run-link.ts';
+import { encodeLink, encodeStory } from '../../src/cluster/run/run-link.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run.ts';
 import { startCluster } from '../adapter/commands/run-whitewater.ts';
@@ -189,6 +190,14 @@ describe('With blocked storage', () => {
     await playUntil(page, ({ nodes }) => nodes[2]?.leader !== undefined, 'n3 follows the leader');
     expect(toPlainData(await getEvents(page))).toEqual(toPlainData(playRun(await getRun(page))));
     await page.getByText(UNSAVED).first().waitFor();
+    expect(await countStorageNotices(page)).toBe(1);
+    expect(pageErrors).toEqual([]);
+  });
+
+  it('the link of a story opens', async () => {
+    const link = await encodeStory(await readFile('src/cluster/stories/library/03-a-write.yaml', 'utf8'));
+    const { page, pageErrors } = await openPlayground({ path: `${classroom}#${link}`, initScript: forbidAll });
+    await waitForStatus(page, 'the story has begun', ({ nodes, leader }) => nodes.length === 3 && leader === 'n1');
     expect(await countStorageNotices(page)).toBe(1);
     expect(pageErrors).toEqual([]);
   });
