@@ -78,7 +78,10 @@ function waitForKey(page: Page): Promise<unknown> {
 /** Waits until the page is drawn, and counts its notices about storage. */
 async function countStorageNotices(page: Page): Promise<number> {
   await page.locator('.start-message').waitFor({ state: 'detached' });
-  return page.getByText(/blocks storage|does not store|cannot be read|could not open|Cannot read prop/).count();
+  return page
+    .getByText(/blocks storage|does not store|cannot be read|could not open|Cannot read prop/)
+    .filter({ visible: true })
+    .count();
 }
 
 describe('Over plain http under a LAN name and a sub-path', () => {
@@ -150,7 +153,7 @@ describe('With blocked storage', () => {
     ['neither locks nor localStorage can keep tabs apart', forbidWebStorage + refuseLocks],
   ])('nodes keep their disks across a kill, and there is one notice, if %s', async (_, initScript) => {
     const { page, consoleErrors, pageErrors } = await openElected('', initScript);
-    await page.getByText(UNSAVED).first().waitFor();
+    await page.getByText(UNSAVED).filter({ visible: true }).first().waitFor();
     expect(await countStorageNotices(page)).toBe(1);
     expect(page.workers()).toHaveLength(5);
     await writeKey(page, 'x', '5');
@@ -189,7 +192,7 @@ describe('With blocked storage', () => {
     });
     await playUntil(page, ({ nodes }) => nodes[2]?.leader !== undefined, 'n3 follows the leader');
     expect(toPlainData(await getEvents(page))).toEqual(toPlainData(playRun(await getRun(page))));
-    await page.getByText(UNSAVED).first().waitFor();
+    await page.getByText(UNSAVED).filter({ visible: true }).first().waitFor();
     expect(await countStorageNotices(page)).toBe(1);
     expect(pageErrors).toEqual([]);
   });
@@ -198,6 +201,7 @@ describe('With blocked storage', () => {
     const link = await encodeStory(await readFile('src/cluster/stories/library/03-a-write.yaml', 'utf8'));
     const { page, pageErrors } = await openPlayground({ path: `${classroom}#${link}`, initScript: forbidAll });
     await waitForStatus(page, 'the story has begun', ({ nodes, leader }) => nodes.length === 3 && leader === 'n1');
+    await page.getByText(UNSAVED).filter({ visible: true }).first().waitFor();
     expect(await countStorageNotices(page)).toBe(1);
     expect(pageErrors).toEqual([]);
   });
@@ -207,7 +211,7 @@ describe('With blocked storage', () => {
     onTestFinished(async () => void (await command.end()));
     const underName = (url = ''): string => url.replace('127.0.0.1', 'node.example');
     const { page, pageErrors } = await openPage({ path: underName(urls[0]), initScript: forbidAll });
-    await page.getByText('This cluster requires a token.').first().waitFor();
+    await page.getByText('This cluster requires a token.').filter({ visible: true }).first().waitFor();
     await page.goto(underName(pages[0]));
     await waitForStatus(page, 'the page is attached', ({ clock }) => clock.real !== undefined);
     expect(pageErrors).toEqual([]);

@@ -4,10 +4,10 @@ import type { ScreenRequest } from './store.ts';
 
 /** The pages of the site, in the order of the header. */
 export const places = [
-  { id: 'play', title: 'Play', tabTitle: 'Play with a live Raft cluster' },
-  { id: 'learn', title: 'Learn', tabTitle: 'Learn Raft' },
-  { id: 'lab', title: 'Lab', tabTitle: 'Lab: measure Raft' },
-  { id: 'inspect', title: 'Inspect', tabTitle: 'Inspect a Raft cluster' },
+  { id: 'play', title: 'Play', tabTitle: 'Whitewater: a live Raft cluster in your browser' },
+  { id: 'learn', title: 'Learn', tabTitle: 'Learn Raft · Whitewater' },
+  { id: 'lab', title: 'Lab', tabTitle: 'Lab: measure Raft · Whitewater' },
+  { id: 'inspect', title: 'Inspect', tabTitle: 'Inspect a Raft cluster · Whitewater' },
 ] as const;
 
 export type PlaceId = (typeof places)[number]['id'];
@@ -33,7 +33,7 @@ const placeStore = createStore<PlaceId>()(() => 'play');
 
 function showPlace(place: PlaceId): void {
   placeStore.setState(place, true);
-  document.title = `${places.find(({ id }) => id === place)?.tabTitle} · Whitewater`;
+  document.title = places.find(({ id }) => id === place)?.tabTitle ?? document.title;
 }
 
 /** Shows the place in the address, and follows the browser's Back and Forward from then on. */
