@@ -3,6 +3,7 @@ import type { EventTrace } from '../../../timeline/causes.ts';
 import type { ActorId } from '../../../timeline/event.ts';
 import { isLoadClient } from '../../../timeline/load.ts';
 import type { EventIndex } from '../events/event-index.ts';
+import type { Bar } from './draw-lanes.ts';
 import { LOAD_LANE } from './event-tables.ts';
 import { fillDots, fillHeads, strokeLines } from './draw-messages.ts';
 import { colorOfTerm, type Pen } from './pen.ts';
@@ -142,8 +143,8 @@ export function drawFound(pen: Pen, found: EventIndex): void {
 /** Closer than that, each step of each actor gets a dot. */
 const MAX_DOTS = 1_200;
 
-/** All events, once there is room for them. */
-export function drawSteps(pen: Pen): void {
+/** All events, once there is room for them. On the bars of leaders they are light. */
+export function drawSteps(pen: Pen, bars: readonly Bar[]): void {
   const { context, palette, tables, targets, window } = pen;
   const { timeline } = tables;
   const first = Math.max(timeline.first, timeline.indexAt(window.fromUs) + 1);
@@ -151,6 +152,7 @@ export function drawSteps(pen: Pen): void {
   if (last - first > MAX_DOTS) return;
   const places = new EventPlaces(pen);
   const dots: number[] = [];
+  const onBars: number[] = [];
   let before: readonly [x: number, y: number] | undefined;
   for (let index = first; index <= last; index += 1) {
     const place = places.find(index);
@@ -158,10 +160,13 @@ export function drawSteps(pen: Pen): void {
     targets.add(index, ...place);
     if (before?.[0] === place[0] && before[1] === place[1]) continue;
     before = place;
-    dots.push(...place);
+    const [x, y] = place;
+    (bars.some(({ lane, fromX, toX }) => lane.y === y && fromX <= x && x <= toX) ? onBars : dots).push(x, y);
   }
   context.globalAlpha = Math.min(1, (MAX_DOTS - (last - first)) / 400) * (pen.isFaint ? 0.3 : 0.7);
   context.fillStyle = palette.ink;
   fillDots(context, dots, STEP_PX);
+  context.fillStyle = palette.paper;
+  fillDots(context, onBars, STEP_PX);
   context.globalAlpha = 1;
 }

@@ -110,7 +110,7 @@ function drawNodeSpan(pen: Pen, span: NodeSpan, lane: ActorLane, fromX: number, 
 const MAX_RIVALS = 3;
 
 /** The part of a leader's bar that is in sight and not pale. */
-interface Bar {
+export interface Bar {
   readonly span: LeaderSpan;
   readonly lane: ActorLane;
   readonly fromX: number;

@@ -81,6 +81,8 @@ export function drawMessages(pen: Pen): void {
       const y2 = y1 + share * (toY - down * edge - y1);
       const isUpright = fate !== fates.lost && x2 - x1 < MIN_FLIGHT_PX;
       if (isUpright && isReply === 1) continue;
+      // A cross is loud, so it waits until the messages that arrive can be seen, too.
+      if (fate === fates.lost && (detail[rank] ?? 0) < 0.5) continue;
       targets.add(columns.sent[row] ?? 0, x1, y1, x2, y2);
       if (fate === fates.lost) {
         lost.push(x1, y1, x2, y2);

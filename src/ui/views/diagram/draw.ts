@@ -49,7 +49,7 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found }: DiagramMarks): 
     drawRequests(pen);
   }
   const bars = drawLeaders(pen);
-  if (!tables.isSummary) drawSteps(pen);
+  if (!tables.isSummary) drawSteps(pen, bars);
   nameLeaders(pen, bars);
   drawStops(pen);
   drawMarks(pen);
