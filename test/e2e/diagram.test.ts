@@ -32,12 +32,12 @@ it('a person finds an election in the diagram, sees what led to it, and zooms in
   await page.mouse.click(x(change.electedUs) + 30, laneY(change.leader));
   const found = page.locator('.diagram-selected');
   await found.getByRole('button', { name: /causes/ }).click();
-  await expect.poll(() => found.textContent()).toMatch(/becomes the leader of term.*Kill n\d/s);
+  await expect.poll(() => found.textContent()).toMatch(/becomes the leader of term.*You kill n\d/s);
   await found.getByRole('button', { name: 'Zoom to them' }).click();
   await expect.poll(() => summary.textContent()).toMatch(/^From (?!0\.000)/);
   await page.getByRole('button', { name: 'Zoom to fit' }).click();
-  await found.getByRole('button', { name: /Kill/ }).click();
-  await found.getByRole('heading', { name: /^Kill n\d/ }).waitFor();
+  await found.getByRole('button', { name: /You kill/ }).click();
+  await found.getByRole('heading', { name: /^You kill n\d/ }).waitFor();
 
   // A click beside all marks ends the choice, and with it the marks of the causes.
   const marked = await pictureOf(page);

@@ -2,10 +2,9 @@ import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { openPlayground, stopClock } from './playground.ts';
 
-/** Opens the events of a run with a split vote and a load, with all details. Many of their rows wrap. */
+/** Opens the events of a run with a split vote and a load, with all details, in a frame as narrow as the side column can be. */
 async function openLongList(): Promise<Page> {
-  const { page } = await openPlayground({ viewport: { width: 1000, height: 768 } });
-  await page.evaluate(() => whitewater.reset({ nodes: 5, seed: 77 }));
+  const { page } = await openPlayground({ path: '?embed=timeline', viewport: { width: 400, height: 460 } });
   await stopClock(page);
   await page.evaluate(async () => {
     await whitewater.setLoad({ clients: 4, intervalMs: 50, readShare: 0.5 });
@@ -13,7 +12,6 @@ async function openLongList(): Promise<Page> {
     await whitewater.kill('n5');
     await whitewater.advanceTo(2_000);
   });
-  await page.getByRole('tab', { name: 'Events' }).click();
   await page.getByRole('checkbox', { name: /^Details/ }).click();
   await expect.poll(async () => (await visibleRows(page)).at(-1)?.row).toBeGreaterThan(2_000);
   return page;

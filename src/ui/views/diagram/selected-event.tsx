@@ -1,7 +1,7 @@
 import { ChevronDown, ChevronRight } from 'lucide-react';
 import { useState } from 'react';
 import type { EventTrace } from '../../../timeline/causes.ts';
-import { describe, kindOf } from '../../../timeline/describe.ts';
+import { kindOf } from '../../../timeline/describe.ts';
 import { leaderChangeAt } from '../../../timeline/view.ts';
 import { durationOf, pluralize } from '../../../timeline/words.ts';
 import { usePlayground } from '../../shell/hooks.ts';
@@ -9,6 +9,7 @@ import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { WhatIfOffer } from '../actions/branch-items.tsx';
 import { AffectedRequests } from '../events/affected-requests.tsx';
+import { describeOnScreen } from '../events/event-words.ts';
 import { WatchAgain } from '../events/leader-change.tsx';
 import { useRunDiagram } from './run-diagram.ts';
 import { windowAround } from './time-window.ts';
@@ -21,9 +22,10 @@ interface SelectedEventProps {
 /** The selected event with its reason, what could have happened in its place, and the steps that led to it. */
 export function SelectedEvent({ trace, onSelect }: SelectedEventProps) {
   const timeline = usePlayground((playground) => playground.timeline);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const event = timeline.at(trace.index);
   if (event === undefined) return null;
-  const { text, why = '', section } = describe(event);
+  const { text, why = '', section } = describeOnScreen(event, { isFile });
   const change = leaderChangeAt(timeline.view, event);
   return (
     <div className="diagram-selected">
@@ -48,6 +50,7 @@ const transport: ReadonlySet<string> = new Set(['message', 'disk', 'timer']);
 
 function Causes({ trace: { index: selected, causes, consequences }, onSelect }: SelectedEventProps) {
   const timeline = usePlayground((playground) => playground.timeline);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const { timeWindow } = useRunDiagram();
   const [isOpen, setOpen] = useState(false);
   const atUs = timeline.at(selected)?.atUs ?? 0;
@@ -78,7 +81,7 @@ function Causes({ trace: { index: selected, causes, consequences }, onSelect }: 
             <li key={index}>
               <Button look="quiet" onClick={() => onSelect(index)}>
                 <span className="note">{`${durationOf(atUs - cause.atUs)} earlier`}</span>
-                <span>{describe(cause).text}</span>
+                <span>{describeOnScreen(cause, { isFile }).text}</span>
               </Button>
             </li>
           ))}

@@ -2,6 +2,7 @@ import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, u
 import { describeAction } from '../../../timeline/describe-action.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { capitalize, countOf, secondsOf } from '../../../timeline/words.ts';
+import { usePlayground } from '../../shell/hooks.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
 import { explainEvent } from '../events/explain-event.tsx';
 import { LeaderChangeCost } from '../events/leader-change.tsx';
@@ -16,6 +17,7 @@ const MAX_LISTED = 4;
 
 /** Explains the mark, the lane or the moment under the pointer. */
 export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObject<DiagramCanvas | undefined>) {
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const [tip, setTip] = useState<TipContent>();
   const waiting = useRef<ReturnType<typeof setTimeout>>(undefined);
   const hide = (): void => {
@@ -33,7 +35,9 @@ export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObj
     currentTarget.toggleAttribute('data-on-mark', index !== undefined);
     waiting.current = setTimeout(() => {
       const content =
-        index === undefined ? explainPlace(whole, canvas, x, y) : explainMark({ timeline, whole, canvas }, index, x);
+        index === undefined
+          ? explainPlace(whole, canvas, x, y)
+          : explainMark({ timeline, whole, canvas, isFile }, index, x);
       if (content === undefined) return;
       // Above the lanes, unless they are so tall that the tip would be far from the pointer.
       const top = y < 160 ? clientY - y : clientY - 4;
@@ -47,11 +51,12 @@ interface Pointed {
   readonly timeline: Timeline;
   readonly whole: Timeline;
   readonly canvas: DiagramCanvas;
+  readonly isFile: boolean;
 }
 
 /** The outline also knows the actions and violations whose events are dropped. */
-function explainMark({ timeline, whole: { outline }, canvas }: Pointed, index: number, x: number): ReactNode {
-  const event = explainEvent(timeline, index);
+function explainMark({ timeline, whole: { outline }, canvas, isFile }: Pointed, index: number, x: number): ReactNode {
+  const event = explainEvent(timeline, index, isFile);
   const violation = outline.violations.find((mark) => mark.index === index);
   const request = canvas.describeRequest(index);
   const [fromUs, toUs] = [canvas.momentAt(x - REACH_PX), canvas.momentAt(x + REACH_PX)];

@@ -60,5 +60,10 @@ const ExportButton = memo(function ExportButton() {
 });
 
 function Folded({ count }: { readonly count: number }) {
-  return <span className="note">{`${countOf(count)} folded`}</span>;
+  return (
+    <span className="note">
+      {countOf(count)}
+      <span className="events-fold-word"> folded</span>
+    </span>
+  );
 }

@@ -8,7 +8,7 @@ import { describeOnScreen } from './event-words.ts';
 import { LeaderChangeCost } from './leader-change.tsx';
 
 /** The full text of an event with its reason, for a tooltip. Undefined if the timeline dropped it. */
-export function explainEvent(timeline: Timeline, position: number, isFile = false): ReactNode {
+export function explainEvent(timeline: Timeline, position: number, isFile: boolean): ReactNode {
   const event = timeline.at(position);
   if (event === undefined) return undefined;
   const before = position > timeline.first ? timeline.viewAfter(position - 1) : undefined;
