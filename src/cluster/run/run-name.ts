@@ -19,8 +19,8 @@ type TimedAction = Run['actions'][number];
 /** Names a run by what a person did in it. */
 export function nameRun({ seed, config, actions }: Run): string {
   const own = actions.filter(isOwn);
-  if (own.length === 0)
-    return [pluralize(config.nodes, 'node'), `seed ${seed}`, ...(config.sabotages ?? [])].join(', ');
+  const { nodes, sabotages = [] } = config;
+  if (own.length === 0) return [pluralize(nodes, 'node'), `seed ${seed}`, ...sabotages].join(', ');
   const text = own.slice(0, MAX_NAMED_ACTIONS).map(nameAction).join(', ');
   // Without their number, because the run can go on under this name.
   return capitalize(own.length > MAX_NAMED_ACTIONS ? `${text} and more` : text);

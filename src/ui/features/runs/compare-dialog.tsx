@@ -67,12 +67,13 @@ function RunChoice({ label, runs, value, onChoose }: RunChoiceProps) {
 function Comparison({ one, other }: { readonly one: ListedRun; readonly other: ListedRun }) {
   const [partUs, showPart] = useState<number>();
   const { played, share, problem } = usePlayedRuns(one, other, partUs);
-  if (problem !== undefined)
+  if (problem !== undefined) {
     return (
       <p className="compare-wide" role="alert">
         {problem}
       </p>
     );
+  }
   if (played === undefined || played.partUs !== partUs) {
     return (
       <p className="compare-wide" role="status">
