@@ -27,7 +27,7 @@ const pages = {
   breakpoints: lazyPart('The breakpoints', async () => (await import('./breakpoint-list.tsx')).BreakpointList),
   'leader-changes': lazyPart(
     'The leader changes',
-    async () => (await import('../../views/events/affected-requests.tsx')).LeaderChangeList,
+    async () => (await import('../../views/events/leader-change-list.tsx')).LeaderChangeList,
   ),
   key: lazyPart('The key', async () => (await import('../../views/diagram/diagram-key.tsx')).DiagramKey),
 };

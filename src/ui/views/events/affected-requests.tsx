@@ -11,15 +11,11 @@ import {
 } from '../../../timeline/affected-requests.ts';
 import { describeOperation } from '../../../timeline/describe-message.ts';
 import { describeLeaderChange } from '../../../timeline/describe.ts';
-import type { Timeline } from '../../../timeline/timeline.ts';
 import { describeUnsent, estimateAffected } from '../../../timeline/unsent-requests.ts';
-import type { Interruption, LeaderChange } from '../../../timeline/view.ts';
 import { countOf, durationOf, pluralize, secondsOf } from '../../../timeline/words.ts';
-import { changeWorld, initialWorld, isSameData } from '../../../timeline/world.ts';
 import { keepMovedFocus, useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { Button } from '../../widgets/button.tsx';
-import { describeCause, describeInterruption } from './leader-change.tsx';
 import { wasOverwritten } from '../requests/request-entries.ts';
 import { OVERWRITTEN } from '../requests/request-words.ts';
 import './affected-requests.css';
@@ -93,88 +89,6 @@ function CostSummary({ change }: AffectedRequestsProps) {
       )}
     </>
   );
-}
-
-/** Lists all changes of leader with their costs. */
-export function LeaderChangeList() {
-  const actions = useActions();
-  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
-  return (
-    <div className="affected leader-changes">
-      <div className="leader-changes-head">
-        <h2>Leader changes</h2>
-        {!isFile && (
-          <Button look="link" onClick={() => actions.show('timing')}>
-            Timeouts…
-          </Button>
-        )}
-      </div>
-      <LeaderChangeRows />
-    </div>
-  );
-}
-
-function LeaderChangeRows() {
-  const changes = usePlayground(({ liveTimeline }) => liveTimeline.view.leaderChanges);
-  const interruptions = usePlayground(({ liveTimeline }) => liveTimeline.view.interruptions);
-  if (changes.length === 0) return <p className="lead">Each election appears here with its cost.</p>;
-  const rows = [...changes, ...interruptions].sort((one, other) => endOf(other) - endOf(one));
-  return (
-    <>
-      <p className="lead">Outage start</p>
-      <ul>
-        {rows.map((outage) => (
-          <OutageRow
-            key={'term' in outage ? `${outage.term} ${outage.leader}` : `${outage.fromUs} ${outage.toUs}`}
-            outage={outage}
-          />
-        ))}
-      </ul>
-    </>
-  );
-}
-
-function endOf(outage: LeaderChange | Interruption): number {
-  return 'term' in outage ? outage.electedUs : outage.toUs;
-}
-
-function OutageRow({ outage }: { readonly outage: LeaderChange | Interruption }) {
-  const { playback } = useActions();
-  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
-  // Files of other programs do not tell their timeouts.
-  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
-  const isChange = 'term' in outage;
-  const cost = isChange ? outage : costOf(outage);
-  const { lostUs, electedUs, committedUs } = cost;
-  const duration = committedUs === undefined ? '' : ` for ${durationOf(committedUs - lostUs)}`;
-  return (
-    <li>
-      <Button look="link" title="Show the start of the outage" onClick={() => playback.goTo(lostUs)}>
-        {`${secondsOf(lostUs)} s`}
-      </Button>
-      <span>{`${isChange ? `${outage.leader}, term ${outage.term}` : 'Same leader'}: no writes${duration}`}</span>
-      <AffectedRequests change={cost} />
-      <span className="change-cause">
-        {isChange ? describeCause(timeline, outage) : describeInterruption(timeline, outage)}
-        {cost.noQuorumUs !== undefined && <strong>{` (no quorum for ${durationOf(cost.noQuorumUs)})`}</strong>}
-      </span>
-      {!isFile && <span className="change-timing">{describeTiming(timeline, electedUs)}</span>}
-    </li>
-  );
-}
-
-/** The timeouts at that moment. They come from the outline, because the timeline may have dropped the events. */
-function describeTiming({ config, outline }: Timeline, momentUs: number): string {
-  const { machines } = outline.actions
-    .filter(({ atUs, action: { type } }) => atUs < momentUs && (type === 'set-timing' || type === 'start-node'))
-    .reduce((world, { atUs, action }) => changeWorld(world, action, atUs), initialWorld(config));
-  const timings = Object.values(machines).map(({ timing }) => timing);
-  const rangeOf = (ms: readonly number[]): string =>
-    `${[...new Set([Math.min(...ms), Math.max(...ms)])].map(countOf).join('–')} ms`;
-  const timeout = rangeOf(timings.flatMap(({ electionTimeoutMs: { min, max } }) => [min, max]));
-  const heartbeat = rangeOf(timings.map(({ heartbeatMs }) => heartbeatMs));
-  const isShared = timings.every((timing) => isSameData(timing, timings[0]));
-  return `Election timeout ${timeout}, heartbeat ${heartbeat}${isShared ? '' : ' (nodes differ)'}`;
 }
 
 /** `3 reads, 12 writes, worst wait 420 ms`. */

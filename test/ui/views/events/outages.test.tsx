@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { LeaderChangeList } from '../../src/ui/views/events/affected-requests.tsx';
-import { ClientPanel } from '../../src/ui/features/client/client-panel.tsx';
-import { drawScreen, type TestScreen } from './screen.tsx';
+import { LeaderChangeList } from '../../../../src/ui/views/events/leader-change-list.tsx';
+import { ClientPanel } from '../../../../src/ui/features/client/client-panel.tsx';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let drawn: TestScreen;
 let leader: string;
