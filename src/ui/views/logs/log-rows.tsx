@@ -148,12 +148,6 @@ function LogName({ node, status, isGone, window, showsProgress, activeIndex }: L
   );
 }
 
-/** Shortens a text to a number of letters. Returns undefined for letters of unknown width. */
-export function shortenToFit(text: string, places: number): string | undefined {
-  if (!/^[\u0020-\u007E]*$/.test(text)) return undefined;
-  return text.length <= places ? text : `${text.slice(0, places - 1)}…`;
-}
-
 const MOST_MARKS = 4;
 
 /** Shows the replication state of each follower on the leader's row. With many followers, each state appears once. */
