@@ -53,6 +53,15 @@ describe('The write box and the logs', () => {
     expect(await findViolations(page)).toEqual([]);
   });
 
+  it('stay above the clock in a low window while the requests are unfolded', async () => {
+    const page = await openWithLeader(911, 512);
+    await writeKey(page, 'x', '5');
+    await page.getByRole('button', { name: 'All requests' }).click();
+    await page.locator('.requests').waitFor();
+    const [tabs, time] = [await page.locator('.side-tabs').boundingBox(), await page.locator('.time').boundingBox()];
+    expect(Math.floor((tabs?.y ?? Infinity) + (tabs?.height ?? 0))).toBeLessThanOrEqual(time?.y ?? 0);
+  });
+
   it('take a write from a suggestion on a phone, and say when it is safe', async () => {
     const page = await openWithLeader(390, 844);
     await page.getByRole('combobox', { name: /^Command line/ }).click();

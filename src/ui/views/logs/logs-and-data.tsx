@@ -5,7 +5,7 @@ import { LogsPanel } from './logs-panel.tsx';
 import { StatePanel } from './state-panel.tsx';
 
 /** The heights of the data in pixels: with two keys and the summary, and with one key and a scroll bar. */
-const DATA_PX = 112;
+const DATA_PX = 114;
 const LEAST_DATA_PX = 96;
 
 /** The logs above the data. The logs get the height that their rows need, so that a new key moves nothing. */
