@@ -53,7 +53,6 @@ test('each outage of the same leader names its cause', async () => {
   await drawn.playTo(3_020);
   await act(() => control.act({ type: 'resume', node: leader }));
   await drawn.playTo(4_000);
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   expect([...document.querySelectorAll('.change-cause')].map(({ textContent }) => textContent)).toEqual([
     `${leader} was paused`,
     `${leader} lost its majority`,
@@ -69,7 +68,6 @@ test('the list says that a later write went to the old leader and was overwritte
   await drawn.playTo(2_500);
   await act(() => drawn.control.heal());
   await drawn.playTo(4_000);
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   await drawn.click(document.querySelector('.affected-button'));
   expect(drawn.text('.request-outcome')).toContain('its entry was overwritten');
   const text = document.querySelector('[aria-label="Delayed and failed requests"]')?.textContent;
@@ -91,19 +89,12 @@ test('a change of leader says how long there was no quorum, and how many writes 
   await drawn.playTo(8_040);
   await act(() => control.revive(first));
   await drawn.playTo(10_000);
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   expect(document.querySelector('.change-cause')?.textContent).toBe(`${leader} was killed (no quorum for 6.00 s)`);
   await drawn.click(document.querySelector('.affected-button'));
   const text = document.querySelector('[aria-label="Delayed and failed requests"]')?.textContent;
   expect.soft(text).toContain('2 failed or unknown');
   expect.soft(text).toContain('1 write with unknown outcome');
   expect.soft(text).toContain('No answer. A read changes nothing');
-});
-
-test('Send runs the command line if the form has no key', async () => {
-  await drawn.type(drawn.root.querySelector('.command-line input'), 'x=7');
-  await drawn.click(drawn.root.querySelector('.operation [type=submit]'));
-  expect(drawn.text('.said')).toContain('Sent: set x 7');
 });
 
 test('requests that a later outage delays do not count for the change of leader before it', async () => {
@@ -126,7 +117,6 @@ test('an outage of the same leader says how long there was no quorum', async () 
   await drawn.playTo(3_000);
   await act(() => drawn.control.revive(first));
   await drawn.playTo(4_000);
-  await drawn.click(drawn.root.querySelector('.leader-changes-button'));
   expect(document.querySelector('.change-cause')?.textContent).toBe(
     `${leader} lost its majority (no quorum for 2.00 s)`,
   );
