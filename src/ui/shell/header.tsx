@@ -26,7 +26,7 @@ export function Header() {
           look="quiet"
           className="header-search"
           icon={Search}
-          aria-label="Search"
+          aria-keyshortcuts="Control+K Meta+K"
           title="Find any action by name"
           onClick={() => actions.show('command-palette')}
         >

@@ -1,6 +1,6 @@
 import { Check, CirclePlus, FolderOpen, Footprints, Keyboard, type LucideIcon, Monitor, Moon, Sun } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
-import type { RefObject } from 'react';
+import { type RefObject, useState } from 'react';
 import { hasRun } from '../../cluster/cluster-control.ts';
 import { chooseTheme, type ThemeChoice, themeChoices, useTheme } from '../widgets/theme.ts';
 import { useActions, usePlayground } from './hooks.ts';
@@ -18,14 +18,16 @@ interface MoreMenuProps {
 /** The actions of the header that are needed too rarely for a button. */
 export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
   const isSimulated = usePlayground(({ clock }) => hasRun(clock));
+  const [anchor, setAnchor] = useState<HTMLElement | null>(null);
   const { choice } = useTheme();
   return (
-    <DropdownMenu.Root open={isOpen} onOpenChange={(next) => next || close()} modal={false}>
+    <DropdownMenu.Root open={isOpen && anchor !== null} onOpenChange={(next) => next || close()} modal={false}>
       {/* Only gives the menu its position. */}
       <DropdownMenu.Trigger asChild>
-        <span className="header-more-anchor" aria-hidden="true" />
+        <span ref={setAnchor} className="header-more-anchor" aria-hidden="true" />
       </DropdownMenu.Trigger>
-      <DropdownMenu.Portal>
+      {/* Inside the header, so that it is part of a landmark. */}
+      <DropdownMenu.Portal container={anchor?.parentElement}>
         <DropdownMenu.Content
           className="menu"
           aria-label="More"

@@ -27,27 +27,17 @@ export function ExplainedText({ text }: { readonly text: string }) {
 const OPENING = /[(“]+$/;
 const CLOSING = /^(?:['’]s?)?[.,;:!?)”]*/;
 
+/** A word with its explanation on hover and focus. */
 function Term({ text, term: { name, meaning } }: { readonly text: string; readonly term: GlossaryTerm }) {
-  return (
-    <Explained text={text}>
+  const content = (
+    <>
       <strong>{name}</strong> <span>{meaning}</span>
-    </Explained>
+    </>
   );
-}
-
-interface ExplainedProps {
-  readonly text: string;
-  /** The explanation. */
-  readonly children: ReactNode;
-  readonly onClick?: () => void;
-}
-
-/** A text with an explanation on hover and focus. */
-export function Explained({ text, children, onClick }: ExplainedProps) {
   const [tip, setTip] = useState<TipContent>();
   const explanation = useId();
   const show = ({ currentTarget }: SyntheticEvent): void =>
-    setTip({ anchor: currentTarget.getBoundingClientRect(), content: children });
+    setTip({ anchor: currentTarget.getBoundingClientRect(), content });
   const hide = (): void => setTip(undefined);
   return (
     <>
@@ -60,13 +50,13 @@ export function Explained({ text, children, onClick }: ExplainedProps) {
         onPointerLeave={hide}
         onFocus={show}
         onBlur={hide}
-        onClick={onClick ?? show}
+        onClick={show}
       >
         {text}
       </button>
       {tip !== undefined && (
         <span id={explanation} hidden>
-          {children}
+          {content}
         </span>
       )}
       <Tip tip={tip} />

@@ -10,7 +10,7 @@ import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import './help.css';
 
 const gestures: readonly (readonly [gesture: string, effect: string])[] = [
-  ['Click', 'Click a node to kill, revive, isolate or pause it'],
+  ['Click', 'Kill, revive, isolate or pause a node'],
   ['Right click', 'Show all actions on a node or a link'],
   ['Drag', 'Drag a line across the stage to cut the network'],
 ];
@@ -18,14 +18,13 @@ const gestures: readonly (readonly [gesture: string, effect: string])[] = [
 const pageKeys: readonly (readonly [key: string, effect: string])[] = [
   ['Space', 'Play or pause'],
   [', and .', 'Step back or forward by one event'],
-  ...jumpKinds.map(
-    ({ key, label }) => [key, `Show the next ${label.toLowerCase()}; with Shift the previous one`] as const,
-  ),
+  ...jumpKinds.map(({ key, label }) => [key, `Show the next ${label.toLowerCase()}`] as const),
+  ['Shift', 'With these letters: show the previous one'],
   [commandKey('K'), 'Find an action by name'],
   [commandKey('Z'), 'Undo'],
   ['Esc', 'Close a menu, or return to live from the event list'],
   ['Arrow keys', 'Move between nodes, entries, keys or events'],
-  ['Enter', 'Open the menu of the node with the focus'],
+  ['Enter', 'Show the actions on the focused node'],
   ['?', 'Show this list'],
 ];
 

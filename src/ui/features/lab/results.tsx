@@ -191,7 +191,7 @@ function WatchButtons({ isLoad, samples, onOpen }: WatchButtonsProps): ReactNode
   const button = (label: string, share: number) => (
     <Button
       look="link"
-      disabled={samples.length === 0}
+      aria-disabled={samples.length === 0}
       aria-label={`Watch a ${label} run`}
       onClick={() => {
         const inOrder = [...samples].sort((one, other) => timeOf(one) - timeOf(other));

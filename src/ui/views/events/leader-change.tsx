@@ -1,4 +1,3 @@
-import { useMemo } from 'react';
 import { Button } from '../../widgets/button.tsx';
 import type { NodeId } from '../../../raft/types.ts';
 import { describeLeaderChange } from '../../../timeline/describe.ts';
@@ -7,10 +6,9 @@ import { describeUnsent } from '../../../timeline/unsent-requests.ts';
 import { type ActionMark, spanAt } from '../../../timeline/outline.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { Interruption, LeaderChange } from '../../../timeline/view.ts';
-import { countOf, durationOf } from '../../../timeline/words.ts';
+import { countOf } from '../../../timeline/words.ts';
 import { hasLinkFault } from '../../../timeline/world.ts';
-import { Explained } from '../../widgets/explained-text.tsx';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useActions } from '../../shell/hooks.ts';
 import type { PlaybackActions } from '../../shell/store.ts';
 
 interface Disruption {
@@ -131,39 +129,6 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
               `${disruption.leader} stepped down (thesis §4.2.3). Pre-vote and check quorum (in New cluster…) prevent this.`)}
       </span>
     </>
-  );
-}
-
-/** Says how long the change, or a later outage, stopped all writes. Hover explains that, and a click lists all changes. */
-export function Outage({ change }: { readonly change: LeaderChange }) {
-  const actions = useActions();
-  const timeline = usePlayground((playground) => playground.liveTimeline);
-  const { committedUs = change.electedUs, lostUs } = change;
-  const cause = useMemo(
-    () => (lackedQuorum(timeline, change) ? 'A lost quorum' : 'The last change of leader'),
-    [timeline, change],
-  );
-  const later = usePlayground(({ view }) => view.interruptions.at(-1));
-  if (later !== undefined && later.toUs > committedUs) {
-    const name = later.transferTo === undefined ? 'The last outage' : 'A failed transfer';
-    return (
-      <Explained
-        text={`${name} stopped all writes for ${durationOf(later.toUs - later.fromUs)}.`}
-        onClick={() => actions.show('leader-changes')}
-      >
-        <span>{`${describeInterruption(timeline, later) ?? 'No write was committed'}. The leader did not change.`}</span>
-        <span>Click to list the outages.</span>
-      </Explained>
-    );
-  }
-  return (
-    <Explained
-      text={`${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`}
-      onClick={() => actions.show('leader-changes')}
-    >
-      <LeaderChangeCost timeline={timeline} change={change} />
-      <span>Click to list the leader changes and their requests.</span>
-    </Explained>
   );
 }
 

@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { usePlayground } from '../../../../src/ui/shell/hooks.ts';
-import { Outage } from '../../../../src/ui/views/events/leader-change.tsx';
+import { LeaderChangeCost } from '../../../../src/ui/views/events/leader-change.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let drawn: TestScreen;
@@ -11,35 +11,31 @@ afterEach(() => drawn.dispose());
 /** Draws nothing for the first election, which is no outage. */
 function LastOutage() {
   const change = usePlayground(({ view }) => view.leaderChanges.at(-1));
-  const wasInterrupted = usePlayground(({ view }) => view.interruptions.length > 0);
-  return change?.committedUs !== undefined && (change.lostUs > 0 || wasInterrupted) && <Outage change={change} />;
+  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  return (
+    change?.committedUs !== undefined && change.lostUs > 0 && <LeaderChangeCost timeline={timeline} change={change} />
+  );
 }
 
-test('the sentence says how long the last change of leader stopped all writes, and which settings shorten that', async () => {
+test('the advice names what would shorten the last change of leader', async () => {
   drawn = await drawScreen(<LastOutage />);
   await drawn.playTo(1_000);
   const { leader = '' } = await drawn.control.status();
   await act(() => drawn.control.kill(leader));
   await drawn.playTo(3_000);
-  const cost = await drawn.until(() => drawn.root.querySelector('button'));
-  expect(cost.textContent).toMatch(/stopped all writes for \d+ ms/);
-  const expectAdvice = async (advice: string): Promise<void> => {
-    await act(async () => cost.dispatchEvent(new Event('focusin', { bubbles: true })));
-    expect(document.querySelector('.panel-tip')?.textContent).toContain(advice);
-  };
-  await expectAdvice('A shorter election timeout (here 150 to 300 ms)');
+  expect(drawn.root.textContent).toContain('A shorter election timeout (here 150 to 300 ms)');
   const { leader: from = '' } = await drawn.control.status();
   const to = ['n1', 'n2', 'n3'].find((node) => node !== from && node !== leader) ?? '';
   await act(() => drawn.control.act({ type: 'transfer', from, to }));
   await drawn.playTo(4_000);
   expect((await drawn.control.status()).leader).toBe(to);
-  await expectAdvice('The leader handed over to a node that had its whole log');
+  expect(drawn.root.textContent).toContain('The leader handed over to a node that had its whole log');
   await act(() => drawn.control.act({ type: 'change-membership', from: to, change: { type: 'remove', node: to } }));
   await drawn.playTo(6_000);
-  await expectAdvice('Transfer leadership first');
+  expect(drawn.root.textContent).toContain('Transfer leadership first');
 });
 
-test('if a removed node deposed a leader that worked, the sentence advises pre-vote and check quorum', async () => {
+test('if a removed node deposed a leader that worked, the advice is pre-vote and check quorum', async () => {
   drawn = await drawScreen(<LastOutage />);
   const { control } = drawn;
   const adviceAfterRemoval = async (): Promise<string> => {
@@ -48,19 +44,17 @@ test('if a removed node deposed a leader that worked, the sentence advises pre-v
     const node = leader === 'n1' ? 'n2' : 'n1';
     await act(() => control.act({ type: 'change-membership', from: leader, change: { type: 'remove', node } }));
     await drawn.playTo(4_000);
-    const cost = drawn.root.querySelector('button');
-    await act(async () => cost?.dispatchEvent(new Event('focusin', { bubbles: true })));
-    return cost === null ? 'No outage.' : (document.querySelector('.panel-tip')?.textContent ?? '');
+    return drawn.root.textContent;
   };
   const advice = await adviceAfterRemoval();
   expect(advice).toMatch(/(n\d) still worked, but n\d asked for votes in term 2, so \1 stepped down \(thesis §4.2.3\)/);
   expect(advice).toContain('Pre-vote and check quorum (in New cluster…) prevent this.');
   expect(advice).not.toContain('shorter election timeout');
   await act(() => control.reset({ config: { preVote: true, checkQuorum: true } }));
-  expect(await adviceAfterRemoval()).toBe('No outage.');
+  expect(await adviceAfterRemoval()).toBe('');
 });
 
-test('the sentence says that the clients of a load stop at a number of open requests, if an outage lasts so long', async () => {
+test('the advice says that the clients of a load stop at a number of open requests, if an outage lasts so long', async () => {
   drawn = await drawScreen(<LastOutage />);
   const { control } = drawn;
   await drawn.playTo(1_000);
@@ -69,46 +63,19 @@ test('the sentence says that the clients of a load stop at a number of open requ
     const { leader = '', clock } = await control.status();
     await act(() => control.kill(leader));
     await drawn.playTo(clock.nowUs / 1_000 + 2_000);
-    const cost = await drawn.until(() => drawn.root.querySelector('button'));
-    await act(async () => cost.dispatchEvent(new Event('focusin', { bubbles: true })));
-    return document.querySelector('.panel-tip')?.textContent ?? '';
+    return drawn.root.textContent;
   };
   const limit = 'of them were sent, because each client of the load stops at 8 open requests.';
   expect(await adviceAfterKill(1_000)).not.toContain(limit);
   expect(await adviceAfterKill(5)).toContain(limit);
 });
 
-test('the sentence does not blame a lost quorum on the change of leader', async () => {
+test('the advice does not blame a lost quorum on the change of leader', async () => {
   drawn = await drawScreen(<LastOutage />);
   await drawn.playTo(1_000);
   await act(() => drawn.control.split([['n1', 'n2'], ['n3', 'n4'], ['n5']]));
   await drawn.playTo(3_000);
   await act(() => drawn.control.heal());
   await drawn.playTo(5_000);
-  const cost = await drawn.until(() => drawn.root.querySelector('button'));
-  expect(cost.textContent).toMatch(/^A lost quorum stopped/);
-});
-
-test('the sentence is about the latest outage, also if the leader stayed', async () => {
-  drawn = await drawScreen(<LastOutage />);
-  await drawn.playTo(1_000);
-  const { leader = '' } = await drawn.control.status();
-  const to = leader === 'n1' ? 'n2' : 'n1';
-  await act(() => drawn.control.kill(to));
-  await act(() => drawn.control.transfer(to));
-  await drawn.playTo(2_000);
-  expect(drawn.text('button')).toMatch(/^A failed transfer stopped all writes for \d+ ms/);
-  await act(() => drawn.control.kill(leader));
-  await drawn.playTo(4_000);
-  expect(drawn.text('button')).toMatch(/^The last change of leader/);
-});
-
-test('a click on the sentence asks for the list of leader changes', async () => {
-  drawn = await drawScreen(<LastOutage />);
-  const show = vi.spyOn(drawn.playground.actions, 'show');
-  await drawn.playTo(1_000);
-  await act(async () => drawn.control.kill((await drawn.control.status()).leader ?? ''));
-  await drawn.playTo(3_000);
-  await drawn.click(drawn.root.querySelector('button'));
-  expect(show).toHaveBeenCalledWith('leader-changes');
+  expect(drawn.root.textContent).toContain('there was no quorum');
 });
