@@ -1,4 +1,4 @@
-const PICTURE = { file: 'preview.png', width: 1200, height: 630 };
+export const PICTURE = { file: 'preview.png', width: 1200, height: 630 };
 
 /**
  * Finds the absolute address of the preview picture, which chat tools and social networks need.
