@@ -14,7 +14,7 @@ import type { Report } from './report.ts';
 const MINUTES = Number(process.env['PAGE_MINUTES'] ?? 10);
 const WARM_MINUTES = Math.min(2, MINUTES / 2);
 const LOADS = 5;
-/** The limits for the page. The reported ratios are the measured values divided by these. */
+/** The limits for the page. The reported ratios are the measured values divided by these. `scriptKb` does not include fonts. */
 const limits = { leaderMs: 3_000, scriptKb: 170, frameMs: 2, longTaskMs: 50, freezeMs: 100 };
 
 /** Measures the built page in headless Chromium. PAGE_CASES chooses cases, such as `load,busy`. */
@@ -54,15 +54,12 @@ async function measureLoad(browser: Browser, url: string, report: Report): Promi
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
     const page = await context.newPage();
     await page.goto(url);
-    // The page measures the time from the navigation until the ring shows a leader.
+    // The page measures the time from the navigation until the stage shows a leader. Earlier commits mark it alike.
     const leaderMs = await page.evaluate(
       () =>
         new Promise<number>((resolve) => {
           const check = (): void => {
-            const hasLeader = [...document.querySelectorAll('[aria-label]')].some((element) =>
-              /\bn\d+\b.*\bleader\b/i.test(element.getAttribute('aria-label') ?? ''),
-            );
-            if (hasLeader) resolve(performance.now());
+            if (document.querySelector('.stage [data-node][data-status="leader"]') !== null) resolve(performance.now());
             else requestAnimationFrame(check);
           };
           check();
