@@ -13,7 +13,8 @@ import {
   usePlaygroundStore,
   useThrottledSelector,
 } from './hooks.ts';
-import { createLink, showLinked } from './runs/links.ts';
+import { createLink } from './runs/copy-link.ts';
+import { showLinked } from './runs/links.ts';
 import { Notices } from './notices.tsx';
 import { wirePlayground } from './playground.ts';
 import { headlineOf } from '../views/stage/headline.ts';

@@ -2,7 +2,7 @@ import { CircleCheck, Flag, Lightbulb, Link, X } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { useStore } from 'zustand';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
-import { copyLink } from '../../shell/runs/links.ts';
+import { copyLink } from '../../shell/runs/copy-link.ts';
 import { useRunMonitor } from '../../shell/runs/run-monitor.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';

@@ -7,7 +7,7 @@ import { ClusterError } from '../../../cluster/cluster-control.ts';
 import { encodeStory } from '../../../cluster/run/run-link.ts';
 import type { Question } from '../../../cluster/stories/story.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
-import { copyText } from '../../shell/runs/links.ts';
+import { copyText } from '../../shell/runs/copy-link.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
 import { leaveStory, playStep, returnToLastStep, stepAt, type StorySession, storyStore } from './story-session.ts';

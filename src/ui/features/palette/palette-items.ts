@@ -150,7 +150,7 @@ export function paletteItems({ view, clock, cursor, timeline, playback, opened }
       label,
       group: 'Run',
       run: ({ store, actions }: Page) =>
-        actions.attempt(async () => (await import('../../shell/runs/links.ts')).copyLink(store, actions, form)),
+        actions.attempt(async () => (await import('../../shell/runs/copy-link.ts')).copyLink(store, actions, form)),
       reason: real === undefined ? undefined : 'Only simulated clusters can be played again.',
     })),
     {

@@ -1,7 +1,7 @@
 import { Copy } from 'lucide-react';
 import { useRef } from 'react';
 import { secondsOf } from '../../../timeline/words.ts';
-import { addressOfLink, remarkOnLength } from '../../shell/runs/links.ts';
+import { addressOfLink, remarkOnLength } from '../../shell/runs/copy-link.ts';
 import { useTheme } from '../../widgets/theme.ts';
 import { copyField } from './copy-field.ts';
 import { PicturePreview, usePicture } from './picture-preview.tsx';

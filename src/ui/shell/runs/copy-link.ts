@@ -1,0 +1,96 @@
+import { encodeLink, MAX_LINK_LENGTH, type Shown } from '../../../cluster/run/run-link.ts';
+import { countOf, secondsOf } from '../../../timeline/words.ts';
+import { htmlOfFrame, parseFrameParts } from '../embed-parts.ts';
+import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
+import { saveRun } from './files.ts';
+import { savedRunsOf, UNNAMED } from './saved-runs.ts';
+
+/** The longest message that Discord takes, in characters. Other chat tools take at least 4,000. */
+const SHORT_MESSAGE = 2_000;
+
+export const TOO_LONG = `This run is too long for a link, which can have ${countOf(MAX_LINK_LENGTH)} characters. Send its file instead.`;
+
+/** `link` is the part after the `#`. */
+export function addressOfLink(link: string): string {
+  return `${location.origin}${location.pathname}#${link}`;
+}
+
+/** A sentence with a space before it if chat tools can refuse the address, otherwise nothing. */
+export function remarkOnLength({ length }: string): string {
+  return length > SHORT_MESSAGE ? ` It has ${countOf(length)} characters, which is too long for Discord.` : '';
+}
+
+/**
+ * Copies the address of this page with the run, the moment shown and the open panels. As a `frame` it is the HTML that embeds the
+ * ring at that moment.
+ */
+export async function copyLink(
+  store: PlaygroundStore,
+  actions: PlaygroundActions,
+  form: 'link' | 'frame',
+): Promise<void> {
+  const { control, shownUs } = store.getState();
+  const link = await createLink(store.getState(), await nameOfRun(store, actions));
+  if (link === undefined) {
+    actions.notify('problem', TOO_LONG, { label: 'Save run', accept: () => actions.attempt(() => saveRun(control)) });
+    return;
+  }
+  const copied = form === 'link' ? addressOfLink(link) : htmlOfFrame(parseFrameParts('ring'), link);
+  if (!(await copyText(copied, link, store, actions))) return;
+  const moment = `this run at ${secondsOf(shownUs)} s`;
+  if (form === 'frame') actions.notify('info', `HTML copied. It shows ${moment}.`);
+  else actions.notify('info', `Link copied. It opens ${moment}.${remarkOnLength(copied)}`);
+}
+
+/** Copies a text with the `link`. If the browser refuses that, the link is put into the address bar, and the result is false. */
+export async function copyText(
+  text: string,
+  link: string,
+  store: PlaygroundStore,
+  { notify }: Pick<PlaygroundActions, 'notify'>,
+): Promise<boolean> {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    // Browsers also forbid it on pages from other machines without HTTPS.
+    history.replaceState(history.state, '', `#${link}`);
+    notify('info', 'The browser does not let this page copy. The link is in the address bar now.');
+    // A reload after the next action must not open the link.
+    const { actions } = store.getState().liveTimeline.outline;
+    const unsubscribe = store.subscribe(({ liveTimeline }) => {
+      if (liveTimeline.outline.actions.length === actions.length) return;
+      unsubscribe();
+      if (location.hash === `#${link}`) history.replaceState(history.state, '', location.pathname + location.search);
+    });
+    return false;
+  }
+}
+
+/** The name of the saved run or branch that the page shows, if it has one. */
+export async function nameOfRun(store: PlaygroundStore, actions: PlaygroundActions): Promise<string | undefined> {
+  const { opened } = store.getState();
+  const saved = savedRunsOf(store, actions);
+  const { runs } = saved.presentId === undefined ? { runs: [] } : await saved.list.read();
+  const name = runs.find(({ id }) => id === saved.presentId)?.name ?? opened;
+  return name === UNNAMED ? undefined : name;
+}
+
+/** The part after the `#` of a link to what the screen shows. Resolves to undefined if it is too long. */
+export async function createLink(playground: Playground, name?: string): Promise<string | undefined> {
+  const { control, panels, maximized } = playground;
+  const run = await control.run();
+  return encodeLink(run, {
+    name,
+    moment: momentOf(playground) ?? { atUs: run.untilUs },
+    panels: panels.length === 0 ? undefined : panels,
+    maximized,
+  });
+}
+
+function momentOf({ cursor, timeline }: Playground): Shown['moment'] {
+  const event = cursor === undefined ? undefined : timeline.at(cursor);
+  if (cursor === undefined || event === undefined) return undefined;
+  const back = timeline.indexAt(event.atUs) - cursor;
+  return { atUs: event.atUs, ...(back > 0 && { back }) };
+}
