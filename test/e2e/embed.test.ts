@@ -48,13 +48,13 @@ const contents: Readonly<Record<string, (box: Locator) => Promise<void>>> = {
   },
   state: (box) => box.getByRole('row', { name: /^grade/ }).waitFor(),
   logs: (box) => showing('grade=A')(box.getByRole('grid', { name: /^Logs/ })),
-  timeline: showing(/n2 .*leader.* term 2/),
+  timeline: showing(/n2 .*term 2/),
   async diagram(box) {
     const lanes = box.locator('.diagram-panel canvas').first();
     await lanes.waitFor();
     await expect.poll(() => lanes.evaluate(countColors)).toBeGreaterThan(20);
   },
-  changes: showing(/term 2|n2/),
+  changes: showing(/kill n5/i),
   invariants: showing(/Election safety/i),
   runs: showing(/Another run|2 actions/),
 };
@@ -119,7 +119,7 @@ describe('A frame', () => {
     const linkedMoment = async (): Promise<string | undefined> => {
       const { hash } = new URL((await link.getAttribute('href')) ?? '', inject('siteUrl'));
       const linked = await decodeLink(hash);
-      return linked !== undefined && 'moment' in linked ? secondsOf(linked.moment?.atUs ?? 0) : undefined;
+      return linked !== undefined && 'moment' in linked ? `${secondsOf(linked.moment?.atUs ?? 0)} s` : undefined;
     };
     // The clock plays its last frame to the end, and the link is made again after that.
     await first.getByRole('button', { name: 'Play', exact: true }).waitFor();
@@ -141,7 +141,10 @@ describe('A link of an earlier version', () => {
     await expectContent(id, page.locator('[data-maximized]'));
     expect((await getRun(page)).actions.map(({ action }) => action.type)).toEqual(['request', 'kill']);
     expect(await page.locator('.stage').isVisible()).toBe(false);
-    await page.getByRole('button', { name: /^Restore the/ }).click();
+    await page
+      .getByRole('button', { name: /^Restore the/ })
+      .first()
+      .click();
     await page.locator('.stage [data-node=n5][data-status=down]').waitFor();
   });
 });

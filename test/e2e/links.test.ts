@@ -32,7 +32,7 @@ describe('A copied link', () => {
     const link = await page.evaluate(() => navigator.clipboard.readText());
     expect(await dialog.getByRole('textbox').inputValue()).toBe(link);
     const moment = await page.locator('.clock-time').textContent();
-    const ring = await page.locator('.stage-drawing').textContent();
+    const ring = await page.locator('.stage-drawing:has([data-node])').textContent();
 
     const visitor = await open(openPlayground({ viewport: wide }));
     await visitor.page.evaluate(() => whitewater.reset({ seed: 4_711 }));
@@ -44,7 +44,7 @@ describe('A copied link', () => {
     const { page: shared } = await open(openPage({ context: visitor.context, path: link }));
     await shared.getByRole('button', { name: 'Back to live' }).waitFor();
     await expect.poll(() => shared.locator('.clock-time').textContent()).toBe(moment);
-    expect(await shared.locator('.stage-drawing').textContent()).toBe(ring);
+    expect(await shared.locator('.stage-drawing:has([data-node])').textContent()).toBe(ring);
     expect(await shared.getByRole('tab', { name: 'Checks' }).getAttribute('aria-selected')).toBe('true');
     expect((await getRun(shared)).actions).toEqual((await getRun(page)).actions);
 
