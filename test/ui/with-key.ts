@@ -39,6 +39,6 @@ export function texts(elements: Iterable<Element>): readonly (string | null)[] {
   return [...elements].map(({ textContent }) => textContent);
 }
 
-export function names(elements: Iterable<Element>): readonly (string | null)[] {
-  return [...elements].map((element) => element.getAttribute('aria-label'));
+export function descriptions(elements: Iterable<Element>): readonly (string | null)[] {
+  return [...elements].map((element) => element.getAttribute('aria-description'));
 }

@@ -121,7 +121,7 @@ const LogCell = memo(function LogCell({ id, entry, color, left, letters, classes
       style={{ left, '--term': color } as CSSProperties}
       data-index={entry.index}
       role="gridcell"
-      aria-label={`${brief}, term ${entry.term}`}
+      aria-description={`${brief}, term ${entry.term}`}
     >
       <span className="log-term">{entry.term}</span>
       {text}

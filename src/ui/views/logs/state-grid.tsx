@@ -178,7 +178,7 @@ const StateRow = memo(function StateRow({ label, row, top, nodes, cells, activeC
           role="gridcell"
           id={stateCellId(row, position + 1)}
           data-column={position + 1}
-          aria-label={nameCell({ value, state })}
+          aria-description={describeCell({ value, state })}
         >
           <span>{value === undefined ? '–' : makeVisible(value)}</span>
           {state === 'old' && <small>old</small>}
@@ -188,7 +188,7 @@ const StateRow = memo(function StateRow({ label, row, top, nodes, cells, activeC
   );
 }, hasSameProps);
 
-function nameCell({ value, state }: Cell): string | undefined {
+function describeCell({ value, state }: Cell): string | undefined {
   if (state === 'unknown') return 'unknown';
   if (value === undefined) return 'missing';
   return state === 'same' ? undefined : `${state === 'old' ? 'old' : 'differs'}: ${makeVisible(value)}`;

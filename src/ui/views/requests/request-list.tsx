@@ -70,8 +70,8 @@ const RequestRow = memo(function RequestRow({ request, nowUs, place, count }: Re
   return (
     <li style={{ top: place * REQUEST_PX }} aria-posinset={place + 1} aria-setsize={count}>
       <RequestLine request={request}>
-        <span className="request-latency">{`${outcome === undefined ? 'for ' : ''}${durationOf(latencyUs)}`}</span>
         <span className="request-details">{hasOptions ? `${nameOf(operation)}: ${details}` : details}</span>
+        <span className="request-latency">{`${outcome === undefined ? 'for ' : ''}${durationOf(latencyUs)}`}</span>
       </RequestLine>
     </li>
   );
