@@ -57,6 +57,7 @@ describe('The token in the address of a page', () => {
     await form.getByLabel('Token').fill(token);
     await form.getByRole('button', { name: 'Attach' }).click();
     await waitUntilAttached(page);
+    await page.getByText('This cluster requires a token.').waitFor({ state: 'detached' });
     const { page: another } = await openPage({ path: `${urls[1]}/` });
     await another.getByText('This cluster requires a token.').waitFor();
     // Does not load the page again, because only the part behind the # differs.

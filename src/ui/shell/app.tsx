@@ -27,18 +27,18 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
   const place = usePlace();
   const Page = place === 'play' ? undefined : placePages[place];
   const isTimeMaximized = usePlayground(({ maximized }) => maximized === diagramPanel.id);
+  const isSideShown = place === 'play' && !isTimeMaximized;
   useShortcuts();
   return (
     <div className="app" {...drop.handlers}>
       <Header />
       <main>
         <Activity mode={place === 'play' ? 'visible' : 'hidden'}>
-          <PlayPlace playground={playground} />
+          <PlayPlace playground={playground} hasNotices={isSideShown} />
         </Activity>
         {Page && <Page showsLoadFailure />}
       </main>
-      {/* Otherwise the side column of Play has them. */}
-      {(place !== 'play' || isTimeMaximized) && <Notices />}
+      {!isSideShown && <Notices />}
       <Announcer />
       <InvariantWatcher isNeeded />
       <PaletteOpener />

@@ -10,8 +10,14 @@ import './play.css';
 
 const SideTabs = lazyPart('The panels', async () => (await import('./side-tabs.tsx')).SideTabs);
 
+interface PlayPlaceProps {
+  readonly playground: WiredPlayground;
+  /** False while the side column is hidden. The page then shows the notices itself. */
+  readonly hasNotices: boolean;
+}
+
 /** The stage, the write box and the logs beside it, and time below both. */
-export function PlayPlace({ playground }: { readonly playground: WiredPlayground }) {
+export function PlayPlace({ playground, hasNotices }: PlayPlaceProps) {
   const { store, panelStore } = playground;
   const panels = useMemo(() => ({ ...playground, drawnStore: panelStore }), [playground, panelStore]);
   const maximized = usePlayground(({ maximized: id }) =>
@@ -35,7 +41,7 @@ export function PlayPlace({ playground }: { readonly playground: WiredPlayground
           </div>
           <div className="side-panels">
             <SideTabs showsLoadFailure />
-            {maximized !== 'time' && <Notices />}
+            {hasNotices && <Notices />}
           </div>
           <Splitter track="side" />
         </div>

@@ -2,13 +2,14 @@ import { Plug } from 'lucide-react';
 import { type SyntheticEvent, useRef, useState } from 'react';
 import { isServedPage } from '../../../cluster/remote/served-page.ts';
 import { errorMessage } from '../../../timeline/words.ts';
-import { useActions, useShown } from '../../shell/hooks.ts';
+import { useActions, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import { openPlace } from '../../shell/places.ts';
 import { Button } from '../../widgets/button.tsx';
 
 /** Asks for the address of a real cluster, attaches to it, and shows it in Play. */
 export function AttachForm() {
   const actions = useActions();
+  const store = usePlaygroundStore();
   const [address, setAddress] = useState(() => (isServedPage() ? location.host : '127.0.0.1:4101'));
   const [token, setToken] = useState('');
   const [problem, setProblem] = useState<string>();
@@ -17,6 +18,11 @@ export function AttachForm() {
   const tokenField = useRef<HTMLInputElement>(null);
   // The page of a node knows the address, and lacks only the token.
   useShown('attach', () => (isServedPage() ? tokenField : addressField).current?.focus());
+  const showCluster = (): void => {
+    // An earlier refusal, such as that of a missing token, is no longer true.
+    for (const { id, level } of store.getState().notices) if (level === 'problem') actions.dismiss(id);
+    openPlace('play');
+  };
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
     setAttaching(true);
@@ -24,10 +30,7 @@ export function AttachForm() {
     actions.rewind(undefined);
     actions.clusters
       .attach(address, token === '' ? undefined : token)
-      .then(
-        () => openPlace('play'),
-        (error: unknown) => setProblem(errorMessage(error)),
-      )
+      .then(showCluster, (error: unknown) => setProblem(errorMessage(error)))
       .finally(() => setAttaching(false));
   };
   return (

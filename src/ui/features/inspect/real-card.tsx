@@ -20,7 +20,7 @@ export function RealCard() {
     <GuideCard
       className="real"
       icon={Server}
-      title={real.cluster}
+      title={`Cluster ${real.cluster}`}
       aria-label="Real cluster"
       tools={
         <>
