@@ -119,8 +119,9 @@ function createRecorder(page) {
     await page.evaluate(async (passedMs) => {
       // The page draws a new state in the next animation frame.
       await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
-      for (const animation of document.getAnimations())
+      for (const animation of document.getAnimations()) {
         animation.currentTime = Number(animation.currentTime) + passedMs;
+      }
     }, shownMs);
     const [pixels = new ArrayBuffer(0)] = UPNG.toRGBA8(UPNG.decode(await page.screenshot()));
     frames.push({ pixels, shownMs });

@@ -35,9 +35,8 @@ function wrap(text: string, font: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of text.split(' ')) {
     const last = lines.at(-1);
-    if (last !== undefined && measureText(`${last} ${word}`, font).width <= width)
-      lines[lines.length - 1] += ` ${word}`;
-    else lines.push(word);
+    const fits = last !== undefined && measureText(`${last} ${word}`, font).width <= width;
+    lines.push(fits ? `${lines.pop()} ${word}` : word);
   }
   return lines;
 }
