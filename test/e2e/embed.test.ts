@@ -8,7 +8,7 @@ import { getRun, openPlayground, openShare, stopClock } from './playground.ts';
 
 /**
  * Links that Whitewater copied at commit 3de1fd0d, by the panel that was maximised. In their run grade=A is written, then the
- * leader n5 is killed, and n2 leads term 2 at their moment.
+ * leader n5 is killed, and n2 leads term 3 at their moment.
  */
 const oldLinks = JSON.parse(await readFile(new URL('old-links.json', import.meta.url), 'utf8')) as Record<
   string,
@@ -48,7 +48,7 @@ const contents: Readonly<Record<string, (box: Locator) => Promise<void>>> = {
   },
   state: (box) => box.getByRole('row', { name: /^grade/ }).waitFor(),
   logs: (box) => showing('grade=A')(box.getByRole('grid', { name: /^Logs/ })),
-  timeline: showing(/n2 .*term 2/),
+  timeline: showing('n2 leads term 3'),
   async diagram(box) {
     const lanes = box.locator('.diagram-panel canvas').first();
     await lanes.waitFor();
