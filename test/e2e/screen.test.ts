@@ -305,6 +305,6 @@ describe('The screen', () => {
     expect(await truncated()).toBe(true);
     const row = page.getByRole('grid', { name: /^Logs/ }).getByRole('row', { name: new RegExp(`^${leader} `) });
     await expect.poll(() => row.locator('.log-cell.gone').count()).toBe(1);
-    expect(await row.locator('.log-cell.gone').getAttribute('aria-description')).toContain('minority');
+    expect(await row.locator('.log-cell.gone').textContent()).toContain('minority');
   });
 });

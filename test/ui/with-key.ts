@@ -38,7 +38,3 @@ export async function removeFollower(drawn: TestScreen): Promise<string> {
 export function texts(elements: Iterable<Element>): readonly (string | null)[] {
   return [...elements].map(({ textContent }) => textContent);
 }
-
-export function descriptions(elements: Iterable<Element>): readonly (string | null)[] {
-  return [...elements].map((element) => element.getAttribute('aria-description'));
-}

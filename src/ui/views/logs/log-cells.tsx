@@ -111,8 +111,7 @@ interface LogCellProps {
 }
 
 const LogCell = memo(function LogCell({ id, entry, color, left, letters, classes }: LogCellProps) {
-  const brief = entryBrief(entry);
-  const text = shortenCommand(brief, letters);
+  const text = shortenCommand(entryBrief(entry), letters);
   return (
     <div
       id={id}
@@ -121,7 +120,6 @@ const LogCell = memo(function LogCell({ id, entry, color, left, letters, classes
       style={{ left, '--term': color } as CSSProperties}
       data-index={entry.index}
       role="gridcell"
-      aria-description={`${brief}, term ${entry.term}`}
     >
       <span className="log-term">{entry.term}</span>
       {text}

@@ -178,20 +178,21 @@ const StateRow = memo(function StateRow({ label, row, top, nodes, cells, activeC
           role="gridcell"
           id={stateCellId(row, position + 1)}
           data-column={position + 1}
-          aria-description={describeCell({ value, state })}
+          aria-label={nameEmptyCell({ value, state })}
         >
           <span>{value === undefined ? '–' : makeVisible(value)}</span>
           {state === 'old' && <small>old</small>}
+          {state === 'wrong' && <small>differs</small>}
         </div>
       ))}
     </div>
   );
 }, hasSameProps);
 
-function describeCell({ value, state }: Cell): string | undefined {
-  if (state === 'unknown') return 'unknown';
-  if (value === undefined) return 'missing';
-  return state === 'same' ? undefined : `${state === 'old' ? 'old' : 'differs'}: ${makeVisible(value)}`;
+/** A name for a cell that shows only a dash. */
+function nameEmptyCell({ value, state }: Cell): string | undefined {
+  if (value !== undefined) return undefined;
+  return { unknown: 'unknown', same: 'missing', old: 'missing, old', wrong: 'missing, differs' }[state];
 }
 
 /** Quotes a text that would be invisible, and cuts a long one. */

@@ -2,7 +2,7 @@
 import { act } from 'react';
 import { afterEach, describe, expect, test } from 'vitest';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
-import { drawForTest, leaderIn, descriptions, removeFollower, texts, withKey } from '../../with-key.ts';
+import { drawForTest, leaderIn, removeFollower, texts, withKey } from '../../with-key.ts';
 
 afterEach(() => localStorage.clear());
 
@@ -19,7 +19,6 @@ describe('the logs', () => {
     const rows = [...root.querySelectorAll('.log-row')];
     expect(rows).toHaveLength(5);
     for (const row of rows) {
-      expect(descriptions(row.querySelectorAll('.log-cell'))).toEqual(['no-op, term 1', 'x=5, term 1']);
       expect(texts(row.querySelectorAll('.log-cell'))).toEqual(['1no-op', '1x=5']);
       expect(row.querySelectorAll('.uncommitted, .volatile, .gone')).toHaveLength(0);
     }
@@ -43,11 +42,11 @@ describe('the logs', () => {
     const isolatedWrite = drawn.control.set('lost', '1');
     await drawn.playTo(2_060);
     const oldRow = (): Element | null => drawn.root.querySelector(`[data-node="${old}"]`);
-    expect(descriptions(oldRow()?.querySelectorAll('.uncommitted') ?? [])).toEqual(['lost=1, term 1']);
+    expect(texts(oldRow()?.querySelectorAll('.uncommitted') ?? [])).toEqual(['1lost=1']);
     await drawn.playTo(4_000);
     await drawn.control.heal();
     await drawn.playTo(4_300);
-    expect(descriptions(oldRow()?.querySelectorAll('.gone') ?? [])).toContain('lost=1, term 1');
+    expect(texts(oldRow()?.querySelectorAll('.gone') ?? [])).toContain('1lost=1');
     await drawn.playTo(9_000);
     expect(oldRow()?.querySelectorAll('.gone')).toHaveLength(0);
     await isolatedWrite;
@@ -108,7 +107,7 @@ describe('the logs', () => {
     for (const id of ['n1', 'n2', 'n3', 'n4', 'n5']) if (id !== old) await drawn.control.kill(id);
     await drawn.frame();
     expect(drawn.root.querySelectorAll('.log-row.down .log-cell')).toHaveLength(15);
-    expect(descriptions(drawn.root.querySelectorAll('.uncommitted'))).toEqual(['lost=1, term 1']);
+    expect(texts(drawn.root.querySelectorAll('.uncommitted'))).toEqual(['1lost=1']);
   });
 
   test('a removed node is marked as removed', async () => {

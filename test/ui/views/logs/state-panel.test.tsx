@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { describe, expect, test } from 'vitest';
 import { StatePanel } from '../../../../src/ui/views/logs/state-panel.tsx';
-import { drawForTest, leaderIn, descriptions, removeFollower, texts, withKey } from '../../with-key.ts';
+import { drawForTest, leaderIn, removeFollower, texts, withKey } from '../../with-key.ts';
 
 describe('the data', () => {
   test('an empty panel says what will appear and how', async () => {
@@ -51,7 +51,7 @@ describe('the data', () => {
     await drawn.frame();
     expect(drawn.text('.state-summary')).toBe(`${behind} differs from ${leader} in 1 key.`);
     const marked = [...drawn.root.querySelectorAll('.state-cell.old')];
-    expect(descriptions(marked)).toEqual(['missing']);
+    expect(marked.map((cell) => cell.getAttribute('aria-label'))).toEqual(['missing, old']);
   });
 
   test('a removed node is named, and not compared with the others', async () => {
