@@ -6,12 +6,15 @@ import type { MessageView, NodeView, View } from '../../../timeline/view.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { useMedia, usePlaygroundStore, useScheduler } from '../../shell/hooks.ts';
 import { type Box, type Point, type Scene, SMALL_RADIUS } from './geometry.ts';
+import { dotOf, Dots } from './message-dots.ts';
 import { type Chip, chipOf, drawChip } from './message-chip.ts';
 import { createStamps, drawBurst, type DrawMark, drawMessage, flightOf, shapeOf } from './message-mark.ts';
 import { createInk, type Ink } from '../../widgets/ink.ts';
 
 /** The most messages drawn at once, the oldest first. */
 const MAX_MARKS = 400;
+/** With more messages in flight, or under a load, replication is a stream of dots. */
+const MAX_CALM_MESSAGES = 64;
 /** The most messages with a label. */
 const MAX_CHIPS = 16;
 
@@ -131,6 +134,8 @@ export function drawMessages(
 ): readonly MarkPlace[] {
   const places: MarkPlace[] = [];
   const chips: (readonly [Chip, Point, alpha: number])[] = [];
+  const [dots, faintDots] = [new Dots(3, 0.85), new Dots(2, 0.4)];
+  const isBusy = view.world.load !== undefined || view.messages.size > MAX_CALM_MESSAGES;
   const hasChips = scene.nodeRadius >= SMALL_RADIUS;
   for (const message of view.messages.values()) {
     if (places.length >= MAX_MARKS) break;
@@ -144,10 +149,13 @@ export function drawMessages(
     }
     const isFaded = flight.state === 'flying' && flight.faded;
     const chip = hasChips && chips.length < MAX_CHIPS ? chipOf(message.message) : undefined;
-    if (chip === undefined) drawMark(shapeOf(message.message), view.termHues, at, flight.angle, isFaded ? 0.4 : 1);
-    else chips.push([chip, at, isFaded ? 0.4 : 1]);
+    const dot = isBusy && chip === undefined ? dotOf(message.message, isFaded) : undefined;
+    if (chip !== undefined) chips.push([chip, at, isFaded ? 0.4 : 1]);
+    else if (dot === undefined) drawMark(shapeOf(message.message), view.termHues, at, flight.angle, isFaded ? 0.4 : 1);
+    else (dot.isFaint ? faintDots : dots).add(dot.term, at);
     if (message.messageId === selected) drawAt(context, at, () => drawSelection(context, ink));
   }
+  for (const group of [faintDots, dots]) group.draw(context, (term) => ink(termColor(term, view.termHues)));
   // Last, so that no other message covers their labels.
   for (const [chip, at, alpha] of chips) {
     drawAt(context, at, () => {

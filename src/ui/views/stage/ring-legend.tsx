@@ -24,7 +24,7 @@ const messageSamples: readonly (readonly [shape: MessageShape, meaning: string])
   [{ ...plain, hollow: true }, 'Vote granted. Every reply is hollow.'],
   [{ ...plain, hollow: true, crossed: true }, 'Vote refused. A cross is always a refusal.'],
   [{ ...plain, dashed: true }, 'Pre-vote request'],
-  [heartbeat, 'Heartbeat'],
+  [heartbeat, 'Heartbeat. Under a load, entries and their replies are dots, too.'],
   [{ ...plain, form: 'entries', ticks: [1, 1] }, 'Log entries, one line each'],
   [{ ...plain, form: 'check', hollow: true }, 'The follower has the entries on disk.'],
   [{ ...plain, form: 'block' }, 'Snapshot'],
