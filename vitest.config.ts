@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
 /** The main paths through the playground: `npm test` runs these of test/e2e, `npm run test:all` runs all. */
-const mainPaths = ['attach', 'determinism', 'reload', 'starts-everywhere', 'storage', 'tour'];
+const mainPaths = ['attach', 'determinism', 'first-visit', 'reload', 'starts-everywhere', 'storage', 'tour'];
 
 /** Tests with many processes, networks and clocks: only `npm run test:all` runs them. */
 const slowTests = [

@@ -1,33 +1,36 @@
-import { readFile } from 'node:fs/promises';
-import type { Download, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { playRun } from '../../src/sim/simulator.ts';
 import { readTrace } from '../../src/check/traces/read-content.ts';
 import { formatRun, parseRun } from '../../src/timeline/run-file.ts';
 import type { OpenedPage } from './browser.ts';
 import {
+  findCenter,
   getEvents,
   getRun,
   getStatus,
   openPlayground,
+  openShare,
   playUntil,
   runCommand,
   saveExport,
+  saveShared,
   stopClock,
   toPlainData,
+  writeKey,
 } from './playground.ts';
 
 const wide = { width: 1440, height: 900 };
 
-/** Returns the center of a node on the ring, in pixels of the page. */
-async function findCenter(page: Page, node: string): Promise<{ x: number; y: number }> {
-  const box = await page.locator(`.stage [data-node=${node}] circle`).first().boundingBox();
-  if (box === null) throw new Error(`${node} is not on the ring.`);
-  return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
-}
-
-async function readDownload(download: Promise<Download>): Promise<string> {
-  return readFile(await (await download).path(), 'utf8');
+/** The event that the list marks as selected, if it is visible. */
+function selectedEvent(page: Page): Promise<string | undefined> {
+  return page.evaluate(() => {
+    const list = document.querySelector('.events')?.getBoundingClientRect();
+    const row = document.querySelector('.event.shown');
+    const at = row?.getBoundingClientRect();
+    const isInSight = list !== undefined && at !== undefined && at.top >= list.top - 1 && at.bottom <= list.bottom + 1;
+    return isInSight ? (row?.textContent ?? undefined) : undefined;
+  });
 }
 
 describe('The screen', () => {
@@ -47,7 +50,8 @@ describe('The screen', () => {
   it('adds a node to the running cluster, which catches up and votes', async () => {
     await runCommand(page, 'x=5');
     await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all nodes store x');
-    await page.getByRole('button', { name: 'Add a node' }).click();
+    await page.getByRole('button', { name: 'Add', exact: true }).click();
+    await page.getByRole('menuitem', { name: 'Add a node' }).click();
     await playUntil(
       page,
       ({ nodes }) =>
@@ -74,11 +78,10 @@ describe('The screen', () => {
       .toBe(1);
     await runCommand(page, 'x=5');
     await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all hold x');
-    await expect
-      .poll(() => page.getByRole('region', { name: /^Requests/ }).textContent())
-      .toMatch(/set x 5.*committed at index 2/s);
+    await expect.poll(() => page.getByRole('region', { name: 'Write box' }).textContent()).toMatch(/x=5.*is safe/s);
     await expect.poll(() => page.getByRole('row', { name: 'x 5 5 5 5 5' }).count()).toBe(1);
     await expect.poll(() => page.getByRole('row', { name: /2 entries, 2 committed/ }).count()).toBe(5);
+    await page.getByRole('tab', { name: 'Events' }).click();
     const events = page.getByRole('listbox', { name: /^Events/ });
     await expect.poll(() => events.textContent()).toMatch(/commits entry 2.*§5\.3/s);
   });
@@ -117,7 +120,7 @@ describe('The screen', () => {
     await written;
     await expect.poll(() => page.getByRole('rowheader', { name: hostile }).count()).toBeGreaterThan(0);
     expect(await page.locator('img, #root script').count()).toBe(0);
-    expect(await page.title()).toBe('Whitewater');
+    expect(await page.title()).toMatch(/^Whitewater/);
   });
 
   it('kills a node with the context menu, revives it with a key, and undoes with Ctrl-Z', async () => {
@@ -137,43 +140,42 @@ describe('The screen', () => {
   it('shows the whole menu of a node at the bottom of the ring', async () => {
     const at = await findCenter(page, 'n3');
     await page.mouse.click(at.x, at.y);
+    await page.getByRole('button', { name: 'More actions' }).click();
     const menu = page.getByRole('menu');
     await menu.getByRole('menuitem', { name: 'Pause when' }).waitFor();
     expect(await menu.evaluate((element) => element.scrollHeight - element.clientHeight)).toBe(0);
     await page.keyboard.press('Escape');
   });
 
-  it('slows a clock with the context menu, marks the node, and sends a stale read with the form', async () => {
+  it('slows a clock with the context menu, and marks the node', async () => {
     const at = await findCenter(page, 'n3');
     await page.mouse.click(at.x, at.y, { button: 'right' });
     await page.getByRole('menuitem', { name: 'Clock' }).click();
     await page.getByRole('menuitem', { name: 'Run 10 % slow' }).click();
     await expect.poll(() => page.locator('.stage [data-node=n3] .clock-mark[data-clock=slow]').count()).toBe(1);
     expect(await page.locator('.stage [data-node=n3]').getAttribute('aria-label')).toContain('its clock 10 % slow');
-    await page.getByLabel('Operation').selectOption('get');
-    await page.getByLabel('Key', { exact: true }).fill('x');
-    await page.getByLabel('Read mode').selectOption('stale');
-    await page.getByLabel(/^Not before this log index/).fill('1');
-    await page.getByRole('button', { name: 'Send' }).click();
-    await expect.poll(() => page.locator('.request-name').first().textContent()).toBe('get x via stale not-before 1');
   });
 
   it('sets the time of disk writes and of message handling with one form', async () => {
-    await page.getByRole('button', { name: 'Disks…' }).click();
-    await page.getByLabel('On', { exact: true }).selectOption('n2');
+    const openForm = async (): Promise<void> => {
+      await page.getByRole('button', { name: 'Faults' }).click();
+      await page.getByRole('menuitem', { name: 'Disks…' }).click();
+      await page.getByLabel('On', { exact: true }).click();
+      await page.getByRole('option', { name: 'n2' }).click();
+    };
+    await openForm();
     await page.getByLabel('Message delay (ms)').fill('40');
     await page.getByRole('button', { name: 'Set', exact: true }).click();
     const done = async (): Promise<unknown> => (await getRun(page)).actions.map(({ action }) => action);
     const slow = { type: 'set-handling', nodes: ['n2'], delay: { meanMs: 40, spreadMs: 20 } };
     await expect.poll(done).toEqual([slow]);
-    await page.getByRole('button', { name: 'Disks…' }).click();
-    await page.getByLabel('On', { exact: true }).selectOption('n2');
+    await openForm();
     expect(await page.getByLabel('Message delay (ms)').inputValue()).toBe('40');
     await page.getByRole('button', { name: 'Back to normal' }).click();
     await expect.poll(done).toEqual([slow, { ...slow, delay: { meanMs: 0, spreadMs: 0 } }]);
   });
 
-  it('splits the ring along a line that is dragged across it', async () => {
+  it('splits the ring along a line that is dragged across it, without a tool', async () => {
     const stage = await page.locator('.stage').boundingBox();
     const [n1, n2, n5] = [await findCenter(page, 'n1'), await findCenter(page, 'n2'), await findCenter(page, 'n5')];
     if (stage === null) throw new Error('There is no stage.');
@@ -191,6 +193,101 @@ describe('The screen', () => {
     expect(done[0]?.type === 'split' && done[0].groups).toContainEqual(['n1']);
   });
 
+  it('kills a node and cuts the network with the keyboard alone', async () => {
+    await page.locator('.stage [data-node=n1]').press('ArrowRight');
+    await page.keyboard.press('Enter');
+    await page.locator('.node-toolbar :focus').getByText('Kill').waitFor();
+    await page.keyboard.press('Enter');
+    await page.locator('.node-toolbar :focus').getByText('Revive').waitFor();
+    await page.keyboard.press('Escape');
+    await page.locator('.stage [data-node=n2][data-status=down]:focus').waitFor();
+    await page.getByRole('button', { name: 'Cut', exact: true }).press('Enter');
+    for (const node of ['n1', 'n3']) await page.locator(`.stage [data-node=${node}]`).press('Enter');
+    await page.getByRole('button', { name: 'Cut off n1 and n3' }).press('Enter');
+    await expect
+      .poll(async () => (await getRun(page)).actions.at(-1)?.action)
+      .toEqual({
+        type: 'split',
+        groups: [
+          ['n1', 'n3'],
+          ['n2', 'n4', 'n5'],
+        ],
+      });
+  });
+
+  it('explains a change of leader behind Why?, and leads from there to the list and to the timeouts', async () => {
+    await page.evaluate(async () => whitewater.kill((await whitewater.status()).leader ?? ''));
+    await playUntil(page, (now) => now.leaderChanges[1]?.committedUs !== undefined, 'the next leader commits');
+    await page.locator('.caption').getByText('stopped all writes for').waitFor();
+    await page.getByRole('button', { name: 'Why?' }).click();
+    await page.getByText('A shorter election timeout (here 150 to 300 ms)').waitFor();
+    await page.getByRole('button', { name: 'All leader changes' }).click();
+    await page.getByRole('button', { name: 'Timeouts…' }).click();
+    await page.getByRole('dialog').getByLabel('Election timeout, from (ms)').waitFor();
+  });
+
+  it('opens no tooltip when the focus returns from the menu of a message', async () => {
+    await page.evaluate(() => whitewater.setLoad({ clients: 10, intervalMs: 10, readShare: 0 }));
+    await page.evaluate(async () => whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + 300));
+    await page.locator('.stage [data-node=n1]').press('ArrowRight');
+    await page.locator('.stage .tooltip').waitFor();
+    await page.keyboard.press('m');
+    await page.getByRole('menuitem', { name: /^Drop/ }).press('Enter');
+    await page.locator('.stage [data-node]:focus').waitFor();
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+    expect(await page.locator('.stage .tooltip').count()).toBe(0);
+  });
+
+  it('removes the highlight of a link together with its menu', async () => {
+    // A message on the link would be chosen instead of it. There is none at the start of a run.
+    await stopClock(page);
+    await page.evaluate(() => whitewater.reset());
+    await expect.poll(() => page.locator('.clock-time').textContent()).toMatch(/^0.000/);
+    const [from, to] = [await findCenter(page, 'n1'), await findCenter(page, 'n2')];
+    await page.mouse.click((from.x + to.x) / 2, (from.y + to.y) / 2);
+    await page.getByRole('menu').waitFor();
+    await expect.poll(() => page.locator('.link[data-selected]').count()).toBe(1);
+    await page.keyboard.press('Escape');
+    await expect.poll(() => page.locator('.link[data-selected]').count()).toBe(0);
+  });
+
+  it('lists the keys for a question mark, and keeps the speed over a reload', async () => {
+    await page.locator('body').press('?');
+    await expect.poll(() => page.getByRole('dialog').textContent()).toMatch(/Play or pause.*KKill/s);
+    await page.keyboard.press('Escape');
+    await page.evaluate(() => whitewater.speed(0.5));
+    await page.getByText('1/2 speed').waitFor();
+    await page.reload();
+    await page.waitForFunction(() => 'whitewater' in globalThis);
+    expect((await getStatus(page)).clock.speed).toBe(0.5);
+  });
+
+  it('keeps the selected event visible when the search is cleared', async () => {
+    for (const key of ['a', 'b', 'c', 'd', 'e']) await writeKey(page, key, '1');
+    await page.getByRole('tab', { name: 'Events' }).click();
+    const search = page.getByRole('searchbox', { name: 'Search events' });
+    await search.fill('applies entry 4');
+    await page.locator('.event').last().click();
+    const selected = await selectedEvent(page);
+    expect(selected).toContain('applies entry 4');
+    await search.fill('');
+    await expect.poll(() => selectedEvent(page)).toBe(selected);
+  });
+
+  it('shows the start of an outage that has to be played again', async () => {
+    await page.evaluate(async () => {
+      await whitewater.setLoad({ clients: 10, intervalMs: 50, readShare: 0.8 });
+      await whitewater.advanceTo(14_357);
+      await whitewater.kill((await whitewater.status()).leader ?? '');
+      await whitewater.advanceTo(70_000);
+    });
+    await page.getByRole('tab', { name: 'Events' }).click();
+    await page.getByRole('button', { name: 'Time tools' }).click();
+    await page.getByRole('button', { name: 'Leader changes' }).click();
+    await page.getByRole('button', { name: '14.357 s' }).click();
+    await expect.poll(() => selectedEvent(page)).toContain('Kill');
+  });
+
   it('pauses with the space bar, steps, rewinds to a clicked event, and returns to live', async () => {
     await page.evaluate(() => whitewater.play());
     // The space bar acts on what the screen shows.
@@ -200,6 +297,7 @@ describe('The screen', () => {
     const before = (await getStatus(page)).clock.nowUs;
     await page.getByRole('button', { name: 'Step to the next event' }).click();
     await expect.poll(async () => (await getStatus(page)).clock.nowUs).toBeGreaterThan(before);
+    await page.getByRole('tab', { name: 'Events' }).click();
     const events = page.getByRole('listbox', { name: /^Events/ });
     await events.getByRole('option').first().click();
     const back = page.getByRole('button', { name: 'Back to live' }).first();
@@ -220,16 +318,10 @@ describe('The screen', () => {
       ]),
     );
     await playUntil(page, ({ clock }) => clock.nowUs > 1_500_000, 'virtual time is past 1.5 s');
-    const save = async (name: RegExp): Promise<string> => {
-      await page.getByRole('button', { name: 'File', exact: true }).click();
-      const download = page.waitForEvent('download');
-      await page.getByRole('menuitem', { name }).click();
-      return readDownload(download);
-    };
     const run = await getRun(page);
     const events = await getEvents(page);
 
-    const parsed = parseRun(await save(/^Save run/));
+    const parsed = parseRun((await saveShared(await openShare(page, 'Run file'))).toString());
     expect(parsed).toEqual({ run });
 
     const ndjson = await saveExport(page, 'ndjson');
@@ -239,7 +331,7 @@ describe('The screen', () => {
     const html = await saveExport(page, 'html');
     const exported = await opened.context.newPage();
     await exported.setContent(html);
-    expect(await exported.locator('tbody tr').count()).toBe(events.length);
+    expect(await exported.locator('tbody').textContent()).toContain('<b>5</b>');
     expect(await exported.locator('b').count()).toBe(0);
     expect(await exported.locator('script').count()).toBe(0);
     await exported.close();

@@ -32,15 +32,11 @@ const steps: Readonly<Record<string, (page: Page) => Promise<void>>> = {
     await playUntil(page, isSplit, 'only the side with three nodes stores the new value', 10_000);
   },
   'Heal the links.': async (page) => {
-    await runCommand(page, 'heal');
+    await page.getByRole('button', { name: 'Heal', exact: true }).click();
     await playUntil(page, storesOn(5, 'x', '6'), 'all nodes store the new value');
   },
-  'Ask why.': async (page) => {
-    await page
-      .getByRole('listbox', { name: /^Events/ })
-      .getByRole('option')
-      .first()
-      .click();
+  'Go back in time.': async (page) => {
+    await page.getByRole('slider', { name: 'Moment shown' }).press('Home');
     await page.getByRole('button', { name: 'Back to live' }).first().click();
     const moment = page.getByRole('slider', { name: 'Moment shown' });
     await expect.poll(() => moment.getAttribute('aria-valuetext')).toBe('live');
