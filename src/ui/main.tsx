@@ -16,6 +16,7 @@ import { recall, remember } from './widgets/memory.ts';
 import { type WiredPlayground, wirePlayground } from './shell/playground.ts';
 import { showFailure } from './shell/failure.ts';
 import { createFrameScheduler } from './shell/hooks.ts';
+import { loadFileOpener } from './shell/registry.ts';
 import { startPlaces } from './shell/places.ts';
 import { startTheme } from './widgets/theme.ts';
 
@@ -141,7 +142,7 @@ async function startLinked(): Promise<void> {
 /** Shows the reports of the `whitewater open --follow` that serves this page. */
 function startReports(): void {
   const { actions, store } = start(createWorkerCluster());
-  actions.attempt(async () => (await import('./features/inspect/open-files.ts')).followReports(store, actions));
+  actions.attempt(async () => (await loadFileOpener()).followReports(store, actions));
 }
 
 async function startPage(): Promise<void> {

@@ -12,10 +12,11 @@ it('the first screen says that this is Raft, has few controls and large text, an
     ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex === 1),
     'all nodes follow a leader',
   );
-  for (const name of [/^Write x=5/, 'Why?', 'Cut', 'Write', 'Time tools', 'Options and legend of the logs']) {
+  for (const name of [/^Write x=5/, 'Why?', 'Cut', 'Write', 'Time tools']) {
     await page.getByRole('button', { name, exact: true }).waitFor();
   }
   await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
+  await page.getByRole('grid', { name: /^Logs/ }).waitFor();
   expect(await page.title()).toContain('Raft');
   expect(await page.getByText('A live Raft cluster').isVisible()).toBe(true);
   const { controls, largeTextShare, collisions } = await measureScreen(page);

@@ -1,7 +1,7 @@
-import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPlayground, playUntil, runCommand, stopClock, writeKey } from './playground.ts';
+import { findViolations } from './screen-checks.ts';
 
 async function openWithLeader(width: number, height: number): Promise<Page> {
   const { page } = await openPlayground({ viewport: { width, height } });
@@ -21,17 +21,6 @@ function findWholeTexts(page: Page, box: string, selector: string): Promise<read
     };
     return [...element.querySelectorAll(wanted)].filter(isWhole).map(({ textContent }) => textContent);
   }, selector);
-}
-
-async function findViolations(page: Page): Promise<readonly string[]> {
-  await page.evaluate(axe.source);
-  return page.evaluate(async () => {
-    // An entry that lands is half transparent.
-    for (const animation of document.querySelector('.side')?.getAnimations({ subtree: true }) ?? []) animation.finish();
-    const checker = (globalThis as unknown as { readonly axe: typeof axe }).axe;
-    const { violations } = await checker.run({ include: ['.client', '.logs-and-data'] });
-    return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
-  });
 }
 
 describe('The write box and the logs', () => {

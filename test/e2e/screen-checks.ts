@@ -65,6 +65,8 @@ export async function measureScreen(page: Page): Promise<ScreenFacts> {
         element.checkVisibility({ opacityProperty: true, visibilityProperty: true });
       return isShown ? { left, top, right, bottom } : undefined;
     };
+    const isSticky = (element: Element | null): boolean =>
+      element !== null && (getComputedStyle(element).position === 'sticky' || isSticky(element.parentElement));
     const texts = [];
     const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
     for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
@@ -89,6 +91,8 @@ export async function measureScreen(page: Page): Promise<ScreenFacts> {
       ...parts
         .slice(place + 1)
         .filter(({ element }) => !element.contains(one.element) && !one.element.contains(element))
+        // Content scrolls below sticky names and heads.
+        .filter(({ element }) => isSticky(element) === isSticky(one.element))
         .filter(({ boxes }) =>
           // The box of a text is higher than its letters.
           boxes.some((a) =>

@@ -73,9 +73,7 @@ describe('The screen', () => {
 
   it('shows the leader, the logs, the stores, the requests, and the events with their sections', async () => {
     const { leader } = await getStatus(page);
-    await expect
-      .poll(() => page.getByRole('button', { name: new RegExp(`^${leader}, leader of term 1`) }).count())
-      .toBe(1);
+    await expect.poll(() => page.getByRole('button', { name: new RegExp(`^${leader} term 1 Leader`) }).count()).toBe(1);
     await runCommand(page, 'x=5');
     await playUntil(page, ({ nodes }) => nodes.every((node) => node.store['x'] === '5'), 'all hold x');
     await expect.poll(() => page.getByRole('region', { name: 'Write box' }).textContent()).toMatch(/x=5.*is safe/s);
@@ -118,7 +116,7 @@ describe('The screen', () => {
       'all nodes store the key',
     );
     await written;
-    await expect.poll(() => page.getByRole('rowheader', { name: hostile }).count()).toBeGreaterThan(0);
+    await expect.poll(() => page.getByRole('rowheader', { name: '<img' }).count()).toBeGreaterThan(0);
     expect(await page.locator('img, #root script').count()).toBe(0);
     expect(await page.title()).toMatch(/^Whitewater/);
   });
@@ -153,7 +151,9 @@ describe('The screen', () => {
     await page.getByRole('menuitem', { name: 'Clock' }).click();
     await page.getByRole('menuitem', { name: 'Run 10 % slow' }).click();
     await expect.poll(() => page.locator('.stage [data-node=n3] .clock-mark[data-clock=slow]').count()).toBe(1);
-    expect(await page.locator('.stage [data-node=n3]').getAttribute('aria-label')).toContain('its clock 10 % slow');
+    expect(await page.locator('.stage [data-node=n3]').getAttribute('aria-description')).toContain(
+      'its clock 10 % slow',
+    );
   });
 
   it('sets the time of disk writes and of message handling with one form', async () => {
@@ -266,10 +266,10 @@ describe('The screen', () => {
     for (const key of ['a', 'b', 'c', 'd', 'e']) await writeKey(page, key, '1');
     await page.getByRole('tab', { name: 'Events' }).click();
     const search = page.getByRole('searchbox', { name: 'Search events' });
-    await search.fill('applies entry 4');
+    await search.fill('commits entry 4');
     await page.locator('.event').last().click();
     const selected = await selectedEvent(page);
-    expect(selected).toContain('applies entry 4');
+    expect(selected).toContain('commits entry 4');
     await search.fill('');
     await expect.poll(() => selectedEvent(page)).toBe(selected);
   });
@@ -285,7 +285,7 @@ describe('The screen', () => {
     await page.getByRole('button', { name: 'Time tools' }).click();
     await page.getByRole('button', { name: 'Leader changes' }).click();
     await page.getByRole('button', { name: '14.357 s' }).click();
-    await expect.poll(() => selectedEvent(page)).toContain('Kill');
+    await expect.poll(() => selectedEvent(page)).toContain('You kill');
   });
 
   it('pauses with the space bar, steps, rewinds to a clicked event, and returns to live', async () => {

@@ -19,7 +19,7 @@ export function statusOf(node: NodeView, machine: Machine | undefined): NodeStat
   return machine.status === 'paused' ? 'paused' : node.role;
 }
 
-/** Returns the label for screen readers: "n3, leader of term 2, commit index 4". */
+/** Returns the description for screen readers: "n3, leader of term 2, commit index 4". */
 export function nodeLabel(node: NodeView, machine: Machine | undefined, membership: MembershipNow): string {
   const driftPpm = machine?.clock.driftPpm ?? 0;
   const parts = [
