@@ -53,6 +53,10 @@ export function countLetters({ nodes }: View, last: number): number {
       const entry = entryAt(node, index);
       if (entry !== undefined) letters = Math.max(letters, entryBrief(entry).length);
     }
+    // The columns must not shrink at the moment when an entry is struck out.
+    for (const { entry } of node.overwritten.takeLast(RECENT_ENTRIES)) {
+      if (entry.index > end - RECENT_ENTRIES) letters = Math.max(letters, entryBrief(entry).length);
+    }
   }
   return Math.min(letters, MAX_LETTERS);
 }
