@@ -151,9 +151,7 @@ describe('The screen', () => {
     await page.getByRole('menuitem', { name: 'Clock' }).click();
     await page.getByRole('menuitem', { name: 'Run 10 % slow' }).click();
     await expect.poll(() => page.locator('.stage [data-node=n3] .clock-mark[data-clock=slow]').count()).toBe(1);
-    expect(await page.locator('.stage [data-node=n3]').getAttribute('aria-description')).toContain(
-      'its clock 10 % slow',
-    );
+    expect(await page.locator('.stage [data-node=n3] desc').textContent()).toContain('its clock 10 % slow');
   });
 
   it('sets the time of disk writes and of message handling with one form', async () => {

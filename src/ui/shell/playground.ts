@@ -225,8 +225,9 @@ function createActions(
         await control.act(action);
         if (action.type !== 'split') return;
         const { cuts } = changeWorld(view.world, action, shownUs);
-        if ([...view.world.cuts].some((link) => !cuts.has(link)))
+        if ([...view.world.cuts].some((link) => !cuts.has(link))) {
           notify('info', 'The split replaces the earlier cuts.');
+        }
       });
     },
     undo() {

@@ -60,8 +60,9 @@ export function FaultForms() {
           onFocusOutside={(event) => event.preventDefault()}
           onCloseAutoFocus={(event) => {
             event.preventDefault();
-            if (document.activeElement === document.body)
+            if (document.activeElement === document.body) {
               anchor.current?.parentElement?.querySelector<HTMLElement>('[aria-haspopup=menu]')?.focus();
+            }
           }}
           side={isNarrow ? 'top' : 'right'}
           align="start"

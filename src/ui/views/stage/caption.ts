@@ -41,11 +41,13 @@ function cite(...rules: readonly RuleId[]): readonly string[] {
 export function captionOf(narrated: Narrated): CaptionText {
   const { view, config, clock } = narrated;
   if (clock.file?.invariants.length === 0) return { text: 'The nodes of this file send each other messages.', why: [] };
-  if (presentConfiguration(view).voters.length === 0)
+  if (presentConfiguration(view).voters.length === 0) {
     return { text: 'The nodes start, and read their disks.', why: [] };
+  }
   const { advice } = diagnose(view, config);
-  if (advice !== undefined)
+  if (advice !== undefined) {
     return { text: tellStuck(view, advice), why: [advice, ...cite('majority', 'commit-majority')] };
+  }
   const action = lastAction(narrated);
   if (view.leadership.state !== 'leader') return tellLeaderless(view, action);
   const all = [
@@ -71,8 +73,9 @@ export function captionOf(narrated: Narrated): CaptionText {
 function tellStuck(view: View, advice: string): string {
   const [problem = '', remedy = ''] = advice.split(/(?<=\.) /);
   if (problem.includes('leads but')) return problem;
-  if (remedy.includes('cut off'))
+  if (remedy.includes('cut off')) {
     return 'No group of connected nodes is a majority, so nothing new can commit. Heal the cut.';
+  }
   const short = view.world.nodes.length > 9 ? remedy.replace(/^.*? (is|are) /, 'Too many are ') : remedy;
   return `Too few nodes can answer, so nothing new can commit. ${short}`;
 }
@@ -122,13 +125,16 @@ function tellLeaderless(view: View, acted: Acted | undefined): CaptionText {
   const next = 'The first node whose timer runs out asks for votes.';
   const why = cite('election-timeout');
   const former = view.leaderChanges.at(-1)?.leader;
-  if (former === undefined || acted?.action.type === 'power-return')
+  if (former === undefined || acted?.action.type === 'power-return') {
     return { text: `The nodes have started, and none of them leads. ${next}`, why };
+  }
   const status = view.world.machines[former]?.status;
-  if (status !== 'up')
+  if (status !== 'up') {
     return { text: `The leader ${former} is ${status ?? 'gone'}, so its heartbeats have stopped. ${next}`, why };
-  if (leaderTrouble(view, former) === 'stuck')
+  }
+  if (leaderTrouble(view, former) === 'stuck') {
     return { text: `Most nodes cannot hear the leader ${former} any more. ${next}`, why };
+  }
   return { text: `${former} has stopped leading. ${next}`, why };
 }
 
@@ -142,10 +148,12 @@ function explainRefusals(view: View, candidate: NodeView): readonly string[] {
     .map((voter) => {
       const other = endOf(voter);
       const start = `${voter.id} rejected ${candidate.id}’s vote request`;
-      if (other.term > own.term)
+      if (other.term > own.term) {
         return `${start}: ${candidate.id}’s log ends in term ${own.term}, ${voter.id}’s in term ${other.term} (§5.4.1).`;
-      if (other.term === own.term && other.index > own.index)
+      }
+      if (other.term === own.term && other.index > own.index) {
         return `${start}: ${candidate.id}’s log ends at index ${own.index}, ${voter.id}’s at ${other.index} (§5.4.1).`;
+      }
       const hasVoted = voter.term === candidate.term && voter.votedFor !== undefined && voter.votedFor !== candidate.id;
       return hasVoted ? `${start}: it has voted for ${voter.votedFor} in term ${voter.term} (§5.2).` : `${start}.`;
     });
@@ -208,20 +216,22 @@ function tellRequest(view: View): News | undefined {
   if (request === undefined) return undefined;
   const { operation, outcome, submittedUs, endedUs = submittedUs } = request;
   const label = chipLabel(operation);
-  if (outcome?.type === 'failed')
+  if (outcome?.type === 'failed') {
     return {
       atUs: endedUs,
       text: `${label} failed, and changed nothing.`,
-      why: [`${capitalize(outcome.reason).replace(/\.?$/, '.')}`],
+      why: [capitalize(outcome.reason).replace(/\.?$/, '.')],
     };
+  }
   if (operation.type === 'get') return tellRead(request);
   const [{ entry } = { entry: undefined }] = followedWrites(view);
   const copies = entry && countCopies(view, entry.index, entry.term);
   const holder = nodesOf(view).find(({ role, term }) => role === 'leader' && term === entry?.term);
   if (outcome?.type === 'committed') {
     const why = [`It is entry ${outcome.index} of the log.`, ...cite('commit-majority')];
-    if (outcome.result.type !== 'ok')
+    if (outcome.result.type !== 'ok') {
       return { atUs: endedUs, text: `${label} changed nothing: ${describeResult(outcome.result)}.`, why };
+    }
     const where =
       copies === undefined || copies.held < copies.needed
         ? 'a majority has'
@@ -263,12 +273,13 @@ function tellRead({ operation: { key }, outcome, submittedUs, endedUs = submitte
   const why = [
     'A read must see every write that was committed before it, so the leader first confirms that it still leads (§8).',
   ];
-  if (outcome?.type !== 'committed')
+  if (outcome?.type !== 'committed') {
     return {
       atUs: endedUs,
       text: outcome === undefined ? `You ask for ${shown(key)}.` : `The read of ${shown(key)} got no answer in time.`,
       why,
     };
+  }
   const { result, via } = outcome;
   const answer =
     result.type !== 'ok'
@@ -276,8 +287,9 @@ function tellRead({ operation: { key }, outcome, submittedUs, endedUs = submitte
       : result.value === undefined
         ? `${shown(key)} has no value.`
         : `${shown(key)} is ${shown(result.value)}.`;
-  if (via === 'stale')
+  if (via === 'stale') {
     return { atUs: endedUs, text: `${answer} One node answered alone, so that may be out of date.`, why };
+  }
   return { atUs: endedUs, text: `You read: ${answer}`, why: via === 'lease' ? cite('lease') : why };
 }
 
@@ -298,12 +310,13 @@ function tellAction(view: View, { action, atUs }: Acted): News {
     case 'restart':
     case 'resume': {
       const node = view.nodes[action.node];
-      if (node?.halted !== undefined)
+      if (node?.halted !== undefined) {
         return {
           atUs,
           text: `${action.node} refuses to start, because it cannot trust its state.`,
           why: [node.halted],
         };
+      }
       const isBehind = node?.leader !== leader?.id || (node?.commitIndex ?? 0) < (leader?.commitIndex ?? 0);
       const state =
         isBehind && view.world.load === undefined

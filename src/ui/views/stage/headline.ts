@@ -30,12 +30,13 @@ export function headlineOf({ view, config, shownUs, clock }: Narrated): Headline
   const leaders = view.world.nodes.flatMap((id) => view.nodes[id] ?? []).filter(({ role }) => role === 'leader');
   if (leader !== undefined && view.leadership.state === 'leader') {
     const rivals = leaders.filter(({ term }) => term === leader.term).map(({ id }) => id);
-    if (rivals.length > 1)
+    if (rivals.length > 1) {
       return say(
         `${countWord(rivals.length)} leaders in term ${leader.term}`,
         `${listed(rivals)} lead at once, which Raft forbids.`,
         true,
       );
+    }
     if (leaders.length > 1) {
       const isSabotaged = (config.sabotages ?? []).length > 0;
       return say(

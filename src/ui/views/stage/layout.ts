@@ -8,7 +8,6 @@ import {
   distance,
   type Island,
   type Lane,
-  type NodePlace,
   type Point,
   type Scene,
   sharedArea,
@@ -79,16 +78,17 @@ export function layOut(
   const covered = [...room.covered, ...clientPlaces.map((place) => squareAround(place, CLIENT_RADIUS + 18))];
   const arrange = (size: NodeSize): Arrangement | undefined =>
     sides.length < 2 ? arrangeRing(nodes, room.box, covered, size) : arrangeIslands(nodes, sides, room.clear, size);
-  let size = SMALLEST;
-  let found: Arrangement | undefined;
-  for (size of [...nodeSizes, SMALLEST]) {
-    found = arrange(size);
-    if (found !== undefined) break;
-  }
-  // In a tiny room the nodes overlap.
-  found ??= { nodes: placeOnRing(nodes, room.box, 0, size), islands: [], borders: [] };
+  const findBest = (): NodeSize & Arrangement => {
+    for (const size of [...nodeSizes, SMALLEST]) {
+      const fitting = arrange(size);
+      if (fitting !== undefined) return { ...size, ...fitting };
+    }
+    // In a tiny room the nodes overlap.
+    return { ...SMALLEST, nodes: placeOnRing(nodes, room.box, 0, SMALLEST), islands: [], borders: [] };
+  };
+  const found = findBest();
   const ordered = [...found.nodes].sort((one, other) => nodes.indexOf(one.id) - nodes.indexOf(other.id));
-  return { ...size, ...found, nodes: ordered, clients: clientPlaces, places: placesOf(ordered, clientPlaces) };
+  return { ...found, nodes: ordered, clients: clientPlaces, places: placesOf(ordered, clientPlaces) };
 }
 
 type Arrangement = Pick<Scene, 'nodes' | 'islands' | 'borders'>;

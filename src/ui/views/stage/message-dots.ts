@@ -1,5 +1,5 @@
 import type { AnyMessage } from '../../../timeline/event.ts';
-import type { DrawingContext } from '../../widgets/standalone-svg.ts';
+import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { Point } from './geometry.ts';
 
 /** Returns the dot for a message of a busy cluster: strong for entries, faint for the rest. Undefined if it needs its own mark. */
@@ -7,8 +7,9 @@ export function dotOf(
   message: AnyMessage,
   isFaded: boolean,
 ): { readonly term: number; readonly isFaint: boolean } | undefined {
-  if (message.type === 'append-entries')
+  if (message.type === 'append-entries') {
     return { term: message.term, isFaint: isFaded || message.entries.length === 0 };
+  }
   return message.type === 'append-entries-reply' && message.success ? { term: message.term, isFaint: true } : undefined;
 }
 

@@ -20,8 +20,9 @@ export function findWaves(before: View, after: View): readonly Wave[] {
     const [was, is] = [before.nodes[id], after.nodes[id]];
     if (was === undefined || is === undefined) return [];
     const hasStopped = after.world.machines[id]?.status === 'down' && before.world.machines[id]?.status !== 'down';
-    if (hasStopped || (is.halted !== undefined && was.halted === undefined))
+    if (hasStopped || (is.halted !== undefined && was.halted === undefined)) {
       return [{ node: id, kind: 'crash', color: 'var(--broken)' }];
+    }
     if (is.role !== 'leader') return [];
     const color = termColor(is.term, after.termHues);
     if (was.role !== 'leader' || was.term !== is.term) return [{ node: id, kind: 'elected', color }];
@@ -64,7 +65,7 @@ export function Moments({ scene }: { readonly scene: Scene }) {
           key={key}
           className="wave"
           data-kind={kind}
-          style={style as CSSProperties}
+          style={style}
           onAnimationEnd={() => setWaves((all) => all.filter((wave) => wave.key !== key))}
         />
       )

@@ -52,8 +52,9 @@ function describeWriteOn(id: NodeId, { view, shownUs, playback, clock }: Playgro
     const isLocked = node.commitIndex >= entry.index;
     const stayUs = Math.max(MIN_LOCKED_US, LOCKED_MS * 1_000 * (playback?.speed ?? clock.speed));
     // A node that restarts has forgotten what is committed, but such a write is old news.
-    if ((isLocked || request.outcome?.type === 'committed') && shownUs > (request.endedUs ?? shownUs) + stayUs)
+    if ((isLocked || request.outcome?.type === 'committed') && shownUs > (request.endedUs ?? shownUs) + stayUs) {
       return '';
+    }
     const count = node.role === 'leader' && !isLocked ? countConfirmed(node, entry.index) : '';
     return [
       isLocked ? 'locked' : 'open',

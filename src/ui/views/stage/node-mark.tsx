@@ -68,8 +68,8 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       data-selected={isSelected ? '' : undefined}
       tabIndex={isTabStop ? 0 : -1}
       role="button"
-      aria-description={nodeLabel(node, machine, membership) + (trouble === undefined ? '' : ', cannot commit')}
     >
+      <desc>{nodeLabel(node, machine, membership) + (trouble === undefined ? '' : ', cannot commit')}</desc>
       <circle className="node-halo" r={radius + (isLarge ? 12 : 7)} />
       {isLarge && node.role !== 'leader' && status !== 'down' && <circle className="node-track" r={radius + 7} />}
       <circle className="node-hull" r={radius} />

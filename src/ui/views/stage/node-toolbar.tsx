@@ -47,8 +47,9 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
   }, [scene, node, status, isAlone]);
   useEffect(() => {
     // The focus follows only a person who uses the keyboard.
-    if (document.activeElement?.matches('[data-node]:focus-visible') === true)
+    if (document.activeElement?.matches('[data-node]:focus-visible') === true) {
       bar.current?.querySelector('button')?.focus();
+    }
   }, [node]);
   useEffect(() => {
     const onKeyDown = ({ key }: KeyboardEvent): void => {

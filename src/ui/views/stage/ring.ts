@@ -63,8 +63,9 @@ export function fitRing(
   for (const turn of turns) {
     for (const labelling of labellings) {
       const places = placeOnRing(ids, box, turn, size, labelling);
-      if (places.length > 1 && places.some((place, at) => distance(place, places.at(at - 1) ?? place) < apart))
+      if (places.length > 1 && places.some((place, at) => distance(place, places.at(at - 1) ?? place) < apart)) {
         continue;
+      }
       const discs = places.map((place) => squareAround(place, size.nodeRadius + 4));
       const labels = size.labels === 'none' ? [] : places.map((place) => labelBox(place, size));
       const parts = [...discs, ...labels];
@@ -91,12 +92,14 @@ export function placeOnRing(
 ): readonly NodePlace[] {
   const count = ids.length;
   const center = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
-  if (count === 1)
+  if (count === 1) {
     return ids.map((id) => ({ id, ...center, y: center.y - labelSizes[size.labels].height / 3, labelAt: 'below' }));
+  }
   const labelAt = ({ x, y }: Point, stretch: number): NodePlace['labelAt'] => {
     const isFew = count < MANY && size.labels === 'full';
-    if (labelling === 'beside' && (isFew || Math.abs(x) > 0.5 * stretch * Math.abs(y)))
+    if (labelling === 'beside' && (isFew || Math.abs(x) > 0.5 * stretch * Math.abs(y))) {
       return x < -0.01 ? 'left' : 'right';
+    }
     if (labelling === 'top-beside' && isFew && y < -0.99) return 'right';
     return y < -0.01 ? 'above' : 'below';
   };

@@ -41,9 +41,9 @@ describe('The ring', () => {
     await advanceBy();
     expect(mark('n7')?.getAttribute('data-membership')).toBe('learner');
     expect(mark('n7')?.querySelector('.node-learning')).not.toBeNull();
-    expect(mark('n7')?.getAttribute('aria-description')).toMatch(/, learner, /);
+    expect(mark('n7')?.querySelector('desc')?.textContent).toMatch(/, learner, /);
     expect(mark('n8')?.getAttribute('data-membership')).toBe('outsider');
-    expect(mark('n8')?.getAttribute('aria-description')).toMatch(/, not a member, /);
+    expect(mark('n8')?.querySelector('desc')?.textContent).toMatch(/, not a member, /);
   });
 
   it('names both majorities of a joint configuration, and marks the voters of each', async () => {
@@ -133,7 +133,7 @@ describe('The tooltips', () => {
     await control.emptyDisk(lost);
     await control.revive(lost);
     await advanceBy();
-    expect(mark(lost)?.getAttribute('aria-description')).toMatch(/, new disk, /);
+    expect(mark(lost)?.querySelector('desc')?.textContent).toMatch(/, new disk, /);
     expect(facts(lost)).toContain('neither votes nor counts');
     expect(offered(lost)).toEqual(['Take in again with its new disk', 'Remove from cluster']);
     await control.replaceNode(lost);
