@@ -21,7 +21,7 @@ async function waitForPlace(page: Page, place: string): Promise<void> {
   await linkTo(page, place).and(page.locator('[aria-current=page]')).waitFor();
   const content = place === 'Play' ? page.locator('.stage') : page.locator('.page h2').getByText(place);
   await content.waitFor();
-  expect(await page.title()).toMatch(new RegExp(`^${place}.*Raft`));
+  expect(await page.title()).toMatch(new RegExp(`^${place === 'Play' ? 'Whitewater' : place}.*Raft`));
 }
 
 /** Names the pairs of visible elements whose boxes overlap, and the elements that leave the window at a side. */
