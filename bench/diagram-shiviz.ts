@@ -56,7 +56,7 @@ async function drawHere(browser: Browser, url: string, log: string): Promise<num
     document.querySelector('input[type="file"]')?.addEventListener('change', () => performance.mark('chosen'));
   });
   const choosing = page.waitForEvent('filechooser');
-  await page.getByRole('button', { name: 'File', exact: true }).click();
+  await page.getByRole('button', { name: 'More', exact: true }).click();
   await page.getByRole('menuitem', { name: 'Open file' }).click();
   const chooser = await choosing;
   // A person takes longer to choose a file than the page to load its readers.

@@ -67,7 +67,12 @@ export async function measureScreen(page: Page): Promise<ScreenFacts> {
     };
     const isSticky = (element: Element | null): boolean =>
       element !== null && (getComputedStyle(element).position === 'sticky' || isSticky(element.parentElement));
-    const texts = [];
+    const texts: {
+      element: Element;
+      name: string;
+      boxes: NonNullable<ReturnType<typeof visiblePart>>[];
+      size: number;
+    }[] = [];
     const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
     for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
       const [element, name] = [node.parentElement, node.textContent?.trim() ?? ''];

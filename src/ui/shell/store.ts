@@ -6,6 +6,7 @@ import type { BranchPoint } from '../../timeline/branch.ts';
 import type { Run, RunConfig } from '../../timeline/run.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view.ts';
+import { isBusy } from '../views/busy.ts';
 
 /** The node, link or message that a toolbar or a menu is open for. */
 type Selection =
@@ -83,6 +84,8 @@ export function createPlaygroundStore(initial: Playground) {
 /** The shortest interval at which panels follow a running cluster, in real milliseconds: about as fast as a person reads. */
 const PANEL_INTERVAL_MS = 100;
 const MAX_PANEL_INTERVAL_MS = 300;
+/** In a busy cluster every line changes between two drawings, and a person cannot read them faster than this. */
+const BUSY_PANEL_INTERVAL_MS = 500;
 /** The ring gets this many times as long as drawing the panels takes, so that it moves smoothly on a slow machine. */
 const RING_SHARE = 24;
 
@@ -104,6 +107,7 @@ export function createPanelStore(store: PlaygroundStore): { readonly panelStore:
     queueMicrotask(() => {
       const drawnMs = performance.now() - publishedMs;
       intervalMs = Math.min(MAX_PANEL_INTERVAL_MS, Math.max(PANEL_INTERVAL_MS, RING_SHARE * drawnMs));
+      if (isBusy(store.getState().view)) intervalMs = BUSY_PANEL_INTERVAL_MS;
     });
   };
   const unsubscribe = store.subscribe((next) => {

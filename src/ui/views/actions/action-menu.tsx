@@ -72,13 +72,11 @@ function MenuItem({ item, showsReason = true, onChoose }: MenuItemProps) {
 interface MenuFoldProps {
   readonly label: string;
   readonly children: ReactNode;
-  /** Opens below its own line in any case. */
-  readonly isBelow?: boolean;
 }
 
 /** A submenu. It opens beside the menu, or below its own line where there is no room for two side by side. */
-export function MenuFold({ label, children, isBelow = false }: MenuFoldProps) {
-  const isNarrow = useMedia('(max-width: 640px)') || isBelow;
+function MenuFold({ label, children }: MenuFoldProps) {
+  const isNarrow = useMedia('(max-width: 640px)');
   const [isOpen, setOpen] = useState(false);
   if (isNarrow) {
     return (

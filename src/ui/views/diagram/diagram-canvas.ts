@@ -2,6 +2,7 @@ import type { EventTrace } from '../../../timeline/causes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import type { EventIndex } from '../events/event-index.ts';
+import { isBusy } from '../busy.ts';
 import { drawOverview, OVERVIEW_PX } from './draw-overview.ts';
 import { drawDiagram } from './draw.ts';
 import { EventTables } from './event-tables.ts';
@@ -160,7 +161,7 @@ export class DiagramCanvas {
     const milestones = leaders.length + actions.length + violations.length;
     const drawn = this.#drawn;
     const hasMoved = drawn !== undefined && drawn.endUs !== endUs;
-    const intervalMs = whole.view.world.load === undefined ? CALM_INTERVAL_MS : LOADED_INTERVAL_MS;
+    const intervalMs = isBusy(whole.view) ? LOADED_INTERVAL_MS : CALM_INTERVAL_MS;
     const isDue =
       drawn?.window !== window ||
       drawn.milestones !== milestones ||
@@ -180,7 +181,7 @@ export class DiagramCanvas {
     const next = this.#heldUs === undefined ? followEnd(window, endUs, isRunning) : window;
     if (next !== window) {
       this.#window.setState(next, true);
-      const isCalm = this.#summary.whole.view.world.load === undefined && endUs <= window.toUs;
+      const isCalm = !isBusy(this.#summary.whole.view) && endUs <= window.toUs;
       const canGlide = isCalm && !matchMedia('(prefers-reduced-motion: reduce)').matches;
       this.#glide = canGlide ? { from: this.#drawn?.window ?? window, to: next, startMs: frameMs } : undefined;
     }

@@ -6,6 +6,7 @@ import { Button } from '../../widgets/button.tsx';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
 import { useScrolledSpan } from '../events/scrolling.ts';
+import { isBusy } from '../busy.ts';
 import type { LogWindow } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { columnLeft, countLetters, layOutLogs } from './log-layout.ts';
@@ -23,7 +24,7 @@ interface LogGridProps {
 export function LogGrid({ height, showsProgress }: LogGridProps) {
   const view = usePacedView();
   const entries = findLongestLog(view);
-  const hasLoad = view.world.load !== undefined;
+  const hasLoad = isBusy(view);
   const [showsNewest, setShowsNewest] = useState(false);
   // Under load the uncommitted entries alone would fill the panel.
   const last = hasLoad && !showsNewest ? Math.min(entries, findMedianCommit(view) + 1) : entries;
@@ -128,7 +129,7 @@ function useLogWindow(
   useLayoutEffect(() => {
     if (isFollowing) follow();
   }, [isFollowing, follow, layout]);
-  const [from, to, hues, isAnimated] = [span.from + 1, span.to + 1, view.termHues, view.world.load === undefined];
+  const [from, to, hues, isAnimated] = [span.from + 1, span.to + 1, view.termHues, !isBusy(view)];
   const window = useMemo(
     (): LogWindow => ({ from, to, layout, hues, isAnimated }),
     [from, to, layout, hues, isAnimated],

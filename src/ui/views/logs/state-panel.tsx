@@ -1,6 +1,7 @@
 import { useMemo, useState } from 'react';
 import { pluralize } from '../../../timeline/words.ts';
 import { usePlayground } from '../../shell/hooks.ts';
+import { isBusy } from '../busy.ts';
 import { StateGrid } from './state-grid.tsx';
 import { StoreComparison } from './store-comparison.ts';
 import { summarizeStores } from './store-summary.ts';
@@ -27,7 +28,7 @@ export function StatePanel() {
     <section className="panel state" aria-label="Data">
       {hasKeys && <StateGrid view={view} rows={rows} prefix={prefix} setPrefix={setPrefix} />}
       {/* Under load it changes too often to be read aloud. */}
-      <p className="state-summary" role={view.world.load === undefined ? 'status' : undefined} title={summary}>
+      <p className="state-summary" role={isBusy(view) ? undefined : 'status'} title={summary}>
         {summary}
       </p>
     </section>

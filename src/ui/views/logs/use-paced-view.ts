@@ -1,13 +1,14 @@
 import type { View } from '../../../timeline/view.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
+import { isBusy } from '../busy.ts';
 
 /** Under load every cell changes between two drawings, and a person cannot read them faster than this. Real milliseconds. */
 const LOAD_INTERVAL_MS = 400;
 
 /** The view for the logs and the data. While a load plays, it changes less often than in the other panels. */
 export function usePacedView(): View {
-  const isBusy = usePlayground(
-    ({ view, clock, playback }) => view.world.load !== undefined && (playback?.isPlaying ?? clock.playing),
+  const isHurried = usePlayground(
+    ({ view, clock, playback }) => isBusy(view) && (playback?.isPlaying ?? clock.playing),
   );
-  return useThrottledSelector(({ view }) => view, isBusy ? LOAD_INTERVAL_MS : 0);
+  return useThrottledSelector(({ view }) => view, isHurried ? LOAD_INTERVAL_MS : 0);
 }

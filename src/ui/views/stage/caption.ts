@@ -16,6 +16,7 @@ import {
   type View,
 } from '../../../timeline/view.ts';
 import { capitalize, durationOf, listed, pluralize, shown } from '../../../timeline/words.ts';
+import { isFlooded } from '../busy.ts';
 import { chipLabel, followedWrites, personalOperation } from './followed-writes.ts';
 import type { Narrated } from './headline.ts';
 import { countVotes, leaderTrouble, majorityOf } from './node-status.ts';
@@ -214,6 +215,10 @@ function tellOverwrite(view: View): News | undefined {
 function tellRequest(view: View): News | undefined {
   const request = view.requests.last();
   if (request === undefined) return undefined;
+  if (isFlooded(view)) {
+    const text = 'Requests arrive faster than one can follow. The leader copies each write to the others.';
+    return { atUs: request.submittedUs, text, why: cite('pipelining', 'commit-majority') };
+  }
   const { operation, outcome, submittedUs, endedUs = submittedUs } = request;
   const label = chipLabel(operation);
   if (outcome?.type === 'failed') {

@@ -5,6 +5,7 @@ import { isLoadClient } from '../../../timeline/load.ts';
 import { entryAt, lastIndexOf, type RequestView, type View } from '../../../timeline/view.ts';
 import { isSameData } from '../../../timeline/world.ts';
 import { oneLine } from '../../../timeline/words.ts';
+import { isFlooded } from '../busy.ts';
 
 /** The most characters of a key and of a value on a chip. */
 const MAX_KEY = 10;
@@ -43,6 +44,7 @@ const known = new WeakMap<View, readonly FollowedWrite[]>();
 
 /** Returns the latest writes of the clients on the stage, the newest first. Cached, because each node asks. */
 export function followedWrites(view: View): readonly FollowedWrite[] {
+  if (isFlooded(view)) return [];
   let writes = known.get(view);
   if (writes === undefined) {
     const latest = view.requests.slice(-MAX_FOLLOWED).toArray().reverse();

@@ -1,4 +1,4 @@
-import { type CSSProperties, useEffect, useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
 import type { View } from '../../../timeline/view.ts';

@@ -5,6 +5,7 @@ import { termColor } from '../../../timeline/term-hues.ts';
 import type { MessageView, NodeView, View } from '../../../timeline/view.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { useMedia, usePlaygroundStore, useScheduler } from '../../shell/hooks.ts';
+import { isBusy, isFlooded } from '../busy.ts';
 import { type Box, type Point, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { dotOf, Dots } from './message-dots.ts';
 import { type Chip, chipOf, drawChip } from './message-chip.ts';
@@ -135,8 +136,8 @@ export function drawMessages(
   const places: MarkPlace[] = [];
   const chips: (readonly [Chip, Point, alpha: number])[] = [];
   const [dots, faintDots] = [new Dots(3, 0.85), new Dots(2, 0.4)];
-  const isBusy = view.world.load !== undefined || view.messages.size > MAX_CALM_MESSAGES;
-  const hasChips = scene.nodeRadius >= SMALL_RADIUS;
+  const isCrowded = isBusy(view) || view.messages.size > MAX_CALM_MESSAGES;
+  const hasChips = scene.nodeRadius >= SMALL_RADIUS && !isFlooded(view);
   for (const message of view.messages.values()) {
     if (places.length >= MAX_MARKS) break;
     const flight = flightOf(message, view.world, scene, isStepwise ? middleOfStep(message, nowUs) : nowUs);
@@ -149,7 +150,7 @@ export function drawMessages(
     }
     const isFaded = flight.state === 'flying' && flight.faded;
     const chip = hasChips && chips.length < MAX_CHIPS ? chipOf(message.message) : undefined;
-    const dot = isBusy && chip === undefined ? dotOf(message.message, isFaded) : undefined;
+    const dot = isCrowded && chip === undefined ? dotOf(message.message, isFaded) : undefined;
     if (chip !== undefined) chips.push([chip, at, isFaded ? 0.4 : 1]);
     else if (dot === undefined) drawMark(shapeOf(message.message), view.termHues, at, flight.angle, isFaded ? 0.4 : 1);
     else (dot.isFaint ? faintDots : dots).add(dot.term, at);

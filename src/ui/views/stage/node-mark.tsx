@@ -7,6 +7,7 @@ import type { NodeView } from '../../../timeline/view.ts';
 import { capitalize } from '../../../timeline/words.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
+import { isBusy } from '../busy.ts';
 import { type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { labelBox } from './ring.ts';
 import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
@@ -30,12 +31,16 @@ function outlookOf(id: NodeId): (playground: Playground) => string {
   };
 }
 
+/** How often the commit index of a busy node is drawn, in real milliseconds. */
+const BUSY_INTERVAL_MS = 400;
+
 /** A node with its name. Shape and fill are the role, and the hue is the term. The scheduler draws its timer. */
 export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPicked }: NodeMarkProps) {
   const { id } = place;
   const [outlook] = useState(() => outlookOf(id));
   // A busy node changes in every frame, and drawing text is slow.
-  const node = useThrottledSelector(({ view }) => view.nodes[id], undefined, outlook);
+  const isHurried = usePlayground(({ view, clock }) => clock.playing && isBusy(view));
+  const node = useThrottledSelector(({ view }) => view.nodes[id], isHurried ? BUSY_INTERVAL_MS : 0, outlook);
   const machine = usePlayground(({ view }) => view.world.machines[id]);
   const membership = usePlayground(({ view }) => membershipNow(view, id));
   const trouble = usePlayground(({ view }) => leaderTrouble(view, id));

@@ -15,7 +15,7 @@ const INTERVAL_MS = 200;
 
 /** A change of this is worth new words at once. */
 const selectTurn = ({ view, cursor, playback }: Playground): unknown =>
-  playback?.isPlaying === false ? cursor : view.leadership;
+  playback?.isPlaying === false ? cursor : view.leadership.state;
 
 /** The state of the cluster. */
 export function Headline() {

@@ -1,19 +1,28 @@
 import { useEffect, useMemo, useState } from 'react';
 import { sidesOf } from '../../../timeline/links.ts';
-import { useMedia, usePlayground, useScheduler } from '../../shell/hooks.ts';
+import { useMedia, usePlayground, useScheduler, useThrottledSelector } from '../../shell/hooks.ts';
+import type { Playground } from '../../shell/store.ts';
 import type { Scene } from './geometry.ts';
 import { blend, clientsOf, layOut, type Room } from './layout.ts';
 
 /** The time in which nodes move to their new places, in real milliseconds. */
 const MOVE_MS = 500;
 
+const knownClients = new WeakMap<object, string>();
+
+function selectClients({ view }: Playground): string {
+  const clients = knownClients.get(view.requests) ?? JSON.stringify(clientsOf(view));
+  knownClients.set(view.requests, clients);
+  return clients;
+}
+
 /** Lays the cluster out in a room; undefined until there is one. The nodes glide when the network splits or heals. */
 export function useScene(room: Room | undefined): Scene | undefined {
   // As texts, so that the layout stays while other parts of the world change.
   const world = usePlayground(({ view }) => view.world);
   const network = useMemo(() => JSON.stringify([world.nodes, sidesOf(world)]), [world]);
-  const requests = usePlayground(({ view }) => view.requests);
-  const clients = useMemo(() => JSON.stringify(clientsOf({ requests })), [requests]);
+  // This reads all requests, which is too slow for every frame.
+  const clients = useThrottledSelector(selectClients);
   const target = useMemo(() => {
     const [nodes, sides] = JSON.parse(network) as [string[], string[][]];
     return room && { room, scene: layOut(nodes, sides, JSON.parse(clients) as string[], room) };

@@ -1,10 +1,11 @@
+import type { ReactNode } from 'react';
 import { emptyRoom, sceneOf } from '../../../../src/ui/views/stage/layout.ts';
 import { NetworkLayer } from '../../../../src/ui/views/stage/network-layer.tsx';
 import { NodeLayer } from '../../../../src/ui/views/stage/node-layer.tsx';
 import { usePlayground } from '../../../../src/ui/shell/hooks.ts';
 
 /** The drawing in a room of this size, because happy-dom has no layout. */
-export function Drawing() {
+export function Drawing(): ReactNode {
   const scene = sceneOf(
     usePlayground((playground) => playground.view),
     emptyRoom({ x: 0, y: 0, width: 900, height: 600 }),

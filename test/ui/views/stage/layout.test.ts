@@ -38,11 +38,12 @@ function expectNoOverlap(scene: Scene, [width, height]: readonly [number, number
       name,
     ).toEqual([]);
   }
-  for (const label of labels)
+  for (const label of labels) {
     expect(
       [...discsOf(scene), ...labels].filter((other) => overlaps(other, label)),
       name,
     ).toEqual([label]);
+  }
   for (const [place, node] of scene.nodes.entries()) {
     for (const other of [...scene.nodes.slice(place + 1), ...scene.clients]) {
       expect(distance(node, other), name).toBeGreaterThan(2 * scene.nodeRadius);

@@ -84,7 +84,8 @@ describe('The headline and the caption', () => {
     expect(caption()).toMatch(/Heal the cut\.$/);
     await perform(() => screen.control.heal(), 2_000);
     expect(caption()).toMatch(/A lost quorum stopped all writes for 2\.\d+ s\.$/);
-    for (const node of ['n1', 'n2', 'n3']) await perform(() => screen.control.kill(node));
+    const { control } = screen;
+    for (const node of ['n1', 'n2', 'n3']) await perform(() => control.kill(node));
     expect(headline()).toBe('No quorum: 2 of 5 voters running, 3 needed.');
     expect(caption()).toMatch(/n1, n2 and n3 are down: revive one of them\.$/);
   });

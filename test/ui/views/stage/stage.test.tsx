@@ -148,12 +148,23 @@ test('a second cut keeps the sides of the first one apart', async () => {
 });
 
 test('the ready-made split leaves a running majority without the leader, whichever follower is down', async () => {
+  const { control } = screen;
   for (const down of others) {
-    await act(() => screen.control.kill(down));
+    await act(() => control.kill(down));
     await screen.frame();
     const sides = halves(view());
     expect(sides[0]).toContain(leader);
     expect(sides[1]?.filter((node) => node !== down)).toHaveLength(3);
-    await act(() => screen.control.revive(down));
+    await act(() => control.revive(down));
   }
+});
+
+test('a flood of writes from a script gets no badges, and a single write after it has one again', async () => {
+  for (let count = 0; count < 20; count += 1) void screen.control.set(`k${count}`, 'v', { node: leader });
+  await advanceBy(60);
+  expect(texts('.write-badge')).toEqual([]);
+  await advanceBy(1_000);
+  void screen.control.set('x', '5', { node: leader });
+  await advanceBy(200);
+  expect(badgeOf(leader)).toBe('locked x=5');
 });
