@@ -6,7 +6,7 @@ import { describeResult } from '../../../timeline/describe-message.ts';
 import { diagnose } from '../../../timeline/diagnosis.ts';
 import { countCopies } from '../../../timeline/entry-copies.ts';
 import { sidesOf } from '../../../timeline/links.ts';
-import { presentConfiguration, workingLeader } from '../../../timeline/membership.ts';
+import { obstacleOf, presentConfiguration, workingLeader } from '../../../timeline/membership.ts';
 import {
   lastIndexOf,
   type LeaderChange,
@@ -17,7 +17,7 @@ import {
 } from '../../../timeline/view.ts';
 import { capitalize, durationOf, listed, pluralize, shown } from '../../../timeline/words.ts';
 import { isFlooded } from '../busy.ts';
-import { chipLabel, followedWrites, personalOperation } from './followed-writes.ts';
+import { chipLabel, followedWrites, isCommitted, personalOperation } from './followed-writes.ts';
 import type { Narrated } from './headline.ts';
 import { countVotes, leaderTrouble, majorityOf } from './node-status.ts';
 
@@ -70,15 +70,20 @@ export function captionOf(narrated: Narrated): CaptionText {
   );
 }
 
-/** Says in short why nothing can commit. `advice` is the long form: its first sentence is the problem, and its second what helps. */
+/** Says in short why nothing can commit. `advice` is the long form: its first sentence is the problem, and the others say what helps. */
 function tellStuck(view: View, advice: string): string {
-  const [problem = '', remedy = ''] = advice.split(/(?<=\.) /);
+  const [problem = '', ...remedies] = advice.split(/(?<=\.) /);
   if (problem.includes('leads but')) return problem;
+  const start = 'Too few nodes can answer, so nothing new can commit.';
+  const hopeless = remedies.find((remedy) => remedy.startsWith('Too many disks'));
+  if (hopeless !== undefined) return `${start} ${hopeless}`;
+  const [remedy = ''] = remedies;
+  // The whole advice would not fit, and a part of it would not help.
+  if (remedies.length > 1) return start;
   if (remedy.includes('cut off')) {
     return 'No group of connected nodes is a majority, so nothing new can commit. Heal the cut.';
   }
-  const short = view.world.nodes.length > 9 ? remedy.replace(/^.*? (is|are) /, 'Too many are ') : remedy;
-  return `Too few nodes can answer, so nothing new can commit. ${short}`;
+  return `${start} ${view.world.nodes.length > 9 ? remedy.replace(/^.*? (is|are) /, 'Too many are ') : remedy}`;
 }
 
 interface Acted {
@@ -126,6 +131,9 @@ function tellLeaderless(view: View, acted: Acted | undefined): CaptionText {
   const next = 'The first node whose timer runs out asks for votes.';
   const why = cite('election-timeout');
   const former = view.leaderChanges.at(-1)?.leader;
+  // The page can attach to a real cluster after its election.
+  if (former === undefined && nodesOf(view).some((node) => node.term > 0))
+    return { text: `No node leads. ${next}`, why };
   if (former === undefined || acted?.action.type === 'power-return') {
     return { text: `The nodes have started, and none of them leads. ${next}`, why };
   }
@@ -207,7 +215,9 @@ function tellOverwrite(view: View): News | undefined {
   const what = write === undefined ? pluralize(entries.size, 'entry', 'entries') : chipLabel(write);
   return {
     atUs,
-    text: `${node.id} drops ${what}, which was never committed, and takes the leader’s entries.`,
+    text: entries.some((entry) => isCommitted(view, entry))
+      ? `${node.id} drops ${what}, although it was committed. Raft forbids that.`
+      : `${node.id} drops ${write === undefined ? `${what} without a commit` : `its uncommitted copy of ${what}`}, and takes the leader’s entries.`,
     why: cite('overwrite-conflict'),
   };
 }
@@ -322,6 +332,9 @@ function tellAction(view: View, { action, atUs }: Acted): News {
           why: [node.halted],
         };
       }
+      if (leader !== undefined && obstacleOf(view, presentConfiguration(view), action.node, leader.id) === 'cut-off') {
+        return { atUs, text: `${action.node} is back, but cut off from the leader.`, why };
+      }
       const isBehind = node?.leader !== leader?.id || (node?.commitIndex ?? 0) < (leader?.commitIndex ?? 0);
       const state =
         isBehind && view.world.load === undefined
@@ -344,9 +357,10 @@ function tellAction(view: View, { action, atUs }: Acted): News {
       };
     }
     case 'heal':
+      if (view.world.cuts.size > 0) break;
       return {
         atUs,
-        text: 'The links work again. All nodes learn of the newest term, and the leader repairs their logs.',
+        text: 'The links work again. The running nodes learn of the newest term, and the leader repairs their logs.',
         why: cite('higher-term', 'overwrite-conflict'),
       };
     case 'set-load':

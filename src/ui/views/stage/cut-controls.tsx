@@ -23,13 +23,16 @@ export function CutBar({ picked }: { readonly picked: readonly NodeId[] }) {
     return () => removeEventListener('keydown', cancel);
   }, [store]);
   const split = cutOff(world, picked);
+  const readyMade = usePlayground(({ view }) => halves(view)[0]?.join() ?? '');
+  const action = split ?? cutOff(world, readyMade.split(','));
   return (
     <div className="cut-bar floating" role="group" aria-label="Cut the network">
       <p>Drag a line between the nodes, or pick some.</p>
       <Button
+        disabled={action === undefined}
         onClick={() => {
           store.setState({ cutting: undefined });
-          actions.act(split ?? { type: 'split', groups: halves(store.getState().view) });
+          if (action !== undefined) actions.act(action);
         }}
       >
         {split === undefined

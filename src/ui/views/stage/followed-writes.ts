@@ -20,6 +20,8 @@ function shorten(text: string, most: number): string {
 export function chipLabel(operation: Operation): string {
   const key = shorten(operation.key, MAX_KEY);
   if (operation.type === 'get') return `get ${key}`;
+  // It may not write its value.
+  if (operation.type === 'compare-and-set') return `cas ${key}`;
   if (operation.type === 'delete') return `del ${key}`;
   return `${key}${operation.type === 'append' ? '+=' : '='}${shorten(operation.value, MAX_VALUE)}`;
 }
@@ -56,6 +58,10 @@ export function followedWrites(view: View): readonly FollowedWrite[] {
   return writes;
 }
 
+export function isCommitted({ committed }: View, { index, term }: LogPlace): boolean {
+  return committed.some((span) => span.term === term && span.from <= index && index <= span.to);
+}
+
 function findEntry(view: View, request: RequestView): LogPlace | undefined {
   const { outcome } = request;
   if (outcome?.type === 'failed') return undefined;
@@ -73,9 +79,11 @@ function findEntry(view: View, request: RequestView): LogPlace | undefined {
   let newest: Entry | undefined;
   for (const node of Object.values(view.nodes)) {
     const last = lastIndexOf(node);
-    for (let index = last; index > Math.max(after, last - MAX_SEARCHED); index -= 1) {
+    for (let index = last; index > last - MAX_SEARCHED; index -= 1) {
       const entry = entryAt(node, index);
       if (entry === undefined || entry.term <= (newest?.term ?? 0)) break;
+      // An old leader appends at indexes that others have committed.
+      if (index <= after && isCommitted(view, entry)) break;
       const operation = personalOperation(entry);
       if (operation !== undefined && isSameData({ ...operation, node: undefined }, wanted)) newest = entry;
     }

@@ -72,10 +72,13 @@ describe('The headline and the caption', () => {
     await advanceBy(1_000);
     expect(headline()).toBe(`Two leaders, one majority: Only ${(await screen.control.status()).leader} can commit.`);
     expect(caption()).toMatch(`${leader} has not heard of it, and still believes that it leads.`);
+    // The old leader then appends below an index that is committed elsewhere.
+    void screen.control.set('x', '6', { node: (await screen.control.status()).leader ?? '' });
+    await advanceBy(200);
     screen.control.set('x', '7', { node: leader }).catch(() => undefined);
     await advanceUntil(/took x=7, but cannot commit it: it gets only 2 of the 3 copies that it needs\.$/);
     await perform(() => screen.control.heal());
-    await advanceUntil(/drops x=7, which was never committed/);
+    await advanceUntil(/drops its uncommitted copy of x=7/);
   });
 
   it('say why there is no quorum and what helps, and do not blame the outage on the next election', async () => {
@@ -97,6 +100,17 @@ describe('The headline and the caption', () => {
     expect(caption()).toMatch(
       /^The failed transfer to n\d stopped all writes for \d+ ms\. The leader did not change\.$/,
     );
+  });
+
+  it('promise no repair to a node that is still cut off, and give no advice that would not help', async () => {
+    await perform(() => screen.control.isolate(others[0]));
+    await perform(() => screen.control.restart(others[0]));
+    expect(caption()).toBe(`${others[0]} is back, but cut off from the leader.`);
+    await perform(() => screen.control.act({ type: 'heal', links: [{ from: others[0], to: others[1] }] }));
+    expect(caption()).toMatch(/^Last action: heal /);
+    const { control } = screen;
+    for (const node of others.slice(1)) await perform(() => control.kill(node));
+    expect(caption()).toBe('Too few nodes can answer, so nothing new can commit.');
   });
 
   it('are those of the moment shown in the past', async () => {
