@@ -286,6 +286,12 @@ describe('The screen', () => {
     await expect.poll(() => selectedEvent(page)).toContain('You kill');
   });
 
+  it('opens the legend from the More menu', async () => {
+    await page.getByRole('button', { name: 'More', exact: true }).click();
+    await page.getByRole('menuitem', { name: 'Legend of the stage' }).click();
+    await page.getByRole('dialog', { name: 'Legend' }).getByText('Vote request', { exact: true }).waitFor();
+  });
+
   it('pauses with the space bar, steps, rewinds to a clicked event, and returns to live', async () => {
     await page.evaluate(() => whitewater.play());
     // The space bar acts on what the screen shows.

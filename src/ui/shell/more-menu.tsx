@@ -1,4 +1,15 @@
-import { Check, CirclePlus, FolderOpen, Footprints, Keyboard, type LucideIcon, Monitor, Moon, Sun } from 'lucide-react';
+import {
+  Check,
+  CirclePlus,
+  FolderOpen,
+  Footprints,
+  Keyboard,
+  type LucideIcon,
+  Monitor,
+  Moon,
+  Sun,
+  Shapes,
+} from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { type RefObject, useState } from 'react';
 import { hasRun } from '../../cluster/cluster-control.ts';
@@ -65,6 +76,7 @@ export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
           </DropdownMenu.RadioGroup>
           <DropdownMenu.Separator className="menu-separator" />
           {isSimulated && <Item icon={Footprints} label="First steps" request="first-steps" />}
+          <Item icon={Shapes} label="Legend of the stage" request="legend" />
           <Item icon={Keyboard} label="Shortcuts and glossary" request="help" />
         </DropdownMenu.Content>
       </DropdownMenu.Portal>

@@ -216,4 +216,5 @@ export type ScreenRequest =
   | 'client'
   | 'runs'
   | 'help'
+  | 'legend'
   | 'first-steps';

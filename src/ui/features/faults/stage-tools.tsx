@@ -1,7 +1,14 @@
-import { CircleQuestionMark, type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
+import { type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
 import { DropdownMenu, Popover } from 'radix-ui';
-import type { ComponentProps, ReactNode } from 'react';
-import { keepMovedFocus, useActions, useMedia, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { type ComponentProps, type ReactNode, useState } from 'react';
+import {
+  keepMovedFocus,
+  useActions,
+  useMedia,
+  usePlayground,
+  usePlaygroundStore,
+  useShown,
+} from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import { clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../../views/actions/cluster-items.tsx';
@@ -11,11 +18,13 @@ import './stage-tools.css';
 const RingLegend = lazyPart('The legend', async () => (await import('../../views/stage/ring-legend.tsx')).RingLegend);
 const FaultForms = lazyPart('The forms for faults', async () => (await import('./fault-forms.tsx')).FaultForms);
 
-/** The tools that act on the whole cluster, and the legend. */
+/** The tools that act on the whole cluster. The legend opens beside them. */
 export function StageTools() {
   const store = usePlaygroundStore();
   const actions = useActions();
   const isCutting = usePlayground(({ cutting }) => cutting !== undefined);
+  const [hasLegend, setLegend] = useState(false);
+  useShown('legend', () => setLegend(true));
   const side = useMedia('(max-width: 740px)') ? 'top' : 'right';
   const toggleCut = (): void => {
     const { view, clock } = store.getState();
@@ -58,14 +67,14 @@ export function StageTools() {
         <FaultItems />,
       )}
       {menu(<Tool icon={Plus} label="Add" title="Add a node" />, <MemberItems />)}
-      <Popover.Root>
-        <Popover.Trigger asChild>
-          <Tool icon={CircleQuestionMark} label="Legend" title="The meaning of the marks" />
-        </Popover.Trigger>
+      <Popover.Root open={hasLegend} onOpenChange={setLegend}>
+        <Popover.Anchor className="fault-form-anchor" />
         <Popover.Portal>
           <Popover.Content
             className="popover"
             aria-label="Legend"
+            // The menu that opens the legend returns the focus to its button a moment later.
+            onFocusOutside={(event) => event.preventDefault()}
             side={side}
             sideOffset={12}
             collisionPadding={8}

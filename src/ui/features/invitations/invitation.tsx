@@ -84,7 +84,8 @@ export function Invitation({ scene }: { readonly scene: Scene }) {
           <Icon size={18} aria-hidden="true" />
           <b>{step === 'revive' ? `${title} ${node}` : title}</b> <span>{hint}</span>
         </button>
-        <IconButton icon={X} label="Hide the first steps" onClick={() => setDone(steps)} />
+        {/* The first screen has only the invitation. */}
+        {step !== 'write' && <IconButton icon={X} label="Hide the first steps" onClick={() => setDone(steps)} />}
       </div>
     </>
   );

@@ -73,6 +73,7 @@ const screenItems: readonly PaletteItem[] = [
   requestItem('Save picture or animation…', 'Run', 'picture'),
   requestItem('Saved runs and branches', 'Run', 'runs'),
   requestItem('Leader changes and outages', 'Run', 'leader-changes'),
+  requestItem('Legend of the stage', 'Run', 'legend'),
   requestItem('Fuzz for bugs…', 'Checks', 'fuzz'),
   requestItem('Break rules on purpose…', 'Checks', 'break-rules'),
   { ...requestItem('Checks: invariants', 'Checks', 'invariants'), keepsPlace: false },

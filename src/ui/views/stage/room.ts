@@ -10,7 +10,7 @@ export function stageShapeOf(width: number, height: number): StageShape {
 /** The sizes of what stands around the nodes, in pixels. stage.css has the same. */
 const HEADLINE = { width: 350, height: 84 };
 const INVITATION = { width: 250, height: 84 };
-const TOOLS = { width: 84, height: 232 };
+const TOOLS = { width: 84, height: 180 };
 const TOOL_ROW_HEIGHT = 48;
 const CAPTION_HEIGHT = { wide: 56, narrow: 68, low: 4 };
 const CLIENT_WIDTH = 64;

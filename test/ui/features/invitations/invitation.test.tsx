@@ -56,6 +56,8 @@ test('a step counts however a person takes it, and the browser remembers it', as
 
 test('the invitations can be hidden, and return when a person asks for them', async () => {
   await start();
+  await accept();
+  await advanceBy(1_000);
   await screen.click(screen.root.querySelector('[aria-label="Hide the first steps"]'));
   expect(offered()).toEqual([]);
   await act(async () => screen.playground.actions.show('first-steps'));
