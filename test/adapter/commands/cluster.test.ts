@@ -116,7 +116,7 @@ describe('whitewater cluster', () => {
       expect(log).toMatch(/^SET a\\nNO-OP 99 \\u009b2J \d+$/m);
     }
     const html = await readFile(join(folder, 'log.html'), 'utf8');
-    expect(html).toMatch(/<th scope="col">n1<\/th><th scope="col">n2<\/th><th scope="col">n3<\/th>/);
+    expect(html).toMatch(/<span>n1<\/span>.*<span>n2<\/span>.*<span>n3<\/span><\/th>/);
     expect(html).toContain('becomes a candidate');
     for (const node of ['n1', 'n2', 'n3']) {
       expect(await read(node, 'metadata.txt')).toMatch(/^\d+ \d+ (n\d|none)\n$/);

@@ -77,7 +77,6 @@ const screenItems: readonly PaletteItem[] = [
   requestItem('Fuzz for bugs…', 'Checks', 'fuzz'),
   requestItem('Break rules on purpose…', 'Checks', 'break-rules'),
   { ...requestItem('Checks: invariants', 'Checks', 'invariants'), keepsPlace: false },
-  requestItem('Break rules on purpose…', 'Checks', 'break-rules'),
   requestItem('Attach to a real cluster…', 'Cluster', 'attach'),
   requestItem('What changed?', 'Run', 'changes'),
   requestItem('Shortcuts and glossary', 'Help', 'help'),
