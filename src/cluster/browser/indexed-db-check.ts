@@ -1,9 +1,19 @@
-let answer: Promise<boolean> | undefined;
+const answers = new WeakMap<IDBFactory, Promise<boolean>>();
 
 /** Resolves to false if the browser blocks IndexedDB, as it does with blocked cookies and in frames of other sites. */
-export function canUseIndexedDb(): Promise<boolean> {
-  answer ??= new Promise<boolean>((resolve) => {
-    const opening = indexedDB.open('whitewater/check');
+export async function canUseIndexedDb(): Promise<boolean> {
+  try {
+    const answer = answers.get(indexedDB) ?? tryToOpen(indexedDB);
+    answers.set(indexedDB, answer);
+    return await answer;
+  } catch {
+    return false;
+  }
+}
+
+function tryToOpen(factory: IDBFactory): Promise<boolean> {
+  return new Promise<boolean>((resolve) => {
+    const opening = factory.open('whitewater/check');
     opening.onupgradeneeded = () => {
       resolve(true);
       // So the database is never created.
@@ -18,6 +28,5 @@ export function canUseIndexedDb(): Promise<boolean> {
       event.preventDefault();
       resolve(false);
     };
-  }).catch(() => false);
-  return answer;
+  });
 }

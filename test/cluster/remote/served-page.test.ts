@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { readPageToken, takeTokenFromAddress } from '../../../src/cluster/remote/served-page.ts';
+import { readPageToken, savePageToken, takeTokenFromAddress } from '../../../src/cluster/remote/served-page.ts';
 
 const OWN_ADDRESS = location.origin.replace(/^http/, 'ws');
 afterEach(() => {
@@ -30,6 +30,9 @@ describe('The token in the address of a page', () => {
     expect(takeTokenFromAddress()).toBe(true);
     expect(readPageToken(OWN_ADDRESS)).toBe('secret');
     storage.mockRestore();
+    // A token that can be stored replaces it.
+    savePageToken(OWN_ADDRESS, 'stored');
+    expect(readPageToken(OWN_ADDRESS)).toBe('stored');
   });
 
   it.each(['/', '/#run=token', '/#token=', '/#run=abc'])('is missing in %s, which stays as it is', (address) => {

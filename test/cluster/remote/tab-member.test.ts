@@ -51,6 +51,13 @@ function createLocks(): Pick<LockManager, 'request'> {
 beforeEach(() => {
   const memory = new Map<string, string>();
   vi.stubGlobal('Worker', FakeWorker);
+  vi.stubGlobal('indexedDB', {
+    open() {
+      const opening = { onupgradeneeded: (): void => undefined };
+      queueMicrotask(() => opening.onupgradeneeded());
+      return opening;
+    },
+  });
   vi.stubGlobal('navigator', { locks: createLocks() });
   vi.stubGlobal('sessionStorage', {
     getItem: (key: string) => memory.get(key) ?? null,
