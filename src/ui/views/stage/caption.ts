@@ -132,8 +132,9 @@ function tellLeaderless(view: View, acted: Acted | undefined): CaptionText {
   const why = cite('election-timeout');
   const former = view.leaderChanges.at(-1)?.leader;
   // The page can attach to a real cluster after its election.
-  if (former === undefined && nodesOf(view).some((node) => node.term > 0))
+  if (former === undefined && nodesOf(view).some((node) => node.term > 0)) {
     return { text: `No node leads. ${next}`, why };
+  }
   if (former === undefined || acted?.action.type === 'power-return') {
     return { text: `The nodes have started, and none of them leads. ${next}`, why };
   }
