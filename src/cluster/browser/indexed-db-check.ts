@@ -3,7 +3,7 @@ const answers = new WeakMap<IDBFactory, Promise<boolean>>();
 /** Resolves to false if the browser blocks IndexedDB, as it does with blocked cookies and in frames of other sites. */
 export async function canUseIndexedDb(): Promise<boolean> {
   try {
-    const answer = answers.get(indexedDB) ?? tryToOpen(indexedDB);
+    const answer = answers.get(indexedDB) ?? tryToOpen(indexedDB).catch(() => false);
     answers.set(indexedDB, answer);
     return await answer;
   } catch {
