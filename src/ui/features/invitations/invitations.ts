@@ -3,7 +3,7 @@ import type { NodeId } from '../../../raft/types.ts';
 import { sidesOf } from '../../../timeline/links.ts';
 import type { View } from '../../../timeline/view.ts';
 
-/** What a first visitor is invited to try, in this order. The browser stores these names. */
+/** The steps for a first visitor, in their order. The browser stores these names. */
 export const steps = ['write', 'kill', 'revive', 'split', 'learn'] as const;
 
 export type Step = (typeof steps)[number];

@@ -36,7 +36,7 @@ interface DiagramElements {
   readonly compared: HTMLElement;
 }
 
-/** What the canvas shows. */
+/** The content of the canvas. */
 interface Drawn {
   readonly window: TimeWindow;
   readonly endUs: number;

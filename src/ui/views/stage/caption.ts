@@ -21,7 +21,7 @@ import { chipLabel, followedWrites, isCommitted, personalOperation } from './fol
 import type { Narrated } from './headline.ts';
 import { countVotes, leaderTrouble, majorityOf } from './node-status.ts';
 
-/** What just happened in a beginner's words, and the exact rules behind it. */
+/** The latest news in plain words, and the exact rules behind it. */
 export interface CaptionText {
   readonly text: string;
   readonly why: readonly string[];

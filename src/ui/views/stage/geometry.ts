@@ -26,7 +26,7 @@ export interface Island extends Box {
 /** The layout of the stage: one ring, or in a partition one for each side. */
 export interface Scene {
   readonly nodeRadius: number;
-  /** What a label has room for: role and commit index, the commit index alone, only its number, or nothing. */
+  /** The content of a label: role and commit index, the commit index alone, only its number, or nothing. */
   readonly labels: 'full' | 'brief' | 'number' | 'none';
   readonly nodes: readonly NodePlace[];
   readonly clients: readonly (Point & { readonly id: string })[];

@@ -10,7 +10,7 @@ import { titleBox } from './layout.ts';
 import { LinkMarks } from './link-marks.tsx';
 import { majorityOf } from './node-status.ts';
 
-/** What lies between the nodes: the islands of a partition, the cuts, and the links. */
+/** The network: the islands of a partition, the cuts, and the links. */
 export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly scene: Scene }) {
   return (
     <svg className="stage-drawing">

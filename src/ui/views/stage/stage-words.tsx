@@ -38,7 +38,7 @@ export function Headline() {
   );
 }
 
-/** What just happened. "Why?" keeps the explanation of the moment of its click, while the cluster goes on. */
+/** The latest news. "Why?" keeps the explanation of the moment of its click, while the cluster goes on. */
 export function Caption() {
   const store = usePlaygroundStore();
   const text = useThrottledSelector((playground) => captionOf(playground).text, INTERVAL_MS, selectTurn);
