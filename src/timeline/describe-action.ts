@@ -37,7 +37,9 @@ const commands: {
   'change-membership': ({ change, from }) => `${describeChange(change)} (request to ${from})`,
   cut: ({ links }) => `cut ${listedLinks(links)}`,
   heal: ({ links }) => `heal ${links === undefined ? 'all cuts' : listedLinks(links)}`,
-  split: ({ groups }) => `split ${groups.map((group) => group.join(' ')).join(' | ')}`,
+  // A split replaces all cuts. The shrinker can leave one without nodes.
+  split: ({ groups }) =>
+    groups.flat().length === 0 ? 'heal all cuts' : `split ${groups.map((group) => group.join(' ')).join(' | ')}`,
   'set-links': ({ links, quality }) => `set ${listedLinks(links)} to ${describeQuality(quality)}`,
   clog: ({ links, forMs }) =>
     forMs === 0 ? `unclog ${listedLinks(links)}` : `clog ${listedLinks(links)} for ${countOf(forMs)} ms`,

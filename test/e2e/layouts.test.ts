@@ -1,6 +1,9 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { openPlayground, playUntil, stopClock } from './playground.ts';
+import { findEtcd } from '../../.ci/etcd.mjs';
+import { startCluster } from '../adapter/commands/run-whitewater.ts';
+import { openPage } from './browser.ts';
+import { openPlayground, playUntil, runCommand, stopClock, waitForAllParts, waitForStatus } from './playground.ts';
 import { findViolations, measureScreen } from './screen-checks.ts';
 
 const advanceBy = (page: Page, ms: number) =>
@@ -51,14 +54,16 @@ const states: Readonly<Record<string, (page: Page) => Promise<string | RegExp>>>
   },
 };
 
-describe.each([
+const windows = [
   [1440, 900, 'dark'],
   [1366, 768, 'light'],
   // 1366 x 768 at a zoom of 150 %.
   [911, 512, 'light'],
   [390, 844, 'light'],
   [390, 844, 'dark'],
-] as const)('In a window of %i x %i with the %s theme', (width, height, colorScheme) => {
+] as const;
+
+describe.each(windows)('In a window of %i x %i with the %s theme', (width, height, colorScheme) => {
   it('nothing overlaps or leaves the window, and axe finds no violation', async () => {
     const { page, pageErrors } = await openPlayground({ viewport: { width, height }, colorScheme });
     await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
@@ -82,6 +87,32 @@ describe.each([
     expect(pageErrors).toEqual([]);
   });
 });
+
+it.for(['whitewater', 'etcd'])(
+  'nothing overlaps and axe finds no violation on the page of a real cluster of %s',
+  async (engine, { skip }) => {
+    const etcd = findEtcd();
+    if (engine === 'etcd' && etcd === undefined) return skip('There is no etcd.');
+    const { command, pages } = await startCluster(3, engine === 'etcd' ? ['--engine=etcd', `--etcd=${etcd}`] : []);
+    try {
+      const { page, pageErrors } = await openPage({ path: pages[0] ?? '' });
+      await page.getByText('Real cluster at 127.0.0.1').waitFor();
+      await runCommand(page, 'x=5');
+      await waitForStatus(page, 'all nodes store x', ({ nodes }) => nodes.every(({ store }) => store['x'] === '5'));
+      await waitForAllParts(page);
+      await page.evaluate(() => whitewater.pause());
+      for (const [width, height, colorScheme] of windows) {
+        await page.setViewportSize({ width, height });
+        await page.emulateMedia({ colorScheme });
+        expect.soft((await measureScreen(page)).collisions, `${width} ${colorScheme}`).toEqual([]);
+        expect.soft(await findViolations(page), `${width} ${colorScheme}`).toEqual([]);
+      }
+      expect(pageErrors).toEqual([]);
+    } finally {
+      await command.end();
+    }
+  },
+);
 
 it('the side panel can be resized by mouse and keyboard, keeps its size after a reload, and can fill the page', async () => {
   const { page } = await openPlayground({ viewport: { width: 1440, height: 900 } });

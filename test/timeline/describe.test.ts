@@ -13,6 +13,11 @@ const textOf = (event: EventBody, actor?: string): string => describe(eventOf(ev
 const textsOf = (type: keyof typeof eventBodies): string[] => eventBodies[type].map((event) => textOf(event));
 
 group('describe', () => {
+  it('describes a split without nodes as the heal that it is', () => {
+    expect(describeAction({ type: 'split', groups: [] })).toBe('heal all cuts');
+    expect(describeAction({ type: 'split', groups: [[], []] })).toBe('heal all cuts');
+  });
+
   it.each(sampleEvents.map((event) => [event.event.type, event] as const))('describes %s', (_, event) => {
     const { text, kind, why, rule, section } = describe(event);
     expect(text).toMatch(/^\S.*[^.\s]$|\.$/u);

@@ -1,10 +1,9 @@
 import { type SyntheticEvent, useState } from 'react';
-import { READ_ONLY } from '../../../cluster/cluster-control.ts';
-import { CANNOT_BE_REPLACED } from '../../../cluster/remote/remote-actions.ts';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { sabotageCatalog, type SabotageNeed } from '../../../raft/sabotage.ts';
 import { capitalize, pluralize } from '../../../timeline/words.ts';
-import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useReplacingDialog } from '../../shell/use-replacing-dialog.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
@@ -12,15 +11,7 @@ import './sabotage-dialog.css';
 
 /** Starts a new cluster with the present settings, whose nodes break the chosen rules. */
 export function SabotageDialog() {
-  const [isOpen, setOpen] = useState(false);
-  const actions = useActions();
-  const reason = usePlayground(({ clock: { real, file } }) =>
-    real !== undefined ? CANNOT_BE_REPLACED : file === undefined ? undefined : READ_ONLY,
-  );
-  useShown('break-rules', () => {
-    if (reason === undefined) setOpen(true);
-    else actions.notify('info', reason);
-  });
+  const [isOpen, setOpen] = useReplacingDialog('break-rules');
   return (
     <ModalDialog
       isOpen={isOpen}

@@ -10,7 +10,7 @@ import { describeOnScreen, OWN_CLIENT } from '../../views/events/event-words.ts'
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import './violation-evidence.css';
 
-/** What an invariant promises, and the events, nodes and entries that contradict it. */
+/** Shows the promise of an invariant, and the events, nodes and entries that contradict it. */
 export function ViolationEvidence({ violation }: { readonly violation: Violation }) {
   const { title, text } = invariantCatalog[violation.invariant];
   const hues = usePlayground(({ liveTimeline }) => liveTimeline.view.termHues);

@@ -1,12 +1,11 @@
 import { Dices } from 'lucide-react';
 import { type SyntheticEvent, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
-import { CANNOT_BE_REPLACED } from '../../../cluster/remote/remote-actions.ts';
-import { READ_ONLY } from '../../../cluster/cluster-control.ts';
 import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } from '../../../timeline/run.ts';
 import { electionWarning } from '../../../timeline/diagnosis.ts';
 import { MAX_BYTES_LIMIT } from '../../../timeline/run-schema.ts';
-import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
+import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
+import { useReplacingDialog } from '../../shell/use-replacing-dialog.ts';
 import { openPlace } from '../../shell/places.ts';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
@@ -16,15 +15,7 @@ import './new-cluster.css';
 
 /** Replaces the cluster with a new one of a chosen size, seed and configuration. */
 export function NewClusterDialog() {
-  const [isOpen, setOpen] = useState(false);
-  const actions = useActions();
-  const reason = usePlayground(({ clock: { real, file } }) =>
-    real !== undefined ? CANNOT_BE_REPLACED : file === undefined ? undefined : READ_ONLY,
-  );
-  useShown('new-cluster', () => {
-    if (reason === undefined) setOpen(true);
-    else actions.notify('info', reason);
-  });
+  const [isOpen, setOpen] = useReplacingDialog('new-cluster');
   return (
     <ModalDialog
       isOpen={isOpen}

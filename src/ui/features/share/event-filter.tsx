@@ -13,7 +13,7 @@ const MAX_TIME_MS = Number.MAX_SAFE_INTEGER / 1_000;
 interface EventFilterProps {
   readonly format: FormatName;
   readonly nodes: readonly string[];
-  /** What it leaves out is as it suits the format. */
+  /** Fields that it leaves out have the defaults of the format. */
   readonly filter: ExportFilter;
   readonly onChange: (filter: ExportFilter) => void;
 }

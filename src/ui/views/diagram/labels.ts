@@ -93,7 +93,9 @@ export function placeLabels(pen: Pen): readonly Label[] {
 }
 
 function nameOf(action: Action): string {
-  if (action.type === 'split') return `Split ${action.groups.map(({ length }) => length).join(' | ')}`;
+  if (action.type === 'split' && action.groups.flat().length > 0) {
+    return `Split ${action.groups.map(({ length }) => length).join(' | ')}`;
+  }
   if (action.type === 'heal' && action.links === undefined) return 'Heal';
   if (action.type === 'set-load') return action.load === undefined ? 'Stop the load' : 'Start a load';
   return capitalize(describeAction(action));

@@ -12,7 +12,7 @@ import { SelectedEvent } from './selected-event.tsx';
 import { useEventIndex } from './use-event-index.ts';
 import './events.css';
 
-/** What happened, and why. It opens on elections, faults, requests and commits. */
+/** Lists the events with their reasons. It opens on elections, faults, requests and commits. */
 export function EventsPanel() {
   const [filter, setFilter] = useState<EventFilter>({ ...everything, details: false });
   const nodes = usePlayground((playground) => playground.view.world.nodes);
