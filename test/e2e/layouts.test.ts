@@ -23,7 +23,8 @@ const states: Readonly<Record<string, (page: Page) => Promise<string | RegExp>>>
       await whitewater.split([[leader, leader === 'n1' ? 'n2' : 'n1']]);
       whitewater.set('grade', 'A', { node: leader }).catch(() => undefined);
     });
-    await advanceBy(page, 800);
+    await playUntil(page, ({ nodes }) => nodes.filter(({ role }) => role === 'leader').length === 2, 'two nodes lead');
+    await advanceBy(page, 200);
     return 'Two leaders, one majority';
   },
   'during an election': async (page) => {

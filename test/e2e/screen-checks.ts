@@ -50,6 +50,8 @@ export async function measureScreen(page: Page): Promise<ScreenFacts> {
         parent = parent.parentElement
       ) {
         const style = getComputedStyle(parent);
+        // Text for screen readers only.
+        if (style.clipPath === 'inset(50%)') return undefined;
         if (style.overflow === 'visible' && !/paint|strict/.test(style.contain)) continue;
         const clip = parent.getBoundingClientRect();
         [left, top, right, bottom] = [
@@ -65,8 +67,10 @@ export async function measureScreen(page: Page): Promise<ScreenFacts> {
         element.checkVisibility({ opacityProperty: true, visibilityProperty: true });
       return isShown ? { left, top, right, bottom } : undefined;
     };
-    const isSticky = (element: Element | null): boolean =>
-      element !== null && (getComputedStyle(element).position === 'sticky' || isSticky(element.parentElement));
+    const stickyDepth = (element: Element | null): number =>
+      element === null
+        ? 0
+        : Number(getComputedStyle(element).position === 'sticky') + stickyDepth(element.parentElement);
     const texts: {
       element: Element;
       name: string;
@@ -97,7 +101,7 @@ export async function measureScreen(page: Page): Promise<ScreenFacts> {
         .slice(place + 1)
         .filter(({ element }) => !element.contains(one.element) && !one.element.contains(element))
         // Content scrolls below sticky names and heads.
-        .filter(({ element }) => isSticky(element) === isSticky(one.element))
+        .filter(({ element }) => stickyDepth(element) === stickyDepth(one.element))
         .filter(({ boxes }) =>
           // The box of a text is higher than its letters.
           boxes.some((a) =>

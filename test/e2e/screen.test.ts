@@ -265,7 +265,8 @@ describe('The screen', () => {
     await page.getByRole('tab', { name: 'Events' }).click();
     const search = page.getByRole('searchbox', { name: 'Search events' });
     await search.fill('commits entry 4');
-    await page.locator('.event').last().click();
+    // The leader's commit. Those of followers are details, which the list folds without a search.
+    await page.locator('.event', { hasText: 'commits entry 4' }).first().click();
     const selected = await selectedEvent(page);
     expect(selected).toContain('commits entry 4');
     await search.fill('');
