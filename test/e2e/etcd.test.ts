@@ -36,6 +36,8 @@ describe('A cluster of etcd', () => {
       if (change === undefined) throw new Error('The page shows no change of leader.');
       // etcd starts no election before its election timeout of a second.
       expect((change.committedUs ?? 0) - change.lostUs).toBeGreaterThan(500_000);
+      await page.locator('.caption').getByText('The change of leader stopped all writes for').waitFor();
+      await page.getByRole('tab', { name: 'Events' }).click();
       await page.getByText(describeLeaderChange(change)).first().waitFor();
       await runCommand(page, 'x=6');
       await page.evaluate((id) => whitewater.revive(id), first);

@@ -23,7 +23,7 @@ it('explains the logs of another system that are dropped on the page', async () 
   await report.getByText('old.log.gz is left out').waitFor();
   await report.getByRole('button', { name: 'Show on the stage' }).click();
   await page.getByRole('heading', { name: 'The logs and disks of the servers' }).waitFor();
-  await page.locator('.stage [data-node=n1]').getByText('term 2').waitFor();
+  await page.locator('.stage [data-node=n1]').getByText('term 2', { exact: true }).waitFor();
   await waitForStatus(page, 'n1 leads', ({ leader }) => leader === 'n1');
   await page.getByRole('button', { name: 'What happened?' }).click();
   await report.getByText('System: etcd').waitFor();
@@ -50,7 +50,7 @@ it('shows one of several Raft groups on the stage', async () => {
   await report.getByRole('combobox', { name: 'Raft group to show' }).click();
   await page.getByRole('option', { name: 'S-R3F-abcdefgh' }).click();
   await report.getByRole('button', { name: 'Show on the stage' }).click();
-  await page.locator('.stage [data-node=n1]').getByText('term 5').waitFor();
+  await page.locator('.stage [data-node=n1]').getByText('term 5', { exact: true }).waitFor();
   await waitForStatus(page, 'n1 leads', ({ leader }) => leader === 'n1');
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
