@@ -6,16 +6,13 @@ import { createServer as createWebServer } from 'node:http';
 import { createServer } from 'node:net';
 import { parseArgs } from 'node:util';
 import { installMissing } from './install.mjs';
-import { lastModifiedMs } from './last-modified.mjs';
 import { root } from './root.mjs';
 import { runInstalled } from './run-program.mjs';
+import { checkSite } from './check-site.mjs';
 import { onStop } from './stop.mjs';
 import { isWritable } from './writable.mjs';
 
 const host = '127.0.0.1';
-
-/** The sources of the built site. */
-const sources = ['index.html', 'package-lock.json', 'public', 'src', 'vite.config.ts', 'workers'];
 
 /**
  * Builds the site if it is older than its sources.
@@ -23,13 +20,10 @@ const sources = ['index.html', 'package-lock.json', 'public', 'src', 'vite.confi
  * @returns {Promise<string | undefined>} why there is no site
  */
 async function buildSite() {
-  const [builtMs, ...modifiedMs] = await Promise.all([
-    lastModifiedMs(`${root}dist/index.html`),
-    ...sources.map((path) => lastModifiedMs(root + path)),
-  ]);
+  const site = await checkSite();
   // The server needs a package.
-  const canServe = builtMs > 0 && existsSync(`${root}node_modules/sirv`);
-  if (canServe && builtMs > Math.max(...modifiedMs)) return undefined;
+  const canServe = site !== 'missing' && existsSync(`${root}node_modules/sirv`);
+  if (canServe && site === 'fresh') return undefined;
   if (canServe && !isWritable()) {
     console.log(`This user cannot write to ${root}, so the site is served as it was built.`);
     return undefined;

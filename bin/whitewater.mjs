@@ -11,6 +11,15 @@ function giveUp(sentence) {
   process.exit(2);
 }
 
+/** Builds the playground of a checkout if it is older than its sources. */
+async function refreshSite() {
+  const { checkSite } = await import('../.ci/check-site.mjs');
+  if ((await checkSite()) === 'fresh') return;
+  console.error('Building the site (vite build)');
+  const { build } = await import('vite');
+  await build({ root, logLevel: 'error' });
+}
+
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 if (major < 20 || (major === 20 && minor < 19)) {
   giveUp(`Whitewater needs Node.js 20.19 or newer; this is ${process.versions.node}.`);
@@ -21,6 +30,7 @@ if (existsSync(`${root}.ci/node-bundle.mjs`)) {
   if (existsSync(`${root}node_modules/vite`) && isWritable()) {
     const { buildBundle, isBundleFresh } = await import('../.ci/node-bundle.mjs');
     if (!(await isBundleFresh())) await buildBundle();
+    if (process.argv[2] === 'play') await refreshSite();
   } else if (!existsSync(`${root}dist-node/whitewater.mjs`)) {
     giveUp(`The command is not built yet: run npm install in ${root} first, as the owner of that folder.`);
   }

@@ -1,0 +1,15 @@
+import { lastModifiedMs } from './last-modified.mjs';
+import { root } from './root.mjs';
+
+/** The sources of the built site. */
+const sources = ['index.html', 'package-lock.json', 'public', 'src', 'vite.config.ts', 'workers'];
+
+/** @returns {Promise<'missing' | 'stale' | 'fresh'>} */
+export async function checkSite() {
+  const [builtMs, ...modifiedMs] = await Promise.all([
+    lastModifiedMs(`${root}dist/index.html`),
+    ...sources.map((path) => lastModifiedMs(root + path)),
+  ]);
+  if (builtMs === 0) return 'missing';
+  return builtMs > Math.max(...modifiedMs) ? 'fresh' : 'stale';
+}
