@@ -123,15 +123,15 @@ function place({ context, lanes, palette, x }: Pen, subject: Subject, labels: re
   return undefined;
 }
 
-/** Says for how long the cluster had no leader, if it lost one at the moment of the label. */
+/** Says for how long no write could commit, as the red rule and the caption do, if the leader was lost at the label. */
 function addOutage({ context, lanes, palette, tables, x }: Pen, label: Label, labels: readonly Label[]): void {
   const change = tables.whole.view.leaderChanges.find(({ leaderlessUs }) => leaderlessUs === label.atUs);
-  if (change === undefined || change.lostUs === 0) return;
-  const lasted = durationOf(change.electedUs - change.leaderlessUs);
+  if (change?.committedUs === undefined || change.lostUs === 0) return;
+  const lasted = durationOf(change.committedUs - change.lostUs);
   const others = labels.filter((other) => other !== label);
   const isLeft = label.toX < x(label.atUs);
   context.font = palette.font;
-  for (const remark of [` · ${lasted} without a leader`, ` · ${lasted}`]) {
+  for (const remark of [` · ${lasted} without writes`, ` · ${lasted}`]) {
     const width = widthOf(context, remark);
     const [fromX, toX] = isLeft ? [label.fromX - width, label.toX] : [label.fromX, label.toX + width];
     if (fromX < 0 || toX > lanes.width || !isFree(others, label.line, fromX, toX)) continue;

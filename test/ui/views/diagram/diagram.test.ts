@@ -212,10 +212,10 @@ function playFaults(): readonly TimelineEvent[] {
 }
 
 describe('The summary', () => {
-  it('names writes and actions, and the time without a leader', () => {
+  it('names writes and actions, and the time without writes', () => {
     const { labels } = draw(playFaults(), 2_500_000, { width: 1_400, isSummary: true });
     expect(labels.map(({ text }) => text)).toEqual(
-      expect.arrayContaining(['x=5', 'Kill n5', '· 221 ms without a leader', 'Revive n5', 'Split 2 | 3']),
+      expect.arrayContaining(['x=5', 'Kill n5', '· 264 ms without writes', 'Revive n5', 'Split 2 | 3']),
     );
   });
 
