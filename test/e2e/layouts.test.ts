@@ -1,10 +1,19 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { findEtcd } from '../../.ci/etcd.mjs';
+import { type Box, overlaps } from '../../src/ui/views/stage/geometry.ts';
 import { startCluster } from '../adapter/commands/run-whitewater.ts';
 import { openPage } from './browser.ts';
-import { openPlayground, playUntil, runCommand, stopClock, waitForAllParts, waitForStatus } from './playground.ts';
-import { findViolations, measureScreen } from './screen-checks.ts';
+import {
+  openPlayground,
+  playUntil,
+  runCommand,
+  stopClock,
+  waitForAllParts,
+  waitForStatus,
+  writeKey,
+} from './playground.ts';
+import { findViolations, measureScreen, settle } from './screen-checks.ts';
 
 const advanceBy = (page: Page, ms: number) =>
   page.evaluate(async (by) => whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + by), ms);
@@ -114,6 +123,35 @@ it.for(['whitewater', 'etcd'])(
     }
   },
 );
+
+it('on a phone a long write fits beside its neighbours, and the toolbar of a node hides no name', async () => {
+  const { page } = await openPlayground({ viewport: { width: 390, height: 844 } });
+  await stopClock(page);
+  await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
+  await writeKey(page, 'colour', 'blue');
+  await advanceBy(page, 100);
+  const boxesOf = (selector: string) =>
+    page.locator(selector).evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as Box));
+  await settle(page);
+  const chips = await boxesOf('.write-badge > rect');
+  expect(chips).toHaveLength(5);
+  expect(chips.filter(({ x, width }) => x < 0 || x + width > 390)).toEqual([]);
+  await page.locator('.stage [data-node=n5] circle').first().click({ force: true });
+  await page.getByRole('toolbar', { name: 'Actions on n5' }).waitFor();
+  const names = await boxesOf('.stage .node-name');
+  expect(names).toHaveLength(5);
+  expect((await boxesOf('.node-toolbar')).filter((bar) => names.some((name) => overlaps(bar, name)))).toEqual([]);
+  await page.keyboard.press('Escape');
+  await page.evaluate(async () => {
+    const { leader, nodes } = await whitewater.status();
+    await whitewater.split([nodes.flatMap(({ id }) => (id === leader ? [] : id)).slice(0, 2)]);
+  });
+  await writeKey(page, 'colour', 'pink');
+  await advanceBy(page, 100);
+  await settle(page);
+  const split = await boxesOf('.write-badge > rect');
+  expect(split.filter((one) => split.some((other) => other !== one && overlaps(one, other)))).toEqual([]);
+});
 
 it('the side panel can be resized by mouse and keyboard, keeps its size after a reload, and can fill the page', async () => {
   const { page } = await openPlayground({ viewport: { width: 1440, height: 900 } });

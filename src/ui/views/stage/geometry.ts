@@ -35,6 +35,16 @@ export interface Scene {
   readonly islands: readonly Island[];
   /** The lines between the islands. */
   readonly borders: readonly Lane[];
+  /** The part of the stage that holds the nodes. */
+  readonly box: Box;
+}
+
+const BADGE_HEIGHT = 24;
+
+/** Returns the greatest width of a badge on a node that touches neither the badge of a neighbour nor the side of the stage. */
+export function badgeRoom({ nodes, box }: Scene, { id, x, y }: NodePlace): number {
+  const beside = nodes.filter((other) => other.id !== id && Math.abs(other.y - y) < BADGE_HEIGHT);
+  return Math.min(2 * x, 2 * (box.x + box.width - x), ...beside.map((other) => Math.abs(other.x - x))) - 4;
 }
 
 export const CLIENT_RADIUS = 16;

@@ -88,7 +88,7 @@ export function layOut(
   };
   const found = findBest();
   const ordered = [...found.nodes].sort((one, other) => nodes.indexOf(one.id) - nodes.indexOf(other.id));
-  return { ...found, nodes: ordered, clients: clientPlaces, places: placesOf(ordered, clientPlaces) };
+  return { ...found, box: room.box, nodes: ordered, clients: clientPlaces, places: placesOf(ordered, clientPlaces) };
 }
 
 type Arrangement = Pick<Scene, 'nodes' | 'islands' | 'borders'>;

@@ -66,13 +66,26 @@ function describeWriteOn(id: NodeId, { view, shownUs, playback, clock }: Playgro
   return '';
 }
 
+interface WriteBadgeProps {
+  readonly id: NodeId;
+  readonly radius: number;
+  readonly maxWidth: number;
+}
+
+/** A label that has to be cut keeps this many characters. */
+const MIN_LABEL_LENGTH = 3;
+
 /** A write that has landed on a node. The leader counts its copies, and it locks when the node knows that it is committed. */
-export const WriteBadge = memo(function WriteBadge({ id, radius }: { readonly id: NodeId; readonly radius: number }) {
-  const [state, hue, count = '', label] = usePlayground((playground) => describeWriteOn(id, playground)).split('\n');
-  if (label === undefined) return null;
+export const WriteBadge = memo(function WriteBadge({ id, radius, maxWidth }: WriteBadgeProps) {
+  const [state, hue, count = '', whole] = usePlayground((playground) => describeWriteOn(id, playground)).split('\n');
+  if (whole === undefined) return null;
   const lockWidth = state === 'locked' ? 17 : 0;
+  const otherWidth = lockWidth + (count === '' ? 0 : count.length * 6.6 + 9) + 16;
+  const length = Math.max(MIN_LABEL_LENGTH + 1, Math.floor((maxWidth - otherWidth) / MONO_WIDTH));
+  const characters = Array.from(whole);
+  const label = characters.length > length ? `${characters.slice(0, length - 1).join('')}…` : whole;
   const labelWidth = label.length * MONO_WIDTH;
-  const width = lockWidth + labelWidth + (count === '' ? 0 : count.length * 6.6 + 9) + 16;
+  const width = otherWidth + labelWidth;
   const left = 8 - width / 2;
   return (
     <g transform={`translate(0 ${-radius - 5})`} style={{ '--hue': hue } as CSSProperties}>

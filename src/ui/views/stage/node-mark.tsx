@@ -8,7 +8,7 @@ import { capitalize } from '../../../timeline/words.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { isBusy } from '../busy.ts';
-import { type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
+import { badgeRoom, type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { labelBox } from './ring.ts';
 import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
 import { leaderTrouble, membershipNow, membershipWord, nodeLabel, statusOf, voteShare } from './node-status.ts';
@@ -98,7 +98,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
         (isCampaigning ? (
           <VoteBadge node={node} radius={radius} />
         ) : (
-          status !== 'down' && <WriteBadge id={id} radius={radius} />
+          status !== 'down' && <WriteBadge id={id} radius={radius} maxWidth={badgeRoom(scene, place)} />
         ))}
       <NodeLabel
         scene={scene}

@@ -7,7 +7,7 @@ import { useActions, usePlayground, useThrottledSelector } from '../../shell/hoo
 import type { Playground } from '../../shell/store.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { itemOfKey } from '../actions/action-list.ts';
-import type { Point, Scene } from './geometry.ts';
+import { overlaps, type Point, type Scene, squareAround } from './geometry.ts';
 
 interface NodeToolbarProps {
   readonly node: NodeId;
@@ -21,6 +21,8 @@ interface NodeToolbarProps {
 /** The distance of the toolbar from the rim of its node, and from the edge of the stage, in pixels. */
 const GAP = 22;
 const EDGE = 6;
+/** How far the name of a node reaches from its centre, in pixels. */
+const NAME_REACH = 10;
 
 /** The most common actions on a node, at the node. It stays open, so that a killed node is revived with one more click. */
 export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) {
@@ -41,9 +43,13 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
     const [element, place] = [bar.current, scene.places.get(node)];
     if (element === null || place === undefined) return;
     const { offsetWidth: width, offsetHeight: height, parentElement } = element;
-    const above = place.y - scene.nodeRadius - GAP - height;
-    element.style.left = `${Math.max(EDGE, Math.min(place.x - width / 2, (parentElement?.clientWidth ?? 0) - width - EDGE))}px`;
-    element.style.top = `${above >= EDGE ? above : place.y + scene.nodeRadius + GAP}px`;
+    const left = Math.max(EDGE, Math.min(place.x - width / 2, (parentElement?.clientWidth ?? 0) - width - EDGE));
+    const [above, below] = [place.y - scene.nodeRadius - GAP - height, place.y + scene.nodeRadius + GAP];
+    const countHidden = (top: number): number =>
+      scene.nodes.filter((other) => overlaps(squareAround(other, NAME_REACH), { x: left, y: top, width, height }))
+        .length;
+    element.style.left = `${left}px`;
+    element.style.top = `${above >= EDGE && countHidden(above) <= countHidden(below) ? above : below}px`;
   }, [scene, node, status, isAlone]);
   useEffect(() => {
     // The focus follows only a person who uses the keyboard.
