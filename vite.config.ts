@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import react from '@vitejs/plugin-react';
 import { defineConfig, type Plugin } from 'vite';
-import { keepByteOrderMarks } from './.ci/byte-order-mark.mjs';
-import { completeLicenses } from './.ci/licenses.mjs';
-import { linkPreview } from './.ci/link-preview.mjs';
+import { keepByteOrderMarks } from './scripts/byte-order-mark.mjs';
+import { completeLicenses } from './scripts/licenses.mjs';
+import { linkPreview } from './scripts/link-preview.mjs';
 
 /**
  * The resources that the built page may load: its own files, and the sockets and addresses of clusters elsewhere,

@@ -7,8 +7,8 @@ const mainPaths = ['attach', 'determinism', 'first-visit', 'reload', 'starts-eve
 
 /** Tests with many processes, networks and clocks: only `npm run test:all` runs them. */
 const slowTests = [
-  'test/adapter/process/{clocks,delay,failed-sync,full-disk,lab,leases,lost-disks,membership,partitions,two-networks}.test.ts',
-  'test/adapter/recovery/recover.test.ts',
+  'test/server/process/{clocks,delay,failed-sync,full-disk,lab,leases,lost-disks,membership,partitions,two-networks}.test.ts',
+  'test/tools/recovery/recover.test.ts',
 ];
 
 /** A real browser on the built site: run `npm run build` first. */

@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ClusterNode } from '../src/adapter/node/cluster-node.ts';
-import { NodeDisk } from '../src/adapter/node/node-disk.ts';
+import { ClusterNode } from '../src/server/node/cluster-node.ts';
+import { NodeDisk } from '../src/server/disk/node-disk.ts';
 import { SocketClient } from '../test/support/socket-client.ts';
-import { defaultRun } from '../src/adapter/config/cluster-config.ts';
+import { defaultRun } from '../src/server/config/cluster-config.ts';
 import type { Operation } from '../src/kv/command.ts';
 import { AUTHORIZED, type BenchCluster, findLeader, TOKEN, withCluster } from './adapter-cluster.ts';
 import { benchBesideEtcd } from './adapter-etcd.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ensureEtcd, findEtcd } from '../.ci/etcd.mjs';
+import { ensureEtcd, findEtcd } from '../scripts/etcd.mjs';
 import type { ClusterStatus } from '../src/cluster/cluster-control.ts';
 import type { RemoteCluster } from '../src/cluster/remote/remote-cluster.ts';
-import { attachTo } from '../test/adapter/etcd/attach-to.ts';
+import { attachTo } from '../test/etcd/attach-to.ts';
 import { AUTHORIZED, type BenchCluster, TOKEN, withCluster } from './adapter-cluster.ts';
 import { median, type Report } from './report.ts';
 

@@ -13,7 +13,7 @@ function giveUp(sentence) {
 
 /** Builds the playground of a checkout if it is older than its sources. */
 async function refreshSite() {
-  const { checkSite } = await import('../.ci/check-site.mjs');
+  const { checkSite } = await import('../scripts/check-site.mjs');
   if ((await checkSite()) === 'fresh') return;
   console.error('Building the site (vite build)');
   const { build } = await import('vite');
@@ -25,10 +25,10 @@ if (major < 20 || (major === 20 && minor < 19)) {
   giveUp(`Whitewater needs Node.js 20.19 or newer; this is ${process.versions.node}.`);
 }
 
-if (existsSync(`${root}.ci/node-bundle.mjs`)) {
-  const { isWritable } = await import('../.ci/writable.mjs');
+if (existsSync(`${root}scripts/node-bundle.mjs`)) {
+  const { isWritable } = await import('../scripts/writable.mjs');
   if (existsSync(`${root}node_modules/vite`) && isWritable()) {
-    const { buildBundle, isBundleFresh } = await import('../.ci/node-bundle.mjs');
+    const { buildBundle, isBundleFresh } = await import('../scripts/node-bundle.mjs');
     if (!(await isBundleFresh())) await buildBundle();
     if (process.argv[2] === 'play') await refreshSite();
   } else if (!existsSync(`${root}dist-node/whitewater.mjs`)) {

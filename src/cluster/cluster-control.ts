@@ -11,7 +11,7 @@ import type { Run, RunConfig } from '../timeline/run.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import type { AffectedRequest } from '../timeline/affected-requests.ts';
 import type { LeaderChange, View } from '../timeline/view.ts';
-import type { UnsupportedCommands } from './remote/attach-protocol.ts';
+import type { UnsupportedCommands } from '../attach/attach-protocol.ts';
 
 /** Options of a read. By default those of the run's config. */
 export type ReadOptions = Omit<Extract<Operation, { readonly type: 'get' }>, 'type' | 'key'>;

@@ -8,7 +8,7 @@ import './widgets/panel.css';
 import { startTransition, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import type { ClusterControl, AttachedCluster } from '../cluster/cluster-control.ts';
-import { REPORT_PAGE_MARK } from '../cluster/remote/served-page-mark.ts';
+import { REPORT_PAGE_MARK } from '../attach/served-page-mark.ts';
 import { isServedPage, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type RunningCommand, startCluster } from '../adapter/commands/run-whitewater.ts';
+import { type RunningCommand, startCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';
 import { waitForAllParts, waitForStatus } from './playground.ts';
 

@@ -1,6 +1,6 @@
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeEach, inject } from 'vitest';
-import { findChromium } from '../../.ci/chromium.mjs';
+import { findChromium } from '../../scripts/chromium.mjs';
 
 const args = [
   '--no-sandbox',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { findEtcd } from '../../.ci/etcd.mjs';
+import { findEtcd } from '../../scripts/etcd.mjs';
 import { describeLeaderChange } from '../../src/timeline/describe.ts';
-import { startCluster } from '../adapter/commands/run-whitewater.ts';
+import { startCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';
 import { runCommand, waitForAllParts, waitForStatus } from './playground.ts';
 

@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startCluster, type StartedCluster } from '../adapter/commands/run-whitewater.ts';
+import { startCluster, type StartedCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';
 import { getEvents, getRun, runCommand, saveExport, waitForStatus } from './playground.ts';
 

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { encodeLink, encodeStory } from '../../src/cluster/run/run-link.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run.ts';
-import { startCluster } from '../adapter/commands/run-whitewater.ts';
+import { startCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';
 import {
   getEvents,

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/cluster-control.ts';
-import { type RunningCommand, startCluster } from '../adapter/commands/run-whitewater.ts';
+import { type RunningCommand, startCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';
 import { getStatus, waitForStatus, writeUntilCommitted } from './playground.ts';
 

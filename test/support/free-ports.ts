@@ -1,4 +1,4 @@
-import { findFreePorts, listen, RESERVATIONS } from '../../src/adapter/supervisor/supervisor.ts';
+import { findFreePorts, listen, RESERVATIONS } from '../../src/tools/supervisor/supervisor.ts';
 
 /**
  * Returns the first of `count` consecutive free ports, and reserves them until this process ends. Otherwise a test that runs at the same

@@ -1,6 +1,6 @@
 import { type AttachedCluster, ClusterError } from '../cluster-control.ts';
 import { pageFrames } from '../run/clock.ts';
-import { attachAddress, createNonce } from './attach-protocol.ts';
+import { attachAddress, createNonce } from '../../attach/attach-protocol.ts';
 import { readPageToken, savePageToken } from './served-page.ts';
 import { RemoteCluster } from './remote-cluster.ts';
 import { TabMember } from './tab-member.ts';

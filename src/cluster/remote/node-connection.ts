@@ -11,9 +11,9 @@ import {
   readFrame,
   TOKEN_PLACE,
   versionConflict,
-} from './attach-protocol.ts';
+} from '../../attach/attach-protocol.ts';
 import { ClockOffset } from './event-merge.ts';
-import { tokenFor, type TokenSource } from './token-source.ts';
+import { tokenFor, type TokenSource } from '../../attach/token-source.ts';
 
 /** The parts of a WebSocket that a page uses. */
 export interface PageSocket {

@@ -3,7 +3,7 @@ import { type Action, type DirectedLink, isProcessAction } from '../../timeline/
 import { linksOfKeys } from '../../timeline/links.ts';
 import { changeWorld, type World } from '../../timeline/world.ts';
 import { ClusterError } from '../cluster-control.ts';
-import type { UnsupportedCommands } from './attach-protocol.ts';
+import type { UnsupportedCommands } from '../../attach/attach-protocol.ts';
 import type { RemoteNodes } from './remote-nodes.ts';
 
 export const CANNOT_BE_REPLACED = 'A real cluster cannot be reset or replaced by a run. Detach first.';

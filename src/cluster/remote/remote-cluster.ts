@@ -26,7 +26,7 @@ import type { FrameSource } from '../run/clock.ts';
 import { CLOSED, ClusterBase, requirePossible } from '../run/cluster-base.ts';
 import type { OpenSocket } from './node-connection.ts';
 import { CANNOT_BE_REPLACED, RemoteActionDispatcher, unsupportedReason } from './remote-actions.ts';
-import { RemoteClerk, RemoteLoad } from './real-time-clerk.ts';
+import { RemoteClerk, RemoteLoad } from '../../attach/real-time-clerk.ts';
 import { type MemberFactory, RemoteMember } from './remote-member.ts';
 import { type ClusterIntroduction, RemoteNodes } from './remote-nodes.ts';
 import { RateMeter, RemoteView } from './remote-view.ts';

@@ -9,11 +9,11 @@ import { validateAction } from '../../timeline/validate-action.ts';
 import { errorMessage } from '../../timeline/words.ts';
 import { changeWorld, initialWorld, nodeIds, withoutMachine, type World } from '../../timeline/world.ts';
 import { ClusterError, type RealNode } from '../cluster-control.ts';
-import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from './attach-protocol.ts';
+import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from '../../attach/attach-protocol.ts';
 import { mapMoments } from './event-merge.ts';
-import { MemberEventRelay } from './event-feed.ts';
+import { MemberEventRelay } from '../../attach/event-feed.ts';
 import { type ContentFrame, NodeConnection, type OpenSocket } from './node-connection.ts';
-import type { TokenSource } from './token-source.ts';
+import type { TokenSource } from '../../attach/token-source.ts';
 
 type Frame<Type extends NodeFrame['type']> = Extract<NodeFrame, { readonly type: Type }>;
 

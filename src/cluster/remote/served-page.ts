@@ -1,6 +1,6 @@
 import { readItem, writeItem } from '../browser/web-storage.ts';
-import { SERVED_PAGE_MARK } from './served-page-mark.ts';
-import { splitFragment } from './token-source.ts';
+import { SERVED_PAGE_MARK } from '../../attach/served-page-mark.ts';
+import { splitFragment } from '../../attach/token-source.ts';
 
 /** Whether a node of a real cluster serves this page. */
 export function isServedPage(): boolean {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { PageFrame } from '../../../src/cluster/remote/attach-protocol.ts';
-import { MAX_RELAYED_PER_WINDOW, MemberEventRelay } from '../../../src/cluster/remote/event-feed.ts';
+import type { PageFrame } from '../../../src/attach/attach-protocol.ts';
+import { MAX_RELAYED_PER_WINDOW, MemberEventRelay } from '../../../src/attach/event-feed.ts';
 import type { TimelineEvent } from '../../../src/timeline/event.ts';
 
 const eventAt = (atUs: number, reason = ''): TimelineEvent => ({

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { NodeConnection, type NodeConnectionOptions } from '../../../src/cluster/remote/node-connection.ts';
-import { proveToken } from '../../../src/cluster/remote/attach-protocol.ts';
+import { proveToken } from '../../../src/attach/attach-protocol.ts';
 import { defaultRunConfig } from '../../../src/timeline/run.ts';
 import { FakeSocket } from './fake-socket.ts';
 

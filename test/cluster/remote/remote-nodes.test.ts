@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { NodeAddress, NodeFrame, UnsupportedCommands } from '../../../src/cluster/remote/attach-protocol.ts';
+import type { NodeAddress, NodeFrame, UnsupportedCommands } from '../../../src/attach/attach-protocol.ts';
 import type { PageMember } from '../../../src/cluster/remote/remote-member.ts';
 import { RemoteCluster, type RemoteClusterOptions } from '../../../src/cluster/remote/remote-cluster.ts';
 import { configurationOf, type NodeId } from '../../../src/raft/types.ts';

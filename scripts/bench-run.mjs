@@ -1,0 +1,76 @@
+import { fork } from 'node:child_process';
+import { rm } from 'node:fs/promises';
+import { build } from 'vite';
+import { root } from './root.mjs';
+import { isStopping, onStop } from './stop.mjs';
+
+export const benchSuffix = '.bench.ts';
+
+const outDir = `${root}node_modules/.cache/bench/${process.pid}`;
+
+/** @typedef {{ bench: string, case: string, value: number, unit: string }} Figure */
+
+/** @type {import('node:child_process').ChildProcess | undefined} */
+let running;
+onStop(() => running?.kill());
+
+/**
+ * Bundles a benchmark and its imports into one JavaScript module, so that no loader influences the result.
+ *
+ * @param {string} name
+ * @param {string} [checkout] the folder of the checkout, with a slash at its end
+ * @returns {Promise<string>} the path of the module
+ */
+export async function bundleBench(name, checkout = root) {
+  // Inside the checkout, so that Node.js finds its packages.
+  const folder = checkout === root ? `${outDir}/${name}` : `${checkout}.bench/${name}`;
+  await build({
+    root: checkout,
+    configFile: false,
+    logLevel: 'error',
+    build: {
+      ssr: `bench/${name}${benchSuffix}`,
+      target: 'node20',
+      outDir: folder,
+      emptyOutDir: true,
+      minify: false,
+      rolldownOptions: { output: { entryFileNames: 'bench.mjs' } },
+    },
+  });
+  return `${folder}/bench.mjs`;
+}
+
+/** @returns {Promise<void>} */
+export function removeBundles() {
+  return rm(outDir, { recursive: true, force: true });
+}
+
+/**
+ * Runs a bundled benchmark in its own process, in the folder of its checkout.
+ *
+ * @param {string} name
+ * @param {string} module
+ * @param {(figure: Figure) => void} onFigure
+ * @param {string} [checkout]
+ * @returns {Promise<boolean>} whether the benchmark succeeded
+ */
+export function runBench(name, module, onFigure, checkout = root) {
+  return new Promise((resolve) => {
+    if (isStopping()) {
+      resolve(false);
+      return;
+    }
+    const child = fork(`${root}scripts/bench-process.mjs`, [module], {
+      cwd: checkout,
+      execArgv: ['--expose-gc'],
+      env: { ...process.env, NODE_ENV: 'production' },
+      // The output of a benchmark must not mix with the figures.
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    });
+    running = child;
+    child.on('message', (message) => {
+      onFigure({ bench: name, .../** @type {Omit<Figure, 'bench'>} */ (message) });
+    });
+    child.on('close', (code) => resolve(code === 0));
+  });
+}

@@ -1,0 +1,54 @@
+// `npm run fuzz -- [options]`: plays random runs on all cores and reports the seeds that fail.
+import './node-version.mjs';
+import { pathToFileURL } from 'node:url';
+import { rm } from 'node:fs/promises';
+import { build } from 'vite';
+import { root } from './root.mjs';
+import { onStop } from './stop.mjs';
+
+// Each process has its own folder, so that two can run at once.
+const outDir = `${root}node_modules/.cache/fuzz/${process.pid}`;
+
+/** Bundles the command and its worker threads to plain JavaScript, so that they run at full speed without a loader. */
+await build({
+  root,
+  configFile: false,
+  logLevel: 'error',
+  ssr: { noExternal: true, target: 'node' },
+  build: {
+    ssr: true,
+    target: 'node20',
+    outDir,
+    minify: false,
+    rolldownOptions: {
+      input: { fuzz: 'src/cli/commands/fuzz-command.ts', worker: 'src/cli/fuzz-worker.ts' },
+      output: { entryFileNames: '[name].mjs', chunkFileNames: '[name].mjs' },
+    },
+  },
+});
+
+/** @param {string} name */
+const moduleOf = (name) => pathToFileURL(`${outDir}/${name}.mjs`);
+
+/** @typedef {typeof import('../src/cli/commands/fuzz-command.ts')} FuzzCommand */
+const { fuzz } = /** @type {FuzzCommand} */ (await import(moduleOf('fuzz').href));
+const controller = new AbortController();
+const output = {
+  out: (/** @type {string} */ text) => process.stdout.write(text),
+  note: (/** @type {string} */ text) => process.stderr.write(text),
+  inPlace: process.stderr.isTTY,
+};
+async function run() {
+  try {
+    return await fuzz(process.argv.slice(2), moduleOf('worker'), output, controller.signal);
+  } finally {
+    await rm(outDir, { recursive: true, force: true });
+  }
+}
+
+const ended = run();
+onStop(() => {
+  controller.abort();
+  return ended;
+});
+process.exitCode = await ended;

@@ -1,0 +1,156 @@
+import { mkdir, readdir, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
+import { relative } from 'node:path';
+import { keepByteOrderMarks } from './byte-order-mark.mjs';
+import { lastModifiedMs } from './last-modified.mjs';
+import { completeLicenses } from './licenses.mjs';
+import { root } from './root.mjs';
+
+const folder = `${root}dist-node`;
+const bundle = `${folder}/whitewater.mjs`;
+/** The list of source files of the bundle. */
+const sourceList = `${folder}/sources.json`;
+
+/** Files that influence the bundle but are not part of it. */
+const buildFiles = ['scripts/byte-order-mark.mjs', 'scripts/node-bundle.mjs', 'package-lock.json', 'package.json'];
+
+/** Returns whether the command is built from the current sources. */
+export async function isBundleFresh() {
+  const builtMs = await lastModifiedMs(bundle);
+  const text = await readFile(sourceList, 'utf8').catch(() => undefined);
+  if (builtMs === 0 || text === undefined) return false;
+  const sources = /** @type {string[]} */ (JSON.parse(text));
+  const modifiedMs = await Promise.all(sources.map((path) => lastModifiedMs(root + path)));
+  // A source that no longer exists has the time 0.
+  return modifiedMs.every((ms) => ms > 0 && ms <= builtMs);
+}
+
+/** Packages with native code cannot be bundled. They are installed as dependencies. */
+const external = ['classic-level'];
+
+/** The file with the licences of the bundled packages. */
+const licenseFile = 'licenses.md';
+
+/**
+ * Escapes characters that need two bytes. Otherwise Node.js keeps the whole text of the module in memory with two bytes for each character.
+ *
+ * @param {string} code
+ */
+function escapeWideCharacters(code) {
+  return code.replaceAll(/[^\0-\xff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+/**
+ * Bundles the files and their imports to JavaScript modules.
+ *
+ * @param {Record<string, string>} input
+ */
+async function buildChunks(input) {
+  const { build } = await import('vite');
+  const results = await build({
+    root,
+    configFile: false,
+    logLevel: 'error',
+    plugins: [keepByteOrderMarks()],
+    // The native decoder of msgpackr returns slices of a longer text, so each stored key would keep kilobytes in memory.
+    define: { 'process.env.MSGPACKR_NATIVE_ACCELERATION_DISABLED': JSON.stringify('true') },
+    ssr: { noExternal: true, external, target: 'node' },
+    build: {
+      ssr: true,
+      target: 'node20',
+      write: false,
+      license: { fileName: licenseFile },
+      minify: false,
+      rolldownOptions: {
+        input,
+        // Each node keeps the whole text in memory.
+        output: {
+          entryFileNames: '[name].mjs',
+          chunkFileNames: '[name]-[hash].mjs',
+          comments: { jsdoc: false, annotation: false },
+        },
+      },
+    },
+  });
+  const { output } = /** @type {import('vite').Rolldown.RolldownOutput} */ (results);
+  const licenses = output.find((one) => one.type === 'asset' && one.fileName === licenseFile);
+  return {
+    chunks: output
+      .filter((one) => one.type === 'chunk')
+      .map(({ fileName, isEntry, moduleIds, code }) => ({
+        fileName,
+        isEntry,
+        moduleIds,
+        code: escapeWideCharacters(code),
+      })),
+    licenses: licenses?.type === 'asset' ? await completeLicenses(String(licenses.source)) : '',
+  };
+}
+
+/**
+ * Bundles a file and its imports to one JavaScript module.
+ *
+ * @param {string} entry
+ */
+export async function bundleFile(entry) {
+  const [chunk, ...others] = (await buildChunks({ entry: root + entry })).chunks;
+  if (chunk === undefined || others.length > 0) throw new Error(`${entry} must become one file.`);
+  return chunk;
+}
+
+/** The module that programs import. Its public signatures use only types that it declares itself. */
+const storeModule = 'src/server/raft-store.ts';
+
+/** Returns the type declarations of `storeModule`. */
+async function storeDeclarations() {
+  const { default: ts } = await import('typescript');
+  const source = await readFile(root + storeModule, 'utf8');
+  const { outputText, diagnostics = [] } = ts.transpileDeclaration(source, {
+    fileName: 'raft-store.ts',
+    compilerOptions: { isolatedDeclarations: true, target: ts.ScriptTarget.ES2022 },
+  });
+  const [problem] = diagnostics;
+  if (problem !== undefined) throw new Error(ts.flattenDiagnosticMessageText(problem.messageText, '\n'));
+  if (/^import /m.test(outputText)) {
+    throw new Error(`${storeModule} uses types of other modules in its public signatures.`);
+  }
+  // TypeScript 6 declares methods with a symbol as name twice, first as properties.
+  const declarations = outputText.replace(/(?:\n {4}\/\*\*.*\*\/)?\n {4}\[Symbol\.asyncDispose\]: .*;/, '');
+  // Programs that are compiled for older versions of JavaScript do not know `Symbol.asyncDispose`.
+  return `/// <reference lib="esnext.disposable" />\n${declarations}`;
+}
+
+/**
+ * Bundles the command and the module that programs import to plain JavaScript, so that they need no loader. Writes the entry modules
+ * last, so that two processes can build at once.
+ */
+export async function buildBundle() {
+  const startedAt = new Date();
+  const { chunks, licenses } = await buildChunks({
+    whitewater: `${root}src/cli/main.ts`,
+    'raft-store': root + storeModule,
+  });
+  const modules = chunks.flatMap(({ moduleIds }) => moduleIds);
+  const sources = modules.filter((id) => id.startsWith(root) && !id.includes('/node_modules/'));
+  await mkdir(folder, { recursive: true });
+  const write = async (/** @type {string} */ name, /** @type {string} */ text) => {
+    const part = `${folder}/${name}.${process.pid}.part`;
+    await writeFile(part, text);
+    // The bundle gets the time of the start, so that a source that changes during the build is newer.
+    await utimes(part, startedAt, startedAt);
+    await rename(part, `${folder}/${name}`);
+  };
+  const declarations = await storeDeclarations();
+  await write('raft-store.d.mts', declarations);
+  // Node.js warns when a program requires an ES module itself, but not when an installed package does.
+  await write('raft-store.d.cts', declarations);
+  await write('raft-store.cjs', "module.exports = require('./raft-store.mjs');\n");
+  await write(licenseFile, licenses);
+  for (const { fileName, code, isEntry } of chunks) if (!isEntry) await write(fileName, code);
+  await write('sources.json', JSON.stringify([...sources.map((id) => relative(root, id)), ...buildFiles]));
+  for (const { fileName, code, isEntry } of chunks) if (isEntry) await write(fileName, code);
+  const names = new Set(chunks.map(({ fileName }) => fileName));
+  for (const name of await readdir(folder)) {
+    // Keeps the type declarations and the list of sources.
+    if (!names.has(name) && name.endsWith('.mjs')) await rm(`${folder}/${name}`, { force: true });
+  }
+}

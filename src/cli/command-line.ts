@@ -1,0 +1,83 @@
+import { Command, CommanderError } from 'commander';
+import { type AddCommand, EXIT, type Terminal } from './terminal.ts';
+import { addCheckCommand } from './commands/check-command.ts';
+import { addAttachCommand } from './commands/attach-command.ts';
+import { addBackupCommand, addRecoverCommands } from './commands/recovery-commands.ts';
+import { addClusterCommand } from './commands/cluster-command.ts';
+import { addCompletionCommand } from './commands/completion-command.ts';
+import { addDumpCommand } from './commands/dump-command.ts';
+import { addExportCommand } from './commands/export-command.ts';
+import { addExportKeysCommand, addKvCommands } from './commands/kv-commands.ts';
+import { addLabCommand } from './commands/lab-command.ts';
+import { addMaelstromCommand } from './commands/maelstrom-command.ts';
+import { addMemberCommands } from './commands/member-commands.ts';
+import { addOpenCommand } from './commands/open-command.ts';
+import { addPlayCommand } from './commands/play-command.ts';
+import { addServeCommand } from './commands/serve-command.ts';
+import { addShellCommand } from './commands/shell-command.ts';
+import { addWatchCommand } from './commands/watch-command.ts';
+
+const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
+  'Play with a simulated cluster:': [addPlayCommand],
+  'Run nodes:': [addClusterCommand, addServeCommand],
+  'Read and write keys:': [addKvCommands, addShellCommand],
+  'Inspect and manage a cluster:': [addMemberCommands, addWatchCommand, addAttachCommand, addDumpCommand],
+  'Back up and recover:': [addBackupCommand, addRecoverCommands, addExportKeysCommand],
+  'Test a system:': [addOpenCommand, addCheckCommand, addExportCommand, addLabCommand, addMaelstromCommand],
+};
+
+const examples = `
+Examples:
+  whitewater play                   open the playground in your browser
+  whitewater cluster --nodes 3      start three nodes and print the address of their playground
+  whitewater put greeting hello
+  whitewater get greeting`;
+
+/** Parses the arguments and runs the command. Returns the exit code. Throws only unexpected errors. */
+export async function runCommandLine(args: readonly string[], version: string, terminal: Terminal): Promise<number> {
+  let code: number = EXIT.ok;
+  const program = createProgram(version, terminal, (chosen) => {
+    code = chosen;
+  });
+  const [first, topic] = args;
+  // Commander answers `help` on an unknown command with the general help. Parsing the name alone reports the error.
+  const isUnknown = first === 'help' && topic !== undefined && program.commands.every((one) => one.name() !== topic);
+  try {
+    await program.parseAsync(isUnknown ? [topic] : args, { from: 'user' });
+    return code;
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    // --help and --version throw as well, with exit code 0.
+    return error.exitCode === 0 ? EXIT.ok : EXIT.invalid;
+  }
+}
+
+export function createProgram(version: string, terminal: Terminal, exit: (code: number) => void): Command {
+  const program = new Command('whitewater')
+    .description('Runs Raft clusters, and reads, writes and manages them.')
+    .version(version, '-V, --version', 'print the version')
+    .helpOption('-h, --help', 'print this help')
+    .addHelpText('after', examples)
+    .configureHelp({
+      subcommandTerm: (command) => `${command.name()} ${command.usage().replace(/^\[options\] ?/, '')}`.trimEnd(),
+    })
+    .exitOverride()
+    .configureOutput({ writeOut: terminal.out, writeErr: terminal.note });
+  for (const [heading, group] of Object.entries(commandGroups)) {
+    program.commandsGroup(heading);
+    for (const add of group) add(program, terminal, exit, version);
+  }
+  program.commandsGroup('Help:').helpCommand('help [command]', 'Show the help of a command');
+  addCompletionCommand(program, terminal, exit, version);
+  inheritSettings(program, program.name());
+  return program;
+}
+
+/** Passes the settings on to all subcommands. Errors point to the help of the command that was typed. */
+function inheritSettings(group: Command, name: string): void {
+  group.showHelpAfterError(`Run ${name} --help for usage.`);
+  for (const command of group.commands) {
+    command.copyInheritedSettings(group);
+    inheritSettings(command, `${name} ${command.name()}`);
+  }
+}

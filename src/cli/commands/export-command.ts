@@ -1,0 +1,140 @@
+import { writeFile } from 'node:fs/promises';
+import { InvalidArgumentError, Option } from 'commander';
+import { type EventKind, eventKinds } from '../../timeline/describe.ts';
+import { type FormatName, formatNames, formatOf, exportTimeline } from '../../timeline/export/formats.ts';
+import { Timeline } from '../../timeline/timeline.ts';
+import { byteCount, errorMessage, listed, pluralize } from '../../timeline/words.ts';
+import { openPrivateFile } from '../../server/system/files.ts';
+import { readRecording, readText } from '../recording.ts';
+import {
+  type AddCommand,
+  EXIT,
+  helpText,
+  type OutputOptions,
+  printResult,
+  reportError,
+  type Terminal,
+} from '../terminal.ts';
+
+/** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
+const MAX_EXPORTED_EVENTS = 1_000_000;
+
+interface ExportFlags extends OutputOptions {
+  readonly format: FormatName;
+  readonly output?: string;
+  readonly from?: number;
+  readonly to?: number;
+  readonly actors?: readonly string[];
+  readonly kinds?: readonly EventKind[];
+  readonly heartbeats?: boolean;
+}
+
+const help = `
+Formats:
+${formatNames.map((name) => `  ${name.padEnd(9)}${formatOf(name).label}. ${formatOf(name).hint}`).join('\n')}
+
+Kinds of events:
+${eventKinds.map(({ id, meaning }) => `  ${id.padEnd(13)}${meaning}`).join('\n')}
+
+A run is played again, so its export is complete. Times are virtual milliseconds since the start.`;
+
+/** `whitewater export FILE --format NAME`: writes the events of a run or a trace for other tools. */
+export const addExportCommand: AddCommand = (program, terminal, exit) => {
+  program
+    .command('export')
+    .description('Write the events of a run or a trace in the format of another tool')
+    .argument('<file>', 'run, timeline, Raft trace or ShiViz log; - for standard input')
+    .addOption(new Option('--format <name>', 'format of the output').choices(formatNames).makeOptionMandatory())
+    .option('--output <path>', 'file to write (default: standard output)')
+    .option('--from <ms>', 'leave out earlier events', parseMoment)
+    .option('--to <ms>', 'leave out later events', parseMoment)
+    .option('--actors <names>', 'only events of these nodes and clients, such as n1,n2,clients', parseNames)
+    .option('--kinds <names>', 'only events of these kinds (default: those that suit the format)', parseKinds)
+    .option('--heartbeats', 'include heartbeats and timers (default: if they suit the format)')
+    .option('--no-heartbeats', 'leave them out')
+    .option('--json', 'print the result as JSON; needs --output')
+    .addHelpText('after', helpText(help))
+    .action(async (file: string, flags: ExportFlags) => {
+      exit(await exportFile(file, flags, terminal));
+    });
+};
+
+async function exportFile(file: string, flags: ExportFlags, terminal: Terminal): Promise<number> {
+  const { format, output, from, to, actors, kinds, heartbeats } = flags;
+  const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
+  if (flags.json === true && output === undefined) {
+    return fail('--json needs --output, because the export itself goes to standard output.');
+  }
+  const source = await readText(file, terminal);
+  if ('error' in source) return fail(source.error);
+  const recording = readRecording(source.text);
+  if (recording === undefined) return fail('The file is neither a run, a timeline, a Raft trace nor a ShiViz log.');
+  if ('error' in recording) return fail(recording.error);
+  if (recording.remark !== undefined) terminal.note(`Note: ${recording.remark}\n`);
+  const names = Object.entries(recording.names).map(([node, name]) => `${node} is ${name}`);
+  if (names.length > 0) terminal.note(`Note: ${listed(names)}.\n`);
+  const timeline = new Timeline(recording.config, { maxEvents: MAX_EXPORTED_EVENTS });
+  const toUs = to === undefined ? undefined : to * 1_000;
+  for (const part of recording.events) {
+    timeline.append(part);
+    if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) break;
+  }
+  const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats };
+  let events = 0;
+  let bytes = 0;
+  const texts = function* (): Generator<string, void, void> {
+    for (const piece of exportTimeline(timeline, { format, seed: recording.seed, filter })) {
+      ({ events } = piece);
+      bytes += Buffer.byteLength(piece.text);
+      yield piece.text;
+    }
+  };
+  if (output === undefined) for (const text of texts()) terminal.out(text);
+  else {
+    try {
+      const opened = await openPrivateFile(output);
+      try {
+        await writeFile(opened, texts());
+      } finally {
+        await opened.close();
+      }
+    } catch (error) {
+      return fail(`Cannot write ${output}: ${errorMessage(error)}`);
+    }
+    printResult(
+      terminal,
+      flags,
+      { events, bytes, output },
+      `${output}: ${pluralize(events, 'event')}, ${byteCount(bytes)}\n`,
+    );
+  }
+  const { slowFrom = Infinity, label } = formatOf(format);
+  if (events > slowFrom) {
+    terminal.note(
+      `Note: ${pluralize(events, 'event')} can take very long to open. ${label}: choose fewer with --from and --to.\n`,
+    );
+  }
+  return EXIT.ok;
+}
+
+function parseMoment(text: string): number {
+  const moment = Number(text);
+  if (text.trim() !== '' && Number.isFinite(moment)) return moment;
+  throw new InvalidArgumentError('It must be a number of milliseconds.');
+}
+
+function parseNames(text: string): readonly string[] {
+  const names = text.split(',');
+  if (names.every((name) => /^(?:[nc][1-9]\d*|cluster|clients)$/.test(name))) return names;
+  throw new InvalidArgumentError('It must be a list such as n1,n2,clients.');
+}
+
+function parseKinds(text: string): readonly EventKind[] {
+  return text.split(',').map((name) => {
+    const kind = eventKinds.find(({ id }) => id === name);
+    if (kind === undefined) {
+      throw new InvalidArgumentError(`It must be a list of ${eventKinds.map(({ id }) => id).join(', ')}.`);
+    }
+    return kind.id;
+  });
+}

@@ -1,0 +1,241 @@
+import { type Command, Option } from 'commander';
+import * as v from 'valibot';
+import { MAX_VALUE_BYTES } from '../../kv/command.ts';
+import { readModes } from '../../cluster/commands/arguments.ts';
+import {
+  type AddCommand,
+  escapeControls,
+  EXIT,
+  parsePositiveInteger,
+  printResult,
+  type Terminal,
+} from '../terminal.ts';
+import type { HttpClient, HttpRequest, HttpResponse } from '../../server/net/http-client.ts';
+import {
+  addConnectionOptions,
+  CommandError,
+  type ConnectionFlags,
+  parseBody,
+  requireSuccess,
+  responseError,
+  sendRequest,
+  withClient,
+} from '../connection.ts';
+import { BackupReader } from '../../server/disk/backup-file.ts';
+
+interface RequestFlags extends ConnectionFlags {
+  /** Called with the log index at which the request was executed. */
+  readonly onIndex?: (index: number) => void;
+}
+
+interface ReadFlags extends RequestFlags {
+  readonly via?: string;
+  readonly notBefore?: number;
+}
+
+const valueHelp = `
+The value - is read from standard input. Put -- before a value that starts with a hyphen: put -- key -5.
+`;
+const casHelp = `
+The expected value none stands for an absent key. The new value - is read from standard input.
+`;
+const readHelp = `
+Read consistency:
+${readModes.map(({ mode, meaning }) => `  ${mode.padEnd(11)} ${meaning}`).join('\n')}
+`;
+const writeJson = '{"ok":true,"index":7}, with the index of the log entry.';
+const casJson = '{"ok":true,"index":7}, or {"ok":false,"actual":"5"} if the key has another value (null: absent).';
+const readJson = '{"key":"x","value":"5","index":7,"via":"follower"}, with value null if the key is absent.';
+
+const keysJson = '{"keys":["a","b"]}.';
+
+/** `whitewater put`, `get`, `keys`, `del`, `append` and `cas`. */
+export const addKvCommands: AddCommand = (program, terminal, exit) => {
+  const command = (usage: string, description: string): Command => program.command(usage).description(description);
+  const write = async (flags: ConnectionFlags, createRequest: () => Promise<HttpRequest>): Promise<void> => {
+    exit(await withClient(flags, terminal, async (client) => writeKey(client, terminal, flags, await createRequest())));
+  };
+  addConnectionOptions(command('put <key> <value>', 'Set a key'), writeJson, valueHelp).action(
+    (key: string, value: string, flags: ConnectionFlags) =>
+      write(flags, async () => ({ method: 'PUT', path: keyPath(key), body: await readValue(value, terminal) })),
+  );
+  const read = command('get <key>', 'Read a key')
+    .addOption(new Option('--via <mode>', 'read consistency').choices(readModes.map(({ mode }) => mode)))
+    .option('--not-before <index>', 'include all writes up to this log index', parsePositiveInteger);
+  addConnectionOptions(read, readJson, readHelp).action(async (key: string, flags: ReadFlags) => {
+    exit(await withClient(flags, terminal, (client) => readKey(client, terminal, key, flags)));
+  });
+  addConnectionOptions(command('keys [prefix]', 'List the keys that start with a text'), keysJson).action(
+    async (prefix: string | undefined, flags: ConnectionFlags) => {
+      exit(await withClient(flags, terminal, (client) => listKeys(client, terminal, flags, prefix)));
+    },
+  );
+  addConnectionOptions(command('del <key>', 'Delete a key'), writeJson).action((key: string, flags: ConnectionFlags) =>
+    write(flags, () => Promise.resolve({ method: 'DELETE', path: keyPath(key) })),
+  );
+  addConnectionOptions(command('append <key> <value>', 'Append text to a value'), writeJson, valueHelp).action(
+    (key: string, value: string, flags: ConnectionFlags) =>
+      write(flags, async () => {
+        const body = await readValue(value, terminal);
+        return { method: 'POST', path: `${keyPath(key)}/append`, body };
+      }),
+  );
+  const cas = command('cas <key> <expected> <value>', 'Set a key if it has the expected value').option(
+    '--absent',
+    'set the key only if it is absent; <expected> is ignored',
+  );
+  addConnectionOptions(cas, casJson, casHelp).action(
+    (key: string, text: string, value: string, flags: ConnectionFlags & { readonly absent?: true }) =>
+      write(flags, async () => {
+        const expected = flags.absent === true || text === 'none' ? null : text;
+        const body = JSON.stringify({ expected, value: await readValue(value, terminal) });
+        return { method: 'POST', path: `${keyPath(key)}/compare-and-set`, body };
+      }),
+  );
+};
+
+export function keyPath(key: string): string {
+  return `/kv/${encodeURIComponent(key)}`;
+}
+
+/** Returns `text`, or standard input for `-`. Throws a CommandError if the input is no valid value. */
+async function readValue(text: string, terminal: Terminal): Promise<string> {
+  if (text !== '-') return text;
+  const bytes = await terminal.readInput(MAX_VALUE_BYTES);
+  if (bytes.length > MAX_VALUE_BYTES) {
+    throw new CommandError(`The input is too long: a value has at most ${MAX_VALUE_BYTES} bytes.`, EXIT.invalid);
+  }
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    throw new CommandError('The input is not UTF-8 text.', EXIT.invalid);
+  }
+}
+
+/** Sends a write and prints the outcome. Returns the exit code. */
+export async function writeKey(
+  client: HttpClient,
+  terminal: Terminal,
+  flags: RequestFlags,
+  request: HttpRequest,
+): Promise<number> {
+  const response = await sendRequest(client, request);
+  if (response.status === 412) {
+    const actual = client.fieldOf(response, 'actual');
+    const state = typeof actual === 'string' ? `has the value ${JSON.stringify(actual)}` : 'is absent';
+    printResult(terminal, flags, { ok: false, actual }, `Not changed: the key ${state}.\n`);
+    return EXIT.no;
+  }
+  const index = logIndexOf(response);
+  if (response.status >= 300 || index === undefined) throw responseError(client, response, request);
+  flags.onIndex?.(index);
+  printResult(terminal, flags, { ok: true, index }, `OK (index ${index})\n`);
+  return EXIT.ok;
+}
+
+/** Reads a key and prints its value. Returns the exit code. */
+export async function readKey(
+  client: HttpClient,
+  terminal: Terminal,
+  key: string,
+  { via, notBefore, onIndex, json }: ReadFlags,
+): Promise<number> {
+  const headers = {
+    ...(via !== undefined && { 'whitewater-read': via }),
+    ...(notBefore !== undefined && { 'whitewater-not-before': String(notBefore) }),
+  };
+  const request = { method: 'GET', path: keyPath(key), headers };
+  const response = await sendRequest(client, request);
+  const index = logIndexOf(response);
+  const isAbsent = response.status === 404;
+  if (index === undefined || (response.status !== 200 && !isAbsent)) throw responseError(client, response, request);
+  onIndex?.(index);
+  const value = isAbsent ? null : response.body;
+  if (json !== true && isAbsent) terminal.note(`${key} is absent.\n`);
+  else printResult(terminal, { json }, { key, value, index, via: response.headers['whitewater-via'] }, `${value}\n`);
+  return isAbsent ? EXIT.no : EXIT.ok;
+}
+
+const keyListSchema = v.object({ keys: v.array(v.string()), more: v.boolean() });
+
+/** Prints all keys with that prefix, one per line. Returns the exit code. */
+export async function listKeys(
+  client: HttpClient,
+  terminal: Terminal,
+  flags: ConnectionFlags,
+  prefix = '',
+): Promise<number> {
+  const keys: string[] = [];
+  for (let more = true; more;) {
+    const query = new URLSearchParams({ prefix, after: keys.at(-1) ?? '' });
+    const { body } = await requireSuccess(client, { method: 'GET', path: `/kv?${query.toString()}` });
+    const page = parseBody(keyListSchema, body);
+    for (const key of page.keys) keys.push(key);
+    ({ more } = page);
+  }
+  printResult(terminal, flags, { keys }, keys.map((key) => `${escapeControls(key)}\n`).join(''));
+  return EXIT.ok;
+}
+
+/** The log index in a response. Undefined if the response is not from a node. */
+function logIndexOf({ headers }: HttpResponse): number | undefined {
+  const text = headers['whitewater-index'];
+  return typeof text === 'string' && /^\d+$/.test(text) ? Number(text) : undefined;
+}
+
+/** etcd accepts at most 128 operations in a transaction, and requests of up to 1.5 MiB. A single value always fits. */
+const MAX_OPERATIONS = 128;
+const MAX_BYTES = 1_000_000;
+
+const help = `
+Each line is a transaction for the JSON gateway of etcd, with up to ${MAX_OPERATIONS} keys. All lines together have the keys of one moment, with every
+write that was acknowledged before the command started. docs/outgrow.md shows how to send them.
+`;
+
+/** `whitewater export-keys`: prints all keys for etcd. */
+export const addExportKeysCommand: AddCommand = (program, terminal, exit) => {
+  const command = program.command('export-keys').description('Print all keys of a running cluster for etcd');
+  addConnectionOptions(command, 'always, see above.', help).action(async (flags: ConnectionFlags) => {
+    exit(await withClient(flags, terminal, (client) => exportKeys(client, terminal)));
+  });
+};
+
+async function exportKeys(client: HttpClient, terminal: Terminal): Promise<void> {
+  const reader = new BackupReader();
+  const onBody = async (body: AsyncIterable<Buffer>): Promise<void> => {
+    for await (const chunk of body) {
+      const problem = reader.add(chunk);
+      if (problem !== undefined) throw incomplete(problem);
+    }
+  };
+  await requireSuccess(client, { method: 'GET', path: '/backup', onBody });
+  const result = reader.finish();
+  if ('error' in result) throw incomplete(result.error);
+  const { keys, values } = result.store;
+  const pairs = keys.map((key, place) => [key, values[place] ?? ''] as const);
+  for (const line of transactionsFor(pairs)) terminal.out(`${line}\n`);
+}
+
+function incomplete(problem: string): CommandError {
+  return new CommandError(`No keys were exported, because ${problem}. Try again.`, EXIT.unavailable);
+}
+
+/** Yields the bodies of requests to `/v3/kv/txn` that put all keys. */
+function* transactionsFor(keys: Iterable<readonly [key: string, value: string]>): Generator<string, void, void> {
+  let operations: string[] = [];
+  let bytes = 0;
+  const take = (): string => {
+    const body = `{"success":[${operations.join(',')}]}`;
+    operations = [];
+    bytes = 0;
+    return body;
+  };
+  for (const [key, value] of keys) {
+    const [encodedKey, encodedValue] = [key, value].map((text) => Buffer.from(text).toString('base64'));
+    const operation = JSON.stringify({ request_put: { key: encodedKey, value: encodedValue } });
+    if (operations.length === MAX_OPERATIONS || (bytes > 0 && bytes + operation.length > MAX_BYTES)) yield take();
+    operations.push(operation);
+    bytes += operation.length;
+  }
+  if (operations.length > 0) yield take();
+}

@@ -1,0 +1,61 @@
+import { createInterface } from 'node:readline';
+import { errorMessage } from '../../timeline/words.ts';
+import { commandFile } from '../../server/system/files.ts';
+import { type AddCommand, EXIT, helpText } from '../terminal.ts';
+
+function quoteForShell(text: string): string {
+  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+const help = `
+Maelstrom (https://github.com/jepsen-io/maelstrom) starts one process per node and exchanges lines of JSON with it:
+  ./maelstrom test -w lin-kv --bin whitewater-maelstrom --time-limit 60 --node-count 3 --concurrency 4n --rate 100
+whitewater-maelstrom is this executable script:
+  #!/bin/sh
+  exec node ${quoteForShell(commandFile)} maelstrom
+Do not use npx in it. Maelstrom starts nodes in a temporary folder, where npx would download a package of that name.
+
+Requests are read, write and cas. Errors are:
+  0       no answer in time; the request may have been executed
+  10, 12  invalid request
+  11      temporarily unavailable; the request was not executed
+  20      the key does not exist
+  22      the key has another value
+
+Exit codes:
+  0  end of input
+  2  invalid folder
+  4  the disk failed or the state is corrupt; see standard error`;
+
+/** `whitewater maelstrom`: runs a node for a Maelstrom test. */
+export const addMaelstromCommand: AddCommand = (program, terminal, exit) => {
+  program
+    .command('maelstrom')
+    .description('Run a node for the Maelstrom workload lin-kv, on standard input and output')
+    .option('--data <folder>', 'data folder, with a folder per node (default: in memory)')
+    .option('--json', 'no effect: the output is always JSON')
+    .addHelpText('after', helpText(help))
+    .action(async ({ data }: { readonly data?: string }) => {
+      const { MaelstromSession } = await import('../../tools/maelstrom/maelstrom.ts');
+      const lines = createInterface({ input: process.stdin });
+      let code: number = EXIT.ok;
+      const stop = (exitCode: number, message: string): void => {
+        terminal.note(`${message}\n`);
+        code = exitCode;
+        lines.close();
+      };
+      const session = new MaelstromSession({
+        data,
+        out: (line) => terminal.out(`${line}\n`),
+        onFailure: (message) => stop(EXIT.stopped, message),
+      });
+      lines.on('line', (line) => {
+        session.take(line).catch((error: unknown) => stop(EXIT.invalid, errorMessage(error)));
+      });
+      await new Promise<void>((resolve) => {
+        lines.on('close', resolve);
+      });
+      await session.close();
+      exit(code);
+    });
+};

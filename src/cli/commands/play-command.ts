@@ -1,0 +1,81 @@
+import { once } from 'node:events';
+import { errorMessage } from '../../timeline/words.ts';
+import { builtPageFolder } from '../../server/system/files.ts';
+import { createFileServer, createPageHandler } from '../../server/api/page.ts';
+import { openBrowser } from '../open-browser.ts';
+import {
+  type AddCommand,
+  EXIT,
+  helpText,
+  onStopSignal,
+  type OutputOptions,
+  printResult,
+  reportError,
+  type Terminal,
+} from '../terminal.ts';
+
+/** The port of `npm start`. It is fixed, because a browser keeps the cluster and the saved runs for each port. */
+const DEFAULT_PORT = 5173;
+const MAX_PORT = 65_535;
+
+const help = `
+The cluster is simulated and runs in the browser. This command only serves the page, and only to this machine. It opens the
+browser if its output is a terminal. The browser keeps your cluster and your saved runs for each port.
+
+Exit codes:
+  0  stopped with Ctrl-C
+  2  the port is invalid or in use, or the playground is not built`;
+
+interface PlayOptions extends OutputOptions {
+  readonly port: string;
+  /** False with `--no-open`. */
+  readonly open: boolean;
+}
+
+/** `whitewater play`: serves the simulated playground. */
+export const addPlayCommand: AddCommand = (program, terminal, exit) => {
+  program
+    .command('play')
+    .description('Open the playground: a live Raft cluster in your browser')
+    .option('--port <port>', 'port of the page', String(DEFAULT_PORT))
+    .option('--no-open', 'do not open the browser')
+    .option('--json', 'print the address as a line of JSON')
+    .addHelpText('after', helpText(help))
+    .action(async (options: PlayOptions) => exit(await servePlayground(options, terminal)));
+};
+
+async function servePlayground(options: PlayOptions, terminal: Terminal): Promise<number> {
+  const refuse = (message: string): number => reportError(terminal, options, message, EXIT.invalid);
+  const port = Number(options.port);
+  if (!/^\d+$/.test(options.port) || port < 1 || port > MAX_PORT) {
+    return refuse(`--port must be a number from 1 to ${MAX_PORT}, but is "${options.port}".`);
+  }
+  // This page holds no token, so slides may embed it.
+  const handlePage = createPageHandler(builtPageFolder, (html) => html, {});
+  if (handlePage === undefined) {
+    return refuse(`${builtPageFolder} has no playground: run npm run build in the folder above it.`);
+  }
+  const server = createFileServer(handlePage);
+  try {
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+  } catch (error) {
+    return refuse(describeListenError(error, port));
+  }
+  const { stopped } = onStopSignal();
+  const page = `http://localhost:${port}/`;
+  printResult(terminal, options, { type: 'listening', page }, `Whitewater runs at ${page}\n`);
+  terminal.note('Press Ctrl-C to stop.\n');
+  if (options.open && process.stdout.isTTY) openBrowser(page);
+  await stopped;
+  server.close().closeAllConnections();
+  return EXIT.ok;
+}
+
+function describeListenError(error: unknown, port: number): string {
+  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const other = port < 1024 || port === MAX_PORT ? DEFAULT_PORT : port + 1;
+  const advice = `choose another one, as in whitewater play --port ${other}`;
+  if (code === 'EADDRINUSE') return `Port ${port} is in use: ${advice}`;
+  if (code === 'EACCES') return `This user cannot listen on port ${port}: ${advice}`;
+  return `Port ${port} cannot be opened (${errorMessage(error)}): ${advice}`;
+}

@@ -1,0 +1,158 @@
+import { randomBytes } from 'node:crypto';
+import { open, rm } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { byteCount, countOf, pluralize } from '../../timeline/words.ts';
+import { BackupReader } from '../../server/disk/backup-file.ts';
+import type { HttpClient } from '../../server/net/http-client.ts';
+import {
+  describeFolderError,
+  isPresent,
+  isSystemError,
+  linkNewFile,
+  makeFolder,
+  PRIVATE_FILE,
+  syncFolder,
+} from '../../server/system/files.ts';
+import { type AddCommand, EXIT, helpText, printResult, type Terminal, withDraft } from '../terminal.ts';
+import { addConnectionOptions, CommandError, type ConnectionFlags, requireSuccess, withClient } from '../connection.ts';
+import { InvalidArgumentError } from 'commander';
+import type { NodeId } from '../../raft/types.ts';
+import type { RecoverFlags, RestoreFlags } from '../../tools/recovery/recover.ts';
+import { isNodeName } from '../../server/config/cluster-config.ts';
+
+const help = `
+The backup has all keys at one moment, with every write that was acknowledged before the command started. Clients can go on writing.
+The file gets its name when it is complete and checked. whitewater restore creates a new cluster from it.
+`;
+const json =
+  '{"file":"…","node":"n1","index":7,"term":2,"keys":3,"bytes":512}, with the last log index that it contains.';
+
+/** `whitewater backup`: saves all keys of a running cluster. */
+export const addBackupCommand: AddCommand = (program, terminal, exit) => {
+  const command = program.command('backup <file>').description('Save all keys of a running cluster to a new file');
+  addConnectionOptions(command, json, help).action(async (file: string, flags: ConnectionFlags) => {
+    exit(await withClient(flags, terminal, (client) => backUp(client, file, flags, terminal)));
+  });
+};
+
+async function backUp(client: HttpClient, file: string, flags: ConnectionFlags, terminal: Terminal): Promise<void> {
+  const exists = new CommandError(`${file} exists already. Choose a new name.`, EXIT.invalid);
+  // Another run may be writing a backup with the same name.
+  const draft = `${file}.${randomBytes(4).toString('hex')}.incomplete`;
+  try {
+    if (await isPresent(file)) throw exists;
+    await makeFolder(dirname(resolve(file)));
+    const save = (): Promise<Download> => download(client, draft, terminal);
+    const { header, keyCount, bytes } = await withDraft(terminal, draft, 'Interrupted. No backup was saved.', save);
+    await linkNewFile(draft, file).catch((error: unknown) => {
+      throw isSystemError(error, 'EEXIST') ? exists : error;
+    });
+    await syncFolder(dirname(resolve(file)));
+    const { node, index, term } = header;
+    const size = `${pluralize(keyCount, 'key')}, ${byteCount(bytes)}`;
+    const message = `Saved ${size}: the state of ${node} at index ${index}, term ${term}.\n`;
+    printResult(terminal, flags, { file, node, index, term, keys: keyCount, bytes }, message);
+  } catch (error) {
+    if (!isSystemError(error)) throw error;
+    throw new CommandError(describeFolderError(dirname(resolve(file)), error), EXIT.invalid);
+  } finally {
+    terminal.progress('');
+    await rm(draft, { force: true });
+  }
+}
+
+interface Download {
+  readonly header: NonNullable<BackupReader['header']>;
+  readonly keyCount: number;
+  readonly bytes: number;
+}
+
+/** Writes a backup to a file that only its owner can read, and checks it. */
+async function download(client: HttpClient, path: string, terminal: Terminal): Promise<Download> {
+  const reader = new BackupReader({ shouldKeepKeys: false });
+  let bytes = 0;
+  const file = await open(path, 'wx', PRIVATE_FILE);
+  try {
+    const onBody = async (body: AsyncIterable<Buffer>): Promise<void> => {
+      for await (const chunk of body) {
+        const problem = reader.add(chunk);
+        if (problem !== undefined) throw incomplete(problem);
+        await file.writeFile(chunk);
+        bytes += chunk.length;
+        terminal.progress(`${countOf(reader.keyCount)} of ${pluralize(reader.keyTotal, 'key')} …`);
+      }
+    };
+    await requireSuccess(client, { method: 'GET', path: '/backup', onBody });
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  const result = reader.finish();
+  if ('error' in result) throw incomplete(result.error);
+  return { header: result.header, keyCount: reader.keyCount, bytes };
+}
+
+function incomplete(problem: string): CommandError {
+  return new CommandError(`No backup was saved, because ${problem}. Try again.`, EXIT.unavailable);
+}
+
+const recoverHelp = `
+Use this if half of the voters or more have lost their disks for good, or if the term is so large that no leader can be elected. If
+fewer disks are lost, use whitewater member replace instead, which loses nothing.
+
+Stop all nodes first. Give the data folders that are left: of single nodes (data/n1), or a folder with several of them (data).
+
+Without --into, it only reports what each folder holds, and which acknowledged or perhaps acknowledged writes it lacks. It never
+changes the folders.
+
+With --into, it creates a new cluster of one node that continues with the data of the best folder. Start that node, then add others
+with empty folders. Nodes cannot join it with their old data.
+
+Exit codes:
+  0  done
+  1  no folder can be used, a node still runs, or --from must name a folder
+  2  invalid option or folder`;
+
+const restoreHelp = `
+Use this if all disks are lost, or to get the keys of an earlier time. If some disks are left, whitewater recover saves newer writes.
+
+The new cluster has one node with all keys of the backup. So restore on one machine only. Start that node, then add others with empty folders.
+
+Exit codes:
+  0  done
+  1  the file is damaged or not a backup
+  2  invalid option, file or folder`;
+
+/** `whitewater recover` and `restore`: create a new cluster from data folders or from a backup. */
+export const addRecoverCommands: AddCommand = (program, terminal, exit) => {
+  program
+    .command('restore <file>')
+    .description('Create a new cluster from a backup')
+    .requiredOption('--into <folder>', 'the new data folder')
+    .option('--node <node>', 'name of the node (default: n1)', parseNodeName)
+    .option('--cluster <name>', 'name of the new cluster (default: that of the old one)')
+    .option('--json', 'print JSON')
+    .addHelpText('after', helpText(restoreHelp))
+    .action(async (file: string, flags: RestoreFlags) => {
+      // Other commands start faster without the modules of a node's disk.
+      const { restore } = await import('../../tools/recovery/recover.ts');
+      exit(await restore(file, flags, terminal));
+    });
+  program
+    .command('recover <folders...>')
+    .description('Create a new cluster from the data folders that are left after a majority is lost')
+    .option('--into <folder>', 'create a new cluster in this new data folder')
+    .option('--from <folder>', 'continue with this folder instead of the best one')
+    .option('--node <node>', 'name of the new node (default: that of the old one)', parseNodeName)
+    .option('--json', 'print JSON')
+    .addHelpText('after', helpText(recoverHelp))
+    .action(async (folders: readonly string[], flags: RecoverFlags) => {
+      const { recover } = await import('../../tools/recovery/recover.ts');
+      exit(await recover(folders, flags, terminal));
+    });
+};
+
+function parseNodeName(text: string): NodeId {
+  if (isNodeName(text)) return text;
+  throw new InvalidArgumentError('It must be n and a number, such as n1.');
+}

@@ -1,0 +1,46 @@
+import { Option } from 'commander';
+import { environmentVariables } from '../../server/config/read-config.ts';
+import type { ServeFlags } from '../serve.ts';
+import { type AddCommand, helpText } from '../terminal.ts';
+
+const variables = Object.entries(environmentVariables)
+  .map(([name, meaning]) => `  ${name.padEnd(22)} ${meaning}`)
+  .join('\n');
+
+const help = `
+The configuration is a YAML file, the same for all nodes. docs/cluster-yml.md describes all fields. Example:
+  nodes:
+    n1: 10.0.0.1:4101
+    n2: 10.0.0.2:4101
+    n3: 10.0.0.3:4101
+  data: /var/lib/whitewater
+
+Environment variables override the file:
+${variables}
+
+A node that other machines can reach needs the secrets token and peerSecret, or TLS. On Ctrl-C, a leader transfers its leadership before it stops.
+
+Output with --json: {"type":"listening","node":"n1","url":"…","urls":[…]}. On failure: {"error":"…"}.
+
+Exit codes:
+  0  stopped by Ctrl-C, SIGTERM or SIGHUP
+  2  invalid configuration, folder or port
+  4  the disk failed or the state is corrupt; the last line of the log says what to do`;
+
+/** `whitewater serve`: runs one node in this process. */
+export const addServeCommand: AddCommand = (program, terminal, exit, version) => {
+  program
+    .command('serve')
+    .description('Run one node of a cluster, with its HTTP API and the playground')
+    .requiredOption('--config <file>', 'configuration of the cluster')
+    .requiredOption('--id <node>', 'which node to run, such as n1')
+    .option('--join', 'start without a cluster and wait for whitewater member add')
+    .addOption(new Option('--supervised', 'exchange messages with whitewater cluster').hideHelp())
+    .option('--json', 'print the addresses as JSON')
+    .addHelpText('after', helpText(help))
+    .action(async (flags: ServeFlags) => {
+      // Other commands start faster without the modules of the server.
+      const { serve } = await import('../serve.ts');
+      exit(await serve(flags, version, terminal));
+    });
+};

@@ -1,0 +1,161 @@
+import { setFlagsFromString } from 'node:v8';
+import { type DestinationStream, type Logger, pino } from 'pino';
+import { StorageError } from '../host/ports.ts';
+import type { NodeId } from '../raft/types.ts';
+import { errorMessage } from '../timeline/words.ts';
+import { formatHostPort } from '../server/config/cluster-config.ts';
+import { checkExposure, readConfigFile, readTlsFiles } from '../server/config/read-config.ts';
+import { describeReplacement } from '../server/node/peer-disks.ts';
+import { SupervisedProcess } from '../server/node/supervised-process.ts';
+import { EXIT, onStopSignal, reportError, type Terminal } from './terminal.ts';
+import { ListenError, NodeServer, type NodeServerOptions } from '../server/node-server.ts';
+import type { Writable } from 'node:stream';
+
+/** How long a node that has stopped waits until its log is read, milliseconds. */
+const LOG_TIMEOUT_MS = 1_000;
+
+/** How often a node that stops checks for a hung disk, milliseconds. It has answered its clients and handed over before the first check. */
+const HUNG_CHECK_MS = 3_000;
+/** The last writes and compactions of a stopping node may take this long, milliseconds. */
+const MAX_CLOSE_MS = 60_000;
+
+/** The options of `whitewater serve`. */
+export interface ServeFlags {
+  readonly config: string;
+  readonly id: NodeId;
+  readonly join?: true;
+  readonly json?: true;
+  /** The parent process is a supervisor. */
+  readonly supervised?: true;
+}
+
+/** Runs one node until it is asked to stop or fails. Resolves to the exit code. */
+export async function serve(flags: ServeFlags, version: string, terminal: Terminal): Promise<number> {
+  // By default the heap may grow to four times of what is in use before garbage is collected.
+  setFlagsFromString('--heap-growing-percent=100');
+  const { stopped, stop } = onStopSignal((name) => {
+    // `process.exit` would wait for a thread that hangs on the disk.
+    process.removeAllListeners(name).kill(process.pid, name);
+  });
+  const supervisor = SupervisedProcess.create(flags.supervised === true, stop);
+  const failToStart = (message: string, code: number = EXIT.invalid): number => {
+    supervisor?.disconnect();
+    return reportError(terminal, flags, message, code);
+  };
+  const prepared = await prepare(flags, version, supervisor);
+  if ('error' in prepared) return failToStart(prepared.error);
+  const { config, id, tls } = prepared;
+  let server: NodeServer;
+  try {
+    server = await NodeServer.open(prepared);
+  } catch (error) {
+    if (error instanceof StorageError && error.reason === 'corrupt') {
+      const recover = 'Without a majority of intact disks, use whitewater recover.';
+      return failToStart(`${error.message} ${describeReplacement(id)} ${recover}`, EXIT.stopped);
+    }
+    const isExplained = error instanceof StorageError || error instanceof ListenError;
+    return failToStart(isExplained ? error.message : `${id} could not be started: ${errorMessage(error)}`);
+  }
+  const scheme = tls === undefined ? 'http' : 'https';
+  const urls = (config.nodes.get(id)?.addresses ?? []).map((address) => `${scheme}://${formatHostPort(address)}`);
+  const [url = ''] = urls;
+  if (flags.json === true) terminal.out(`${JSON.stringify({ type: 'listening', node: id, url, urls })}\n`);
+  else if (supervisor === undefined) terminal.out(`${id} listens at ${urls.join(' and ')}\n`);
+  supervisor?.reportListening(url);
+  supervisor?.reportMembersOf(server.node);
+  let code: number = EXIT.ok;
+  server.node.onFailure(({ message }) => {
+    code = EXIT.stopped;
+    reportError(terminal, flags, message, code);
+    stop();
+  });
+  await stopped;
+  const deadlineMs = performance.now() + MAX_CLOSE_MS;
+  setInterval(() => {
+    if (!server.node.isWriteOverdue && performance.now() < deadlineMs) return;
+    reportError(terminal, flags, `${id} kills its process, because a write to its disk hangs. Check the disk.`, code);
+    // `process.exit` would wait for the blocked thread. The write is not acknowledged, so this is as safe as a crash.
+    process.kill(process.pid, 'SIGKILL');
+  }, HUNG_CHECK_MS).unref();
+  await server.close().catch((error: unknown) => {
+    if (!(error instanceof StorageError)) throw error;
+    code = reportError(terminal, flags, error.message, EXIT.stopped);
+  });
+  supervisor?.disconnect();
+  // The process ends when the log is read to its end.
+  setTimeout(() => process.exit(), LOG_TIMEOUT_MS).unref();
+  return code;
+}
+
+async function prepare(
+  flags: ServeFlags,
+  version: string,
+  supervision: SupervisedProcess | undefined,
+): Promise<NodeServerOptions | { readonly error: string }> {
+  const { id } = flags;
+  const read = await readConfigFile(flags.config, process.env);
+  if ('error' in read) return read;
+  const { config } = read;
+  if (!config.nodes.has(id)) {
+    return { error: `${flags.config} has no node ${id}. Its nodes are ${[...config.nodes.keys()].join(', ')}.` };
+  }
+  const exposure = checkExposure(config, id);
+  if (exposure !== undefined) return { error: exposure };
+  const tls = config.tls === undefined ? { tls: undefined } : await readTlsFiles(config.tls, id);
+  if ('error' in tls) return tls;
+  const { WHITEWATER_LOG_LEVEL: level = '' } = process.env;
+  if (level !== '' && !logLevels.includes(level)) {
+    return { error: `WHITEWATER_LOG_LEVEL must be one of ${logLevels.join(', ')}, but is ${JSON.stringify(level)}.` };
+  }
+  return { config, id, joins: flags.join === true, ...tls, version, supervision, logger: createNodeLogger(id, level) };
+}
+
+const logLevels: readonly string[] = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
+
+/**
+ * Logs JSON lines to stderr. Log calls must not pass values or tokens; the redaction removes them all the same. Any other `level`
+ * means info.
+ */
+export function createNodeLogger(
+  node: string,
+  level: string | undefined,
+  destination: DestinationStream = new LogOutput(process.stderr),
+): Logger {
+  return pino(
+    {
+      level: level !== undefined && logLevels.includes(level) ? level : 'info',
+      base: { node },
+      redact: {
+        paths: ['headers', '*.headers', 'body', '*.body', 'token', '*.token', 'value', '*.value'],
+        remove: true,
+      },
+    },
+    destination,
+  );
+}
+
+/** While more bytes wait for the reader of the log, new lines are left out. */
+const MAX_WAITING_BYTES = 1_048_576;
+
+/** Writes log lines to a stream. If its reader stops reading, the node continues: later lines are left out, and their number is logged. */
+class LogOutput implements DestinationStream {
+  readonly #stream: Writable;
+  #omitted = 0;
+
+  constructor(stream: Writable) {
+    this.#stream = stream;
+  }
+
+  write(line: string): void {
+    if (this.#stream.writableLength > MAX_WAITING_BYTES) {
+      this.#omitted += 1;
+      return;
+    }
+    if (this.#omitted > 0) {
+      const msg = `${this.#omitted} log lines are missing, because the log was not read in time.`;
+      this.#stream.write(`${JSON.stringify({ level: 40, time: Date.now(), msg })}\n`);
+      this.#omitted = 0;
+    }
+    this.#stream.write(line);
+  }
+}

@@ -1,0 +1,192 @@
+import type { NodeAddress, UnsupportedCommands } from '../../attach/attach-protocol.ts';
+import type { NodeEnvelope } from '../../host/node-event-loop.ts';
+import { stateReportOf } from '../../host/state-report.ts';
+import type { ClientRead, ClientRequest } from '../../kv/client-message.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { type Action, type DirectedLink, isProcessAction } from '../../timeline/action.ts';
+import { refusalSentence } from '../../timeline/describe-membership.ts';
+import type { NodeStateReport, TimelineEvent } from '../../timeline/event.ts';
+import type { RunConfig } from '../../timeline/run.ts';
+import { errorMessage } from '../../timeline/words.ts';
+import type { ClusterNode } from '../node/cluster-node.ts';
+import { type ReplyListener, snapshotRefusalMessage, transferRefusalMessage } from '../node/pending-requests.ts';
+import type { Supervision, SupervisionVerb } from '../node/supervised-process.ts';
+import type { FaultLayer } from '../peers/fault-layer.ts';
+import type { OpenedLink } from '../peers/transport.ts';
+
+/** The node does not carry out a command. */
+export class CommandRefusedError extends Error {}
+
+/** A node that playgrounds can watch and control: one of Whitewater, or a member of etcd. */
+export interface AttachableNode {
+  readonly id: NodeId;
+  /** The name of the cluster. */
+  readonly cluster: string;
+  /** The cluster's random identity. Undefined until the node belongs to a cluster. */
+  readonly clusterId?: string | undefined;
+  readonly config: RunConfig;
+  /** The kinds of commands that are impossible through this node, with the reasons. */
+  readonly unsupported: UnsupportedCommands;
+  /** The node's clock, microseconds since 1970. Events have its time. */
+  nowUs(): number;
+  /** All nodes of the cluster, this one too. */
+  peers(): readonly NodeAddress[];
+  subscribe(listener: (events: readonly TimelineEvent[]) => void): () => void;
+  /** `maxCharacters` is the approximate limit for the characters of commands, keys and values. */
+  stateReport(maxCharacters: number): NodeStateReport;
+  /** Returns a function that cancels the request. Requests of different requesters may have the same id. */
+  request(message: ClientRequest | ClientRead, onReply: ReplyListener, requester: string): () => void;
+  /** Rejects with a {@link CommandRefusedError}. */
+  execute(action: Action): Promise<void>;
+  /** The faults of the node's outgoing links, as the actions that set them. */
+  linkActions(): readonly Action[];
+  /** Connects a node that runs in a page. Returns a sentence if that is impossible. */
+  openLink(id: NodeId, deliver: (envelope: NodeEnvelope) => void): OpenedLink | string;
+}
+
+export function outgoingLinks(node: Pick<AttachableNode, 'id' | 'peers'>): readonly DirectedLink[] {
+  return node.peers().flatMap(({ id }) => (id === node.id ? [] : [{ from: node.id, to: id }]));
+}
+
+const NOT_SUPERVISED = 'Only processes that whitewater cluster has started can be started and stopped from here.';
+const NO_TABS = 'A tab can be a member only with whitewater cluster, or with faults: true in cluster.yml.';
+const NO_FAULTS = 'This cluster was started without --faults, so its links cannot be changed.';
+
+/** A node of Whitewater, its outgoing links and the processes of its supervisor, for playgrounds. */
+export class AttachableClusterNode implements AttachableNode {
+  readonly id: NodeId;
+  readonly cluster: string;
+  readonly config: RunConfig;
+  readonly unsupported: UnsupportedCommands;
+  readonly #node: ClusterNode;
+  readonly #supervision: Supervision | undefined;
+
+  constructor(node: ClusterNode, supervision: Supervision | undefined) {
+    this.#node = node;
+    this.#supervision = supervision;
+    ({ id: this.id, cluster: this.cluster, config: this.config } = node);
+    this.unsupported = {
+      ...(supervision === undefined && {
+        processes: NOT_SUPERVISED,
+        starts: 'No process can be started from here. Start one with whitewater serve.',
+      }),
+      ...(node.faults === undefined && { links: NO_FAULTS }),
+    };
+  }
+
+  get clusterId(): string | undefined {
+    return this.#node.status().clusterId;
+  }
+
+  nowUs(): number {
+    return this.#node.nowUs();
+  }
+
+  peers(): readonly NodeAddress[] {
+    return this.#node.peers().map(({ id, addresses }) => ({ id, addresses }));
+  }
+
+  subscribe(listener: (events: readonly TimelineEvent[]) => void): () => void {
+    return this.#node.subscribe(listener);
+  }
+
+  stateReport(maxCharacters: number): NodeStateReport {
+    const { core, store } = this.#node;
+    return stateReportOf({ core, store, momentOf: (readingUs) => readingUs, maxCharacters });
+  }
+
+  request(message: ClientRequest | ClientRead, onReply: ReplyListener, requester: string): () => void {
+    return this.#node.request(message, onReply, requester);
+  }
+
+  openLink(id: NodeId, deliver: (envelope: NodeEnvelope) => void): OpenedLink | string {
+    // Raft trusts its members. So a page may be one only where the token may break the cluster anyway.
+    if (this.#supervision === undefined && this.#node.faults === undefined) return NO_TABS;
+    return this.#node.transport.openLink(id, undefined, (envelope) => {
+      const disk = envelope.from === this.id ? this.#node.core.disk : envelope.disk;
+      deliver({ ...envelope, disk });
+    });
+  }
+
+  async execute(action: Action): Promise<void> {
+    if (isProcessAction(action)) return this.#supervise(action.type, action.node);
+    const node = this.#node;
+    switch (action.type) {
+      case 'start-node':
+        return this.#supervise('start', action.node);
+      case 'time-out-now':
+        this.#checkIsThisNode(action.node);
+        node.timeOutNow();
+        return;
+      case 'snapshot': {
+        this.#checkIsThisNode(action.node);
+        const result = await node.takeSnapshot();
+        if (result.type === 'taken') return;
+        throw new CommandRefusedError(snapshotRefusalMessage(result.reason, node.id));
+      }
+      case 'transfer': {
+        this.#checkIsThisNode(action.from);
+        const result = await node.transfer(action.to);
+        if (result.type === 'accepted') return;
+        throw new CommandRefusedError(transferRefusalMessage(result.reason, node.id, action.to));
+      }
+      case 'change-membership': {
+        this.#checkIsThisNode(action.from);
+        const result = await node.changeMembership(action.change);
+        if (result.type === 'accepted') return;
+        throw new CommandRefusedError(refusalSentence({ ...result, change: action.change }, node.id));
+      }
+      case 'cut':
+        this.#changeLinks(action.links, (faults, to) => {
+          if (to !== undefined) faults.cut(to);
+        });
+        return;
+      case 'heal':
+        this.#changeLinks(action.links, (faults, to) => faults.heal(to));
+        return;
+      case 'set-links':
+        this.#changeLinks(action.links, (faults, to) => faults.setQuality(to, action.quality));
+        return;
+      default:
+        throw new CommandRefusedError(`The action ${action.type} is not possible on a real cluster.`);
+    }
+  }
+
+  linkActions(): readonly Action[] {
+    const { id: from, faults } = this.#node;
+    if (faults === undefined) return [];
+    const actions: Action[] = [];
+    if (faults.cuts.length > 0) actions.push({ type: 'cut', links: faults.cuts.map((to) => ({ from, to })) });
+    for (const link of outgoingLinks(this)) {
+      const quality = faults.qualityOf(link.to);
+      if (quality !== undefined) actions.push({ type: 'set-links', links: [link], quality });
+    }
+    return actions;
+  }
+
+  async #supervise(verb: SupervisionVerb, id: NodeId): Promise<void> {
+    if (this.#supervision === undefined) throw new CommandRefusedError(NOT_SUPERVISED);
+    try {
+      await this.#supervision[verb](id);
+    } catch (error) {
+      throw new CommandRefusedError(errorMessage(error));
+    }
+  }
+
+  /** Without `links`, calls `change` once with `to` undefined, which means all of the node's links. */
+  #changeLinks(
+    links: readonly DirectedLink[] | undefined,
+    change: (faults: FaultLayer, to: NodeId | undefined) => void,
+  ): void {
+    const { faults } = this.#node;
+    if (faults === undefined) throw new CommandRefusedError(NO_FAULTS);
+    for (const { from } of links ?? []) this.#checkIsThisNode(from);
+    if (links === undefined) change(faults, undefined);
+    else for (const { to } of links) change(faults, to);
+  }
+
+  #checkIsThisNode(id: NodeId): void {
+    if (id === this.#node.id) return;
+    throw new CommandRefusedError(`This is ${this.#node.id}. Send this command to ${id}.`);
+  }
+}

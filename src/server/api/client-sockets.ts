@@ -1,0 +1,205 @@
+import { type WebSocket, WebSocketServer } from 'ws';
+import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-message.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { UpgradeHandler } from './api-server.ts';
+import { type AccessRules, checkCaller } from './guards.ts';
+import { readFrames } from '../net/throttle.ts';
+import { refuseMalformedUpgrades, refuseUpgrade, webSocketSettings } from '../net/problem.ts';
+import type { ClusterNode } from '../node/cluster-node.ts';
+import { DATA_HEAP_BYTES } from '../system/memory-limits.ts';
+import { parseLinkMessage } from '../../host/link-message.ts';
+import { packr } from '../peers/frame.ts';
+import { estimateMessageBytes } from '../peers/peer-link.ts';
+
+/** The most pending requests of one connection. One more is answered with `busy`. */
+const MAX_PENDING_REQUESTS = 4_096;
+/** After this time a request gives its place to a new one. Some get no reply, such as those that a client repeats on another node. */
+const MAX_PENDING_MS = 60_000;
+/** A client with more unread bytes is not read from until it has read some. */
+const HIGH_WATER_BYTES = 1_048_576;
+/** A client with more unread bytes is disconnected. They are replies to its earlier requests. */
+const MAX_UNREAD_BYTES = 64 * 1_048_576;
+/** If all clients together have more unread bytes, the next client above the high-water mark is disconnected. */
+const MAX_TOTAL_UNREAD_BYTES = Math.min(4 * MAX_UNREAD_BYTES, DATA_HEAP_BYTES / 4);
+
+/** WebSocket close code for an invalid frame (RFC 6455, 7.4.1). */
+const POLICY_VIOLATION = 1008;
+
+/**
+ * The WebSockets of clients on `/client`. Each client runs its own clerk, which numbers commands and retries. The node only takes
+ * the messages and returns the replies in batches.
+ */
+export class ClientSockets {
+  readonly #node: Pick<ClusterNode, 'request'>;
+  readonly #rules: AccessRules;
+  readonly #server = new WebSocketServer({ ...webSocketSettings, maxPayload: MAX_CLIENT_FRAME_BYTES });
+
+  constructor(node: Pick<ClusterNode, 'request'>, rules: AccessRules) {
+    this.#node = node;
+    this.#rules = rules;
+    refuseMalformedUpgrades(this.#server);
+  }
+
+  readonly handleUpgrade: UpgradeHandler = (request, socket, head, takePlace) => {
+    const problem = checkCaller(request, this.#rules) ?? takePlace();
+    if (problem !== undefined) return refuseUpgrade(socket, problem);
+    this.#server.handleUpgrade(request, socket, head, (accepted) => this.#serve(accepted));
+  };
+
+  close(): void {
+    for (const socket of this.#server.clients) socket.terminate();
+  }
+
+  #serve(socket: WebSocket): void {
+    socket.binaryType = 'nodebuffer';
+    /** By request id, the oldest first. */
+    const pending = new Map<string, { readonly cancel: () => void; readonly sinceMs: number }>();
+    const dropExpired = (): void => {
+      for (const [requestId, { cancel, sinceMs }] of pending) {
+        if (pending.size < MAX_PENDING_REQUESTS || performance.now() - sinceMs < MAX_PENDING_MS) return;
+        cancel();
+        pending.delete(requestId);
+      }
+    };
+    const requester = crypto.randomUUID().slice(0, 13);
+    const frames = new ClientFrames((frame) => this.#send(socket, frame, updateReading));
+    const handle = (message: ClientRequest | ClientRead): void => {
+      const { requestId } = message;
+      const reply = { type: 'client-reply', requestId } as const;
+      const forget = (): void => void pending.delete(requestId);
+      // A retry replaces the earlier attempt.
+      forget();
+      if (pending.size >= MAX_PENDING_REQUESTS) dropExpired();
+      if (pending.size >= MAX_PENDING_REQUESTS) {
+        frames.add({ ...reply, outcome: { type: 'busy' } });
+        return;
+      }
+      const onReply = (outcome: ClientReply['outcome'], answeredBy: NodeId | undefined): void => {
+        forget();
+        frames.add({ ...reply, outcome, ...(answeredBy && { answeredBy }) });
+      };
+      const cancel = this.#node.request(message, onReply, requester, forget);
+      pending.set(requestId, { cancel, sinceMs: performance.now() });
+    };
+    const onFrame = (data: Buffer, isBinary: boolean): void => {
+      const messages = isBinary ? decodeClientFrame(data) : { problem: 'the frame is text' };
+      if ('problem' in messages) return socket.close(POLICY_VIOLATION, messages.problem);
+      for (const message of messages) if (message.type !== 'client-reply') handle(message);
+    };
+    const updateReading = readFrames(socket, onFrame, () => socket.bufferedAmount > HIGH_WATER_BYTES);
+    socket.on('error', () => socket.terminate());
+    socket.on('close', () => {
+      for (const { cancel } of pending.values()) cancel();
+      pending.clear();
+    });
+  }
+
+  #send(socket: WebSocket, frame: Buffer, updateReading: () => void): void {
+    const unread = socket.bufferedAmount;
+    if (unread > MAX_UNREAD_BYTES || (unread > HIGH_WATER_BYTES && this.#totalUnreadBytes() > MAX_TOTAL_UNREAD_BYTES)) {
+      return socket.terminate();
+    }
+    socket.send(frame, updateReading);
+    updateReading();
+  }
+
+  #totalUnreadBytes(): number {
+    let bytes = 0;
+    for (const { bufferedAmount } of this.#server.clients) bytes += bufferedAmount;
+    return bytes;
+  }
+}
+
+/** The largest WebSocket frame of a client connection. Decoded, a frame can need 60 times as much memory. */
+export const MAX_CLIENT_FRAME_BYTES = 524_288;
+const MAX_FRAME_MESSAGES = 1_024;
+/**
+ * A frame is sent when its estimated size reaches this. The estimate counts characters, which have up to three bytes, so this is
+ * well below {@link MAX_CLIENT_FRAME_BYTES}. It counts 128 bytes for each message, so a frame has at most 512 of them.
+ */
+const TARGET_FRAME_BYTES = 65_536;
+
+export type ClientMessage = ClientRequest | ClientRead | ClientReply;
+
+/** Decodes a list of messages in MessagePack. `problem` is a clause such as "it is not a list". Never throws. */
+export function decodeClientFrame(data: Uint8Array): readonly ClientMessage[] | { readonly problem: string } {
+  if (hasExtension(data)) return { problem: 'it is not plain MessagePack' };
+  let value: unknown;
+  try {
+    value = packr.unpack(data);
+  } catch {
+    return { problem: 'it is not MessagePack' };
+  }
+  if (!Array.isArray(value)) return { problem: 'it is not a list' };
+  if (value.length > MAX_FRAME_MESSAGES) return { problem: `it has more than ${MAX_FRAME_MESSAGES} messages` };
+  const messages: ClientMessage[] = [];
+  for (const item of value) {
+    const message = parseLinkMessage(item);
+    switch (message?.type) {
+      case 'client-request':
+      case 'client-read':
+      case 'client-reply':
+        messages.push(message);
+        break;
+      default:
+        return { problem: `message ${messages.length + 1} of ${value.length} is not a client message` };
+    }
+  }
+  return messages;
+}
+
+/** For the formats of MessagePack from 0xc4 on: the bytes of a length that as many bytes follow, and the bytes of other contents. */
+const lengthBytes: Readonly<Record<number, number>> = { 0xc4: 1, 0xc5: 2, 0xc6: 4, 0xd9: 1, 0xda: 2, 0xdb: 4 };
+// prettier-ignore
+const contentBytes: Readonly<Record<number, number>> = {
+  0xca: 4, 0xcb: 8, 0xcc: 1, 0xcd: 2, 0xce: 4, 0xcf: 8, 0xd0: 1, 0xd1: 2, 0xd2: 4, 0xd3: 8, 0xdc: 2, 0xdd: 4, 0xde: 2, 0xdf: 4,
+};
+
+/**
+ * Returns true if the frame uses an extension type other than 0, which is `undefined`. msgpackr has no option that turns them all off, and
+ * they decode to objects that are not plain data.
+ */
+function hasExtension(data: Uint8Array): boolean {
+  for (let at = 0; at < data.length;) {
+    const format = data[at++] ?? 0;
+    if (format >= 0xa0 && format <= 0xbf) at += format - 0xa0;
+    if (format < 0xc4 || format > 0xdf) continue;
+    const size = format === 0xd4 && data[at] === 0 ? 2 : (lengthBytes[format] ?? contentBytes[format]);
+    if (size === undefined) return true;
+    const length = format in lengthBytes ? data.subarray(at, at + size).reduce((sum, byte) => sum * 256 + byte, 0) : 0;
+    at += size + length;
+  }
+  return false;
+}
+
+/** Collects the messages of one turn of the event loop, and sends them in as few frames as possible. */
+export class ClientFrames {
+  readonly #send: (frame: Buffer) => void;
+  #messages: ClientMessage[] = [];
+  #estimatedBytes = 0;
+  #isScheduled = false;
+
+  constructor(send: (frame: Buffer) => void) {
+    this.#send = send;
+  }
+
+  add(message: ClientMessage): void {
+    this.#messages.push(message);
+    this.#estimatedBytes += estimateMessageBytes(message);
+    if (this.#estimatedBytes >= TARGET_FRAME_BYTES) this.#flush();
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      this.#flush();
+    });
+  }
+
+  #flush(): void {
+    const messages = this.#messages;
+    if (messages.length === 0) return;
+    this.#messages = [];
+    this.#estimatedBytes = 0;
+    this.#send(packr.pack(messages));
+  }
+}

@@ -1,0 +1,286 @@
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import * as v from 'valibot';
+import type { MembershipChange } from '../../raft/membership-change.ts';
+import { type Entry, membersOf, type NodeId } from '../../raft/types.ts';
+import { refusalSentence } from '../../timeline/describe-membership.ts';
+import { faultOf } from '../../timeline/run-schema.ts';
+import { errorMessage } from '../../timeline/words.ts';
+import {
+  addressesSchema,
+  type ClusterConfig,
+  formatHostPort,
+  isNodeName,
+  nodeIdSchema,
+} from '../config/cluster-config.ts';
+import type { TlsCredentials } from '../config/read-config.ts';
+import { snapshotRefusalMessage, transferRefusalMessage } from '../node/pending-requests.ts';
+import { type Supervision, supervisionVerbs } from '../node/supervised-process.ts';
+import { findRemoteLeader, forwardToLeader, parseJsonBody, readRequestOptions, redirectToLeader } from './kv-routes.ts';
+import { TurnQueue } from '../net/throttle.ts';
+import { Problem } from '../net/problem.ts';
+import { requireMember, requireRunning, type ServedNode } from '../node/served-node.ts';
+import { once } from 'node:events';
+import { PassThrough, type Writable } from 'node:stream';
+import { getHeapStatistics } from 'node:v8';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { FrozenState } from '../../kv/state-machine.ts';
+import { SnapshotWriter } from '../../kv/store-snapshot.ts';
+import { encodeBackupStart } from '../disk/backup-file.ts';
+import type { AsyncClient } from '../node/async-client.ts';
+
+/** Limits of one response with log entries. The first entry always fits. */
+const MAX_LOG_ENTRIES = 1_000;
+const MAX_LOG_BYTES = 8_388_608;
+
+const role = v.picklist(['voter', 'learner'], 'must be voter or learner');
+const additionSchema = v.strictObject(
+  { node: nodeIdSchema, role: v.optional(role, 'voter'), address: v.exactOptional(addressesSchema) },
+  'must be an object',
+);
+const roleSchema = v.strictObject({ role }, 'must be an object');
+const votersSchema = v.strictObject({ voters: v.array(nodeIdSchema, 'must be a list') }, 'must be an object');
+const transferSchema = v.strictObject({ to: nodeIdSchema }, 'must be an object');
+
+interface NodeRoute {
+  readonly Params: { readonly node: string };
+}
+
+const forceSchema = v.object({
+  force: v.optional(v.picklist(['true', 'false'], 'must be true or false'), 'false'),
+});
+
+/** Routes that report the state of the node and its cluster, and change the cluster. */
+export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: TlsCredentials | undefined): void {
+  app.get('/status', () => node.status());
+  app.get('/members', () => {
+    requireMember(node);
+    return describeMembers(node);
+  });
+  app.get('/health', () => {
+    requireRunning(node, 'not-ready');
+    return { status: 'alive', node: node.id };
+  });
+  app.get('/ready', () => {
+    requireRunning(node, 'not-ready');
+    if (node.isWriteOverdue) throw new Problem('not-ready', `${node.id} waits for an overdue write to its disk.`);
+    const { leader, role: ownRole } = node.status();
+    if (leader === undefined) throw new Problem('not-ready', `${node.id} knows no leader.`);
+    if (node.isCatchingUp) throw new Problem('not-ready', `${node.id} has not applied all committed entries yet.`);
+    return { status: 'ready', node: node.id, role: ownRole, leader };
+  });
+  const logReads = new TurnQueue();
+  app.get<{ Querystring: { readonly from?: string; readonly limit?: string } }>('/log', async ({ query }, reply) => {
+    await logReads.wait(reply.raw);
+    const from = parseCount(query.from, node.status().firstIndex);
+    const limit = Math.min(parseCount(query.limit, MAX_LOG_ENTRIES), MAX_LOG_ENTRIES);
+    const { log } = node.core;
+    const first = Math.max(from, log.base.index + 1);
+    const entries = log.slice(first, Math.min(first + limit - 1, log.lastIndex));
+    return reply.type('application/json; charset=utf-8').send(encodeEntries(entries));
+  });
+
+  /** Calls `start` if this node leads. Otherwise forwards the request to the leader, or redirects the client. */
+  const runOnLeader = async (
+    request: FastifyRequest,
+    reply: FastifyReply,
+    start: () => Promise<FastifyReply>,
+  ): Promise<FastifyReply> => {
+    requireMember(node);
+    if (node.status().role === 'leader') return start();
+    const leader = findRemoteLeader(node);
+    if (leader === undefined) {
+      throw new Problem(
+        'not-executed',
+        `${node.id} is not the leader, and is not connected to one. Run whitewater status to see what is missing.`,
+      );
+    }
+    return readRequestOptions(request.headers).redirect
+      ? redirectToLeader(request, reply, node, leader)
+      : forwardToLeader(request, reply, leader, tls);
+  };
+  const change = (request: FastifyRequest, reply: FastifyReply, wanted: MembershipChange): Promise<FastifyReply> =>
+    runOnLeader(request, reply, async () => {
+      const query = v.safeParse(forceSchema, request.query);
+      if (!query.success) throw new Problem('bad-request', faultOf(query.issues, 'The query'));
+      const isForced = query.output.force === 'true';
+      const result = await node.changeMembership({ ...wanted, ...(isForced && { force: true }) });
+      if (result.type !== 'refused') return reply.code(202).send(describeMembers(node));
+      const { reason } = result;
+      const message = refusalSentence({ ...result, change: wanted }, node.id, (id) => nameWithAddress(node, id));
+      if (reason === 'no-such-member') throw new Problem('no-such-member', message);
+      throw new Problem('membership-refused', message, { reason });
+    });
+
+  app.post('/members', (request, reply) => {
+    const { node: added, role: wanted, address } = parseJsonBody(request.body, additionSchema);
+    // The change may be refused. It must not replace an address that works, because forwarded requests contain the token.
+    const { configuration, peers } = node.status();
+    const isKnown =
+      membersOf(configuration).includes(added) || peers.some(({ id, connected }) => id === added && connected);
+    if (address !== undefined && !isKnown) node.setAddresses(added, address.map(formatHostPort));
+    return change(request, reply, { type: wanted === 'voter' ? 'add-voter' : 'add-learner', node: added });
+  });
+  app.put('/members', (request, reply) => {
+    const { voters } = parseJsonBody(request.body, votersSchema);
+    return change(request, reply, { type: 'set-voters', voters: [...new Set(voters)], autoLeave: true });
+  });
+  app.patch<NodeRoute>('/members/:node', (request, reply) => {
+    const type = parseJsonBody(request.body, roleSchema).role === 'voter' ? 'promote' : 'demote';
+    return change(request, reply, { type, node: parseNodeId(request.params.node) });
+  });
+  app.delete<NodeRoute>('/members/:node', (request, reply) =>
+    change(request, reply, { type: 'remove', node: parseNodeId(request.params.node) }),
+  );
+  app.post<NodeRoute>('/members/:node/replace', (request, reply) =>
+    change(request, reply, { type: 'replace', node: parseNodeId(request.params.node) }),
+  );
+  app.post('/transfer', (request, reply) =>
+    runOnLeader(request, reply, async () => {
+      const { to } = parseJsonBody(request.body, transferSchema);
+      const result = await node.transfer(to);
+      if (result.type !== 'refused') return reply.code(202).send({ to });
+      const { reason } = result;
+      const message = transferRefusalMessage(reason, node.id, to);
+      throw new Problem('transfer-refused', message, { reason });
+    }),
+  );
+  app.post('/snapshot', async () => {
+    requireRunning(node);
+    const result = await node.takeSnapshot();
+    if (result.type === 'taken') return { node: node.id, index: result.index };
+    const { reason } = result;
+    throw new Problem('snapshot-refused', snapshotRefusalMessage(reason, node.id), { reason });
+  });
+}
+
+/** The first entries, up to {@link MAX_LOG_BYTES} of JSON. A buffer keeps an unread response out of the heap. */
+function encodeEntries(entries: readonly Entry[]): Buffer {
+  const parts: Buffer[] = [];
+  let bytes = 0;
+  for (const [at, entry] of entries.entries()) {
+    const part = Buffer.from(`${at > 0 ? ',' : ''}${JSON.stringify(entry)}`);
+    bytes += part.length;
+    if (at > 0 && bytes > MAX_LOG_BYTES) break;
+    parts.push(part);
+  }
+  return Buffer.concat([Buffer.from('{"entries":['), ...parts, Buffer.from(']}')]);
+}
+
+/** `n3 at 10.0.0.3:4103`, so that a person knows which machine to look at. */
+function nameWithAddress(node: ServedNode, id: NodeId): string {
+  const address = node.peers().find((peer) => peer.id === id)?.addresses[0];
+  return address === undefined ? id : `${id} at ${address}`;
+}
+
+function describeMembers(node: ServedNode): Readonly<Record<string, unknown>> {
+  const { configuration, leader, term } = node.status();
+  const { voters, learners, joining = [] } = configuration;
+  const peers = new Map(node.peers().map((peer) => [peer.id, peer.addresses]));
+  const members = membersOf(configuration).map((id) => {
+    const addresses = peers.get(id) ?? [];
+    const learnerRole = joining.includes(id) ? 'joining' : 'learner';
+    const memberRole = voters.includes(id) ? 'voter' : learners.includes(id) ? learnerRole : 'leaving';
+    return { node: id, role: memberRole, address: addresses[0] ?? '', addresses };
+  });
+  return { term, leader: leader ?? null, members, configuration };
+}
+
+function parseCount(text: string | undefined, defaultCount: number): number {
+  if (text === undefined) return defaultCount;
+  if (/^\d{1,15}$/.test(text)) return Number(text);
+  throw new Problem('bad-request', 'from and limit must be whole numbers.');
+}
+
+function parseNodeId(text: string): NodeId {
+  if (isNodeName(text)) return text;
+  throw new Problem('bad-request', `${JSON.stringify(text)} is not the name of a node. Example: n1`);
+}
+
+const verbSchema = v.picklist(supervisionVerbs);
+
+/** Routes that control the processes of `whitewater cluster`. */
+export function addSupervisionRoutes(app: FastifyInstance, supervision: Supervision | undefined): void {
+  const requireSupervision = (): Supervision => {
+    if (supervision !== undefined) return supervision;
+    throw new Problem('no-supervisor', 'This node was not started by whitewater cluster.');
+  };
+  app.get('/processes', () => ({ processes: requireSupervision().states() }));
+  app.post<{ Params: { readonly node: string; readonly verb: string } }>(
+    '/processes/:node/:verb',
+    async ({ params }) => {
+      const supervisor = requireSupervision();
+      const verb = v.safeParse(verbSchema, params.verb);
+      if (!verb.success) throw new Problem('bad-request', `The verb must be one of ${supervisionVerbs.join(', ')}.`);
+      const node = parseNodeId(params.node);
+      try {
+        await supervisor[verb.output](node);
+      } catch (error) {
+        throw new Problem('supervisor-refused', errorMessage(error));
+      }
+      return { processes: supervisor.states() };
+    },
+  );
+}
+
+/** Each keeps the values of its moment in memory while clients change them. */
+const MAX_BACKUPS = 2;
+/** Beyond this use of the heap, a backup is encoded without waiting for its client. Encoded values are outside the heap. */
+const MAX_BACKUP_HEAP_SHARE = 0.5;
+const HEAP_CHECK_MS = 50;
+
+/** `GET /backup`: the whole store at one moment, with all writes that were acknowledged before the request. */
+export function addBackupRoute(
+  app: FastifyInstance,
+  node: ServedNode,
+  client: AsyncClient,
+  { cluster, limits }: Pick<ClusterConfig, 'cluster' | 'limits'>,
+): void {
+  let running = 0;
+  app.get('/backup', { exposeHeadRoute: false }, async (_request, reply) => {
+    requireMember(node);
+    if (running >= MAX_BACKUPS) throw new Problem('too-many-backups', `${node.id} already sends ${running} backups.`);
+    running += 1;
+    reply.raw.on('close', () => {
+      running -= 1;
+    });
+    // After a linearizable read, this node has applied every write that was acknowledged before it (thesis 6.4).
+    const read = await client.submit({ type: 'get', key: 'any', mode: 'follower' });
+    if (read.type !== 'committed') throw new Problem('not-executed', read.reason);
+    const { clusterId = '' } = node.status();
+    const store = node.store.freeze();
+    const index = store.lastApplied;
+    const term = node.core.log.termAt(index) ?? 0;
+    const start = encodeBackupStart({ cluster, clusterId, node: node.id, index, term, createdMs: Date.now() });
+    const output = new PassThrough();
+    // A client that stops reading would block all later backups. The timeout of its socket would take twice as long.
+    const stallTimer = setTimeout(() => reply.raw.destroy(), limits.requestMs).unref();
+    reply.raw.on('close', () => clearTimeout(stallTimer));
+    // Without the pause, the listener would start the stream before the response reads it.
+    output.pause().on('data', () => stallTimer.refresh());
+    output.write(start);
+    writeBackup(output, store).catch((cause: unknown) => output.destroy(new Error('The backup failed.', { cause })));
+    return reply
+      .type('application/octet-stream')
+      .header('whitewater-index', index)
+      .header('whitewater-keys', store.keys.length)
+      .send(output);
+  });
+}
+
+/** Encodes one slice at a time when the client has room for it, and lets the node work in between. */
+export async function writeBackup(output: Writable, store: FrozenState, readHeap = getHeapStatistics): Promise<void> {
+  const writer = new SnapshotWriter(store);
+  let isHeapLow = false;
+  while (!output.destroyed) {
+    const { used_heap_size: usedBytes, heap_size_limit: maxBytes } = readHeap();
+    isHeapLow ||= usedBytes > maxBytes * MAX_BACKUP_HEAP_SHARE;
+    if (output.writableNeedDrain && !isHeapLow) {
+      await once(output, 'drain', { signal: AbortSignal.timeout(HEAP_CHECK_MS) }).catch(() => undefined);
+      continue;
+    }
+    const last = writer.step();
+    if (last !== undefined) return void output.end(last);
+    output.write(writer.takePart());
+    await nextTurn();
+  }
+}

@@ -1,0 +1,162 @@
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { extname } from 'node:path';
+import { ATTACH_PATH } from '../../attach/attach-protocol.ts';
+import type { AttachableNode } from './attachable-cluster-node.ts';
+import { type AttachOptions, AttachServer, markServedPage } from './attached-page.ts';
+import { builtPageFolder } from '../system/files.ts';
+import { resetConnection, TurnQueue } from '../net/throttle.ts';
+
+/** For pages that hold a token. */
+const protectiveHeaders: Readonly<Record<string, string>> = {
+  'referrer-policy': 'no-referrer',
+  'cross-origin-opener-policy': 'same-origin',
+  // The page has its own policy in a meta element, where browsers ignore `frame-ancestors`.
+  'content-security-policy': "frame-ancestors 'none'",
+};
+
+const contentTypes: Readonly<Record<string, string>> = {
+  '.css': 'text/css',
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript',
+  '.json': 'application/json',
+  '.png': 'image/png',
+  '.svg': 'image/svg+xml',
+  '.woff2': 'font/woff2',
+};
+
+/** No part of the path starts with a dot, so it cannot leave the folder. */
+const FILE_PATH = /^(?:\/[\w-][\w.-]{0,99}){1,3}$/;
+
+/** Answers with a file of the playground. Returns false if there is no file for the path. */
+export type PageHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
+
+/** Serves the built playground. `transform` changes index.html. Returns undefined if the playground is not built. */
+export function createPageHandler(
+  folder: string,
+  transform: (html: string) => string,
+  headers = protectiveHeaders,
+): PageHandler | undefined {
+  if (!existsSync(`${folder}/index.html`)) return undefined;
+  const html = Buffer.from(transform(readFileSync(`${folder}/index.html`, 'utf8')));
+  return (request, response) => {
+    const [asked = ''] = request.url?.split('?') ?? [];
+    const path = asked === '/' ? '/index.html' : asked;
+    if (!FILE_PATH.test(path)) return false;
+    const body = path === '/index.html' ? html : readSharedFile(folder + path);
+    if (body === undefined) return false;
+    response.writeHead(200, {
+      ...headers,
+      'content-type': contentTypes[extname(path)] ?? 'text/plain; charset=utf-8',
+      'content-length': body.length,
+      // File names under assets contain a hash of the content.
+      'cache-control': path.startsWith('/assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
+    });
+    if (request.method === 'HEAD') response.end();
+    else sendInPieces(body, response, request.socket.remoteAddress);
+    return true;
+  };
+}
+
+/** TLS keeps a copy of all that is written, until the client has read it. */
+const PIECE_BYTES = 32_768;
+/** For all responses together, because a burst of downloads would otherwise delay heartbeats. */
+export const PIECES_PER_TURN = 8;
+const pieces = new TurnQueue();
+/** A download holds memory while its client does not read. Beyond this limit, the server ends the download that has been without progress for longest. */
+export const MAX_DOWNLOADS = 256;
+const downloads = new Set<ServerResponse>();
+
+function sendInPieces(body: Buffer, response: ServerResponse, address: string | undefined): void {
+  for (const oldest of downloads) {
+    if (downloads.size < MAX_DOWNLOADS) break;
+    downloads.delete(oldest);
+    if (oldest.socket !== null) resetConnection(oldest.socket);
+  }
+  downloads.add(response.once('close', () => downloads.delete(response)));
+  let rest = body;
+  const writePiece = (): number => {
+    if (response.destroyed) return 0;
+    if (downloads.delete(response)) downloads.add(response);
+    const hasRoom = response.write(rest.subarray(0, PIECE_BYTES));
+    rest = rest.subarray(PIECE_BYTES);
+    if (rest.length === 0) response.end();
+    else if (hasRoom) pieces.defer(writePiece, address);
+    else response.once('drain', () => pieces.run(writePiece, address));
+    return 1 / PIECES_PER_TURN;
+  };
+  pieces.run(writePiece, address);
+}
+
+/** By inode and time of change, because a build may replace the files while the node runs. */
+const contents = new Map<string, WeakRef<Buffer>>();
+
+/**
+ * Returns undefined if the file cannot be read. Strangers may load the page and never read the response. So all responses share one
+ * copy of a file, and none keeps the file open.
+ */
+function readSharedFile(path: string): Buffer | undefined {
+  try {
+    const { ino, size, mtimeNs } = statSync(path, { bigint: true });
+    const version = `${ino} ${size} ${mtimeNs}`;
+    const content = contents.get(version)?.deref() ?? readFileSync(path);
+    contents.set(version, new WeakRef(content));
+    return content;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Creates a server that answers with the files of the playground, and with 404 otherwise. */
+export function createFileServer(handlePage: PageHandler | undefined): Server {
+  return createServer((request, response) => {
+    const isRead = request.method === 'GET' || request.method === 'HEAD';
+    if (isRead && handlePage?.(request, response) === true) return;
+    response.writeHead(404, { 'content-type': 'text/plain' }).end('There is no such page.\n');
+  });
+}
+
+/** Serves the playground for one member of etcd, and lets pages attach to it while it runs. Pages need the token. */
+export class PageServer {
+  readonly node: AttachableNode;
+  readonly #options: Omit<AttachOptions, 'node'>;
+  readonly #server: Server;
+  #attachServer: AttachServer | undefined;
+
+  private constructor(node: AttachableNode, options: Omit<AttachOptions, 'node'>) {
+    this.node = node;
+    this.#options = options;
+    this.#server = createFileServer(createPageHandler(builtPageFolder, markServedPage));
+    this.#server.on('upgrade', (request, socket, head) => {
+      const isAttaching = request.url?.split('?')[0] === ATTACH_PATH;
+      if (isAttaching && this.#attachServer !== undefined) this.#attachServer.handleUpgrade(request, socket, head);
+      else socket.destroy();
+    });
+  }
+
+  /** Rejects if the port is not free. */
+  static async listen(port: number, node: AttachableNode, options: Omit<AttachOptions, 'node'>): Promise<PageServer> {
+    const server = new PageServer(node, options);
+    await new Promise<void>((resolve, reject) => {
+      server.#server.once('error', reject).listen(port, '127.0.0.1', resolve);
+    });
+    return server;
+  }
+
+  /** Lets pages attach. */
+  open(): void {
+    this.#attachServer ??= new AttachServer({ ...this.#options, node: this.node });
+  }
+
+  /** Ends the connections of all pages, as a node that stops does. */
+  shut(): void {
+    this.#attachServer?.close();
+    this.#attachServer = undefined;
+  }
+
+  close(): void {
+    this.shut();
+    this.#server.close();
+    this.#server.closeAllConnections();
+  }
+}

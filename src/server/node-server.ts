@@ -1,0 +1,276 @@
+import { X509Certificate } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { checkServerIdentity, createSecureContext } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
+import type { FastifyBaseLogger } from 'fastify';
+import { ATTACH_PATH } from '../attach/attach-protocol.ts';
+import type { NodeId } from '../raft/types.ts';
+import { errorMessage } from '../timeline/words.ts';
+import { AttachableClusterNode } from './api/attachable-cluster-node.ts';
+import { AttachServer, markServedPage } from './api/attached-page.ts';
+import { type ClusterConfig, formatHostPort, type HostPort, requestsCertificates } from './config/cluster-config.ts';
+import { parseCertificates, readTlsFiles, type TlsCredentials } from './config/read-config.ts';
+import { builtPageFolder, readSharedSecret, restrictDataFolder } from './system/files.ts';
+import { ApiServer } from './api/api-server.ts';
+import { checkCaller, checkOrigin } from './api/guards.ts';
+import { createPageHandler } from './api/page.ts';
+import { refuseUpgrade } from './net/problem.ts';
+import { ClusterNode } from './node/cluster-node.ts';
+import type { Supervision } from './node/supervised-process.ts';
+import { PEER_PATH } from './peers/handshake.ts';
+import { ClientSockets } from './api/client-sockets.ts';
+import { checkAlternativeNames } from './peers/dialer.ts';
+
+export interface NodeServerOptions {
+  readonly config: ClusterConfig;
+  readonly id: NodeId;
+  /** Whether the node waits for a leader to add it to a cluster. */
+  readonly joins: boolean;
+  /** The content of the files that `config` names. It is replaced in place when the files change. */
+  readonly tls: TlsCredentials | undefined;
+  readonly version: string;
+  /** Undefined if the process is not supervised. */
+  readonly supervision: Supervision | undefined;
+  readonly logger: FastifyBaseLogger;
+}
+
+/** The name of the file in the data folder with the secret that the nodes of a machine share. */
+const PEER_SECRET = 'peer-secret';
+
+/** How often a node looks for new certificates, milliseconds. */
+const CERTIFICATE_CHECK_MS = 10_000;
+
+/** A node with its HTTP API, page and WebSockets on one port. */
+export class NodeServer {
+  readonly node: ClusterNode;
+  readonly api: ApiServer;
+  readonly #options: NodeServerOptions;
+  readonly #clientSockets: ClientSockets;
+  readonly #attachServer: AttachServer;
+  readonly #certificateTimer: NodeJS.Timeout | undefined;
+  /** Why the files of the certificates could not be used at the last attempt. */
+  #certificateProblem: string | undefined;
+
+  private constructor(
+    options: NodeServerOptions,
+    node: ClusterNode,
+    api: ApiServer,
+    clientSockets: ClientSockets,
+    attachServer: AttachServer,
+  ) {
+    this.node = node;
+    this.api = api;
+    this.#options = options;
+    this.#clientSockets = clientSockets;
+    this.#attachServer = attachServer;
+    if (options.tls === undefined) return;
+    const { config, id, logger } = options;
+    if (requestsCertificates(config)) {
+      const risk = `${id} asks callers for certificates, and a stranger's certificate can keep it busy for seconds.`;
+      logger.warn({}, `${risk} Protect its port with a firewall, or set both token and peerSecret.`);
+    }
+    this.#reportCertificateProblem(findCertificateProblem(options.tls), false);
+    this.#certificateTimer = setInterval(() => void this.reloadCertificates(), CERTIFICATE_CHECK_MS).unref();
+  }
+
+  /** Rejects with a StorageError if the disk cannot be used, and with a {@link ListenError} if the port cannot. */
+  static async open(options: NodeServerOptions): Promise<NodeServer> {
+    const { config, id, joins, tls, logger, version, supervision } = options;
+    const { members, nodes, token } = config;
+    await restrictDataFolder(config.dataFolder, [PEER_SECRET]);
+    const node = await ClusterNode.open({
+      id,
+      cluster: config.cluster,
+      members: joins || !members.includes(id) ? [] : members,
+      addresses: new Map([...nodes].map(([name, { addresses }]) => [name, addresses.map(formatHostPort)])),
+      config: config.run,
+      folder: join(config.dataFolder, id),
+      peerSecret: await readPeerSecret(config),
+      tls,
+      isSecretEnough: !requestsCertificates(config),
+      faults: config.faults,
+      logger,
+    });
+    const clientSockets = new ClientSockets(node, config);
+    const attachServer = new AttachServer({
+      node: new AttachableClusterNode(node, supervision),
+      token,
+      supervision,
+    });
+    try {
+      const api = await ApiServer.listen({
+        node,
+        config: await fitConnections(config, logger),
+        tls,
+        version,
+        logger,
+        supervision,
+        handlePage: createPageHandler(builtPageFolder, markServedPage),
+        upgrades: {
+          [PEER_PATH]: (request, socket, head) => node.transport.handleUpgrade(request, socket, head),
+          [ATTACH_PATH]: (request, socket, head, takePlace) => {
+            // A page proves the token in its first frames. Without a token, its origin and its certificate decide.
+            const unauthorized = token === undefined ? checkCaller(request, config) : undefined;
+            if (unauthorized !== undefined) return refuseUpgrade(socket, unauthorized);
+            const forbidden = token === undefined ? checkOrigin(request, config) : undefined;
+            attachServer.handleUpgrade(request, socket, head, { refusal: forbidden, takePlace });
+          },
+          '/client': clientSockets.handleUpgrade,
+        },
+      });
+      // Both sides report it if a known node runs in another cluster. The node that listens later always finds the other one.
+      for (const peer of node.transport.status()) void node.transport.contact(peer.id);
+      return new NodeServer(options, node, api, clientSockets, attachServer);
+    } catch (error) {
+      await node.close();
+      const message = listenErrorMessage(error, id, nodes.get(id)?.listenAddresses ?? []);
+      throw message === undefined ? error : new ListenError(message, { cause: error });
+    }
+  }
+
+  /** Uses the files of the certificates for new connections if they have changed. Called regularly. */
+  async reloadCertificates(): Promise<void> {
+    const { config, id, tls, logger } = this.#options;
+    if (config.tls === undefined || tls === undefined) return;
+    const read = await readTlsFiles(config.tls, id);
+    const isChanged = 'error' in read || !isDeepStrictEqual(read.tls, tls);
+    const problem =
+      'error' in read ? read.error : (findCertificateProblem(read.tls) ?? findNewRefusal(tls, read.tls, config, id));
+    if ('tls' in read && isChanged && problem === undefined) {
+      Object.assign(tls, read.tls);
+      this.api.setCertificates(tls);
+      logger.info(`${id} uses its new certificates.`);
+    }
+    this.#reportCertificateProblem(problem, isChanged);
+  }
+
+  /** Logs each problem once. `isChanged`: it is about new files, which the node does not use. */
+  #reportCertificateProblem(problem: string | undefined, isChanged: boolean): void {
+    const { id, logger } = this.#options;
+    if (problem !== undefined && problem !== this.#certificateProblem) {
+      logger.warn(isChanged ? `${id} keeps its old certificates: ${problem}` : `Others refuse ${id}: ${problem}`);
+    }
+    this.#certificateProblem = problem;
+  }
+
+  /** Transfers leadership if the node has it, then stops. Rejects if the last write fails, but still frees the port. */
+  async close(): Promise<void> {
+    clearInterval(this.#certificateTimer);
+    try {
+      await this.api.drain(`${this.node.id} is stopping.`, MAX_DRAIN_MS);
+      await this.node.close();
+    } finally {
+      this.#clientSockets.close();
+      this.#attachServer.close();
+      await this.api.close();
+    }
+  }
+}
+
+/** Without a majority, requests would delay the stop of a node until their deadline. */
+const MAX_DRAIN_MS = 1_000;
+
+/** The open files that a node needs beside the connections of clients. */
+const RESERVED_FILES = 256;
+
+/** A node stops if its database cannot open a file, so connections must not use up the limit of the process. Only Linux tells it. */
+async function fitConnections(config: ClusterConfig, logger: FastifyBaseLogger): Promise<ClusterConfig> {
+  const text = await readFile('/proc/self/limits', 'utf8').catch(() => '');
+  const maxFiles = Number(/^Max open files +(\d+)/m.exec(text)?.[1] ?? Infinity);
+  const connections = Math.max(1, maxFiles - RESERVED_FILES);
+  if (config.limits.connections <= connections) return config;
+  logger.warn(
+    `The node accepts only ${connections} connections, because it can open only ${maxFiles} files. Raise that with ulimit -n.`,
+  );
+  return { ...config, limits: { ...config.limits, connections } };
+}
+
+/** OpenSSL refuses some valid files, such as those of a short key. */
+function findCertificateProblem(tls: TlsCredentials): string | undefined {
+  try {
+    createSecureContext(tls);
+    const { validFrom, validTo } = new X509Certificate(tls.cert);
+    const [startMs, endMs] = [Date.parse(validFrom), Date.parse(validTo)];
+    if (startMs > Date.now()) return `its certificate is not valid before ${new Date(startMs).toISOString()}.`;
+    return endMs < Date.now() ? `its certificate expired on ${new Date(endMs).toISOString()}.` : undefined;
+  } catch (error) {
+    return `${errorMessage(error)}.`;
+  }
+}
+
+/**
+ * Why peers would refuse the renewed certificate. A check that the current one fails too does not count, because peers may then have
+ * another `ca`, or reach the node under another name.
+ */
+function findNewRefusal(
+  current: TlsCredentials,
+  renewed: TlsCredentials,
+  config: ClusterConfig,
+  id: NodeId,
+): string | undefined {
+  const hosts = config.nodes.get(id)?.addresses.map(({ host }) => host) ?? [];
+  const hasHostName = ({ cert }: TlsCredentials, host: string): boolean => {
+    // Peers accept the common name only together with the peer secret.
+    const check = config.peerSecret === undefined ? checkAlternativeNames : checkServerIdentity;
+    return check(host, new X509Certificate(cert).toLegacyObject()) === undefined;
+  };
+  const lostHost = hosts.find((host) => hasHostName(current, host) && !hasHostName(renewed, host));
+  if (lostHost !== undefined) return `the new certificate does not name ${lostHost} as a subjectAltName.`;
+  const purposes = requestsCertificates(config) ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
+  const lost = purposes.find((purpose) => isValidFor(current, purpose) && !isValidFor(renewed, purpose));
+  if (lost !== undefined) return `the extended key usage of the new certificate lacks ${lost}.`;
+  if (isSignedByCa(current) && !isSignedByCa(renewed)) {
+    return 'no authority in tls.ca has signed the certificate. Add its CA to tls.ca on all nodes, or its intermediate certificates to tls.cert.';
+  }
+  return undefined;
+}
+
+/** RFC 5280, 4.2.1.12. */
+const purposeIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
+
+function isValidFor({ cert }: TlsCredentials, purpose: keyof typeof purposeIds): boolean {
+  return new X509Certificate(cert).toLegacyObject().ext_key_usage?.includes(purposeIds[purpose]) ?? true;
+}
+
+/** Follows the intermediate certificates in `cert`, in any order. */
+function isSignedByCa({ cert, ca }: TlsCredentials): boolean {
+  const [authorities, intermediates] = [parseCertificates(ca), parseCertificates(cert)];
+  const chain = new Set(intermediates.slice(0, 1));
+  for (const link of chain) {
+    const isIssuer = (other: X509Certificate): boolean => link.checkIssued(other) && link.verify(other.publicKey);
+    if (authorities.some((authority) => authority.raw.equals(link.raw) || isIssuer(authority))) return true;
+    for (const issuer of intermediates.filter(isIssuer)) chain.add(issuer);
+  }
+  return false;
+}
+
+/** Nodes on one machine share a secret in their data folder, unless the configuration has one or they have certificates. */
+async function readPeerSecret({ peerSecret, tls, dataFolder }: ClusterConfig): Promise<string | undefined> {
+  return (peerSecret ?? tls) === undefined ? readSharedSecret(join(dataFolder, PEER_SECRET)) : peerSecret;
+}
+
+/** A node cannot listen at one of its addresses. */
+export class ListenError extends Error {}
+
+/** Returns undefined for other errors. */
+function listenErrorMessage(error: unknown, id: NodeId, addresses: readonly HostPort[]): string | undefined {
+  if (!(error instanceof Error && 'code' in error)) return undefined;
+  const [host, port] = ['address' in error && error.address, 'port' in error && error.port];
+  // The error for an unknown host name contains no address.
+  const failed = addresses.filter((address) => address.host === host && address.port === port);
+  const where = (failed.length > 0 ? failed : addresses).map(formatHostPort).join(' or ');
+  switch (error.code) {
+    case 'EADDRINUSE':
+      return `${id} cannot listen at ${where}: the port is in use.`;
+    case 'EADDRNOTAVAIL':
+      return `${id} cannot listen at ${where}: this machine does not have that address.`;
+    case 'ENOTFOUND':
+    case 'EAI_AGAIN':
+      return `${id} cannot listen at ${where}: the host name is unknown.`;
+    case 'EACCES':
+      return `${id} cannot listen at ${where}: permission denied.`;
+    default:
+      return undefined;
+  }
+}

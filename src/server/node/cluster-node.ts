@@ -1,0 +1,709 @@
+import { randomInt, randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { DiskSpace } from '../../host/node-driver.ts';
+import { type NodeEnvelope, NodeEventLoop, type NodeFailure } from '../../host/node-event-loop.ts';
+import type { StorageWrite } from '../../host/ports.ts';
+import type { ClientRead, ClientRequest } from '../../kv/client-message.ts';
+import type { KvStateMachine } from '../../kv/state-machine.ts';
+import { MAX_TERM_STEP } from '../../raft/message.ts';
+import { describeNodes, type MembershipChange, type MembershipRefusal, nodesIn } from '../../raft/membership-change.ts';
+import type { RaftNode } from '../../raft/raft-node.ts';
+import { defaultRules } from '../../raft/rules.ts';
+import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
+import { electionWarning, timingWarning } from '../../timeline/diagnosis.ts';
+import type { ActorId, EventBody, TimelineEvent } from '../../timeline/event.ts';
+import type { RunConfig } from '../../timeline/run.ts';
+import type { PeerTls } from '../peers/dialer.ts';
+import { FaultLayer } from '../peers/fault-layer.ts';
+import { isLoopback, isNodeName, parseHostPort } from '../config/cluster-config.ts';
+import { Transport } from '../peers/transport.ts';
+import { ClusterAdmission, legacyClusterId } from './cluster-admission.ts';
+import { LeadershipHandover } from './leadership-handover.ts';
+import {
+  DATA_HEAP_BYTES,
+  MAX_PENDING_APPENDS,
+  MAX_WAITING_CHARACTERS,
+  quotaWarning,
+  withMemoryLimits,
+} from '../system/memory-limits.ts';
+import { NodeDisk, SpaceMonitor } from '../disk/node-disk.ts';
+import { describeReplacement, PEER_DISKS, PeerDisks } from './peer-disks.ts';
+import {
+  type EventListener,
+  EventRing,
+  LagMonitor,
+  NodeCounter,
+  type NodeLogger,
+  type NodeStatus,
+  silentLogger,
+  statusOf,
+} from './node-status.ts';
+import {
+  clusterRequestId,
+  type CommandResult,
+  omitUnusedValue,
+  OWN_CLIENT_PREFIX,
+  PendingClientRequests,
+  type ReplyListener,
+  type SnapshotResult,
+  SnapshotWaiters,
+  type TransferResult,
+} from './pending-requests.ts';
+import { countEntryCharacters, countMessageCharacters } from './text-size.ts';
+import { monotonicNowUs, processTimers } from '../system/thread-timers.ts';
+
+/** How long a membership change waits until its new nodes are connected, and how often it checks, milliseconds. */
+const MAX_CONNECT_MS = 1_000;
+const CONNECT_POLL_MS = 5;
+
+/** A node warns after this many slow writes in succession. */
+const SLOW_WRITES_BEFORE_WARNING = 5;
+
+/** The name of this node's own clients in its events. */
+const LOCAL_CLIENT: ActorId = 'c1';
+
+export interface ClusterNodeOptions {
+  /** `n` and a number. */
+  readonly id: NodeId;
+  /** The cluster's name. Nodes and disks of other clusters are refused. */
+  readonly cluster: string;
+  /** The voters of a new cluster; empty for a node that joins one. Ignored if the disk belongs to a cluster. */
+  readonly members: readonly NodeId[];
+  /** Each node's `host:port` addresses, the preferred one first. Peers learn its own ones from it. */
+  readonly addresses: ReadonlyMap<NodeId, readonly string[]>;
+  /** Timeouts and limits, the same on every node. Its nodes and clients are ignored, and without `faults` its links and disks. */
+  readonly config: RunConfig;
+  /** The node's own folder. It is created if it does not exist. */
+  readonly folder: string;
+  /** The secret by which peers recognise each other. It is never sent. Without it, `tls` must be given. */
+  readonly peerSecret?: string | undefined;
+  /** Makes peers use TLS and verify certificates. Without `peerSecret` these must name the hosts of the nodes. */
+  readonly tls?: PeerTls | undefined;
+  /** With `tls`, a peer that dials this node needs only `peerSecret`, and no certificate. Default: false. */
+  readonly isSecretEnough?: boolean | undefined;
+  /** Whether faults can be injected. Default: false. */
+  readonly faults?: boolean | undefined;
+  readonly logger?: NodeLogger | undefined;
+}
+
+/**
+ * A node of a real cluster in this process: the playground's driver on the machine's clock, a synced LevelDB and WebSockets. It
+ * has no server of its own: the owner of the HTTP server passes it the peers' upgrade requests.
+ *
+ * A disk error or a broken invariant stops it for good (fail-stop).
+ */
+export class ClusterNode {
+  readonly id: NodeId;
+  /** The cluster's name. */
+  readonly cluster: string;
+  /** The configuration with limits that fit into the node's heap. */
+  readonly config: ReturnType<typeof withMemoryLimits>;
+  /** Undefined unless faults can be injected. */
+  readonly faults: FaultLayer | undefined;
+  /** Milliseconds since 1970. */
+  readonly startedMs = Date.now();
+  /** Give it the upgrade requests on `/peer`. With TLS and without `isSecretEnough`, the HTTP server must request certificates. */
+  readonly transport: Transport;
+  readonly #logger: NodeLogger;
+  readonly #disk: NodeDisk;
+  readonly #peerDisks: PeerDisks;
+  readonly #space: SpaceMonitor;
+  readonly #admission: ClusterAdmission;
+  readonly #handover: LeadershipHandover;
+  readonly #eventLoop: NodeEventLoop;
+  readonly #events = new EventRing();
+  readonly #lag = new LagMonitor();
+  readonly #counter = new NodeCounter();
+  readonly #clientRequests = new PendingClientRequests();
+  readonly #snapshotWaiters = new SnapshotWaiters();
+  readonly #failureListeners = new Set<(failure: NodeFailure) => void>();
+  /** Members that were added while they were not connected, and have connected since. The configuration does not name their disks yet. */
+  readonly #unnamedMembers = new Set<NodeId>();
+  readonly #ownAddresses: readonly string[];
+  /** The voters of a new cluster. */
+  readonly #members: readonly NodeId[];
+  /** The characters in the requests of local clients since the node was last idle. */
+  #requestCharacters = 0;
+  /** The leader that got the forwarded requests. Undefined after its connection was replaced. */
+  #askedLeader: NodeId | undefined;
+  #slowWrites = 0;
+  /** The snapshots that the node has installed since it last appended entries. */
+  #installedSnapshots = 0;
+  #failure: NodeFailure | undefined;
+  #closing: Promise<void> | undefined;
+  #isClosed = false;
+
+  private constructor(options: ClusterNodeOptions, disk: NodeDisk, peerDisks: PeerDisks) {
+    const { id, cluster, members, addresses, peerSecret, tls } = options;
+    this.id = id;
+    this.cluster = cluster;
+    this.config = withMemoryLimits(options.config, DATA_HEAP_BYTES);
+    this.#logger = options.logger ?? silentLogger;
+    for (const warning of settingsWarnings(options.config, this.config.quotaBytes)) this.#logger.warn({}, warning);
+    this.#disk = disk;
+    this.#peerDisks = peerDisks;
+    this.#ownAddresses = addresses.get(id) ?? [];
+    this.#members = members;
+    this.faults = options.faults === true ? new FaultLayer(randomInt(2 ** 32), options.config) : undefined;
+    this.transport = new Transport({
+      id,
+      self: () => ({
+        cluster,
+        clusterId: disk.identity.clusterId,
+        id,
+        disk: disk.identity.disk,
+        lastWrite: disk.lastWrite,
+        writeGaps: peerDisks.writeGapsOf({ id, disk: disk.identity.disk, lastWrite: disk.lastWrite }),
+        members,
+        incarnation: this.startedMs,
+        addresses: addresses.get(id),
+      }),
+      lastWrite: () => disk.lastWrite,
+      isDiskLow: () => this.#space.isDiskLow,
+      addresses,
+      secret: peerSecret,
+      isSecretEnough: options.isSecretEnough,
+      tls,
+      faults: this.faults,
+      logger: this.#logger,
+      shouldDial: (peer) => this.#shouldDial(peer),
+      objectTo: (peer) => peerDisks.objectTo(peer),
+      onOutdated: () => this.#stopOutdated(),
+      isAdmitted: (peer) => this.#admission.isAdmitted(peer),
+      isMember: (member, memberDisk) => {
+        const { configuration } = this.core;
+        return membersOf(configuration).includes(member) && configuration.disks?.[member] === memberDisk;
+      },
+      leader: () => this.leader,
+      onConnectionChanged: (peer) => {
+        this.#eventLoop.driver.handleLostConnection(peer);
+        if (peer === this.#askedLeader) this.#askedLeader = undefined;
+        this.#admission.review();
+      },
+      onAdmission: (peer, admission) => {
+        this.#admission.onAdmission(peer, admission);
+        this.transport.reviewPeers();
+      },
+      // Regularly, while the peer is connected.
+      onLastWrite: (peer, lastWrite) => {
+        peerDisks.record(peer, lastWrite);
+        // The leader may have refused to take in the peer because another change was in progress.
+        if (!this.#admission.isAdmitted(peer)) this.#admission.review();
+      },
+      onPartialFrame: (peer) => this.#eventLoop.push({ type: 'partial-message', from: peer.id, disk: peer.disk }),
+      onMessage: ({ messageId, from, message }, sender) => {
+        this.#lag.recordMessage(message, this.core.lastApplied, performance.now());
+        this.#eventLoop.push({ type: 'received', from, disk: sender, message }, messageId);
+      },
+    });
+    this.#admission = this.#createAdmission();
+    this.#handover = this.#createHandover();
+    this.#space = this.#watchSpace(options.folder);
+    const { created } = disk.identity;
+    this.#eventLoop = new NodeEventLoop({
+      id,
+      members: created?.members ?? [],
+      disks: created?.disks,
+      disk: disk.identity.disk,
+      config: this.config,
+      seed: randomInt(2 ** 32),
+      recovered: disk.recovered,
+      storage: {
+        write: (write) => this.#write(write),
+        stageSnapshot: (snapshot, onProgress) =>
+          this.#space.reserveFor(snapshot.data.length, disk.stageSnapshot(snapshot, onProgress)),
+      },
+      isDiskFull: () => this.#isDiskFull(),
+      diskSpace: () => this.#readDiskSpace(),
+      maxPendingAppends: MAX_PENDING_APPENDS,
+      startedMs: this.startedMs,
+      ...processTimers,
+      emit: (atUs, event) => this.#emit(atUs, event),
+      send: (envelope) => this.#send(envelope),
+      flush: () => this.transport.flush(),
+      onIdle: () => {
+        this.#requestCharacters = 0;
+        if (this.#unnamedMembers.size > 0) this.#nameMembers();
+        this.#events.publish();
+        this.#askForRetriesIfLost();
+        this.#clientRequests.deliver();
+      },
+      onFailure: (failure) => this.#fail(failure),
+    });
+    this.#start();
+  }
+
+  #start(): void {
+    const { id } = this;
+    this.#disk.forgetRecoveredLog();
+    void this.#space.check();
+    const { term } = this.#disk.recovered;
+    if (term > MAX_TERM_STEP) {
+      const problem = `${id} is in term ${term}, which no cluster reaches by elections.`;
+      this.#logger.error({ term }, `${problem} If no leader is elected, stop all nodes and use whitewater recover.`);
+    }
+    this.transport.start();
+    void this.#admission.start();
+  }
+
+  #createAdmission(): ClusterAdmission {
+    return new ClusterAdmission({
+      disk: this.#disk,
+      members: this.#members,
+      logger: this.#logger,
+      connectedPeers: () => this.transport.connectedPeers(),
+      knownPeers: () => this.transport.status().map(({ id }) => id),
+      contact: (peer) => this.transport.contact(peer),
+      isStopped: () => this.#failure !== undefined || this.#closing !== undefined,
+      stop: (failure) => this.#stop(failure),
+      admit: (peer, admission) => {
+        this.transport.admit(peer, admission);
+        this.transport.reviewPeers();
+      },
+      configuration: () => this.core.configuration,
+      onJoined: (created) => {
+        if (created !== undefined) this.#eventLoop.push({ type: 'create-cluster', configuration: created });
+        this.transport.reviewPeers();
+      },
+      onFirstDisk: (member) => this.#unnamedMembers.add(member),
+    });
+  }
+
+  #createHandover(): LeadershipHandover {
+    return new LeadershipHandover({
+      driver: () => this.#eventLoop.driver,
+      connectedPeers: () => this.transport.status().flatMap(({ id, connected }) => (connected ? [id] : [])),
+      hasLowDisk: (peer) => this.transport.hasLowDisk(peer),
+      logger: this.#logger,
+      transfer: (to) => this.transfer(to),
+      hasFailed: () => this.#failure !== undefined,
+    });
+  }
+
+  #watchSpace(folder: string): SpaceMonitor {
+    return new SpaceMonitor({
+      folder,
+      quotaBytes: this.config.quotaBytes,
+      storeBytes: () => this.store.bytes,
+      logAndSnapshotBytes: () => this.#eventLoop.driver.logAndSnapshotBytes,
+      countLocalNodes: () => {
+        const ownHosts = this.#ownAddresses.map(hostOf);
+        const members = membersOf(this.core.configuration);
+        const isLocal = (address: string): boolean => ownHosts.includes(hostOf(address));
+        return this.peers().filter(({ id, addresses }) => members.includes(id) && addresses.some(isLocal)).length;
+      },
+      logger: this.#logger,
+      onFolderMissing: () => {
+        const message = `${this.id} stopped, because its data in ${folder} was deleted or moved.`;
+        this.#stop({ reason: 'failed', message });
+      },
+      onChecked: () => {
+        this.#handover.checkSpace(this.#space.isDiskLow && !this.#isDiskFull());
+        this.#handover.checkSnapshot();
+      },
+    });
+  }
+
+  /**
+   * Starts a node on its folder. Rejects with a StorageError that says what to do if the folder cannot be used, and with a
+   * RangeError if a name is not valid.
+   */
+  static async open(options: ClusterNodeOptions): Promise<ClusterNode> {
+    const { id, cluster, members, folder, peerSecret, tls } = options;
+    if ((peerSecret ?? tls) === undefined) throw new RangeError('A node needs a peer secret or a certificate.');
+    const invalid = [id, ...members].find((name: unknown) => !isNodeName(name));
+    if (invalid !== undefined) {
+      throw new RangeError(`A node's name is n and a number, such as n1, not ${JSON.stringify(invalid)}.`);
+    }
+    const disk = await NodeDisk.open(folder, { cluster, node: id });
+    try {
+      await nameLegacyCluster(disk, members);
+      return new ClusterNode(options, disk, await PeerDisks.open(join(folder, PEER_DISKS)));
+    } catch (error) {
+      // Otherwise the folder stays locked until the process ends.
+      await disk.close();
+      throw error;
+    }
+  }
+
+  /** Read-only for callers, like {@link store}. */
+  get core(): RaftNode {
+    return this.#eventLoop.driver.core;
+  }
+
+  get store(): KvStateMachine {
+    return this.#eventLoop.driver.store;
+  }
+
+  /** The clock of its events, microseconds since 1970. It never goes back. */
+  nowUs(): number {
+    return monotonicNowUs();
+  }
+
+  /**
+   * Handles a local client's request. A follower forwards commands to the leader; reads are answered as their mode says. The
+   * reply comes after a turn, at most once, and may be lost: the client then retries with the same request id. `requester`
+   * separates clients that may use the same ids. `onEvict` is called if the node drops the request to make room.
+   * Returns a function that drops the reply.
+   */
+  request(
+    message: ClientRequest | ClientRead,
+    onReply: ReplyListener,
+    requester = '',
+    onEvict?: () => void,
+  ): () => void {
+    const requestId = clusterRequestId(requester, message.requestId);
+    const cancel = this.#clientRequests.add(requestId, onReply, requester, message.type === 'client-read', onEvict);
+    // With the name of a node's own client, another one could make all writes through that node look like repeats.
+    if (requester !== '' && 'command' in message && message.command.client.startsWith(OWN_CLIENT_PREFIX)) {
+      return cancel;
+    }
+    if (this.#requestCharacters >= MAX_WAITING_CHARACTERS) {
+      this.#clientRequests.resolve({ type: 'client-reply', requestId, outcome: { type: 'busy' } });
+      return cancel;
+    }
+    this.#requestCharacters += countMessageCharacters(message);
+    this.#eventLoop.push({ type: 'received', from: LOCAL_CLIENT, message: { ...message, requestId } });
+    return cancel;
+  }
+
+  /** The leader that this node hears. The core of a learner keeps a silent leader, because it starts no election. */
+  get leader(): NodeId | undefined {
+    const { leader, role, configuration, leaderContactUs = 0 } = this.core;
+    const isSilent = this.nowUs() - leaderContactUs > this.config.electionTimeoutMs.max * 1_000;
+    return role === 'follower' && isSilent && !configuration.voters.includes(this.id) ? undefined : leader;
+  }
+
+  /** Whether the node still has to apply entries that were committed a while ago. A restarted leader applies its log in steps. */
+  get isCatchingUp(): boolean {
+    const { role, log, term, lastApplied, commitIndex } = this.core;
+    if (role !== 'leader') return this.#lag.isBehind(lastApplied, performance.now());
+    return lastApplied < commitIndex && log.termAt(lastApplied) !== term;
+  }
+
+  /** Whether a write to its disk has not ended for seconds. The node then acknowledges nothing, although it applies entries. */
+  get isWriteOverdue(): boolean {
+    return this.#handover.isWriteOverdue;
+  }
+
+  /** Set if the node knows that it was removed from the cluster, as a sentence. */
+  get removal(): string | undefined {
+    const { id } = this;
+    const { removedAt, leader, configuration, configurationIndex, commitIndex } = this.core;
+    if (removedAt === undefined && leader !== undefined) return undefined;
+    const members = membersOf(configuration);
+    // A removed leader has committed its removal itself. A node that has been added again knows a leader while it catches up.
+    const hasCommittedIt = members.length > 0 && !members.includes(id) && configurationIndex <= commitIndex;
+    if (removedAt === undefined && !hasCommittedIt) return undefined;
+    return `${id} was removed from the cluster. Stop it, or run whitewater member add ${id}.`;
+  }
+
+  /** Why the cluster has to take this node in before it can answer clients, as a sentence. */
+  get exclusion(): string | undefined {
+    return this.removal ?? this.#admission.exclusion;
+  }
+
+  /** Whether the node has failed or is closed. Its core then keeps its last role and leader. */
+  get isStopped(): boolean {
+    return this.#failure !== undefined || this.#isClosed;
+  }
+
+  status(): NodeStatus {
+    const { id, cluster, startedMs } = this;
+    const { clusterId, disk } = this.#disk.identity;
+    const links = this.transport.status().map((link) => ({
+      ...link,
+      problem: this.#admission.problemOf(link.id) ?? this.#peerDisks.problemOf(link.id),
+    }));
+    return {
+      id,
+      cluster,
+      clusterId,
+      disk,
+      waiting: this.#admission.waiting,
+      removed: this.removal,
+      startedMs,
+      ...statusOf(this.#eventLoop.driver, links),
+      leader: this.leader,
+      ...(this.isStopped && { role: 'follower', leader: undefined }),
+      quotaBytes: this.config.quotaBytes,
+      freeDiskBytes: this.#space.freeBytes,
+      pendingRequests: this.#clientRequests.size,
+      counts: { ...this.#eventLoop.counts, ...this.#counter.counts },
+      failure: this.#failure,
+    };
+  }
+
+  /** All known nodes, this one first. `addresses` is empty where none is known. */
+  peers(): readonly { readonly id: NodeId; readonly addresses: readonly string[] }[] {
+    const others = this.transport.status().map(({ id, addresses }) => ({ id, addresses }));
+    return [{ id: this.id, addresses: this.#ownAddresses }, ...others];
+  }
+
+  setAddresses(id: NodeId, addresses: readonly string[]): void {
+    this.transport.setAddresses(id, addresses);
+  }
+
+  /** Calls the listener with the new events, at the latest after each turn. Returns a function that unsubscribes. */
+  subscribe(listener: EventListener): () => void {
+    return this.#events.subscribe(listener);
+  }
+
+  recentEvents(): readonly TimelineEvent[] {
+    return this.#events.recent();
+  }
+
+  async changeMembership(change: MembershipChange): Promise<CommandResult<MembershipRefusal>> {
+    if (nodesIn(change).length > MAX_MEMBERS) {
+      return { type: 'refused', reason: 'not-understood', leader: this.core.leader };
+    }
+    const find = (node: NodeId): ReturnType<Transport['findNode']> =>
+      node === this.id ? { diskId: this.core.disk } : this.transport.findNode(node);
+    // A node that leaves may run in another cluster by now, or not at all.
+    const isLeaving = change.type === 'remove' || change.type === 'demote';
+    if (this.core.role === 'leader' && !isLeaving) {
+      const others = nodesIn(change).filter((node) => node !== this.id);
+      const isForeign = await Promise.all(others.map((node) => this.transport.contact(node)));
+      if (isForeign.includes(true)) return { type: 'refused', reason: 'other-cluster', leader: this.id };
+      const absent = await this.#waitForNewNodes(change);
+      // The leader names the disk of a learner when it connects. An unnamed voter could pass for one that has lost its disk.
+      const votesAtOnce = change.type === 'set-voters' || (change.type === 'add-voter' && change.force === true);
+      if (votesAtOnce && absent.length > 0) return { type: 'refused', reason: 'not-connected', leader: this.id };
+    }
+    // The names of disks enter the log, so they come from handshakes only, never from the caller.
+    const { disks: _disks, ...wanted } = change;
+    const described = describeNodes(wanted, find);
+    const refusal = await this.#eventLoop.command({ type: 'change-membership', change: described });
+    if (refusal?.type !== 'membership-refused') return { type: 'accepted' };
+    const { reason, missing } = refusal;
+    return { type: 'refused', reason, leader: this.core.leader, ...(missing && { missing }) };
+  }
+
+  async transfer(to: NodeId): Promise<TransferResult> {
+    const isReady = this.transport.findNode(to) !== undefined && this.core.progress(to)?.state !== 'snapshot';
+    const isOtherVoter = to !== this.id && this.core.configuration.voters.includes(to);
+    if (this.core.role === 'leader' && isOtherVoter && !isReady) {
+      return { type: 'refused', reason: 'target-not-ready', leader: this.id };
+    }
+    const refusal = await this.#eventLoop.command({ type: 'transfer-leadership', to });
+    if (refusal?.type !== 'transfer-refused') return { type: 'accepted' };
+    return { type: 'refused', reason: refusal.reason, leader: this.core.leader };
+  }
+
+  /** Makes the election timer expire now. */
+  timeOutNow(): void {
+    this.#eventLoop.push({ type: 'time-out-now' });
+  }
+
+  async takeSnapshot(): Promise<SnapshotResult> {
+    // A node stops when its disk is full.
+    if (!this.#space.hasRoomForSnapshot) return { type: 'refused', reason: 'no-space' };
+    const run = (): void => this.#eventLoop.driver.takeSnapshot(this.nowUs());
+    return this.#snapshotWaiters.add((abandon) => this.#eventLoop.runInTurn({ run, abandon }));
+  }
+
+  /** Calls the listener once if the node fails, or at once if it already has. Returns a function that unsubscribes. */
+  onFailure(listener: (failure: NodeFailure) => void): () => void {
+    if (this.#failure !== undefined) listener(this.#failure);
+    this.#failureListeners.add(listener);
+    return () => this.#failureListeners.delete(listener);
+  }
+
+  /** Transfers leadership if the node has it, then stops. Resolves when the folder is free. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    await this.#handover.handOver();
+    this.#isClosed = true;
+    this.#eventLoop.stop();
+    this.#space.close();
+    this.#snapshotWaiters.abandon(new Error(`${this.id} has stopped.`));
+    this.transport.close();
+    await this.#closeDisk();
+  }
+
+  /** A change of the leader or of its connection can lose requests and replies. Their clients would wait for a timeout. */
+  #askForRetriesIfLost(): void {
+    const { leader } = this.core;
+    if (leader === undefined || leader === this.#askedLeader) return;
+    if (leader !== this.id && this.transport.findNode(leader) === undefined) return;
+    this.#askedLeader = leader;
+    this.#clientRequests.askForRetries(leader);
+  }
+
+  /** Only one change of the configuration can be pending, so this waits until the member's addition is committed. */
+  #nameMembers(): void {
+    const { role, term, log, commitIndex, configurationIndex, configuration } = this.core;
+    if (role !== 'leader' || commitIndex < configurationIndex || log.termAt(commitIndex) !== term) return;
+    for (const node of this.#unnamedMembers) {
+      this.#unnamedMembers.delete(node);
+      if (!membersOf(configuration).includes(node) || configuration.disks?.[node] !== undefined) continue;
+      // It rejects if this node stops first. Then the next leader names the disk.
+      void this.changeMembership({ type: 'replace', node }).catch(() => undefined);
+      return;
+    }
+  }
+
+  /** Members connect to members. A node that is not a member connects to every node it knows. */
+  #shouldDial(peer: NodeId): boolean {
+    const known = membersOf(this.core.configuration);
+    // Before the cluster is created, its first members have to find each other.
+    const members = known.length > 0 ? known : this.#members;
+    return members.includes(peer) || !members.includes(this.id);
+  }
+
+  #send(envelope: NodeEnvelope): ReturnType<Transport['send']> | undefined {
+    if (isNodeName(envelope.to)) return this.transport.send(omitUnusedValue(envelope, this.core.log));
+    if (envelope.message.type === 'client-reply') this.#clientRequests.resolve(envelope.message);
+    return undefined;
+  }
+
+  async #write(write: StorageWrite): Promise<void> {
+    const startedMs = performance.now();
+    // Two other nodes can commit without the leader's disk, while its thread has to serve several clients.
+    const hasOthers = this.core.role === 'leader' && this.core.configuration.voters.length > 2;
+    const syncsInBackground = hasOthers && write.entries.length > 1;
+    const freesSpace = write.snapshot !== undefined && this.#space.isDiskLow;
+    const disk = this.#disk;
+    const before = disk.lastWrite;
+    await this.#handover.watchWrite(disk.write(write, { syncsInBackground, freesSpace }));
+    const isFirstWrite = before === disk.recovered.atUs;
+    if (isFirstWrite) this.#peerDisks.addWriteGap(this.id, disk.identity.disk, [before, disk.lastWrite]);
+    this.#space.countWrite(countEntryCharacters(write.entries));
+    const missingMs = startedMs + (this.faults?.drawWriteMs() ?? 0) - performance.now();
+    if (missingMs > 0) await delay(missingMs);
+    const durationMs = performance.now() - startedMs;
+    this.#counter.countWrite(write.entries.length, durationMs);
+    this.#warnOfSlowWrites(durationMs);
+  }
+
+  /** A leader works with a slow disk, but an election needs two writes in succession within one election timeout. */
+  #warnOfSlowWrites(durationMs: number): void {
+    const limitMs = this.config.electionTimeoutMs.min / 2;
+    this.#slowWrites = durationMs > limitMs ? this.#slowWrites + 1 : 0;
+    if (this.#slowWrites !== SLOW_WRITES_BEFORE_WARNING) return;
+    const problem = `The last ${SLOW_WRITES_BEFORE_WARNING} writes to the disk of ${this.id} each took more than ${limitMs} ms`;
+    this.#logger.warn({}, `${problem}, so elections can fail. Use a faster disk, or raise electionTimeoutMs.`);
+  }
+
+  #warnOfRepeatedSnapshots(): void {
+    this.#installedSnapshots += 1;
+    if (this.#installedSnapshots < 2) return;
+    const problem = `${this.id} has needed ${this.#installedSnapshots} snapshots in succession, because the leader compacts its log during each transfer.`;
+    this.#logger.warn({}, `${problem} Write less until it has caught up.`);
+  }
+
+  #emit(atUs: number, event: EventBody): void {
+    this.#counter.countEvent(event);
+    this.#events.add({ atUs, actor: this.id, event });
+    this.#snapshotWaiters.handleEvent(event);
+    if (event.type === 'entries-appended') this.#installedSnapshots = 0;
+    if (event.type === 'snapshot-installed') this.#warnOfRepeatedSnapshots();
+    if (event.type === 'configuration-changed') this.#admission.review();
+    if (event.type === 'removed' || (event.type === 'became-follower' && event.rule === 'removed-leader')) {
+      // A demoted leader is still a member, so it gets no warning.
+      if (this.removal !== undefined) this.#logger.warn({}, this.removal);
+    }
+    if (event.type === 'became-leader') {
+      this.#logger.info({ term: event.term }, `${this.id} became leader in term ${event.term}.`);
+    }
+  }
+
+  /** A new node has often just been started, and will announce its address. Returns the new nodes that have not connected in time. */
+  async #waitForNewNodes(change: MembershipChange): Promise<readonly NodeId[]> {
+    const members = membersOf(this.core.configuration);
+    const findAbsent = (): readonly NodeId[] =>
+      nodesIn(change).filter((id) => !members.includes(id) && this.transport.findNode(id) === undefined);
+    const untilMs = performance.now() + MAX_CONNECT_MS;
+    while (findAbsent().length > 0 && performance.now() < untilMs) await delay(CONNECT_POLL_MS);
+    return findAbsent();
+  }
+
+  /** A node stops when its disk is full. So the leader refuses writes while no majority has space for them. */
+  #isDiskFull(): boolean {
+    // Asked for every write.
+    if (!this.#space.isDiskLow && !this.transport.hasLowDisk()) return false;
+    const { configuration } = this.core;
+    const low = membersOf(configuration).filter((id) =>
+      id === this.id ? this.#space.isDiskLow : this.transport.hasLowDisk(id),
+    );
+    // Such as a node whose disk has filled up already.
+    const absent = membersOf(configuration).filter((id) => id !== this.id && this.transport.findNode(id) === undefined);
+    return low.length > 0 && !defaultRules.hasAnsweringMajority(configuration, [...low, ...absent]);
+  }
+
+  #readDiskSpace(): DiskSpace {
+    if (!this.#space.isDiskLow) return 'enough';
+    if (this.#space.hasRoomForSnapshot) return 'low';
+    // While the others accept writes, a log without snapshots would fill the memory.
+    return this.#isDiskFull() ? 'full' : 'enough';
+  }
+
+  /** With an older copy of its disk it could help to elect a leader that lacks acknowledged writes. */
+  #stopOutdated(): void {
+    const { id } = this;
+    const advice = `If a majority has lost its disks, or a peer reports that the replicas may differ, use whitewater recover. Otherwise replace it. ${describeReplacement(id)}`;
+    const message = `${id} stopped, because its disk is an older copy and has forgotten what ${id} promised since. ${advice}`;
+    this.#stop({ reason: 'corrupt', message });
+  }
+
+  #stop(failure: NodeFailure): void {
+    if (this.#failure !== undefined || this.#closing !== undefined) return;
+    this.#eventLoop.stop();
+    this.#fail(failure);
+  }
+
+  #fail(failure: NodeFailure): void {
+    this.#failure = failure;
+    this.#space.close();
+    this.#snapshotWaiters.abandon(new Error(failure.message));
+    this.transport.close();
+    this.#logger.error({ reason: failure.reason }, failure.message);
+    void this.#closeDisk();
+    for (const listener of this.#failureListeners) listener(failure);
+  }
+
+  async #closeDisk(): Promise<void> {
+    try {
+      await this.#peerDisks.close();
+      await this.#disk.close();
+    } catch (error) {
+      // After a disk failure this error adds nothing.
+      if (this.#failure === undefined) throw error;
+    }
+  }
+}
+
+/** All loopback addresses are one host. */
+function hostOf(address: string): string {
+  const host = parseHostPort(address)?.host ?? address;
+  return isLoopback(host) ? 'localhost' : host;
+}
+
+function settingsWarnings(config: RunConfig, quotaBytes: number): readonly string[] {
+  const warnings = [
+    electionWarning(config),
+    timingWarning(config, config.network.latency, config.disk),
+    quotaWarning(config, quotaBytes),
+  ];
+  if ((config.leases?.durationMs ?? 0) >= config.client.deadlineMs) {
+    warnings.push('Writes fail after each failover, because leases.durationMs is not below client.deadlineMs.');
+  }
+  return warnings.filter((warning) => warning !== undefined);
+}
+
+/** Gives an identity to a cluster that an earlier version created. Its disks have no names. */
+async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId[]): Promise<void> {
+  const { identity, lastWrite } = disk;
+  if (identity.disk !== undefined || identity.clusterId !== undefined) return;
+  // Without a write the node has promised nothing, so its disk is as good as new.
+  if (lastWrite < 0) await disk.setIdentity({ ...identity, disk: randomUUID() });
+  else {
+    const created = { members, disks: {} };
+    await disk.setIdentity({ ...identity, clusterId: legacyClusterId(identity.cluster), created });
+  }
+}

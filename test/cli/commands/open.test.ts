@@ -1,0 +1,49 @@
+import { appendFile, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { eventually } from '../../support/eventually.ts';
+import { RunningCommand, runWhitewater } from '../run-whitewater.ts';
+
+let folder = '';
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'whitewater-open-'));
+});
+afterEach(() => rm(folder, { recursive: true, force: true }));
+
+const elected = (term: number): string =>
+  `2026-01-02 03:04:0${term}.000000 I | raft: a1 became leader at term ${term}\n`;
+
+it('follows a log that grows, is rotated and truncated, and serves each report only with the token', async () => {
+  const log = join(folder, 'n1.log');
+  await writeFile(log, elected(2));
+  const command = new RunningCommand(['open', '--follow', '--json', folder]);
+  const { page } = await command.waitForFact('listening');
+  const leaders = (terms: readonly number[]): Promise<unknown> =>
+    eventually(`the leaders of the terms ${terms.join(', ')}`, () => {
+      const expected = JSON.stringify(Object.fromEntries(terms.map((term) => [term, ['a1']])));
+      return command.out.includes(`"leaders":${expected}`) ? true : undefined;
+    });
+  await leaders([2]);
+  await appendFile(log, elected(3));
+  await leaders([2, 3]);
+  await rename(log, `${log}.1`);
+  await writeFile(log, elected(4));
+  await leaders([2, 3, 4]);
+  await writeFile(`${log}.1`, '');
+  await leaders([4]);
+  const { origin, hash } = new URL(String(page));
+  const ask = (token: string): Promise<Response> =>
+    fetch(`${origin}/report?after=0`, { headers: { authorization: `Bearer ${token}` } });
+  expect((await ask('guess')).status).toBe(401);
+  expect(await (await ask(hash.replace('#token=', ''))).text()).toContain('term 4: ');
+  expect((await command.end()).code).toBe(0);
+});
+
+it('never writes a report over another file', async () => {
+  const log = join(folder, 'n1.log');
+  await writeFile(log, elected(2));
+  const { code, note } = await runWhitewater(['open', log, '--html', log]);
+  expect({ code, note }).toEqual({ code: 2, note: expect.stringContaining('EEXIST') as unknown });
+  expect(await readFile(log, 'utf8')).toBe(elected(2));
+});

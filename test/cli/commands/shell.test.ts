@@ -1,0 +1,43 @@
+import { createServer, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { eventually } from '../../support/eventually.ts';
+import { hasTerminal, TypedShell } from '../typed-shell.ts';
+
+/** A write that the node below has not answered yet. */
+let write: ServerResponse | undefined;
+
+/** A node that knows its members, and leaves each write unanswered until the test answers it. */
+const node = createServer((request, response) => {
+  if (request.method === 'PUT') {
+    write = response;
+    return;
+  }
+  const members = [{ node: 'n1', role: 'voter', address: '127.0.0.1:9' }];
+  response.end(JSON.stringify({ term: 1, leader: 'n1', members }));
+});
+
+beforeAll(async () => {
+  await new Promise<void>((resolve) => {
+    node.listen(0, '127.0.0.1', resolve);
+  });
+});
+afterAll(() => {
+  node.close();
+  node.closeAllConnections();
+});
+
+describe.runIf(hasTerminal)('The shell on a terminal', () => {
+  it('keeps the cursor behind text that was typed while a command ran', async () => {
+    const shell = await TypedShell.start(`http://127.0.0.1:${(node.address() as AddressInfo).port}`);
+    await shell.type('h=5\r', 'h=5');
+    const answer = await eventually('the node has the write', () => write);
+    await shell.type('sta', 'sta');
+    answer.setHeader('whitewater-index', '7').end();
+    await shell.waitFor('whitewater> sta');
+    await shell.type('t', 't');
+    await shell.type('\t', 'us');
+    await shell.type('\r', 'unreachable');
+    expect(await shell.exit()).toBe('h=5\nstatus\n');
+  });
+});

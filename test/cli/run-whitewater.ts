@@ -1,0 +1,114 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { eventually } from '../support/eventually.ts';
+import { reservePorts } from '../support/free-ports.ts';
+
+export const program = fileURLToPath(new URL('../../bin/whitewater.mjs', import.meta.url));
+
+/** The exit code, standard output and standard error of a command. */
+export interface CommandResult {
+  readonly code: number | null;
+  readonly out: string;
+  readonly note: string;
+}
+
+/** A running `whitewater` command in its own process. */
+export class RunningCommand {
+  readonly child: ChildProcess;
+  readonly ended: Promise<CommandResult>;
+  out = '';
+  note = '';
+
+  constructor(args: readonly string[], env: NodeJS.ProcessEnv = {}, input = '') {
+    this.child = spawn(process.execPath, [program, ...args], { env: { ...withoutSettings(), ...env } });
+    this.child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+      this.out += text;
+    });
+    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      this.note += text;
+    });
+    this.child.stdin?.end(input);
+    this.ended = new Promise((resolve) => {
+      this.child.on('close', (code) => resolve({ code, out: this.out, note: this.note }));
+    });
+  }
+
+  /** Waits for the first line of JSON with that type. */
+  waitForFact(type: string): Promise<Readonly<Record<string, unknown>>> {
+    return eventually(`the command prints ${type}: ${this.note}`, () => {
+      const lines = this.out.split('\n').slice(0, -1);
+      return lines.map((line) => JSON.parse(line) as Record<string, unknown>).find((fact) => fact['type'] === type);
+    });
+  }
+
+  async end(signal: NodeJS.Signals = 'SIGINT'): Promise<CommandResult> {
+    this.child.kill(signal);
+    return this.ended;
+  }
+}
+
+/** Runs a command in its own process until it exits. */
+export function runWhitewater(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+  input = '',
+): Promise<CommandResult> {
+  return new RunningCommand(args, env, input).ended;
+}
+
+/** A cluster of processes. */
+export interface StartedCluster {
+  readonly command: RunningCommand;
+  /** The address of each node. */
+  readonly urls: readonly string[];
+  /** The address of each node's page, with the token. */
+  readonly pages: readonly string[];
+  readonly leader: string;
+  readonly token: string;
+  /** The headers of requests that need the token. */
+  readonly authorized: { readonly authorization: string };
+}
+
+/** Starts a cluster of processes on free ports and waits until it has a leader. */
+export async function startCluster(
+  nodes: number,
+  args: readonly string[] = [],
+  env: NodeJS.ProcessEnv = {},
+): Promise<StartedCluster> {
+  const first = await reservePorts(nodes + 1);
+  const command = new RunningCommand(['cluster', `--nodes=${nodes}`, `--port=${first}`, '--json', ...args], env);
+  const { leader } = await command.waitForFact('ready');
+  const urls = Array.from({ length: nodes }, (_, at) => `http://127.0.0.1:${first + at}`);
+  const token = await readToken(command);
+  return {
+    command,
+    urls,
+    pages: urls.map((url) => `${url}/#token=${token}`),
+    leader: String(leader),
+    token,
+    authorized: { authorization: `Bearer ${token}` },
+  };
+}
+
+/** The token in the page addresses that `whitewater cluster --json` prints. */
+export async function readToken(command: RunningCommand): Promise<string> {
+  const { page } = await command.waitForFact('listening');
+  return decodeURIComponent(new URL(String(page)).hash.replace('#token=', ''));
+}
+
+/** Where the commands of the tests save tokens and the history of the shell, instead of the folder of the person who runs the tests. */
+const STATE_HOME = fileURLToPath(new URL('../../node_modules/.cache/state', import.meta.url));
+
+/** The environment without the variables that configure `whitewater`. */
+function withoutSettings(): NodeJS.ProcessEnv {
+  const variables = Object.entries(process.env).filter(([name]) => !name.startsWith('WHITEWATER_'));
+  return { ...Object.fromEntries(variables), XDG_STATE_HOME: STATE_HOME };
+}
+
+export function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,20 @@
+import { execFileSync } from 'node:child_process';
+import { realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, it } from 'vitest';
+import { bundleFile } from '../../scripts/node-bundle.mjs';
+
+it('the bundled decoder keeps the byte order mark of a long text, without the native module of msgpackr', async () => {
+  const { code } = await bundleFile('src/server/peers/frame.ts');
+  const input = `${code}\nconsole.log(JSON.stringify(packr.unpack(packr.pack('\\ufeff'.padEnd(100)))));`;
+  const env = { MSGPACKR_NATIVE_ACCELERATION_DISABLED: 'true' };
+  const output = execFileSync(process.execPath, ['--input-type=module'], { input, env, cwd: tmpdir() });
+  expect(JSON.parse(String(output))).toBe('\ufeff'.padEnd(100));
+});
+
+it('the bundle does not load the native module of msgpackr, even if a program defines __dirname', async () => {
+  const { code } = await bundleFile('node_modules/msgpackr/node-index.js');
+  const folder = JSON.stringify(realpathSync('node_modules/msgpackr-extract'));
+  const input = `globalThis.__dirname = ${folder};\n${code}\nconsole.log(isNativeAccelerationEnabled);`;
+  expect(String(execFileSync(process.execPath, ['--input-type=module'], { input, env: {} }))).toBe('false\n');
+});

@@ -1,0 +1,93 @@
+import { execFile } from 'node:child_process';
+import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { eventually } from '../support/eventually.ts';
+import { reservePorts } from '../support/free-ports.ts';
+import { findFreePorts } from '../../src/tools/supervisor/supervisor.ts';
+
+const root = fileURLToPath(new URL('../../', import.meta.url));
+
+/** A checkout without packages, on a machine without a network. */
+let checkout = '';
+beforeEach(async () => {
+  checkout = await mkdtemp(join(tmpdir(), 'whitewater-start-'));
+  for (const name of ['scripts', 'package.json', 'package-lock.json']) {
+    await cp(join(root, name), join(checkout, name), { recursive: true });
+  }
+});
+afterEach(() => rm(checkout, { recursive: true }));
+
+describe('npm start without packages and without a network', () => {
+  const start = async (
+    args: readonly string[] = [],
+  ): Promise<{
+    readonly port: number;
+    readonly output: () => string;
+    readonly stop: () => void;
+  }> => {
+    const port = await findFreePorts(1);
+    const env = {
+      ...process.env,
+      PORT: String(port),
+      npm_config_registry: 'http://127.0.0.1:1',
+      npm_config_fetch_retries: '0',
+    };
+    let output = '';
+    const child = execFile(process.execPath, ['scripts/start.mjs', ...args], { cwd: checkout, env });
+    const collect = (text: string): void => {
+      output += text;
+    };
+    child.stdout?.on('data', collect);
+    child.stderr?.on('data', collect);
+    return { port, output: () => output, stop: () => child.kill() };
+  };
+
+  it.each([false, true])('says in one sentence what is missing (site is built: %s)', async (isBuilt) => {
+    if (isBuilt) {
+      await mkdir(join(checkout, 'dist'));
+      await writeFile(join(checkout, 'dist/index.html'), 'built earlier');
+    }
+    const { output } = await start();
+    await eventually('it gives up', () => (output().includes('Packages are missing') ? true : undefined));
+    expect(output()).toBe(
+      'Installing packages (npm ci)\nPackages are missing, and npm cannot reach its registry. Connect to the network, and try again.\n',
+    );
+  });
+
+  it('serves the site if it is built already', async () => {
+    await mkdir(join(checkout, 'dist'));
+    await writeFile(join(checkout, 'dist/index.html'), 'built earlier');
+    await mkdir(join(checkout, 'node_modules'));
+    await symlink(join(root, 'node_modules/sirv'), join(checkout, 'node_modules/sirv'));
+    const { port, output, stop } = await start();
+    await eventually('it serves the site', () => (output().includes('Whitewater runs at') ? true : undefined));
+    expect(await (await fetch(`http://127.0.0.1:${port}/`)).text()).toBe('built earlier');
+    stop();
+  });
+
+  it('prefers --port to PORT, and gives fonts and pictures their content types', async () => {
+    await mkdir(join(checkout, 'dist'));
+    for (const name of ['index.html', 'font.woff2', 'preview.png']) await writeFile(join(checkout, 'dist', name), name);
+    await mkdir(join(checkout, 'node_modules'));
+    await symlink(join(root, 'node_modules/sirv'), join(checkout, 'node_modules/sirv'));
+    const port = await reservePorts(1);
+    const { output, stop } = await start(['--port', String(port)]);
+    onTestFinished(stop);
+    await expect.poll(output).toContain(`Whitewater runs at http://localhost:${port}/\n`);
+    const readType = async (name: string): Promise<string | null> =>
+      (await fetch(`http://127.0.0.1:${port}/${name}`)).headers.get('content-type');
+    expect([await readType('font.woff2'), await readType('preview.png')]).toEqual(['font/woff2', 'image/png']);
+  });
+
+  it.each([
+    [['--port', 'high'], '--port must be a number from 1 to 65535, but is "high".'],
+    [['--port'], 'npm start takes only a port, as in: npm start -- --port 5174'],
+    [['5174'], 'npm start takes only a port, as in: npm start -- --port 5174'],
+  ])('refuses the arguments %j in one sentence', async (args, sentence) => {
+    const { output } = await start(args);
+    await expect.poll(output).toBe(`${sentence}\n`);
+  });
+});

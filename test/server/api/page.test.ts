@@ -1,0 +1,93 @@
+import { once } from 'node:events';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer, get, IncomingMessage, ServerResponse } from 'node:http';
+import { type AddressInfo, Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { afterAll, expect, it, vi } from 'vitest';
+import { createPageHandler, MAX_DOWNLOADS, PIECES_PER_TURN } from '../../../src/server/api/page.ts';
+
+const folder = await mkdtemp(join(tmpdir(), 'whitewater-page-'));
+const site = join(folder, 'site');
+await mkdir(join(site, 'assets'), { recursive: true });
+await writeFile(join(site, 'index.html'), 'page');
+await writeFile(join(folder, 'outside.txt'), 'outside');
+const handlePage = createPageHandler(site, (html) => html);
+const server = createServer((request, response) => {
+  if (handlePage?.(request, response) !== true) response.writeHead(404).end();
+}).listen(0, '127.0.0.1');
+await once(server, 'listening');
+afterAll(async () => {
+  server.close().closeAllConnections();
+  await rm(folder, { recursive: true });
+});
+
+function request(path: string): Promise<IncomingMessage> {
+  const { port } = server.address() as AddressInfo;
+  return new Promise((resolve) => void get({ host: '127.0.0.1', port, path }, resolve));
+}
+
+it('a response does not need its file any more once it has begun, and the next one has the new content', async () => {
+  const file = join(site, 'assets/large.js');
+  await writeFile(file, 'a'.repeat(20_000_000));
+  const first = await request('/assets/large.js');
+  await writeFile(file, 'b'.repeat(20_000_001), { flag: 'r+' });
+  expect(first.headers['content-type']).toBe('text/javascript');
+  expect((await text(first)).includes('b')).toBe(false);
+  expect((await text(await request('/assets/large.js'))).includes('a')).toBe(false);
+});
+
+it.each([
+  ['assets/font.woff2', 'font/woff2'],
+  ['preview.png', 'image/png'],
+])('%s has the content type %s', async (path, type) => {
+  await writeFile(join(site, path), 'bytes');
+  expect((await request(`/${path}`)).resume().headers['content-type']).toBe(type);
+});
+
+it('a large file is written in pieces', async () => {
+  await writeFile(join(site, 'assets/pieces.js'), 'a'.repeat(100_000));
+  const write = vi.spyOn(ServerResponse.prototype, 'write');
+  expect(await text(await request('/assets/pieces.js'))).toHaveLength(100_000);
+  expect(write).toHaveBeenCalledTimes(4);
+  write.mockRestore();
+});
+
+it('a turn of the event loop writes only a part of a large file', async () => {
+  await writeFile(join(site, 'assets/turns.js'), 'a'.repeat(2_000_000));
+  // Like a connection with very large buffers.
+  const write = vi.spyOn(ServerResponse.prototype, 'write').mockReturnValue(true);
+  const asked = Object.assign(new IncomingMessage(new Socket()), { method: 'GET', url: '/assets/turns.js' });
+  const response = new ServerResponse(asked);
+  handlePage?.(asked, response);
+  let mostPieces = 0;
+  while (!response.writableEnded) {
+    await nextTurn();
+    mostPieces = Math.max(mostPieces, write.mock.calls.length);
+    write.mockClear();
+  }
+  write.mockRestore();
+  // The first count can include two turns.
+  expect(mostPieces).toBeLessThanOrEqual(2 * PIECES_PER_TURN);
+});
+
+it('one download more than the limit ends the oldest one', async () => {
+  await writeFile(join(site, 'assets/unread.js'), 'a'.repeat(100_000));
+  // Without a connection, these sockets never take any data.
+  const sockets = Array.from({ length: MAX_DOWNLOADS + 1 }, () => new Socket());
+  for (const socket of sockets) {
+    const incoming = Object.assign(new IncomingMessage(socket), { url: '/assets/unread.js', method: 'GET' });
+    const response = new ServerResponse(incoming);
+    response.assignSocket(socket.on('error', () => undefined));
+    socket.cork();
+    handlePage?.(incoming, response);
+  }
+  expect(sockets.flatMap(({ destroyed }, at) => (destroyed ? [at] : []))).toEqual([0]);
+  for (const socket of sockets) socket.destroy();
+});
+
+it.each(['/../outside.txt', '/assets', '/index.html/more', '/absent.js'])('%s is not found', async (path) => {
+  expect((await request(path)).resume().statusCode).toBe(404);
+});
