@@ -1,8 +1,12 @@
-// What each folder may import. Any other import is an error.
+// The imports of each folder. All but `src/raft` also import `src/base`. Any other import is an error.
 /** @typedef {{ folders: readonly string[], packages: readonly string[], node?: boolean }} Folder */
+
+/** One node, without its surroundings. */
+const core = ['src/host', 'src/storage', 'src/timeline', 'src/kv', 'src/raft'];
 
 /** @type {Readonly<Record<string, Folder>>} */
 const folders = {
+  'src/base': { folders: [], packages: [] },
   'src/raft': { folders: [], packages: [] },
   'src/kv': { folders: ['src/raft'], packages: ['msgpackr', 'valibot'] },
   'src/timeline': { folders: ['src/raft', 'src/kv'], packages: ['fflate', 'immutable', 'valibot'] },
@@ -20,6 +24,10 @@ const folders = {
     folders: ['src/check', 'src/storage', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [],
   },
+  'src/attach': {
+    folders: ['src/host', 'src/timeline', 'src/kv', 'src/raft'],
+    packages: ['@noble/hashes', 'valibot'],
+  },
   workers: {
     folders: [
       'src/postmortem',
@@ -34,11 +42,21 @@ const folders = {
     packages: ['comlink'],
   },
   'src/cluster': {
-    folders: ['workers', 'src/sim', 'src/check', 'src/storage', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
+    folders: [
+      'workers',
+      'src/attach',
+      'src/sim',
+      'src/check',
+      'src/storage',
+      'src/host',
+      'src/timeline',
+      'src/kv',
+      'src/raft',
+    ],
     packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot', 'yaml'],
   },
   'src/ui': {
-    folders: ['src/cluster', 'src/check', 'src/timeline', 'src/kv', 'src/raft'],
+    folders: ['src/cluster', 'src/attach', 'src/check', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [
       'react',
       'react-dom',
@@ -61,23 +79,12 @@ const folders = {
       '@types/d3-[a-z]+',
     ],
   },
-  'src/adapter': {
-    folders: [
-      'src/cluster',
-      'src/postmortem',
-      'src/sim',
-      'src/check',
-      'src/host',
-      'src/storage',
-      'src/timeline',
-      'src/kv',
-      'src/raft',
-    ],
+  'src/server': {
+    folders: ['src/attach', ...core],
     packages: [
       '@types/node',
       '@types/ws',
       'classic-level',
-      'commander',
       'fastify',
       'msgpackr',
       'pino',
@@ -88,11 +95,40 @@ const folders = {
     ],
     node: true,
   },
+  'src/etcd': {
+    folders: ['src/server', 'src/attach', 'src/postmortem', ...core],
+    packages: ['@types/node', '@types/ws', 'valibot', 'ws'],
+    node: true,
+  },
+  'src/tools': {
+    folders: ['src/server', 'src/attach', 'src/postmortem', 'src/sim', 'src/check', ...core],
+    packages: ['@types/node', 'classic-level', 'valibot', 'yaml'],
+    node: true,
+  },
+  'src/cli': {
+    folders: [
+      'src/tools',
+      'src/etcd',
+      'src/server',
+      'src/cluster',
+      'src/attach',
+      'src/postmortem',
+      'src/sim',
+      'src/check',
+      ...core,
+    ],
+    packages: ['@types/node', '@types/ws', 'commander', 'valibot', 'ws', 'yaml'],
+    node: true,
+  },
 };
+
+/** The folders of `src/server`. Each imports only those before it, and none imports the files of `src/server` itself. */
+const serverLayers = ['system', 'config', 'disk', 'net', 'peers', 'node', 'api'];
 
 const patternOf = (/** @type {string} */ name) => `^${name}/`;
 const pathsOf = (/** @type {string} */ name, /** @type {Folder} */ { folders: others, packages }) => [
   patternOf(name),
+  ...(name === 'src/raft' ? [] : [patternOf('src/base')]),
   ...others.map(patternOf),
   ...packages.map((packageName) => `^node_modules/${packageName}/`),
 ];
@@ -113,6 +149,12 @@ const importsOf = (/** @type {string} */ name, /** @type {Folder} */ folder) => 
 export default {
   forbidden: [
     ...Object.entries(folders).map(([name, folder]) => importsOf(name, folder)),
+    ...serverLayers.map((layer, place) => ({
+      name: `layer-of-src/server/${layer}`,
+      severity: /** @type {const} */ ('error'),
+      from: { path: `^src/server/${layer}/` },
+      to: { path: '^src/server/', pathNot: `^src/server/(${serverLayers.slice(0, place + 1).join('|')})/` },
+    })),
     {
       name: 'unknown-folder',
       comment: 'A new folder needs an entry in the table above.',
@@ -124,7 +166,11 @@ export default {
       name: 'timeline-knows-only-types-of-kv',
       severity: 'error',
       from: { path: '^src/timeline/' },
-      to: { path: '^src/kv/', pathNot: '^src/kv/(limits|client-message)\\.ts$', dependencyTypesNot: ['type-only'] },
+      to: {
+        path: '^src/kv/',
+        pathNot: '^src/kv/(limits|parse-command|sizes|client-message)\\.ts$',
+        dependencyTypesNot: ['type-only'],
+      },
     },
     {
       name: 'widgets-import-only-widgets',

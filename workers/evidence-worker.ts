@@ -2,7 +2,7 @@ import type { EvidenceFile } from '../src/postmortem/evidence.ts';
 import { explain, type Explained } from '../src/postmortem/explain.ts';
 import { readEvidence } from '../src/postmortem/report.ts';
 import { unpack } from '../src/postmortem/unpack.ts';
-import { errorMessage } from '../src/timeline/words.ts';
+import { errorMessage } from '../src/base/errors.ts';
 
 /** A file with its path below the dropped folder. */
 export interface DroppedFile {

@@ -1,5 +1,5 @@
 import { type FileContent, readContent } from '../src/check/traces/read-content.ts';
-import { errorMessage } from '../src/timeline/words.ts';
+import { errorMessage } from '../src/base/errors.ts';
 
 /** Reads an opened file, so that the page can draw meanwhile. */
 addEventListener('message', ({ data }: MessageEvent<File>) => void read(data), { once: true });

@@ -1,7 +1,7 @@
 import { openBrowserStorage } from '../src/storage/browser-storage.ts';
-import { errorMessage } from '../src/timeline/words.ts';
 import type { FromMember, ToMember } from './member-protocol.ts';
 import { MemberRuntime } from './member-runtime.ts';
+import { errorMessage } from '../src/base/errors.ts';
 
 /** The worker's entry point: runs a member of a real cluster on an IndexedDB database. */
 const post = (message: FromMember): void => postMessage(message);

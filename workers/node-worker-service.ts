@@ -5,7 +5,6 @@ import type { Simulator } from '../src/sim/simulator.ts';
 import type { MemoryDisk } from '../src/storage/memory-storage.ts';
 import type { DiskDamage } from '../src/timeline/action.ts';
 import type { TimelineEvent } from '../src/timeline/event.ts';
-import { errorMessage } from '../src/timeline/words.ts';
 import { PeerLinks } from './peer-links.ts';
 import {
   type Answer,
@@ -24,6 +23,7 @@ import {
   type StoreOptions,
   type Stretch,
 } from './protocol.ts';
+import { errorMessage } from '../src/base/errors.ts';
 
 /** Simulated events are dropped after this much virtual time, in microseconds, so that they need little memory. */
 const SLICE_US = 100_000;

@@ -11,12 +11,12 @@ import {
   yesOrNo,
 } from '../timeline/message-schema.ts';
 import { actionSchema, configSchema, faultOf, nodeName } from '../timeline/run-schema.ts';
-import { countOf } from '../timeline/words.ts';
 import { splitFragment } from './token-source.ts';
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, randomBytes } from '@noble/hashes/utils.js';
 import type { NodeId } from '../raft/types.ts';
+import { countOf } from '../base/text.ts';
 
 // The protocol between a playground and a node: docs/attach-protocol.md describes every frame.
 export const ATTACH_PROTOCOL = 'whitewater-attach';

@@ -1,7 +1,7 @@
-import { mapMoments } from '../cluster/remote/event-merge.ts';
 import type { TimelineEvent } from '../timeline/event.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { PageFrame } from './attach-protocol.ts';
+import { mapMoments } from './event-moments.ts';
 
 /** How long events wait for others to share their frame, milliseconds. */
 const BATCH_MS = 15;

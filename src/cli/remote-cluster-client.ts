@@ -4,9 +4,9 @@ import { RemoteActionDispatcher, unsupportedReason } from '../cluster/remote/rem
 import { type ClusterIntroduction, RemoteNodes } from '../cluster/remote/remote-nodes.ts';
 import type { Action } from '../timeline/action.ts';
 import { validateAction } from '../timeline/validate-action.ts';
-import { errorMessage } from '../timeline/words.ts';
 import { monotonicNowUs } from '../server/system/thread-timers.ts';
 import type { Access } from './connection.ts';
+import { errorMessage } from '../base/errors.ts';
 
 /** Runs playground actions, such as cutting links, on a real cluster. It is connected to every node, as the playground is. */
 export class RemoteClusterClient {

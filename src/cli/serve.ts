@@ -2,7 +2,6 @@ import { setFlagsFromString } from 'node:v8';
 import { type DestinationStream, type Logger, pino } from 'pino';
 import { StorageError } from '../host/ports.ts';
 import type { NodeId } from '../raft/types.ts';
-import { errorMessage } from '../timeline/words.ts';
 import { formatHostPort } from '../server/config/cluster-config.ts';
 import { checkExposure, readConfigFile, readTlsFiles } from '../server/config/read-config.ts';
 import { describeReplacement } from '../server/node/peer-disks.ts';
@@ -10,6 +9,7 @@ import { SupervisedProcess } from '../server/node/supervised-process.ts';
 import { EXIT, onStopSignal, reportError, type Terminal } from './terminal.ts';
 import { ListenError, NodeServer, type NodeServerOptions } from '../server/node-server.ts';
 import type { Writable } from 'node:stream';
+import { errorMessage } from '../base/errors.ts';
 
 /** How long a node that has stopped waits until its log is read, milliseconds. */
 const LOG_TIMEOUT_MS = 1_000;

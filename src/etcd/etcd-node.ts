@@ -15,8 +15,8 @@ import type { MemberIds, MemberLog } from './member-log.ts';
 import { MemberState } from './member-state.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MembershipChange } from '../raft/membership-change.ts';
-import { errorMessage } from '../timeline/words.ts';
 import { monotonicNowUs } from '../server/system/thread-timers.ts';
+import { errorMessage } from '../base/errors.ts';
 
 /** How often the log on the disk is read, milliseconds. */
 const LOG_EVERY_MS = 20;

@@ -3,7 +3,6 @@ import { parseRaftLine } from '../postmortem/systems/etcd/etcd.ts';
 import { configurationOf, type NodeId } from '../raft/types.ts';
 import type { Action } from '../timeline/action.ts';
 import type { RunConfig } from '../timeline/run.ts';
-import { byteCount } from '../timeline/words.ts';
 import { defaultRun } from '../server/config/cluster-config.ts';
 import { findFreePorts } from '../tools/supervisor/supervisor.ts';
 import { EtcdClient, type EtcdClientOptions, type EtcdDetails, type EtcdMember } from './etcd-client.ts';
@@ -19,6 +18,7 @@ import { MemberIds } from './member-log.ts';
 import { PageServer } from '../server/api/page.ts';
 import type { AttachOptions } from '../server/api/attached-page.ts';
 import { numberOf } from '../timeline/world.ts';
+import { byteCount } from '../base/text.ts';
 
 /** How often the members, their databases and alarms are looked up, milliseconds. */
 const REFRESH_MS = 3_000;

@@ -14,11 +14,11 @@ import { type FullOutcome, ProposalTracker, ReadTracker } from './request-tracke
 import { RequestWindows } from './request-windows.ts';
 import { QuotaEnforcer } from './quota.ts';
 import type { LogCommand } from '../kv/command.ts';
-import { commandBytes, heapBytes } from '../kv/limits.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
 import type { Timing } from '../timeline/action.ts';
 import { microseconds } from '../timeline/links.ts';
 import { nodeIds } from '../timeline/world.ts';
+import { commandBytes, heapBytes } from '../kv/sizes.ts';
 
 /** Called by the driver, in order, during its own methods. They must not call the driver. */
 export interface DriverPorts {

@@ -1,7 +1,6 @@
 import type { DiskId, Disks, NodeId } from '../raft/types.ts';
 import { type ActorId, type EventBody, type LinkMessage, summarizeMessage } from '../timeline/event.ts';
 import type { RunConfig } from '../timeline/run.ts';
-import { errorMessage } from '../timeline/words.ts';
 import {
   type DiskSpace,
   type DriverInput,
@@ -13,6 +12,7 @@ import {
 } from './node-driver.ts';
 import type { NodeStorage, Persist, Recovered, StorageError } from './ports.ts';
 import { listFirstKeys } from './state-report.ts';
+import { errorMessage } from '../base/errors.ts';
 
 /** At this many inputs a turn starts at once instead of waiting for more, so that memory stays bounded. */
 export const MAX_TURN_INPUTS = 4_096;

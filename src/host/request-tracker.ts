@@ -1,4 +1,3 @@
-import { TransientMap } from '../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, ReadVia } from '../kv/client-message.ts';
 import type { LogCommand, OperationResult } from '../kv/command.ts';
 import { assertUnreachable, type Entry, type NodeId } from '../raft/types.ts';
@@ -7,6 +6,7 @@ import type { ActorId, HostEvent, LinkMessage } from '../timeline/event.ts';
 import { forwardRequest } from './link-message.ts';
 import { MAX_SHORT_CHARACTERS, type RequestWindows } from './request-windows.ts';
 import type { KvStateMachine } from '../kv/state-machine.ts';
+import { TransientMap } from '../base/transient-map.ts';
 
 type Accepted = Extract<Effect, { readonly type: 'proposal-accepted' }>;
 type Refused = Extract<Effect, { readonly type: 'proposal-refused' }>;

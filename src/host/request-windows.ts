@@ -1,11 +1,11 @@
-import { TransientMap } from '../kv/clerk-request.ts';
 import type { ClientReply, ClientRequest } from '../kv/client-message.ts';
 import type { Operation } from '../kv/command.ts';
-import { commandBytes } from '../kv/limits.ts';
 import type { KvStateMachine } from '../kv/state-machine.ts';
 import { AdaptiveWindow, MIN_WINDOW_BYTES } from '../raft/adaptive-window.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
 import type { RaftNode } from '../raft/raft-node.ts';
+import { commandBytes } from '../kv/sizes.ts';
+import { TransientMap } from '../base/transient-map.ts';
 
 /** A forwarded request counts as lost after this time, which leaves its client time for a retry. */
 const LOST_AFTER_US = 2_500_000;

@@ -1,61 +1,8 @@
+import { listed } from '../base/text.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { ClientRead, ClientRequest, RequestOutcome, ReadVia } from './client-message.ts';
 import type { ClientReadMode, Operation } from './command.ts';
 import type { ProposalLimit } from '../raft/inputs-and-effects.ts';
-
-/** A {@link TransientMap} moves its entries after this many insertions, or after twice its size. */
-const MIN_INSERTIONS = 256;
-
-/**
- * A map whose entries stay only for a moment. V8 does not free the earlier tables of a busy `Map`, and all that they held, until it
- * collects the garbage of the whole heap. That costs more time than the requests themselves. So the entries move to a new `Map`
- * now and then. Do not insert during an iteration.
- */
-export class TransientMap<Key, Value> {
-  #map = new Map<Key, Value>();
-  #insertions = 0;
-
-  get size(): number {
-    return this.#map.size;
-  }
-
-  get(key: Key): Value | undefined {
-    return this.#map.get(key);
-  }
-
-  has(key: Key): boolean {
-    return this.#map.has(key);
-  }
-
-  set(key: Key, value: Value): void {
-    this.#insertions += 1;
-    if (this.#insertions > Math.max(MIN_INSERTIONS, 2 * this.#map.size)) {
-      this.#map = new Map(this.#map);
-      this.#insertions = 0;
-    }
-    this.#map.set(key, value);
-  }
-
-  delete(key: Key): boolean {
-    return this.#map.delete(key);
-  }
-
-  clear(): void {
-    if (this.#map.size > 0) this.#map = new Map();
-  }
-
-  keys(): MapIterator<Key> {
-    return this.#map.keys();
-  }
-
-  values(): MapIterator<Value> {
-    return this.#map.values();
-  }
-
-  [Symbol.iterator](): MapIterator<[Key, Value]> {
-    return this.#map.entries();
-  }
-}
 
 /**
  * A sequence number that the caller chose, in a session of its own. If the caller submits the command again with the same
@@ -194,9 +141,9 @@ export function busyClause(from: NodeId, limit: ProposalLimit | undefined): stri
   return `${from} is busy: it accepts at most ${max} uncommitted ${unit}`;
 }
 
-/** Converts microseconds. */
-export function milliseconds(us: number): string {
-  return String(us / 1_000);
+/** Formats microseconds as `4000 ms`, without the comma of other texts, because saved runs replay with these words. */
+export function plainMilliseconds(us: number): string {
+  return `${us / 1_000} ms`;
 }
 
 /**
@@ -205,7 +152,7 @@ export function milliseconds(us: number): string {
  */
 export function outcomeOfTimeout(request: PendingRequest, deadlineUs: number, forwarding: boolean): RequestOutcome {
   const { read, progress, lastProblem } = request;
-  const span = `${milliseconds(deadlineUs)} ms`;
+  const span = plainMilliseconds(deadlineUs);
   const suspects = suspectsAtTimeout(request);
   if (suspects.size > 0) {
     const clause = acceptanceClause(request, suspects, forwarding);
@@ -295,12 +242,7 @@ function acceptanceClause(
   const shown = likely.length > 0 ? likely : all;
   const groups = [...new Set(shown.map(([, sign]) => sign))].map((sign) => {
     const names = shown.flatMap(([node, other]) => (other === sign ? [node] : []));
-    return `${enumerate(names)} (${sign})`;
+    return `${listed(names)} (${sign})`;
   });
-  return `${enumerate(groups)} may have accepted ${forwarding ? 'or forwarded ' : ''}it`;
-}
-
-function enumerate(items: readonly string[]): string {
-  const last = items.at(-1) ?? '';
-  return items.length < 2 ? last : `${items.slice(0, -1).join(', ')} and ${last}`;
+  return `${listed(groups)} may have accepted ${forwarding ? 'or forwarded ' : ''}it`;
 }

@@ -2,26 +2,27 @@ import { assertUnreachable, type NodeId } from '../raft/types.ts';
 import type { ClientEvent, ClientRead, ClientReply, ClientRequest, RequestOutcome } from './client-message.ts';
 import {
   busyClause,
+  leadershipLostClause,
+  loggedOperation,
+  plainMilliseconds,
+  needsLeader,
+  newRequest,
+  notLeaderClause,
   outcomeOfExpired,
   outcomeOfFull,
   outcomeOfRefusal,
   outcomeOfTimeout,
-  leadershipLostClause,
-  loggedOperation,
-  milliseconds,
-  needsLeader,
-  newRequest,
-  notLeaderClause,
   type OwnNumber,
   type PendingRequest,
   readMessage,
   suspectAcceptance,
-  TransientMap,
   unreachableClause,
   unreachableNode,
 } from './clerk-request.ts';
 import type { ClientReadMode, Operation } from './command.ts';
-import { checkOperation, fits, MAX_CLIENT_BYTES, SESSION_WINDOW } from './limits.ts';
+import { checkOperation, MAX_CLIENT_BYTES, SESSION_WINDOW } from './limits.ts';
+import { fits } from '../base/utf8.ts';
+import { TransientMap } from '../base/transient-map.ts';
 
 export const DEFAULT_MAX_IN_FLIGHT = 64;
 /** The default of {@link ClerkConfig.maxQueued}. */
@@ -392,7 +393,7 @@ export class Clerk {
     const isUnreachable = unreachableNode(request.progress) !== undefined;
     const why = isUnreachable
       ? unreachableClause(node)
-      : `no answer from ${node} within ${milliseconds(this.#config.attemptTimeoutUs)} ms`;
+      : `no answer from ${node} within ${plainMilliseconds(this.#config.attemptTimeoutUs)}`;
     if (!isUnreachable) suspectAcceptance(request, node, 'did not answer');
     // The reason that a running node gave explains more.
     if (!isUnreachable || request.lastProblem === undefined) request.lastProblem = why;

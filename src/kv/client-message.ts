@@ -7,7 +7,10 @@ import {
   type Operation,
   type OperationResult,
 } from './command.ts';
-import { checkOperation, fits, isCount, isRecord, MAX_CLIENT_BYTES, parseCommand, parseOpenSession } from './limits.ts';
+import { checkOperation, MAX_CLIENT_BYTES } from './limits.ts';
+import { isCount, isRecord } from '../base/guards.ts';
+import { fits } from '../base/utf8.ts';
+import { parseCommand, parseOpenSession } from './parse-command.ts';
 
 /** The maximum length of a request id in UTF-16 code units. */
 export const MAX_REQUEST_ID_LENGTH = 200;

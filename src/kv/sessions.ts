@@ -1,6 +1,7 @@
-import { TransientMap } from './clerk-request.ts';
 import type { KvCommand, OperationResult } from './command.ts';
-import { MAX_SESSIONS, storedBytes } from './limits.ts';
+import { MAX_SESSIONS } from './limits.ts';
+import { storedBytes } from './sizes.ts';
+import { TransientMap } from '../base/transient-map.ts';
 
 /** The store remembers a client for at least this long after its last command, by the times in the log, microseconds. */
 export const SESSION_RETENTION_US = 300_000_000;

@@ -1,16 +1,11 @@
 import { defaultRules, type Rules } from '../raft/rules.ts';
 import { assertUnreachable, type Entry } from '../raft/types.ts';
 import { type KvCommand, MAX_VALUE_BYTES, type Operation, type OperationResult } from './command.ts';
-import {
-  checkOperation,
-  fits,
-  heapBytes,
-  parseCommand,
-  parseOpenSession,
-  SESSION_WINDOW,
-  utf8Length,
-} from './limits.ts';
+import { checkOperation, SESSION_WINDOW } from './limits.ts';
 import { type SavedSession, SESSION_RETENTION_US, Sessions } from './sessions.ts';
+import { fits, utf8Length } from '../base/utf8.ts';
+import { parseCommand, parseOpenSession } from './parse-command.ts';
+import { heapBytes } from './sizes.ts';
 
 /** A changed key. A `value` of undefined means that the key was deleted. */
 export interface Change {

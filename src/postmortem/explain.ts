@@ -1,7 +1,8 @@
 import { htmlReport } from './html-report.ts';
 import { redact } from './redact.ts';
-import { describeEvidence, nameOfGroup, type Report } from './report.ts';
+import type { Report } from './report.ts';
 import { traceOf } from './trace.ts';
+import { describeEvidence, nameOfGroup } from './describe-report.ts';
 
 /** The report as text and as an HTML page, and a Raft trace of each group. */
 interface Explanation {

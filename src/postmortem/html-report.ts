@@ -2,10 +2,12 @@ import { readTrace } from '../check/traces/read-content.ts';
 import { termStyle } from '../timeline/export/html-style.ts';
 import { hueOf, noTermHues, type TermHues } from '../timeline/term-hues.ts';
 import { Timeline } from '../timeline/timeline.ts';
-import { escapeHtml, htmlHead } from '../timeline/words.ts';
 import { type MemberDisk, storedMembers } from './evidence.ts';
-import { answersOf, type GroupReport, type Report, summaryOfGroup } from './report.ts';
+import type { GroupReport, Report } from './report.ts';
 import { traceOf } from './trace.ts';
+import { escapeHtml, htmlHead } from '../base/html.ts';
+import { summaryOfGroup } from './summary.ts';
+import { answersOf } from './describe-report.ts';
 
 /** The ends of the logs are what differs. */
 const MAX_ROWS = 200;

@@ -1,5 +1,5 @@
-import { countOf } from '../timeline/words.ts';
 import type { LogFile, Trouble } from './evidence.ts';
+import { countOf } from '../base/text.ts';
 
 /** Lines that show a trouble. */
 export interface Sign {

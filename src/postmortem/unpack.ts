@@ -1,7 +1,8 @@
 import { Gunzip, Unzip, UnzipInflate, type Unzipped, unzipSync } from 'fflate';
 import { unpackTar } from 'modern-tar';
-import { byteCount, countOf, errorMessage } from '../timeline/words.ts';
 import { type EvidenceFile, memoryFile } from './evidence.ts';
+import { byteCount, countOf } from '../base/text.ts';
+import { errorMessage } from '../base/errors.ts';
 
 /** A small archive can hold very much. */
 const MAX_UNPACKED_BYTES = 512 * 1024 * 1024;

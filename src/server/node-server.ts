@@ -6,7 +6,6 @@ import { isDeepStrictEqual } from 'node:util';
 import type { FastifyBaseLogger } from 'fastify';
 import { ATTACH_PATH } from '../attach/attach-protocol.ts';
 import type { NodeId } from '../raft/types.ts';
-import { errorMessage } from '../timeline/words.ts';
 import { AttachableClusterNode } from './api/attachable-cluster-node.ts';
 import { AttachServer, markServedPage } from './api/attached-page.ts';
 import { type ClusterConfig, formatHostPort, type HostPort, requestsCertificates } from './config/cluster-config.ts';
@@ -21,6 +20,7 @@ import type { Supervision } from './node/supervised-process.ts';
 import { PEER_PATH } from './peers/handshake.ts';
 import { ClientSockets } from './api/client-sockets.ts';
 import { checkAlternativeNames } from './peers/dialer.ts';
+import { errorMessage } from '../base/errors.ts';
 
 export interface NodeServerOptions {
   readonly config: ClusterConfig;

@@ -4,7 +4,6 @@ import * as v from 'valibot';
 import type { RequestOutcome } from '../kv/client-message.ts';
 import type { Operation } from '../kv/command.ts';
 import { checkOperation } from '../kv/limits.ts';
-import { errorMessage } from '../timeline/words.ts';
 import type { MembershipRefusal } from '../raft/membership-change.ts';
 import { type AsyncClient, localClient } from './node/async-client.ts';
 import { HttpClient, type HttpRequest, NoResponseError } from './net/http-client.ts';
@@ -14,6 +13,7 @@ import { KeyLister, LISTER_BUSY_MESSAGE } from './node/key-lister.ts';
 import { explainFailure } from './node/node-status.ts';
 import { copyText } from './node/text-size.ts';
 import { NodeServer } from './node-server.ts';
+import { errorMessage } from '../base/errors.ts';
 
 // Programs get only the declarations of this file, so its public signatures must not use types of other modules.
 

@@ -1,5 +1,4 @@
 import * as v from 'valibot';
-import { parseCommand } from '../kv/limits.ts';
 import { type Decoded, decodeRecord, encodeRecord } from '../kv/record.ts';
 import {
   type Configuration,
@@ -11,6 +10,7 @@ import {
   type Snapshot,
   isConfiguration,
 } from '../raft/types.ts';
+import { parseCommand } from '../kv/parse-command.ts';
 
 /** The format version of records. Records of other versions are rejected. */
 const RECORD_VERSION = 1;

@@ -5,8 +5,8 @@ import type { Steps } from './step.ts';
 import { describeAction } from './describe-action.ts';
 import { nameMessage } from './describe-message.ts';
 import { describe } from './describe.ts';
-import { countOf } from './words.ts';
 import { isSameData } from './world.ts';
+import { countOf } from '../base/text.ts';
 
 /** Where a branch leaves its parent, and how it differs from there on. */
 export interface BranchPoint {

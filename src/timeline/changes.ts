@@ -1,7 +1,8 @@
 import type { NodeId } from '../raft/types.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from './view.ts';
-import { entryRange, pluralize, shown } from './words.ts';
+import { entryRange } from './words.ts';
 import { isDiskBad, isSlow, type Machine } from './world.ts';
+import { pluralize, shown } from '../base/text.ts';
 
 /** One difference of a node between two moments. A value that did not exist, such as a vote, is `none`. */
 export interface Change {

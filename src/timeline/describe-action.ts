@@ -4,19 +4,8 @@ import { changeEffects, describeChange } from './describe-membership.ts';
 import { type Load, MAX_PENDING_LOAD } from './load.ts';
 import { describeOperation, nameMessage } from './describe-message.ts';
 import type { View } from './view.ts';
-import {
-  countOf,
-  entryRange,
-  listed,
-  listedLinks,
-  listedNodes,
-  percent,
-  pluralize,
-  shownDelay,
-  shownDrift,
-  shownLateness,
-  secondsOf,
-} from './words.ts';
+import { entryRange, listedLinks, listedNodes, shownDelay, shownDrift, shownLateness } from './words.ts';
+import { countOf, listed, percent, pluralize, secondsOf } from '../base/text.ts';
 
 type ActionByType = { readonly [One in Action as One['type']]: One };
 

@@ -1,7 +1,7 @@
 import { assertUnreachable, type Configuration, isJoint, type NodeId } from '../raft/types.ts';
 import type { MembershipChange, MissingMajority, RefusedChange } from '../raft/membership-change.ts';
 import { missingVotes } from './membership.ts';
-import { capitalize, listed } from './words.ts';
+import { capitalize, listed } from '../base/text.ts';
 
 /** Describes a change of the membership as a command, in lower case and without a full stop: `promote n6`. */
 export function describeChange(change: MembershipChange): string {

@@ -3,7 +3,8 @@ import type { ClientReadMode, LogCommand, Operation, OperationResult } from '../
 import { assertUnreachable } from '../raft/types.ts';
 import type { ActorId, AnyMessage } from './event.ts';
 import { isHeartbeat } from './step.ts';
-import { byteCount, byteRange, countOf, entryRange, milliseconds, oneLine, shown } from './words.ts';
+import { byteRange, entryRange } from './words.ts';
+import { byteCount, countOf, milliseconds, oneLine, shown } from '../base/text.ts';
 
 /** Describes an operation: `set x to 5`. */
 export function describeOperation(operation: Operation): string {

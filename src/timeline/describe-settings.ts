@@ -1,5 +1,5 @@
 import type { Run } from './run.ts';
-import { listed, pluralize } from './words.ts';
+import { listed, pluralize } from '../base/text.ts';
 
 /** For each setting in which two runs differ at their start, its text in the first and in the second: `seed 7`, `preVote on`. */
 export function describeDifferentSettings(first: Run, second: Run): readonly (readonly [string, string])[] {

@@ -4,7 +4,7 @@ import type { AnyMessage, EventBody, TimelineEvent } from './event.ts';
 import { textOf, textsByKind } from './event-texts.ts';
 import { isNoise } from './step.ts';
 import type { LeaderChange, View } from './view.ts';
-import { countOf, pluralize } from './words.ts';
+import { countOf, pluralize } from '../base/text.ts';
 
 /** The subject of an event, for filters. Every event has one kind. */
 export type EventKind = keyof typeof textsByKind;

@@ -12,10 +12,10 @@ import {
 } from './membership.ts';
 import type { Leadership, View } from './view.ts';
 import { linkKey } from './links.ts';
-import { countOf, listed } from './words.ts';
 import type { Delay, Timing } from './action.ts';
 import type { RunConfig } from './run.ts';
 import { isSameData, type World } from './world.ts';
+import { countOf, listed } from '../base/text.ts';
 
 interface Diagnosis {
   /** The state of the cluster in one line: who leads, since when there is no leader, or why there can be none. */

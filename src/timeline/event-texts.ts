@@ -1,4 +1,3 @@
-import { parseOpenSession } from '../kv/limits.ts';
 import type { ReadRefusal } from '../raft/types.ts';
 import type { SnapshotRefusal, TransferRefusal } from '../raft/event.ts';
 import { describeAction } from './describe-action.ts';
@@ -13,7 +12,9 @@ import {
 } from './describe-message.ts';
 import type { ActorId, EventBody } from './event.ts';
 import type { View } from './view.ts';
-import { byteCount, capitalize, countOf, entryRange, milliseconds, oneLine, pluralize, shown } from './words.ts';
+import { entryRange } from './words.ts';
+import { byteCount, capitalize, countOf, milliseconds, oneLine, pluralize, shown } from '../base/text.ts';
+import { parseOpenSession } from '../kv/parse-command.ts';
 
 type EventByType = { readonly [Event in EventBody as Event['type']]: Event };
 

@@ -6,7 +6,7 @@ import type { Action } from './action.ts';
 import { MAX_LOAD_CLIENTS, MAX_LOAD_INTERVAL_MS, MAX_PENDING_LOAD } from './load.ts';
 import { MAX_DRIFT_PPM, MAX_JUMP_MS } from './world.ts';
 import { MAX_SEED, type RunConfig } from './run.ts';
-import { countOf } from './words.ts';
+import { countOf } from '../base/text.ts';
 
 export const MAX_NODES = 64;
 /** The most clients that a run may have; they are named c1, c2, ... */

@@ -6,7 +6,7 @@ import {
 } from './affected-requests.ts';
 import { type Load, loadClients, MAX_PENDING_LOAD } from './load.ts';
 import type { Timeline } from './timeline.ts';
-import { countOf, pluralize } from './words.ts';
+import { countOf, pluralize } from '../base/text.ts';
 
 interface LoadSpan extends Load {
   readonly fromUs: number;

@@ -15,11 +15,12 @@ import type { Action, DirectedLink } from './action.ts';
 import { loadRate, MAX_LOAD_RATE } from './load.ts';
 import { actionSchema, faultOf, MAX_NODES } from './run-schema.ts';
 import { isInFlight } from './fold-messages.ts';
-import { countOf, listed, listedLinks } from './words.ts';
+import { listedLinks } from './words.ts';
 import { refusalSentence } from './describe-membership.ts';
 import { addedBy, hasOtherDisk, missingVotes, obstacleOf, presentConfiguration } from './membership.ts';
 import { type NodeView, tellsLog, termAt, type View } from './view.ts';
 import { changeWorld, runningMachine, type World } from './world.ts';
+import { countOf, listed } from '../base/text.ts';
 
 /** Describes what is wrong with an action regardless of the cluster, in one sentence; undefined if it is valid. */
 function shapeFault(action: unknown): string | undefined {

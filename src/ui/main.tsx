@@ -15,10 +15,10 @@ import { App } from './shell/app.tsx';
 import { recall, remember } from './widgets/memory.ts';
 import { type WiredPlayground, wirePlayground } from './shell/playground.ts';
 import { showFailure } from './shell/failure.ts';
-import { createFrameScheduler } from './shell/hooks.ts';
 import { loadFileOpener } from './shell/registry.ts';
 import { startPlaces } from './shell/places.ts';
 import { startTheme } from './widgets/theme.ts';
+import { createFrameScheduler } from './shell/frame-scheduler.ts';
 
 // Before anything else can read the address.
 takeTokenFromAddress();

@@ -1,9 +1,9 @@
 import type { Page } from 'playwright-core';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { playRun } from '../../src/sim/simulator.ts';
-import { errorMessage } from '../../src/timeline/words.ts';
 import { openPage } from './browser.ts';
 import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock, toPlainData } from './playground.ts';
+import { errorMessage } from '../../src/base/errors.ts';
 
 /** Returns the name of the node's database in IndexedDB. */
 async function findDatabase(page: Page, node: string): Promise<string> {

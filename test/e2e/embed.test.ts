@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from 'playwright-core';
 import { afterEach, describe, expect, inject, it } from 'vitest';
 import { decodeLink } from '../../src/cluster/run/run-link.ts';
-import { secondsOf } from '../../src/timeline/words.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from './browser.ts';
 import { getRun, openPlayground, openShare, stopClock } from './playground.ts';
+import { secondsOf } from '../../src/base/text.ts';
 
 /**
  * Links that Whitewater copied at commit 3de1fd0d, by the panel that was maximised. In their run grade=A is written, then the

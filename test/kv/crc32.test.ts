@@ -1,7 +1,7 @@
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { crc32 } from '../../src/kv/record.ts';
 import { below, createRandom } from '../../src/raft/random.ts';
+import { crc32 } from '../../src/base/crc32.ts';
 
 it('crc32 returns the standard CRC-32 for data of any length', () => {
   const random = createRandom(1, 'crc32');

@@ -1,15 +1,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type KvCommand, MAX_KEY_BYTES, MAX_VALUE_BYTES, type Operation } from '../../src/kv/command.ts';
-import {
-  checkOperation,
-  commandBytes,
-  fits,
-  MAX_CLIENT_BYTES,
-  parseCommand,
-  heapBytes,
-  utf8Length,
-} from '../../src/kv/limits.ts';
+import { checkOperation, MAX_CLIENT_BYTES } from '../../src/kv/limits.ts';
+import { fits, utf8Length } from '../../src/base/utf8.ts';
+import { parseCommand } from '../../src/kv/parse-command.ts';
+import { commandBytes, heapBytes } from '../../src/kv/sizes.ts';
 
 const RAFT = '🛶';
 const HALF = '\ud83d';

@@ -9,17 +9,13 @@ import { compareClocks } from '../../src/postmortem/clocks.ts';
 import { type EvidenceFile, type MemberEvidence, memoryFile, NAMED_COMMAND } from '../../src/postmortem/evidence.ts';
 import { htmlReport } from '../../src/postmortem/html-report.ts';
 import { redact } from '../../src/postmortem/redact.ts';
-import {
-  describeEvidence,
-  type GroupReport,
-  readEvidence,
-  type Report,
-  summaryOf,
-} from '../../src/postmortem/report.ts';
+import { type GroupReport, readEvidence, type Report } from '../../src/postmortem/report.ts';
 import { hashicorp } from '../../src/postmortem/systems/hashicorp/hashicorp.ts';
 import { traceOf } from '../../src/postmortem/trace.ts';
 import { createRandom, below } from '../../src/raft/random.ts';
 import { scaled } from '../support/scale.ts';
+import { summaryOf } from '../../src/postmortem/summary.ts';
+import { describeEvidence } from '../../src/postmortem/describe-report.ts';
 
 /** Files that real servers have written, beside the repository where they are at hand. */
 const folder = fileURLToPath(new URL('../../../shared/evidence/', import.meta.url));

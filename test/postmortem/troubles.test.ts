@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { type EvidenceFile, memoryFile } from '../../src/postmortem/evidence.ts';
 import { redact } from '../../src/postmortem/redact.ts';
-import { describeEvidence, readEvidence } from '../../src/postmortem/report.ts';
+import { readEvidence } from '../../src/postmortem/report.ts';
+import { describeEvidence } from '../../src/postmortem/describe-report.ts';
 
 const fileOf = (text: string): EvidenceFile => memoryFile('pasted.log', new TextEncoder().encode(text));
 

@@ -7,7 +7,7 @@ import { afterAll, expect, it } from 'vitest';
 import { memoryFile } from '../../src/postmortem/evidence.ts';
 import { unpack } from '../../src/postmortem/unpack.ts';
 import { below, createRandom } from '../../src/raft/random.ts';
-import { countOf } from '../../src/timeline/words.ts';
+import { countOf } from '../../src/base/text.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'whitewater-unpack-'));
 afterAll(() => rmSync(folder, { recursive: true }));

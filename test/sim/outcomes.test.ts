@@ -2,7 +2,6 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RequestOutcome } from '../../src/kv/client-message.ts';
 import type { OperationResult } from '../../src/kv/command.ts';
-import { parseCommand, parseOpenSession } from '../../src/kv/limits.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 import type { Action } from '../../src/timeline/action.ts';
 import type { TimelineEvent } from '../../src/timeline/event.ts';
@@ -10,6 +9,7 @@ import type { Run } from '../../src/timeline/run.ts';
 import { nodeIds } from '../../src/timeline/world.ts';
 import { anyRun } from '../support/random-run.ts';
 import { enough, scaled } from '../support/scale.ts';
+import { parseCommand, parseOpenSession } from '../../src/kv/parse-command.ts';
 
 /** The time without faults at the end, in virtual microseconds. Every request that can still finish does so in it. */
 const QUIET_US = 12_000_000;

@@ -1,7 +1,7 @@
 import { type NodeStorage, type Recovered, StorageError, type StorageWrite } from '../../src/host/ports.ts';
 import type { Entry, Snapshot } from '../../src/raft/types.ts';
 import type { Identity } from '../../src/storage/codec.ts';
-import { crc32 } from '../../src/kv/record.ts';
+import { crc32 } from '../../src/base/crc32.ts';
 
 /** An initially empty place for a node's data. It outlives each storage that is opened on it. */
 export interface Disk {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { jsonFault } from '../../src/timeline/run-file.ts';
+import { jsonFault } from '../../src/base/json-fault.ts';
 
 describe('jsonFault', () => {
   it.each([

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { byteCount, byteRange, pluralize, countOf, milliseconds, shownDelay } from '../../src/timeline/words.ts';
+import { byteRange, shownDelay } from '../../src/timeline/words.ts';
+import { byteCount, countOf, milliseconds, pluralize } from '../../src/base/text.ts';
 
 it('numbers in texts have commas between thousands, and are otherwise unchanged', () => {
   expect([0, 7, 999, 1_000, 12_345, 1_234_567, 1_000.5, 0.1234, 4_294_967_295].map(countOf)).toEqual([

@@ -3,8 +3,8 @@ import type { ClusterControl } from '../../src/cluster/cluster-control.ts';
 import { exportTimeline } from '../../src/timeline/export/formats.ts';
 import { openFile } from '../../src/ui/shell/runs/files.ts';
 import { type WiredPlayground, wirePlayground } from '../../src/ui/shell/playground.ts';
-import { createFrameScheduler } from '../../src/ui/shell/hooks.ts';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
+import { createFrameScheduler } from '../../src/ui/shell/frame-scheduler.ts';
 
 const readOnly = 'This is an opened file, which cannot be changed. Go back to your cluster first.';
 

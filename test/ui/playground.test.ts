@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 import { wirePlayground } from '../../src/ui/shell/playground.ts';
-import { createFrameScheduler } from '../../src/ui/shell/hooks.ts';
+import { createFrameScheduler } from '../../src/ui/shell/frame-scheduler.ts';
 
 /** A playground of a simulated cluster, with frames on demand. */
 function open() {

@@ -1,8 +1,8 @@
 import type { Call, HistoryOperation, Outcome, Value } from '../linearizability/compiled-history.ts';
 import { brief, type EdnMap, type EdnValue, type Literals, printEdn } from './edn.ts';
-import { countOf } from '../../timeline/words.ts';
 import * as v from 'valibot';
 import { faultOf } from '../../timeline/run-schema.ts';
+import { countOf } from '../../base/text.ts';
 
 /** A register has read, write and compare-and-set. A key-value store has get, put, append, delete and compare-and-set. */
 export type ModelName = 'register' | 'kv';

@@ -6,7 +6,7 @@ import {
   type Outcome,
   type Value,
 } from '../linearizability/compiled-history.ts';
-import { escapeHtml, htmlHead } from '../../timeline/words.ts';
+import { escapeHtml, htmlHead } from '../../base/html.ts';
 
 /** Of a longer history, only the last operations are drawn. */
 export const MAX_DRAWN = 600;

@@ -1,5 +1,3 @@
-import { fits } from '../../kv/limits.ts';
-import { byteCount } from '../../timeline/words.ts';
 import {
   buildHistory,
   EventReader,
@@ -10,6 +8,8 @@ import {
   type ReadHistory,
 } from './build-history.ts';
 import { brief, type EdnMap, EdnReader, type EdnValue, Literals } from './edn.ts';
+import { byteCount } from '../../base/text.ts';
+import { fits } from '../../base/utf8.ts';
 
 /** The size limit of a history file in UTF-8. */
 export const MAX_HISTORY_BYTES = 64 * 1024 * 1024;

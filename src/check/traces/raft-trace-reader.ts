@@ -2,7 +2,6 @@ import { configurationOf, type Entry, type NodeId, type Role } from '../../raft/
 import type { Action } from '../../timeline/action.ts';
 import type { AnyMessage, EventBody, TimelineEvent } from '../../timeline/event.ts';
 import { defaultRunConfig } from '../../timeline/run.ts';
-import { countOf, pluralize } from '../../timeline/words.ts';
 import type { InvariantName } from '../invariants/invariant-catalog.ts';
 import {
   jsonLinesOf,
@@ -16,6 +15,7 @@ import {
 import * as v from 'valibot';
 import { anyText, whole, yesOrNo } from '../../timeline/message-schema.ts';
 import { faultOf } from '../../timeline/run-schema.ts';
+import { countOf, pluralize } from '../../base/text.ts';
 
 const name = v.pipe(anyText, v.minLength(1, 'must not be empty'), v.maxLength(200, 'must have at most 200 characters'));
 const entries = v.array(

@@ -1,7 +1,6 @@
 import type { TimelineEvent } from '../../timeline/event.ts';
-import { isRunFile, parseRun, type ReadRun, upgradeEvent } from '../../timeline/run-file.ts';
+import { isRunFile, parseRun, type ReadRun } from '../../timeline/run-file.ts';
 import { jsonLinesOf, readOrFail, type ReadResult, type Trace, TraceError, type TraceReader } from './trace.ts';
-import { byteCount, countOf } from '../../timeline/words.ts';
 import { raftTraceReader } from './raft-trace-reader.ts';
 import { shivizReader } from './shiviz-reader.ts';
 import * as v from 'valibot';
@@ -10,6 +9,8 @@ import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndj
 import { noTermHues } from '../../timeline/term-hues.ts';
 import { configSchema, faultOf, moment, seed } from '../../timeline/run-schema.ts';
 import { type InvariantName, invariantNames } from '../invariants/invariant-catalog.ts';
+import { byteCount, countOf } from '../../base/text.ts';
+import { upgradeEvent } from '../../timeline/run-version-1.ts';
 
 /** A Whitewater timeline: a header, then one event per line. */
 const timelineReader: TraceReader = {

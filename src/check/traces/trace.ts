@@ -1,11 +1,11 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { TimelineEvent } from '../../timeline/event.ts';
-import { jsonFault } from '../../timeline/run-file.ts';
 import type { RunConfig } from '../../timeline/run.ts';
-import { countOf, oneLine } from '../../timeline/words.ts';
 import type { InvariantName } from '../invariants/invariant-catalog.ts';
 import { MAX_NODES } from '../../timeline/run-schema.ts';
 import { nodeIds } from '../../timeline/world.ts';
+import { countOf, oneLine } from '../../base/text.ts';
+import { jsonFault } from '../../base/json-fault.ts';
 
 /** The events of a cluster, read from a file. */
 export interface Trace {

@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { open, stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { setInterval as every } from 'node:timers/promises';
-import { errorMessage } from '../../timeline/words.ts';
 import { LocalTokens } from '../local-tokens.ts';
 import { describeReadError } from '../../server/system/files.ts';
 import { WatchedEtcdCluster } from '../../etcd/watched-cluster.ts';
@@ -19,6 +18,7 @@ import {
   type Terminal,
 } from '../terminal.ts';
 import { CommandError, type ConnectionFlags, readAccess } from '../connection.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 interface AttachFlags extends Omit<ConnectionFlags, 'url' | 'tokenFile'> {
   readonly etcd: string;

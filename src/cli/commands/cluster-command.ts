@@ -5,7 +5,6 @@ import { delimiter, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidArgumentError, Option } from 'commander';
 import type { NodeId } from '../../raft/types.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import { containerWarning } from '../../server/system/memory-limits.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
 import { LocalTokens } from '../local-tokens.ts';
@@ -25,6 +24,7 @@ import {
 } from '../terminal.ts';
 import { type ClusterFlags, ClusterFolder, DEFAULT_PORT, MAX_LOCAL_NODES } from '../cluster-folder.ts';
 import { LocalEtcdCluster } from '../../etcd/local-cluster.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 const help = `
 Node n1 listens on 127.0.0.1 at --port, n2 at the next port, and so on. Each node serves the HTTP API and the playground. In the

@@ -1,14 +1,18 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { parseCommand, parseOpenSession } from '../../kv/limits.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { describe } from '../../timeline/describe.ts';
 import type { TimelineEvent } from '../../timeline/event.ts';
 import { eventSchema } from '../../timeline/event-schema.ts';
 import { exportRealHtml } from '../../timeline/export/html.ts';
-import { upgradeEvent } from '../../timeline/run-file.ts';
 import { type HttpClient, NoResponseError } from '../../server/net/http-client.ts';
-import { describeFolderError, isSystemError, makeFolder, restrictDataFolder, writePrivateFile } from '../../server/system/files.ts';
+import {
+  describeFolderError,
+  isSystemError,
+  makeFolder,
+  restrictDataFolder,
+  writePrivateFile,
+} from '../../server/system/files.ts';
 import { type AddCommand, escapeControls, EXIT, printResult, type Terminal } from '../terminal.ts';
 import {
   addConnectionOptions,
@@ -22,6 +26,8 @@ import {
   withClient,
   withMember,
 } from '../connection.ts';
+import { parseCommand, parseOpenSession } from '../../kv/parse-command.ts';
+import { upgradeEvent } from '../../timeline/run-version-1.ts';
 
 /** A node that sends no events for this long counts as frozen, milliseconds. */
 const EVENTS_IDLE_MS = 10_000;

@@ -9,10 +9,10 @@ import type { DrawOptions } from '../../sim/fuzz/draw-run.ts';
 import { type FailingSeed, SeedPlan, type SeedShare, type SeedsPlayed } from '../../sim/fuzz/play-seeds.ts';
 import { formatRun } from '../../timeline/run-file.ts';
 import { MAX_SEED, type Run } from '../../timeline/run.ts';
-import { countOf, milliseconds, pluralize } from '../../timeline/words.ts';
 import { EXIT, type Terminal } from '../terminal.ts';
 import { Worker } from 'node:worker_threads';
 import type { Shrunk } from '../../sim/fuzz/shrink.ts';
+import { countOf, milliseconds, pluralize } from '../../base/text.ts';
 
 interface FuzzFlags {
   readonly seeds: number;

@@ -2,7 +2,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Command } from 'commander';
 import * as v from 'valibot';
 import type { NodeId } from '../../raft/types.ts';
-import { countOf, listed } from '../../timeline/words.ts';
 import type { HttpClient, HttpRequest } from '../../server/net/http-client.ts';
 import { type AddCommand, EXIT, formatTable, printResult, type Terminal } from '../terminal.ts';
 import {
@@ -27,6 +26,7 @@ import {
   withClient,
   withMember,
 } from '../connection.ts';
+import { countOf, listed } from '../../base/text.ts';
 
 interface ChangeFlags extends ConnectionFlags {
   readonly force?: true;

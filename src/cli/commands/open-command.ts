@@ -2,10 +2,9 @@ import { readdir, stat, writeFile } from 'node:fs/promises';
 import type { EvidenceFile } from '../../postmortem/evidence.ts';
 import { htmlReport } from '../../postmortem/html-report.ts';
 import { redact } from '../../postmortem/redact.ts';
-import { describeEvidence, nameOfGroup, readEvidence, summaryOf } from '../../postmortem/report.ts';
+import { readEvidence } from '../../postmortem/report.ts';
 import { explain, type Explained } from '../../postmortem/explain.ts';
 import { traceOf } from '../../postmortem/trace.ts';
-import { errorMessage, listed, pluralize } from '../../timeline/words.ts';
 import {
   type AddCommand,
   EXIT,
@@ -27,6 +26,10 @@ import { createPageHandler } from '../../server/api/page.ts';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { unpack } from '../../postmortem/unpack.ts';
+import { listed, pluralize } from '../../base/text.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { summaryOf } from '../../postmortem/summary.ts';
+import { describeEvidence, nameOfGroup } from '../../postmortem/describe-report.ts';
 
 const help = `
 Takes log files and data folders of the servers of one cluster, in any mix, also in gzip, tar and zip archives:

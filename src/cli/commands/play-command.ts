@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { errorMessage } from '../../timeline/words.ts';
 import { builtPageFolder } from '../../server/system/files.ts';
 import { createFileServer, createPageHandler } from '../../server/api/page.ts';
 import { openBrowser } from '../open-browser.ts';
@@ -13,6 +12,7 @@ import {
   reportError,
   type Terminal,
 } from '../terminal.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** The port of `npm start`. It is fixed, because a browser keeps the cluster and the saved runs for each port. */
 const DEFAULT_PORT = 5173;

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { byteCount, countOf, pluralize } from '../../timeline/words.ts';
 import { BackupReader } from '../../server/disk/backup-file.ts';
 import type { HttpClient } from '../../server/net/http-client.ts';
 import {
@@ -19,6 +18,7 @@ import { InvalidArgumentError } from 'commander';
 import type { NodeId } from '../../raft/types.ts';
 import type { RecoverFlags, RestoreFlags } from '../../tools/recovery/recover.ts';
 import { isNodeName } from '../../server/config/cluster-config.ts';
+import { byteCount, countOf, pluralize } from '../../base/text.ts';
 
 const help = `
 The backup has all keys at one moment, with every write that was acknowledged before the command started. Clients can go on writing.

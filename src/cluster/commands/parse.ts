@@ -5,7 +5,6 @@ import { linksAmong, splitShapes } from '../../timeline/links.ts';
 import { defaultLoad } from '../../timeline/load.ts';
 import {
   type Arguments,
-  closestWord,
   CommandParseError,
   findNode,
   findReadMode,
@@ -35,10 +34,11 @@ import {
 import { commandAliases, commandHelp, type CommandName } from './help.ts';
 import { type SabotageName, sabotageNames } from '../../raft/rules.ts';
 import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } from '../../timeline/run.ts';
-import { countOf } from '../../timeline/words.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import type { Breakpoint } from '../../timeline/breakpoint.ts';
+import { countOf } from '../../base/text.ts';
+import { closestWord } from '../../base/closest-word.ts';
 
 export type Command =
   | { readonly type: 'operation'; readonly operation: Operation }

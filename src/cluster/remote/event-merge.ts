@@ -1,5 +1,5 @@
 import { actorRank } from '../../host/inbox.ts';
-import type { EventBody, NodeStateReport, TimelineEvent } from '../../timeline/event.ts';
+import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
 
 /** The most events that wait. Beyond it, the oldest are taken early. */
 export const MAX_WAITING_EVENTS = 100_000;
@@ -158,73 +158,4 @@ function precedes(one: TimelineEvent, other: TimelineEvent): boolean {
 function deleteOldest(names: Set<string> | Map<string, unknown>): void {
   const oldest = names.keys().next();
   if (oldest.done !== true) names.delete(oldest.value);
-}
-
-type Convert = (momentUs: number) => number;
-
-/** Converts every time in the event from one clock to another. */
-export function mapMoments(event: EventBody, convert: Convert): EventBody {
-  switch (event.type) {
-    case 'state-report': {
-      const { deadlineUs, lease } = event.report;
-      return {
-        ...event,
-        report: { ...event.report, deadlineUs: convert(deadlineUs), lease: mapLease(lease, convert) },
-      };
-    }
-    case 'clock-changed':
-      return { ...event, deadlineUs: convert(event.deadlineUs), ...mapLease(event, convert) };
-    default:
-      if ('deadlineUs' in event) return { ...event, deadlineUs: convert(event.deadlineUs) };
-      if ('untilUs' in event) return { ...event, untilUs: convert(event.untilUs) };
-      if ('dueUs' in event) return { ...event, dueUs: convert(event.dueUs) };
-      return event;
-  }
-}
-
-function mapLease(lease: NodeStateReport['lease'], convert: Convert): NodeStateReport['lease'] {
-  const convertIfAny = (momentUs: number | undefined): number | undefined =>
-    momentUs === undefined ? undefined : convert(momentUs);
-  return {
-    heldUntilUs: convertIfAny(lease.heldUntilUs),
-    promisedUntilUs: convertIfAny(lease.promisedUntilUs),
-    waitUntilUs: convertIfAny(lease.waitUntilUs),
-  };
-}
-
-const MAX_SAMPLES = 16;
-
-interface Sample {
-  readonly roundTripUs: number;
-  readonly aheadUs: number;
-}
-
-/** Estimates how far a node's clock is ahead of the page's, from the fastest of the last round trips. */
-export class ClockOffset {
-  #samples: readonly Sample[] = [];
-
-  /** The node's clock showed `nodeUs` between `sentUs` and `receivedUs` of the page's clock. */
-  addSample(sentUs: number, nodeUs: number, receivedUs: number): void {
-    const sample = { roundTripUs: receivedUs - sentUs, aheadUs: nodeUs - (sentUs + receivedUs) / 2 };
-    this.#samples = [...this.#samples, sample].slice(-MAX_SAMPLES);
-  }
-
-  /** Undefined before the first sample, like the other values. */
-  get aheadUs(): number | undefined {
-    return this.#fastest?.aheadUs;
-  }
-
-  /** The largest possible error of `aheadUs`. */
-  get doubtUs(): number | undefined {
-    const fastest = this.#fastest;
-    return fastest === undefined ? undefined : fastest.roundTripUs / 2;
-  }
-
-  get roundTripUs(): number | undefined {
-    return this.#samples.at(-1)?.roundTripUs;
-  }
-
-  get #fastest(): Sample | undefined {
-    return [...this.#samples].sort((one, other) => one.roundTripUs - other.roundTripUs)[0];
-  }
 }

@@ -12,8 +12,8 @@ import {
   TOKEN_PLACE,
   versionConflict,
 } from '../../attach/attach-protocol.ts';
-import { ClockOffset } from './event-merge.ts';
 import { tokenFor, type TokenSource } from '../../attach/token-source.ts';
+import { ClockOffset } from './clock-offset.ts';
 
 /** The parts of a WebSocket that a page uses. */
 export interface PageSocket {

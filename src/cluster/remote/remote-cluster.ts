@@ -7,7 +7,6 @@ import type { Run } from '../../timeline/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { inverseOf } from '../../timeline/inverse.ts';
 import type { View } from '../../timeline/view.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import type { World } from '../../timeline/world.ts';
 import {
   type AttachedCluster,
@@ -26,10 +25,12 @@ import type { FrameSource } from '../run/clock.ts';
 import { CLOSED, ClusterBase, requirePossible } from '../run/cluster-base.ts';
 import type { OpenSocket } from './node-connection.ts';
 import { CANNOT_BE_REPLACED, RemoteActionDispatcher, unsupportedReason } from './remote-actions.ts';
-import { RemoteClerk, RemoteLoad } from '../../attach/real-time-clerk.ts';
 import { type MemberFactory, RemoteMember } from './remote-member.ts';
 import { type ClusterIntroduction, RemoteNodes } from './remote-nodes.ts';
 import { RateMeter, RemoteView } from './remote-view.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { RemoteLoad } from './remote-load.ts';
+import { RemoteClerk } from './remote-clerk.ts';
 
 const NO_RUN = 'A real cluster has no run that could be replayed. Save its timeline instead.';
 /** How long and how often a refused membership change is tried again, in milliseconds. */

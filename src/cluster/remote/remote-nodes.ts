@@ -6,14 +6,14 @@ import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
 import { linksOfKeys } from '../../timeline/links.ts';
 import type { RunConfig } from '../../timeline/run.ts';
 import { validateAction } from '../../timeline/validate-action.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import { changeWorld, initialWorld, nodeIds, withoutMachine, type World } from '../../timeline/world.ts';
 import { ClusterError, type RealNode } from '../cluster-control.ts';
 import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from '../../attach/attach-protocol.ts';
-import { mapMoments } from './event-merge.ts';
 import { MemberEventRelay } from '../../attach/event-feed.ts';
 import { type ContentFrame, NodeConnection, type OpenSocket } from './node-connection.ts';
 import type { TokenSource } from '../../attach/token-source.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { mapMoments } from '../../attach/event-moments.ts';
 
 type Frame<Type extends NodeFrame['type']> = Extract<NodeFrame, { readonly type: Type }>;
 

@@ -4,7 +4,6 @@ import type { TimelineEvent } from '../../timeline/event.ts';
 import { MAX_ACTIONS, MAX_SEED, type Run, type RunConfig } from '../../timeline/run.ts';
 import { inverseOf } from '../../timeline/inverse.ts';
 import type { View } from '../../timeline/view.ts';
-import { countOf, errorMessage, secondsOf } from '../../timeline/words.ts';
 import type { World } from '../../timeline/world.ts';
 import {
   type ClockStatus,
@@ -23,6 +22,8 @@ import { CLOSED, ClusterBase, describeRefusal, requirePossible } from './cluster
 import type { Recording } from './journal.ts';
 import { RunLoop, type RunLoopOptions } from './run-loop.ts';
 import type { RunSession } from './run-session.ts';
+import { countOf, secondsOf } from '../../base/text.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 const REPLACED = 'The cluster was replaced before the request ended.';
 

@@ -1,6 +1,6 @@
 import type { Run } from '../../timeline/run.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** A run that is replayed: its actions, and the moment at which it ends. */
 export interface Recording {

@@ -3,7 +3,7 @@ import { replayInSlices } from './simulated-engine.ts';
 import { Simulator } from '../../sim/simulator.ts';
 import type { Run } from '../../timeline/run.ts';
 import { findMoment, type Moment, Timeline } from '../../timeline/timeline.ts';
-import { countOf } from '../../timeline/words.ts';
+import { countOf } from '../../base/text.ts';
 
 /** How many events after the wanted one are played too, so that a person can go on from there. */
 const EVENTS_AHEAD = 50_000;

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { checkRun, type ReadRun } from '../../timeline/run-file.ts';
 import type { Run } from '../../timeline/run.ts';
-import { countOf } from '../../timeline/words.ts';
+import { countOf } from '../../base/text.ts';
 
 /**
  * The longest link that is created, in characters. Every program should take addresses of 8,000 bytes (RFC 9110, section 4.1), and

@@ -2,12 +2,12 @@ import * as v from 'valibot';
 import { commonPart, isBeginningOf } from '../../timeline/branch.ts';
 import { checkRun } from '../../timeline/run-file.ts';
 import type { Run } from '../../timeline/run.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { createRandomId } from '../browser/random-id.ts';
 import { ClusterError } from '../cluster-control.ts';
 import { makeNameUnique, MAX_NAME_LENGTH, nameRun } from './run-name.ts';
 import { createStore, del, entries, promisifyRequest } from 'idb-keyval';
+import { errorMessage } from '../../base/errors.ts';
 
 /** The most saved runs. Nothing is deleted to make room. */
 export const MAX_SAVED_RUNS = 200;

@@ -2,7 +2,6 @@ import type { NodeId } from '../../raft/types.ts';
 import type { RunConfig } from '../../timeline/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { type Breakpoint, describeBreakpoint } from '../../timeline/breakpoint.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import { smallestLatencyUs } from '../../timeline/world.ts';
 import {
   type BusyProgress,
@@ -16,6 +15,7 @@ import { FrameClock, type FrameSource } from './clock.ts';
 import { type Engine, type FastForward, type RestoredRun, yieldToEventLoop } from './engine.ts';
 import { JournalWriter, type Recording, type RunJournal, type SavedRun } from './journal.ts';
 import { Replay, RunSession, type SessionParts } from './run-session.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** How long other work waits at most for a frame, and for a stretch of a jump ahead, in real milliseconds. */
 const FRAME_WALL_MS = 12;

@@ -3,8 +3,8 @@ import { describeOperation } from '../../timeline/describe-message.ts';
 import { describeDifferentSettings } from '../../timeline/describe-settings.ts';
 import { checkRun } from '../../timeline/run-file.ts';
 import type { Run } from '../../timeline/run.ts';
-import { capitalize, pluralize, secondsOf } from '../../timeline/words.ts';
 import { isSameData } from '../../timeline/world.ts';
+import { capitalize, pluralize, secondsOf } from '../../base/text.ts';
 
 export const MAX_NAME_LENGTH = 160;
 /** The most characters of a name before, and of what is added to tell it from another. A number still fits after both. */

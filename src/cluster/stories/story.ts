@@ -2,9 +2,9 @@ import * as v from 'valibot';
 import { parse } from 'yaml';
 import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run.ts';
 import { configSchema, nodeName, seed } from '../../timeline/run-schema.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import { ClusterError } from '../cluster-control.ts';
 import { ScenarioPlayer } from './scenario-player.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** A question that a person answers before the step is played. */
 export interface Question {

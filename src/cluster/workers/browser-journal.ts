@@ -1,9 +1,9 @@
 import { createStore, del, entries, promisifyRequest, setMany, type UseStore } from 'idb-keyval';
-import { errorMessage } from '../../timeline/words.ts';
 import { readItem, writeItem } from '../browser/web-storage.ts';
 import { ChunkLoadError, loadChunk } from '../cluster-control.ts';
 import type { RecordedAction } from '../run/action-log.ts';
 import { keyOf, RECORDING_KEY, RUN_KEY, type RunJournal, type RunStart, unreadable } from '../run/journal.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** The most actions that one write stores before the page can draw again. */
 const ACTIONS_PER_WRITE = 500;

@@ -2,13 +2,13 @@ import type { OpenResult, SimulationOptions, StoreOptions } from '../../../worke
 import type { NodeId } from '../../raft/types.ts';
 import { Simulator } from '../../sim/simulator.ts';
 import type { TimedAction } from '../../timeline/action.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import type { Engine, FastForward } from '../run/engine.ts';
 import type { RunSession } from '../run/run-session.ts';
 import { replayInSlices, SimulatedEngine } from '../run/simulated-engine.ts';
 import { copyName, databaseName } from './node-database.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import type { SimulatedStart } from './worker-engine.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** The most that a worker simulates in one call, so that the call never reaches its time limit. */
 const CALL_US = 60_000_000;

@@ -1,12 +1,12 @@
 import type { OpenResult } from '../../../workers/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/action.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import { takeLock } from '../browser/locks.ts';
 import { readItem, writeItem } from '../browser/web-storage.ts';
 import { ClusterError } from '../cluster-control.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import { promisifyRequest } from 'idb-keyval';
+import { errorMessage } from '../../base/errors.ts';
 
 export function databaseName(cluster: string, node: NodeId): string {
   return `whitewater/${cluster}/${node}`;

@@ -8,7 +8,7 @@ import {
   type StartOptions,
 } from '../../../workers/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { errorMessage } from '../../timeline/words.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** How long a worker may take for a call before it counts as broken, in real seconds. */
 const CALL_TIMEOUT_S = 30;

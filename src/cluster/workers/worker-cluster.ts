@@ -12,6 +12,7 @@ import { BrowserJournal } from './browser-journal.ts';
 import { claimCluster, copyName, databaseName, readLastWrite } from './node-database.ts';
 import { PageStorage } from './page-storage.ts';
 import { type Resume, type SimulatedStart, WorkerEngine } from './worker-engine.ts';
+import { shouldFastForward } from './jump-costs.ts';
 
 /** With this seed the first election needs one candidate and little time, and so does the one after its leader dies. */
 const DEFAULT_SEED = 77;
@@ -96,29 +97,4 @@ async function restore(saved: SavedRun, onProgress: (share: number) => void): Pr
   const createEngine = (resume: Resume): WorkerEngine =>
     new WorkerEngine({ seed, config, cluster, createWorker, resume });
   return restoreCluster(saved, lastWrites, createEngine, onProgress);
-}
-
-/**
- * Real milliseconds, measured with five nodes on two cores. Mostly their ratios matter. More nodes share the cores, so
- * they take longer. The simulators slow down with the square of the number of nodes, because each node has one that
- * simulates all nodes.
- */
-const MEASURED_NODES = 5;
-const NODES_MS_PER_SECOND = 15;
-const NODES_MS_PER_ACTION = 1.5;
-const SIMULATORS_MS_PER_SECOND = 1.2;
-const SIMULATORS_MS_PER_ACTION = 0.5;
-const NEW_WORKERS_MS = 1_000;
-
-/** True if simulators reach `untilUs` sooner than the nodes, although they replay the run from its beginning. */
-export function shouldFastForward(
-  { engine, actionLog, replay }: Pick<RunSession, 'engine' | 'actionLog' | 'replay'>,
-  untilUs: number,
-): boolean {
-  const size = engine.world.nodes.length / MEASURED_NODES;
-  const nextActions = replay?.actionsLeft ?? 0;
-  const nodesMs = ((untilUs - engine.nowUs) / 1e6) * NODES_MS_PER_SECOND + nextActions * NODES_MS_PER_ACTION;
-  const simulatorsMs =
-    (untilUs / 1e6) * SIMULATORS_MS_PER_SECOND + (actionLog.length + nextActions) * SIMULATORS_MS_PER_ACTION;
-  return nodesMs * size > NEW_WORKERS_MS * size + simulatorsMs * size ** 2;
 }

@@ -8,13 +8,13 @@ import type { Action, TimedAction } from '../../timeline/action.ts';
 import type { ActorId, TimelineEvent } from '../../timeline/event.ts';
 import { loadClients } from '../../timeline/load.ts';
 import type { RunConfig } from '../../timeline/run.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import { changeWorld, initialWorld, smallestLatencyUs, withKnownNodes, type World } from '../../timeline/world.ts';
 import { linkKey } from '../../timeline/links.ts';
 import type { Engine, Progress } from '../run/engine.ts';
 import { isDiskAction, performOnDatabase, readLastWrite } from './node-database.ts';
 import type { NodeWorkerHandle } from './node-worker-handle.ts';
 import { askWorkers, type StartedNode, startNodes } from './start-nodes.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 export interface WorkerEngineOptions {
   readonly seed: number;

@@ -7,12 +7,12 @@ import { type Action, type DirectedLink, isProcessAction } from '../../timeline/
 import { refusalSentence } from '../../timeline/describe-membership.ts';
 import type { NodeStateReport, TimelineEvent } from '../../timeline/event.ts';
 import type { RunConfig } from '../../timeline/run.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import type { ClusterNode } from '../node/cluster-node.ts';
 import { type ReplyListener, snapshotRefusalMessage, transferRefusalMessage } from '../node/pending-requests.ts';
 import type { Supervision, SupervisionVerb } from '../node/supervised-process.ts';
 import type { FaultLayer } from '../peers/fault-layer.ts';
 import type { OpenedLink } from '../peers/transport.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** The node does not carry out a command. */
 export class CommandRefusedError extends Error {}

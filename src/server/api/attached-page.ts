@@ -19,7 +19,6 @@ import type { ClientReply } from '../../kv/client-message.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/action.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import { matchesToken } from '../config/read-config.ts';
 import type { Supervision } from '../node/supervised-process.ts';
 import type { OpenedLink } from '../peers/transport.ts';
@@ -30,6 +29,7 @@ import type { Duplex } from 'node:stream';
 import { SERVED_PAGE_MARK } from '../../attach/served-page-mark.ts';
 import { readFrames } from '../net/throttle.ts';
 import { type Problem, refuseMalformedUpgrades, webSocketSettings } from '../net/problem.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** How long a page may take to attach, milliseconds. */
 const HELLO_TIMEOUT_MS = 5_000;

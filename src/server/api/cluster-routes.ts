@@ -4,7 +4,6 @@ import type { MembershipChange } from '../../raft/membership-change.ts';
 import { type Entry, membersOf, type NodeId } from '../../raft/types.ts';
 import { refusalSentence } from '../../timeline/describe-membership.ts';
 import { faultOf } from '../../timeline/run-schema.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import {
   addressesSchema,
   type ClusterConfig,
@@ -27,6 +26,7 @@ import type { FrozenState } from '../../kv/state-machine.ts';
 import { SnapshotWriter } from '../../kv/store-snapshot.ts';
 import { encodeBackupStart } from '../disk/backup-file.ts';
 import type { AsyncClient } from '../node/async-client.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** Limits of one response with log entries. The first entry always fits. */
 const MAX_LOG_ENTRIES = 1_000;

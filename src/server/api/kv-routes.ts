@@ -4,9 +4,7 @@ import * as v from 'valibot';
 import type { OwnNumber } from '../../kv/clerk-request.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { ClientReadMode, Operation, OperationResult } from '../../kv/command.ts';
-import { checkOperation, fits, MAX_CLIENT_BYTES } from '../../kv/limits.ts';
-import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../kv/command.ts';
-import { jsonFault } from '../../timeline/run-file.ts';
+import { checkOperation, MAX_CLIENT_BYTES } from '../../kv/limits.ts';
 import { faultOf } from '../../timeline/run-schema.ts';
 import type { AsyncClient } from '../node/async-client.ts';
 import { type Caller, toProblem } from './guards.ts';
@@ -20,6 +18,8 @@ import { KeyLister, LISTER_BUSY_MESSAGE } from '../node/key-lister.ts';
 import { explainFailure } from '../node/node-status.ts';
 import { copyText } from '../node/text-size.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
+import { fits } from '../../base/utf8.ts';
+import { jsonFault } from '../../base/json-fault.ts';
 
 interface KeyRoute {
   readonly Params: { readonly key: string };

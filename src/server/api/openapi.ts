@@ -1,9 +1,9 @@
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../kv/command.ts';
 import { supervisionVerbs } from '../node/supervised-process.ts';
 import { MAX_ADDRESSES } from '../config/cluster-config.ts';
-import { countOf } from '../../timeline/words.ts';
 import { MAX_LISTED_KEYS } from './kv-routes.ts';
 import { type ProblemType, problemTypes, problemUri } from '../net/problem.ts';
+import { countOf } from '../../base/text.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 

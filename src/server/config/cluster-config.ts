@@ -1,9 +1,9 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { RunConfig } from '../../timeline/run.ts';
 import * as v from 'valibot';
-import { closestWord } from '../../cluster/commands/arguments.ts';
 import { configFields, wholeWithin } from '../../timeline/run-schema.ts';
-import { countOf } from '../../timeline/words.ts';
+import { countOf } from '../../base/text.ts';
+import { closestWord } from '../../base/closest-word.ts';
 
 /** A host name, an IPv4 address or an IPv6 address in brackets; then a port. */
 const ADDRESS = /^(?:[\w.-]{1,253}|\[[\da-fA-F:.]{2,45}\]):(\d{1,5})$/;

@@ -6,7 +6,6 @@ import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocume
 import type { NodeId } from '../../raft/types.ts';
 import { configSchema, faultOf } from '../../timeline/run-schema.ts';
 import { impossibleTiming } from '../../timeline/diagnosis.ts';
-import { byteCount, listed } from '../../timeline/words.ts';
 import { describeReadError } from '../system/files.ts';
 import {
   type ClusterConfig,
@@ -21,6 +20,7 @@ import {
   raftFieldNames,
   type TlsFiles,
 } from './cluster-config.ts';
+import { byteCount, listed } from '../../base/text.ts';
 
 /** The largest cluster.yml. */
 export const MAX_CONFIG_BYTES = 1_048_576;

@@ -18,10 +18,11 @@ import { readFile } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { crc32, decodeRecord, encodeRecord } from '../../kv/record.ts';
+import { decodeRecord, encodeRecord } from '../../kv/record.ts';
 import { decodeHardState, entryKey, HARD_STATE_KEY } from '../../storage/codec.ts';
 import type { RecordOperation } from '../../storage/damage.ts';
 import type { RecordDatabase, WriteOptions } from '../../storage/level-storage.ts';
+import { crc32 } from '../../base/crc32.ts';
 
 /** The names of the journal's files, in the folder of the database. LevelDB ignores them. */
 const FILES = ['journal-0', 'journal-1'] as const;

@@ -22,11 +22,12 @@ import {
   syncFolder,
 } from '../system/files.ts';
 import { ClassicLevel } from 'classic-level';
-import { crc32, type Decoded } from '../../kv/record.ts';
+import type { Decoded } from '../../kv/record.ts';
 import { JournaledDatabase } from './journaled-database.ts';
 import { writeSync } from 'node:fs';
-import { byteCount } from '../../timeline/words.ts';
 import type { NodeLogger } from '../node/node-status.ts';
+import { byteCount } from '../../base/text.ts';
+import { crc32 } from '../../base/crc32.ts';
 
 /** The names in a node's folder. */
 export const DATABASE = 'disk';

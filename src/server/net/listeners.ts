@@ -9,10 +9,10 @@ import {
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex, Readable } from 'node:stream';
 import { Server as SecureServer } from 'node:tls';
-import { TransientMap } from '../../kv/clerk-request.ts';
 import type { HostPort } from '../config/cluster-config.ts';
 import { defaultHeaders, Problem, refuseUpgrade } from './problem.ts';
 import { ConnectionThrottle, parseThroughStream, resetConnection, tcpSocketOf } from './throttle.ts';
+import { TransientMap } from '../../base/transient-map.ts';
 
 /** TCP keep-alive finds connections whose other end is gone. */
 export const socketSettings = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };

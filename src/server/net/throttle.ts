@@ -4,8 +4,8 @@ import { Duplex } from 'node:stream';
 import { Server as SecureServer, type TLSSocket } from 'node:tls';
 import type { WebSocket } from 'ws';
 import { MAX_SHORT_CHARACTERS } from '../../host/request-windows.ts';
-import { isRecord } from '../../kv/limits.ts';
 import { Problem } from './problem.ts';
+import { isRecord } from '../../base/guards.ts';
 
 // Node.js reads all connections that have data before it runs a timer. A burst on many of them would delay heartbeats, and cause an election.
 

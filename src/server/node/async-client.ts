@@ -2,7 +2,7 @@ import { RealTimeClerk, type RealTimeClerkOptions } from '../../attach/real-time
 import { MAX_WAITING_READS } from '../../host/request-tracker.ts';
 import { classifyOperation, MAX_SHORT_CHARACTERS, type RequestSize } from '../../host/request-windows.ts';
 import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/clerk.ts';
-import { type OwnNumber, TransientMap } from '../../kv/clerk-request.ts';
+import type { OwnNumber } from '../../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../kv/client-message.ts';
 import type { ClientReadMode, Operation } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -11,6 +11,7 @@ import type { ServedNode } from './served-node.ts';
 import { MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
 import { OWN_CLIENT_PREFIX } from './pending-requests.ts';
 import { countOperationCharacters, countResultCharacters } from './text-size.ts';
+import { TransientMap } from '../../base/transient-map.ts';
 
 /** Requests through the log have their size as their kind. */
 type RequestKind = RequestSize | 'read' | 'stale';

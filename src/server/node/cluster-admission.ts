@@ -9,11 +9,12 @@ import {
   type NodeId,
 } from '../../raft/types.ts';
 import type { Identity } from '../../storage/codec.ts';
-import { errorMessage, listed } from '../../timeline/words.ts';
 import type { Admission } from '../peers/frame.ts';
 import type { PeerIdentity } from '../peers/handshake.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
 import type { NodeLogger } from './node-status.ts';
+import { listed } from '../../base/text.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 export interface AdmissionPorts {
   readonly disk: Pick<NodeDisk, 'identity' | 'setIdentity'>;

@@ -3,10 +3,10 @@ import type { NodeEventLoop, NodeFailure } from '../../host/node-event-loop.ts';
 import { defaultRules } from '../../raft/rules.ts';
 import { type Configuration, type DiskId, membersOf, type NodeId, type Role } from '../../raft/types.ts';
 import type { EventBody, LinkMessage, TimelineEvent } from '../../timeline/event.ts';
-import { listed } from '../../timeline/words.ts';
 import type { LinkStatus } from '../peers/peer-link.ts';
 import { MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
 import { countEventCharacters } from './text-size.ts';
+import { listed } from '../../base/text.ts';
 
 /** A connection to a peer. The replication fields are defined only on a leader. */
 interface PeerStatus extends LinkStatus {

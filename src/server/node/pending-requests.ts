@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
-import { TransientMap } from '../../kv/clerk-request.ts';
 import { type ClientReply, MAX_REQUEST_ID_LENGTH } from '../../kv/client-message.ts';
-import { parseCommand } from '../../kv/limits.ts';
 import type { ReadonlyLog } from '../../raft/log.ts';
 import type { MissingMajority } from '../../raft/membership-change.ts';
 import type { SnapshotRefusal, TransferRefusal } from '../../raft/event.ts';
 import { assertUnreachable, type NodeId } from '../../raft/types.ts';
 import { describe } from '../../timeline/describe.ts';
 import type { EventBody } from '../../timeline/event.ts';
+import { parseCommand } from '../../kv/parse-command.ts';
+import { TransientMap } from '../../base/transient-map.ts';
 
 /** The names of the nodes' own clients start with this. Clients over HTTP cannot use it, because their names have no spaces. */
 export const OWN_CLIENT_PREFIX = 'node ';

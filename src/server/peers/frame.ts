@@ -2,12 +2,12 @@ import { Packr, RESET_BUFFER_MODE } from 'msgpackr';
 import * as v from 'valibot';
 import { parseLinkMessage } from '../../host/link-message.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
-import { isRecord } from '../../kv/limits.ts';
 import { configurationOf, type DiskId, type Disks, isConfiguration, isDiskId, type NodeId } from '../../raft/types.ts';
 import { expandEntry, flattenEntry } from '../../storage/codec.ts';
 import type { LinkMessage } from '../../timeline/event.ts';
-import { countOf } from '../../timeline/words.ts';
 import { areNodeAddresses, isNodeName } from '../config/cluster-config.ts';
+import { countOf } from '../../base/text.ts';
+import { isRecord } from '../../base/guards.ts';
 
 /** The WebSocket library closes a connection that sends a longer frame, before reading it. */
 export const MAX_FRAME_BYTES = 16 * 1_048_576;

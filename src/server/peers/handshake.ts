@@ -3,8 +3,8 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import type { DiskId, NodeId } from '../../raft/types.ts';
-import { listed } from '../../timeline/words.ts';
 import { areNodeAddresses, isNodeName, MAX_ADDRESSES } from '../config/cluster-config.ts';
+import { listed } from '../../base/text.ts';
 
 /** Version of the peer protocol (docs/peer-protocol.md). Nodes with different versions do not connect. */
 export const PEER_PROTOCOL = 3;

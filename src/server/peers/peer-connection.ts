@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import type { RawData, WebSocket } from 'ws';
 import type { NodeId } from '../../raft/types.ts';
-import { countOf } from '../../timeline/words.ts';
 import { decodeFrame, type Frame } from './frame.ts';
 import type { PeerIdentity } from './handshake.ts';
+import { countOf } from '../../base/text.ts';
 
 /** The end of a ping from a node whose disk is nearly full. */
 const DISK_LOW = 'disk-low';

@@ -1,12 +1,12 @@
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { OperationResult } from '../../kv/command.ts';
-import { commandBytes } from '../../kv/limits.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../../raft/log.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { LinkMessage } from '../../timeline/event.ts';
 import type { Dialer } from './dialer.ts';
 import { encodeFrame } from './frame.ts';
 import type { PeerConnection, Traffic } from './peer-connection.ts';
+import { commandBytes } from '../../kv/sizes.ts';
 
 /** At this many bytes in the socket, further messages wait in the bounded queue. */
 const HIGH_WATER_BYTES = 4 * 1_048_576;

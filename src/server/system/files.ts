@@ -20,7 +20,7 @@ import {
 import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { errorMessage } from '../../timeline/words.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** The permissions of a file that only its owner can read. */
 export const PRIVATE_FILE = 0o600;

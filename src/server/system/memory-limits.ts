@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { MAX_VALUE_BYTES } from '../../kv/command.ts';
 import type { RunConfig } from '../../timeline/run.ts';
-import { byteCount } from '../../timeline/words.ts';
+import { byteCount } from '../../base/text.ts';
 
 /** The limit of the heap includes its young generation of 48 MiB, and the program needs 32 MiB. */
 const RESERVED_HEAP_BYTES = 80 * 1_048_576;

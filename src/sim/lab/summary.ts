@@ -1,7 +1,7 @@
-import { listed } from '../../timeline/words.ts';
 import type { LabCase, LabSample } from './experiments.ts';
 import { LIMIT_US } from './failover.ts';
 import { quantile } from './load.ts';
+import { listed } from '../../base/text.ts';
 
 /** The results of a case so far. Times are virtual milliseconds. */
 export type Summary =

@@ -17,7 +17,7 @@ import { writeNdjson } from './ndjson.ts';
 import { writeRaftTrace } from './raft-trace.ts';
 import type { ActorId, EventBody } from '../event.ts';
 import { describeMessage } from '../describe-message.ts';
-import { pluralize } from '../words.ts';
+import { pluralize } from '../../base/text.ts';
 
 interface ExportFormat {
   readonly label: string;

@@ -6,9 +6,11 @@ import type { RunConfig } from '../run.ts';
 import { isNoise } from '../step.ts';
 import { hueOf } from '../term-hues.ts';
 import type { View } from '../view.ts';
-import { escapeHtml, htmlHead, listed, percent, pluralize, shownDelay } from '../words.ts';
+import { shownDelay } from '../words.ts';
 import { type Excerpt, type Row, rowsOf } from './excerpt.ts';
 import { tableStyle } from './html-style.ts';
+import { listed, percent, pluralize } from '../../base/text.ts';
+import { escapeHtml, htmlHead } from '../../base/html.ts';
 
 /** Browsers need a minute for the layout of one table with 200,000 rows, so the page has many. */
 const ROWS_PER_TABLE = 1_000;

@@ -1,9 +1,9 @@
-import { parseCommand } from '../../kv/limits.ts';
 import type { Entry, NodeId } from '../../raft/types.ts';
 import { describeOperation } from '../describe-message.ts';
 import type { AnyMessage, EventBody } from '../event.ts';
 import { lastIndexOf, type NodeView, type View } from '../view.ts';
 import { type Excerpt, isActorExported, type Row } from './excerpt.ts';
+import { parseCommand } from '../../kv/parse-command.ts';
 
 /**
  * The trace format of docs/trace-format.md: one line per change of a node's state, and per message between nodes. All changes of the

@@ -4,16 +4,31 @@ import type { Recovered } from '../../host/ports.ts';
 import { readSnapshot } from '../../kv/store-snapshot.ts';
 import { configurationOf, type Snapshot } from '../../raft/types.ts';
 import type { Identity } from '../../storage/codec.ts';
-import { DATABASE, EARLIER_MARKER, MARKER, NodeDisk, openLock, readDiskOwner, readRecords } from '../../server/disk/node-disk.ts';
+import {
+  DATABASE,
+  EARLIER_MARKER,
+  MARKER,
+  NodeDisk,
+  openLock,
+  readDiskOwner,
+  readRecords,
+} from '../../server/disk/node-disk.ts';
 import { recoverIntactPart } from '../../storage/recover.ts';
 import { toStorageError } from '../../storage/storage-failure.ts';
-import { errorMessage, shown } from '../../timeline/words.ts';
-import { describeLockHolder, describeReadError, findLockHolder, isPresent, isSystemError } from '../../server/system/files.ts';
+import {
+  describeLockHolder,
+  describeReadError,
+  findLockHolder,
+  isPresent,
+  isSystemError,
+} from '../../server/system/files.ts';
 import { type DiskState, isInGap, PEER_DISKS, PeerDisks } from '../../server/node/peer-disks.ts';
 import type { WriteGap } from '../../server/peers/handshake.ts';
 import { isNodeName } from '../../server/config/cluster-config.ts';
 import type { SurvivingDisk } from './compare-logs.ts';
 import { legacyClusterId } from '../../server/node/cluster-admission.ts';
+import { shown } from '../../base/text.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** A disk that could be read. */
 export interface FoundDisk extends SurvivingDisk {

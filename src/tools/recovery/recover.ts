@@ -3,7 +3,6 @@ import { lstat, mkdtemp, readdir, realpath, rename, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
 import { configurationOf, type NodeId } from '../../raft/types.ts';
-import { errorMessage, listed, pluralize } from '../../timeline/words.ts';
 import { readBackup } from '../../server/disk/backup-file.ts';
 import { ClusterFolder, LOCAL_CLUSTER } from '../../cli/cluster-folder.ts';
 import { CommandError } from '../../cli/connection.ts';
@@ -37,6 +36,8 @@ import { SnapshotWriter } from '../../kv/store-snapshot.ts';
 import { MAX_INDEX_STEP } from '../../raft/message.ts';
 import type { Identity } from '../../storage/codec.ts';
 import { DATABASE, NodeDisk } from '../../server/disk/node-disk.ts';
+import { listed, pluralize } from '../../base/text.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 /** Options of `whitewater recover`. */
 export interface RecoverFlags extends OutputOptions {

@@ -1,7 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { is } from 'valibot';
 import type { NodeId } from '../../raft/types.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import {
   type ChildMessage,
   childMessageSchema,
@@ -12,6 +11,7 @@ import {
 } from '../../server/node/supervised-process.ts';
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
+import { errorMessage } from '../../base/errors.ts';
 
 /** Otherwise glibc keeps freed memory for each thread of a node, and keeps the large buffers of earlier snapshots. */
 const MALLOC_SETTINGS = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };

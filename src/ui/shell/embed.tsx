@@ -6,19 +6,14 @@ import { decodeLink } from '../../cluster/run/run-link.ts';
 import { createSimulatedCluster } from '../../cluster/run/simulated-engine.ts';
 import { type FramePart, layOutFrame, parseFrameParts } from './embed-parts.ts';
 import { ClockBar, framePanels } from './registry.ts';
-import {
-  createFrameScheduler,
-  PlaygroundContext,
-  usePlayground,
-  usePlaygroundStore,
-  useThrottledSelector,
-} from './hooks.ts';
+import { PlaygroundContext, usePlayground, usePlaygroundStore, useThrottledSelector } from './hooks.ts';
 import { createLink } from './runs/copy-link.ts';
 import { showLinked } from './runs/links.ts';
 import { Notices } from './notices.tsx';
 import { wirePlayground } from './playground.ts';
 import { headlineOf } from '../views/stage/headline.ts';
 import { Stage } from '../views/stage/stage.tsx';
+import { createFrameScheduler } from './frame-scheduler.ts';
 import './embed.css';
 
 /** With this seed the first election needs one candidate. */

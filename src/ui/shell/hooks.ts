@@ -1,19 +1,8 @@
-import {
-  createContext,
-  type RefObject,
-  useCallback,
-  useContext,
-  useEffect,
-  useEffectEvent,
-  useLayoutEffect,
-  useRef,
-  useState,
-  useSyncExternalStore,
-} from 'react';
-import { flushSync } from 'react-dom';
+import { createContext, useCallback, useContext, useEffect, useEffectEvent, useRef, useSyncExternalStore } from 'react';
 import { useStore } from 'zustand';
 import type { ClusterControl } from '../../cluster/cluster-control.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore, ScreenRequest } from './store.ts';
+import type { FrameScheduler } from './frame-scheduler.ts';
 
 export interface PlaygroundContextValue {
   readonly store: PlaygroundStore;
@@ -110,84 +99,4 @@ export function useThrottledSelector<Part>(
     [store, panelStore, everyMs, urgent],
   );
   return useSyncExternalStore(subscribe, () => selector(store.getState()));
-}
-
-export function useMedia(query: string): boolean {
-  const subscribe = useCallback(
-    (changed: () => void) => {
-      const list = matchMedia(query);
-      list.addEventListener('change', changed);
-      return () => list.removeEventListener('change', changed);
-    },
-    [query],
-  );
-  return useSyncExternalStore(subscribe, () => matchMedia(query).matches);
-}
-
-/** The inner size of an element, in CSS pixels; 0 by 0 before it is drawn. */
-export function useBoxSize(element: RefObject<HTMLElement | null>): {
-  readonly width: number;
-  readonly height: number;
-} {
-  const [size, setSize] = useState({ width: 0, height: 0 });
-  useLayoutEffect(() => {
-    const box = element.current;
-    if (box === null) return undefined;
-    const measure = (): void => {
-      const { clientWidth: width, clientHeight: height } = box;
-      setSize((now) => (now.width === width && now.height === height ? now : { width, height }));
-    };
-    // It also calls back before the first paint, in another task than this one. What depends on the size must be in that paint.
-    const observer = new ResizeObserver(() => flushSync(measure));
-    observer.observe(box);
-    return () => observer.disconnect();
-  }, [element]);
-  return size;
-}
-
-/**
- * For `onCloseAutoFocus` of a popover, which returns the focus in a timer. A busy browser handles the next click first, and the
- * popover or menu of that click would close when it loses the focus.
- */
-export function keepMovedFocus(event: Event): void {
-  if (document.activeElement !== document.body) event.preventDefault();
-}
-
-/** Runs once per frame. It must not read a layout that another task has changed. */
-type FrameTask = (frameMs: number) => void;
-
-/** One animation frame for the whole screen: first the tasks that read the cluster, then those that draw it. */
-export interface FrameScheduler {
-  /** Runs the task every frame until the returned function is called. */
-  add(phase: 'read' | 'draw', task: FrameTask): () => void;
-}
-
-/** Requests frames only while there are tasks; in a hidden tab the browser delays them. */
-export function createFrameScheduler(
-  requestFrame: (callback: FrameRequestCallback) => number = (callback) => requestAnimationFrame(callback),
-): FrameScheduler {
-  const phases = { read: new Set<FrameTask>(), draw: new Set<FrameTask>() };
-  let isRequested = false;
-
-  const request = (): void => {
-    if (isRequested || phases.read.size + phases.draw.size === 0) return;
-    isRequested = true;
-    requestFrame((frameMs) => {
-      isRequested = false;
-      // Requested first, so that a task that throws does not stop the screen.
-      request();
-      for (const task of phases.read) task(frameMs);
-      for (const task of phases.draw) task(frameMs);
-    });
-  };
-
-  return {
-    add(phase, task) {
-      phases[phase].add(task);
-      request();
-      return () => {
-        phases[phase].delete(task);
-      };
-    },
-  };
 }

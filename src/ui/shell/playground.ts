@@ -9,9 +9,8 @@ import {
 import { defaultRunConfig } from '../../timeline/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { changeWorld } from '../../timeline/world.ts';
-import { errorMessage } from '../../timeline/words.ts';
 import { ClusterConnection } from './cluster-connection.ts';
-import type { FrameScheduler, PlaygroundContextValue } from './hooks.ts';
+import type { PlaygroundContextValue } from './hooks.ts';
 import { openPlaceOf } from './places.ts';
 import { createPlayback, withView } from './playback.ts';
 import type { SavedRuns } from './runs/saved-runs.ts';
@@ -23,6 +22,8 @@ import {
   type PlaygroundStore,
   type ScreenRequest,
 } from './store.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { FrameScheduler } from './frame-scheduler.ts';
 
 /** The most notices on the screen; the oldest make room. */
 const MAX_NOTICES = 4;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import fc from 'fast-check';
-import { closestWord, quoteWord, splitWords } from '../../../src/cluster/commands/arguments.ts';
+import { quoteWord, splitWords } from '../../../src/cluster/commands/arguments.ts';
 import { type Command, parseCommandLine } from '../../../src/cluster/commands/parse.ts';
 import { completeLine, MAX_COMPLETIONS } from '../../../src/cluster/commands/complete.ts';
 import { commandHelp } from '../../../src/cluster/commands/help.ts';
@@ -504,21 +504,5 @@ describe('completion', () => {
   test('values have no completions', () => {
     expect(lines('x=', { keys: ['x'] })).toEqual([]);
     expect(lines('set x ', { keys: ['x'] })).toEqual([]);
-  });
-});
-
-describe('closestWord', () => {
-  test.each([
-    ['kil', 'kill'],
-    ['klil', 'kill'],
-    ['kkill', 'kill'],
-    ['xill', 'kill'],
-  ])('finds kill for %s', (typed, word) => {
-    expect(closestWord(typed, ['get', 'kill'])).toBe(word);
-  });
-
-  test('finds nothing for an unrelated word', () => {
-    expect(closestWord('banana', ['get', 'kill'])).toBeUndefined();
-    expect(closestWord('', ['get'])).toBeUndefined();
   });
 });

@@ -14,12 +14,12 @@ import { scaled } from '../../support/scale.ts';
 import { ActionLog } from '../../../src/cluster/run/action-log.ts';
 import { Replay, type RunSession } from '../../../src/cluster/run/run-session.ts';
 import { SimulatedEngine } from '../../../src/cluster/run/simulated-engine.ts';
-import { shouldFastForward } from '../../../src/cluster/workers/worker-cluster.ts';
 import type { ClusterControl } from '../../../src/cluster/cluster-control.ts';
 import { EngineCluster } from '../../../src/cluster/run/engine-cluster.ts';
 import { noFrames } from '../../../src/cluster/run/clock.ts';
 import { WorkerFastForward } from '../../../src/cluster/workers/fast-forward.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
+import { shouldFastForward } from '../../../src/cluster/workers/jump-costs.ts';
 
 /** The number of random runs. */
 const RUNS = scaled(40);

@@ -6,11 +6,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { openDirectoryStorage, readRecords } from '../../../src/server/disk/node-disk.ts';
 import { JournaledDatabase } from '../../../src/server/disk/journaled-database.ts';
-import { crc32, encodeRecord } from '../../../src/kv/record.ts';
+import { encodeRecord } from '../../../src/kv/record.ts';
 import { configurationOf } from '../../../src/raft/types.ts';
 import { decodeEntry, entryKey, indexOfKey } from '../../../src/storage/codec.ts';
 import { LevelStorage } from '../../../src/storage/level-storage.ts';
 import { eventually } from '../../support/eventually.ts';
+import { crc32 } from '../../../src/base/crc32.ts';
 
 let folder = '';
 beforeEach(async () => {

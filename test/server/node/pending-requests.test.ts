@@ -5,8 +5,8 @@ import {
   PendingClientRequests,
   SnapshotWaiters,
 } from '../../../src/server/node/pending-requests.ts';
-import { TransientMap } from '../../../src/kv/clerk-request.ts';
 import { type ClientReply, MAX_REQUEST_ID_LENGTH } from '../../../src/kv/client-message.ts';
+import { TransientMap } from '../../../src/base/transient-map.ts';
 
 const replyTo = (requestId: string): ClientReply => ({
   type: 'client-reply',

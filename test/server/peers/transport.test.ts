@@ -16,7 +16,7 @@ import { eventually } from '../../support/eventually.ts';
 import { createCertificates } from './certificates.ts';
 import { createMessage, listen, type ListeningTransport } from './listening-transport.ts';
 import { identityOf } from './peer-identity.ts';
-import { countOf } from '../../../src/timeline/words.ts';
+import { countOf } from '../../../src/base/text.ts';
 
 const open: ListeningTransport[] = [];
 afterEach(() => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { computeDataHeapBytes, containerWarning, withMemoryLimits } from '../../../src/server/system/memory-limits.ts';
 import { defaultRunConfig } from '../../../src/timeline/run.ts';
-import { byteCount } from '../../../src/timeline/words.ts';
+import { byteCount } from '../../../src/base/text.ts';
 
 const GIGABYTE = 2 ** 30;
 

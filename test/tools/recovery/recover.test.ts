@@ -6,7 +6,6 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { LOCAL_CLUSTER } from '../../../src/cli/cluster-folder.ts';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { MAX_COUNT } from '../../../src/raft/message.ts';
-import { listed } from '../../../src/timeline/words.ts';
 import { eventually } from '../../support/eventually.ts';
 import { runInProcess } from '../../cli/run-in-process.ts';
 import {
@@ -18,6 +17,7 @@ import {
   type StartedCluster,
 } from '../../cli/run-whitewater.ts';
 import { reservePorts } from '../../support/free-ports.ts';
+import { listed } from '../../../src/base/text.ts';
 
 let root = '';
 beforeEach(async () => {

@@ -3,9 +3,9 @@ import { playRun } from '../../../src/sim/simulator.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { stretchOf } from '../../../src/ui/views/events/leader-change.tsx';
 import { wirePlayground } from '../../../src/ui/shell/playground.ts';
-import { createFrameScheduler } from '../../../src/ui/shell/hooks.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
+import { createFrameScheduler } from '../../../src/ui/shell/frame-scheduler.ts';
 
 /** A playground of a simulated cluster that has elected a leader. Frames come on demand, 10 ms after one another. */
 async function open() {

@@ -1,7 +1,7 @@
 import { type EvidenceFile, labelOf, type MemberDisk, type MemberEvidence, type SystemReader } from '../../evidence.ts';
-import { crc32 } from '../../../kv/record.ts';
 import { ByteReader, damageIn } from '../../binary.ts';
 import { readPickle } from './pickle.ts';
+import { crc32 } from '../../../base/crc32.ts';
 
 /** Reads the data files of PySyncObj, as in Patroni. Its logs tell nothing about Raft. */
 export const pysyncobj: SystemReader = {

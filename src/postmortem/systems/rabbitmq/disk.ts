@@ -1,7 +1,7 @@
-import { crc32 } from '../../../kv/record.ts';
 import { ByteReader, damageIn, viewOf } from '../../binary.ts';
 import type { EvidenceFile, MemberDisk } from '../../evidence.ts';
 import { describeEntry, readTerm, type Term } from './terms.ts';
+import { crc32 } from '../../../base/crc32.ts';
 
 // The data folder of Ra, the Raft library of RabbitMQ. The newest entries of all queues are in one write-ahead log. The folder of a queue has
 // its older entries in segments, and a snapshot. All numbers are big-endian.

@@ -5,10 +5,10 @@ import { describeAction } from '../../../timeline/describe-action.ts';
 import { initialView } from '../../../timeline/fold.ts';
 import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
 import type { View } from '../../../timeline/view.ts';
-import { capitalize, countOf, secondsOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { Button } from '../../widgets/button.tsx';
+import { capitalize, countOf, secondsOf } from '../../../base/text.ts';
 import './changes.css';
 
 /** The most actions that are listed. */

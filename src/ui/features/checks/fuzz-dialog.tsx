@@ -4,13 +4,13 @@ import type { Counterexample } from '../../../cluster/workers/simulation-workers
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { MAX_SEED, type Run } from '../../../timeline/run.ts';
-import { capitalize, countOf, milliseconds, pluralize } from '../../../timeline/words.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { type Choice, Select } from '../../widgets/select.tsx';
 import { type FuzzSession, fuzzStore, replayCounterexample, startFuzzing, stopFuzzing } from './fuzz-session.ts';
+import { capitalize, countOf, milliseconds, pluralize } from '../../../base/text.ts';
 import './fuzz.css';
 
 /** More nodes make a run slower than it is worth. */

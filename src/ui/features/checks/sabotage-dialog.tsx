@@ -1,12 +1,12 @@
 import { type SyntheticEvent, useState } from 'react';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { sabotageCatalog, type SabotageNeed } from '../../../raft/sabotage.ts';
-import { capitalize, pluralize } from '../../../timeline/words.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { useReplacingDialog } from '../../shell/use-replacing-dialog.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { capitalize, pluralize } from '../../../base/text.ts';
 import './sabotage-dialog.css';
 
 /** Starts a new cluster with the present settings, whose nodes break the chosen rules. */

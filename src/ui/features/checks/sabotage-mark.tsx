@@ -1,7 +1,7 @@
 import { Popover } from 'radix-ui';
 import type { SabotageName } from '../../../raft/rules.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
-import { keepMovedFocus } from '../../shell/hooks.ts';
+import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './sabotage-mark.css';
 
 /** Says that this cluster breaks rules on purpose; a click lists them. */

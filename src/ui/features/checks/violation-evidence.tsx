@@ -4,10 +4,10 @@ import { type EventRef, invariantCatalog, type Violation } from '../../../check/
 import type { RunReport } from '../../../check/run-checker.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
-import { listed, secondsOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground } from '../../shell/hooks.ts';
 import { describeOnScreen, OWN_CLIENT } from '../../views/events/event-words.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { listed, secondsOf } from '../../../base/text.ts';
 import './violation-evidence.css';
 
 /** Shows the promise of an invariant, and the events, nodes and entries that contradict it. */

@@ -1,11 +1,12 @@
 import { Activity, Info, TriangleAlert } from 'lucide-react';
 import { type CSSProperties, useRef } from 'react';
 import { type Load, loadRate } from '../../../timeline/load.ts';
-import { countOf, percent, pluralize } from '../../../timeline/words.ts';
-import { useBoxSize, usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../shell/hooks.ts';
 import { progressOf, RequestLine } from '../../views/requests/request-line.tsx';
 import { nameBriefly } from '../../views/requests/request-words.ts';
 import type { Answer } from './use-commands.ts';
+import { countOf, percent, pluralize } from '../../../base/text.ts';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 
 const LINES = 2;
 /** Estimated widths in pixels, because measuring a text would lay the page out: a letter, a letter of a name, the icon. */

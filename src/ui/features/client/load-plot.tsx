@@ -1,9 +1,9 @@
 import { useMemo, useState } from 'react';
 import { termColor } from '../../../timeline/term-hues.ts';
 import { outagesIn, type View } from '../../../timeline/view.ts';
-import { countOf, durationOf, secondsOf } from '../../../timeline/words.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
 import { medianOf, RequestHistory, type RequestSpan } from '../../views/requests/request-history.ts';
+import { countOf, durationOf, secondsOf } from '../../../base/text.ts';
 import './load-plot.css';
 
 /** The virtual time of one column, microseconds, and the number of columns. */

@@ -2,12 +2,12 @@ import { useCallback, useEffect, useRef, useState } from 'react';
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
 import { nameOf } from '../../../cluster/commands/run.ts';
-import { errorMessage } from '../../../timeline/words.ts';
 import { isSameData } from '../../../timeline/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { runOnPage } from '../../shell/run-on-page.ts';
 import type { Playground } from '../../shell/store.ts';
 import { wasOverwritten } from '../../views/requests/request-entries.ts';
+import { errorMessage } from '../../../base/errors.ts';
 
 /** The answer to a typed line. */
 export interface Answer {

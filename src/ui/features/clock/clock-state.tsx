@@ -2,12 +2,12 @@ import { GitBranch, Scan } from 'lucide-react';
 import { memo } from 'react';
 import { useStore } from 'zustand';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { capitalize } from '../../../timeline/words.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { isZoomed, wholeRun } from '../../views/diagram/time-window.ts';
 import { Button } from '../../widgets/button.tsx';
 import { statePhrase } from './clock-phrase.ts';
+import { capitalize } from '../../../base/text.ts';
 
 /** Says what is unusual about the clock, and offers the way back. */
 export const ClockState = memo(function ClockState() {

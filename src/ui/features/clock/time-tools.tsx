@@ -12,14 +12,15 @@ import {
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
 import { describeBreakpoint } from '../../../timeline/breakpoint.ts';
-import { listed, pluralize } from '../../../timeline/words.ts';
-import { keepMovedFocus, useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import { jumpKinds } from '../../shell/shortcuts.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { latest, wholeRun, zoomAround } from '../../views/diagram/time-window.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { ContinueButton } from './clock-state.tsx';
+import { listed, pluralize } from '../../../base/text.ts';
+import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './time-tools.css';
 
 /** The pages of the popover, beside the first one. */

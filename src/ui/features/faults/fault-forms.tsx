@@ -6,11 +6,12 @@ import type { Action, Lateness, LinkQuality } from '../../../timeline/action.ts'
 import { notLate } from '../../../timeline/links.ts';
 import { validateAction } from '../../../timeline/validate-action.ts';
 import { isSameData } from '../../../timeline/world.ts';
-import { useActions, useMedia, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import type { ScreenRequest } from '../../shell/store.ts';
 import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
 import { Select } from '../../widgets/select.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
+import { useMedia } from '../../widgets/use-media.ts';
 
 interface FormProps {
   readonly onDone: () => void;

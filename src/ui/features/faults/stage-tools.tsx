@@ -1,18 +1,13 @@
 import { type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
 import { DropdownMenu, Popover } from 'radix-ui';
 import { type ComponentProps, type ReactNode, useState } from 'react';
-import {
-  keepMovedFocus,
-  useActions,
-  useMedia,
-  usePlayground,
-  usePlaygroundStore,
-  useShown,
-} from '../../shell/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import { clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../../views/actions/cluster-items.tsx';
 import { Button } from '../../widgets/button.tsx';
+import { useMedia } from '../../widgets/use-media.ts';
+import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './stage-tools.css';
 
 const RingLegend = lazyPart('The legend', async () => (await import('../../views/stage/ring-legend.tsx')).RingLegend);

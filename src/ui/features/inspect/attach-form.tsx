@@ -1,10 +1,10 @@
 import { Plug } from 'lucide-react';
 import { type SyntheticEvent, useRef, useState } from 'react';
 import { isServedPage } from '../../../cluster/remote/served-page.ts';
-import { errorMessage } from '../../../timeline/words.ts';
 import { useActions, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import { openPlace } from '../../shell/places.ts';
 import { Button } from '../../widgets/button.tsx';
+import { errorMessage } from '../../../base/errors.ts';
 
 /** Asks for the address of a real cluster, attaches to it, and shows it in Play. */
 export function AttachForm() {

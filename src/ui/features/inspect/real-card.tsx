@@ -1,10 +1,11 @@
 import { ChevronDown, Server } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import type { RealNode, RealTime } from '../../../cluster/cluster-control.ts';
-import { pluralize } from '../../../timeline/words.ts';
-import { keepMovedFocus, useActions, useThrottledSelector } from '../../shell/hooks.ts';
+import { useActions, useThrottledSelector } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
+import { pluralize } from '../../../base/text.ts';
+import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './cards.css';
 
 /** The interval at which the figures are redrawn, in milliseconds. */

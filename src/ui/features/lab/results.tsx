@@ -11,7 +11,7 @@ import {
   type Summary,
   tableOf,
 } from '../../../cluster/workers/simulation-workers.ts';
-import { useActions, useBoxSize, useControl } from '../../shell/hooks.ts';
+import { useActions, useControl } from '../../shell/hooks.ts';
 import { openPlace } from '../../shell/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
@@ -20,6 +20,7 @@ import { framePicture, savePicture } from '../../widgets/picture.ts';
 import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
 import { type LabSession, progressOf } from './lab-session.ts';
 import { FailoverPlot, LoadPlot, seriesColor } from './plots.tsx';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 
 /** A plot in a narrower box is scaled down, pixels. */
 const MIN_PLOT_WIDTH = 320;

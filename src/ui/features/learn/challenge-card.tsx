@@ -3,10 +3,10 @@ import { useEffect, useState } from 'react';
 import { useStore } from 'zustand';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
 import { copyLink } from '../../shell/runs/copy-link.ts';
-import { useRunMonitor } from '../../shell/runs/run-monitor.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { type Challenge, challengeStore } from './challenges.ts';
+import { useRunMonitor } from '../../shell/runs/use-run-monitor.ts';
 import './story.css';
 
 /** The task of the present challenge, and whether it is solved. */

@@ -1,7 +1,6 @@
 import { Check, FileUp } from 'lucide-react';
 import { useRef, useState } from 'react';
 import { parseStory, storyFiles } from '../../../cluster/stories/story.ts';
-import { errorMessage } from '../../../timeline/words.ts';
 import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
 import { openPlace } from '../../shell/places.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -11,6 +10,7 @@ import { challenges, startChallenge } from './challenges.ts';
 import { openStory } from './open-story.ts';
 import { type Sketch, SketchPicture } from './sketch.tsx';
 import { sketchOfStory } from './story-sketches.ts';
+import { errorMessage } from '../../../base/errors.ts';
 import './learn.css';
 
 /** The key under which the browser remembers the titles of opened stories and challenges. */

@@ -4,7 +4,6 @@ import { useCallback, useId, useMemo, useState } from 'react';
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import type { ListedRun } from '../../../cluster/run/run-list.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { secondsOf } from '../../../timeline/words.ts';
 import { Diagram } from '../../views/diagram/diagram.tsx';
 import { createTimeWindow, reveal, type TimeWindow } from '../../views/diagram/time-window.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
@@ -12,6 +11,7 @@ import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { Select } from '../../widgets/select.tsx';
 import { EventsAround, neighboursOf, NodeTable, runNames } from './compared-moment.tsx';
 import { type Played, usePlayedRuns } from './use-played-runs.ts';
+import { secondsOf } from '../../../base/text.ts';
 import './compare.css';
 
 interface CompareDialogProps {

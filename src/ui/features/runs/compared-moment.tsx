@@ -1,8 +1,8 @@
 import { isListed } from '../../../timeline/step.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { lastIndexOf, type View } from '../../../timeline/view.ts';
-import { secondsOf } from '../../../timeline/words.ts';
 import { describeOnScreen } from '../../views/events/event-words.ts';
+import { secondsOf } from '../../../base/text.ts';
 
 export const runNames = ['First run', 'Second run'] as const;
 

@@ -3,10 +3,11 @@ import { DropdownMenu } from 'radix-ui';
 import { type ReactNode, useCallback, useEffect, useState } from 'react';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import type { ListedRun } from '../../../cluster/run/run-list.ts';
-import { errorMessage, pluralize, secondsOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import { savedRunsOf, type SavedRuns } from '../../shell/runs/saved-runs.ts';
+import { pluralize, secondsOf } from '../../../base/text.ts';
+import { errorMessage } from '../../../base/errors.ts';
 import './runs.css';
 
 const CompareDialog = lazyPart('The comparison', async () => (await import('./compare-dialog.tsx')).CompareDialog);

@@ -5,7 +5,8 @@ import { commonPart, describeDifference, firstDifference } from '../../../timeli
 import { describeDifferentSettings } from '../../../timeline/describe-settings.ts';
 import type { Run } from '../../../timeline/run.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { errorMessage, listed } from '../../../timeline/words.ts';
+import { listed } from '../../../base/text.ts';
+import { errorMessage } from '../../../base/errors.ts';
 
 export interface Played {
   readonly timelines: readonly [Timeline, Timeline];

@@ -1,6 +1,5 @@
 import { Download } from 'lucide-react';
 import { use, useEffect, useRef, useState } from 'react';
-import { secondsOf } from '../../../timeline/words.ts';
 import { PlaygroundContext } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -11,6 +10,7 @@ import { createDrawer, type Stretch } from './draw-picture.tsx';
 import { NO_STRETCH, stretchBefore, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
+import { secondsOf } from '../../../base/text.ts';
 
 const speeds = [
   { value: '0.01', label: '1/100 speed' },

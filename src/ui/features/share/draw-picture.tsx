@@ -6,7 +6,6 @@ import { EventTables } from '../../views/diagram/event-tables.ts';
 import { layOutLanes } from '../../views/diagram/lanes.ts';
 import { readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
 import { PlaygroundContext, type PlaygroundContextValue } from '../../shell/hooks.ts';
-import { secondsOf } from '../../../timeline/words.ts';
 import { headlineOf } from '../../views/stage/headline.ts';
 import { sceneOf } from '../../views/stage/layout.ts';
 import { roomOf } from '../../views/stage/room.ts';
@@ -23,6 +22,7 @@ import type { Theme } from '../../widgets/theme.ts';
 import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
 import { measureText, SvgContext } from '../../widgets/svg-context.ts';
 import { MONO, SANS } from '../../widgets/svg-values.ts';
+import { secondsOf } from '../../../base/text.ts';
 
 export type Subject = 'ring' | 'logs' | 'diagram';
 

@@ -1,12 +1,12 @@
 import { Copy } from 'lucide-react';
 import { useRef, useState } from 'react';
-import { secondsOf } from '../../../timeline/words.ts';
 import { addressOfFrame, type FramePart, frameParts, htmlOfFrame, layOutFrame } from '../../shell/embed-parts.ts';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { Segmented } from '../../widgets/segmented.tsx';
 import { copyField } from './copy-field.ts';
 import { Option, SectionForm, type SectionProps } from './section.tsx';
 import { useLink } from './use-link.ts';
+import { secondsOf } from '../../../base/text.ts';
 
 type Start = 'moment' | 'new';
 

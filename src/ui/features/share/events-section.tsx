@@ -2,12 +2,12 @@ import { Download } from 'lucide-react';
 import { RadioGroup } from 'radix-ui';
 import { useState } from 'react';
 import { type FormatName, formatNames, formatOf } from '../../../timeline/export/formats.ts';
-import { byteCount, pluralize } from '../../../timeline/words.ts';
 import { download } from '../../widgets/download.ts';
 import { EventFilter } from './event-filter.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 import { type ExportOptions, useExport } from './use-export.ts';
+import { byteCount, pluralize } from '../../../base/text.ts';
 
 /** The tables come first, because they need no other tool. */
 const tables: readonly FormatName[] = ['html', 'csv'];

@@ -1,12 +1,12 @@
 import { Copy } from 'lucide-react';
 import { useRef } from 'react';
-import { secondsOf } from '../../../timeline/words.ts';
 import { addressOfLink, remarkOnLength } from '../../shell/runs/copy-link.ts';
 import { useTheme } from '../../widgets/theme.ts';
 import { copyField } from './copy-field.ts';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { useLink } from './use-link.ts';
+import { secondsOf } from '../../../base/text.ts';
 
 export function LinkSection({ playground }: SectionProps) {
   const { link, problem } = useLink(playground);

@@ -1,8 +1,8 @@
-import { parseCommand } from '../../../kv/limits.ts';
 import type { Entry } from '../../../raft/types.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
-import { oneLine } from '../../../timeline/words.ts';
 import { entryBrief } from '../../views/logs/log-details.tsx';
+import { oneLine } from '../../../base/text.ts';
+import { parseCommand } from '../../../kv/parse-command.ts';
 
 export const MARGIN = 24;
 export const NAMES_WIDTH = 84;

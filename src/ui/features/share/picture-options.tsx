@@ -1,9 +1,9 @@
 import type { SyntheticEvent } from 'react';
-import { secondsOf } from '../../../timeline/words.ts';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { Segmented } from '../../widgets/segmented.tsx';
 import type { Theme } from '../../widgets/theme.ts';
 import type { Stretch } from './draw-picture.tsx';
+import { secondsOf } from '../../../base/text.ts';
 
 const themes = [
   { value: 'light', label: 'Light' },

@@ -1,10 +1,10 @@
 import { use, useEffect, useState } from 'react';
-import { errorMessage } from '../../../timeline/words.ts';
 import { PlaygroundContext } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { embedFonts, type Picture, urlOf } from '../../widgets/picture.ts';
 import type { Theme } from '../../widgets/theme.ts';
 import { createDrawer, type Stretch, type Subject } from './draw-picture.tsx';
+import { errorMessage } from '../../../base/errors.ts';
 
 interface Drawn {
   /** Missing until the picture of the present choices is drawn. */

@@ -1,6 +1,5 @@
 import { Download } from 'lucide-react';
 import { useState } from 'react';
-import { secondsOf } from '../../../timeline/words.ts';
 import { type Picture, savePicture } from '../../widgets/picture.ts';
 import { Segmented } from '../../widgets/segmented.tsx';
 import { useTheme } from '../../widgets/theme.ts';
@@ -8,6 +7,7 @@ import type { Stretch, Subject } from './draw-picture.tsx';
 import { NO_STRETCH, stretchBefore, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
+import { secondsOf } from '../../../base/text.ts';
 
 const subjects = [
   { value: 'ring', label: 'Stage' },

@@ -2,10 +2,11 @@ import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { formatRun } from '../../../timeline/run-file.ts';
-import { byteCount, errorMessage, pluralize } from '../../../timeline/words.ts';
 import { saveRun } from '../../shell/runs/files.ts';
 import { NO_RUN, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
+import { byteCount, pluralize } from '../../../base/text.ts';
+import { errorMessage } from '../../../base/errors.ts';
 
 export function RunSection({ playground }: SectionProps) {
   const { control } = playground;

@@ -1,8 +1,8 @@
 import { Check, type LucideIcon } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { errorMessage } from '../../../timeline/words.ts';
 import type { Playground } from '../../shell/store.ts';
 import { Button } from '../../widgets/button.tsx';
+import { errorMessage } from '../../../base/errors.ts';
 
 export interface SectionProps {
   /** As it was when the dialog opened. */

@@ -2,7 +2,7 @@ import { Code, Film, FileJson, Image, Link, ListOrdered, type LucideIcon } from 
 import { Tabs } from 'radix-ui';
 import { type FunctionComponent, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { useMedia, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import { usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { AnimationSection } from './animation-section.tsx';
 import { EmbedSection } from './embed-section.tsx';
@@ -11,6 +11,7 @@ import { LinkSection } from './link-section.tsx';
 import { PictureSection } from './picture-section.tsx';
 import { RunSection } from './run-section.tsx';
 import type { SectionProps } from './section.tsx';
+import { useMedia } from '../../widgets/use-media.ts';
 import './share.css';
 
 interface SectionEntry {

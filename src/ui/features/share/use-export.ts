@@ -2,9 +2,9 @@ import { useEffect, useState } from 'react';
 import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
 import { exportTimeline, type FormatName } from '../../../timeline/export/formats.ts';
-import { errorMessage } from '../../../timeline/words.ts';
 import type { Playground } from '../../shell/store.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';
+import { errorMessage } from '../../../base/errors.ts';
 
 export interface ExportOptions {
   readonly format: FormatName;

@@ -1,10 +1,10 @@
 import { useEffect, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { errorMessage } from '../../../timeline/words.ts';
 import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
 import { createLink, nameOfRun, TOO_LONG } from '../../shell/runs/copy-link.ts';
 import type { Playground } from '../../shell/store.ts';
 import { NO_RUN } from './section.tsx';
+import { errorMessage } from '../../../base/errors.ts';
 
 /** Both are missing while the link is made. */
 interface Linked {

@@ -1,9 +1,9 @@
 import { encodeLink, MAX_LINK_LENGTH, type Shown } from '../../../cluster/run/run-link.ts';
-import { countOf, secondsOf } from '../../../timeline/words.ts';
 import { htmlOfFrame, parseFrameParts } from '../embed-parts.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { saveRun } from './files.ts';
 import { savedRunsOf, UNNAMED } from './saved-runs.ts';
+import { countOf, secondsOf } from '../../../base/text.ts';
 
 /** The longest message that Discord takes, in characters. Other chat tools take at least 4,000. */
 const SHORT_MESSAGE = 2_000;

@@ -1,8 +1,7 @@
-import { useEffect, useState, useSyncExternalStore } from 'react';
 import { RunChecker } from '../../../check/run-checker.ts';
 import type { ClusterControl, ClusterUpdate } from '../../../cluster/cluster-control.ts';
-import { type FrameScheduler, useActions, useControl, usePlaygroundStore, useScheduler } from '../hooks.ts';
-import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
+import type { PlaygroundActions } from '../store.ts';
+import type { FrameScheduler } from '../frame-scheduler.ts';
 
 /** The share of a frame that catching up can take, in milliseconds. */
 const BUDGET_MS = 4;
@@ -110,25 +109,4 @@ export class RunMonitor {
     actions.show('invariants');
     this.#publish();
   }
-}
-
-/** One for each playground, because the checks continue while the panel is closed. */
-const monitors = new WeakMap<PlaygroundStore, RunMonitor>();
-
-/** Returns the monitor of this playground, and redraws a few times a second. */
-export function useRunMonitor(): RunMonitor {
-  const store = usePlaygroundStore();
-  const control = useControl();
-  const actions = useActions();
-  const scheduler = useScheduler();
-  const [monitor] = useState(() => {
-    const known =
-      monitors.get(store) ?? new RunMonitor({ control, actions, scheduler, wallMs: () => performance.now() });
-    monitors.set(store, known);
-    return known;
-  });
-  useEffect(() => monitor.watch(control), [monitor, control]);
-  const [subscribe] = useState(() => (listener: () => void) => monitor.subscribe(listener));
-  useSyncExternalStore(subscribe, () => monitor.revision);
-  return monitor;
 }

@@ -16,7 +16,7 @@ import { describeForceRisk } from '../../../timeline/describe-membership.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../timeline/membership.ts';
 import { findMembershipRefusal, validateAction } from '../../../timeline/validate-action.ts';
 import type { MessageView, View } from '../../../timeline/view.ts';
-import { countOf, shownDelay, shownDrift } from '../../../timeline/words.ts';
+import { shownDelay, shownDrift } from '../../../timeline/words.ts';
 import { changeWorld, isSameData, nextNode, noDelay, qualityOf } from '../../../timeline/world.ts';
 import {
   type ActionGroups,
@@ -26,6 +26,7 @@ import {
   type Limits,
   withLimits,
 } from './cluster-actions.ts';
+import { countOf } from '../../../base/text.ts';
 
 /** Lists all actions on a node, in the order of its menu. */
 export function nodeActions(view: View, node: NodeId): ActionGroups {

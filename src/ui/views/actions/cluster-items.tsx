@@ -1,13 +1,14 @@
 import { DropdownMenu } from 'radix-ui';
 import { READ_ONLY } from '../../../cluster/cluster-control.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
-import { percent, shownDelay } from '../../../timeline/words.ts';
+import { shownDelay } from '../../../timeline/words.ts';
 import { isSameData, type Machine } from '../../../timeline/world.ts';
 import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { addNodeItems, leaveJointAction } from './action-list.ts';
 import { ActionMenu } from './action-menu.tsx';
 import { clusterActions, withLimits } from './cluster-actions.ts';
+import { percent } from '../../../base/text.ts';
 
 /** The menu items that change which nodes there are. */
 export function MemberItems() {

@@ -1,8 +1,8 @@
 import { describeAction } from '../../../timeline/describe-action.ts';
 import { type NodeSpan, type Outline, spanAt } from '../../../timeline/outline.ts';
-import { capitalize, durationOf, listed, pluralize, secondsOf } from '../../../timeline/words.ts';
 import type { Lanes } from './lanes.ts';
 import type { TimeWindow } from './time-window.ts';
+import { capitalize, durationOf, listed, pluralize, secondsOf } from '../../../base/text.ts';
 
 /** `n3 is a candidate in term 4, from 1.143 s for 190 ms`. */
 function describeSpan(node: string, { role, term, status, fromUs, toUs }: NodeSpan): string {

@@ -2,10 +2,10 @@ import { X } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { type RefObject, useEffect, useRef } from 'react';
 import type { EventTrace } from '../../../timeline/causes.ts';
-import { useBoxSize } from '../../shell/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { DiagramSearch, type Search } from './diagram-search.tsx';
 import { SelectedEvent } from './selected-event.tsx';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './diagram-card.css';
 
 interface DiagramCardProps {

@@ -1,10 +1,10 @@
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { useMemo } from 'react';
-import { countOf } from '../../../timeline/words.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import type { EventFilter, EventIndex } from '../events/event-index.ts';
 import { EventFilters } from '../events/event-filters.tsx';
+import { countOf } from '../../../base/text.ts';
 
 export interface Search {
   readonly filter: EventFilter;

@@ -1,8 +1,7 @@
 import { type KeyboardEvent, type MouseEvent, type PointerEvent, useEffect, useRef, useState } from 'react';
 import type { EventTrace } from '../../../timeline/causes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { secondsOf } from '../../../timeline/words.ts';
-import { useBoxSize, useScheduler } from '../../shell/hooks.ts';
+import { useScheduler } from '../../shell/hooks.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import type { EventIndex } from '../events/event-index.ts';
 import { summarizeWindow } from './describe-window.ts';
@@ -11,6 +10,8 @@ import { panWindow, type TimeWindow, type TimeWindowStore, wholeRun, zoomAround 
 import { REACH_PX, usePointing } from './use-pointing.tsx';
 import { useScrubbing } from './use-scrubbing.ts';
 import { isPanning } from './zoom-gestures.ts';
+import { secondsOf } from '../../../base/text.ts';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './diagram.css';
 
 /** Moments are virtual microseconds. */

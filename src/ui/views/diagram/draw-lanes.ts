@@ -1,8 +1,8 @@
 import { sidesOf } from '../../../timeline/links.ts';
 import { type LeaderSpan, type NodeSpan, spanIndexAt } from '../../../timeline/outline.ts';
-import { durationOf } from '../../../timeline/words.ts';
 import type { ActorLane } from './lanes.ts';
 import { colorOfTerm, type Pen, widthOf, writeWithin } from './pen.ts';
+import { durationOf } from '../../../base/text.ts';
 
 /** The place where a state ends. A state that still holds ends with the run. */
 function endOf({ window, x, endUs, isAhead = false }: Pen, toUs: number): number {

@@ -1,7 +1,7 @@
 import { describeOperation } from '../../../timeline/describe-message.ts';
-import { durationOf } from '../../../timeline/words.ts';
 import { outcomes } from './event-tables.ts';
 import { type Pen, writeWithin } from './pen.ts';
+import { durationOf } from '../../../base/text.ts';
 
 /** Requests from the first attempt to the answer. */
 export function drawRequests(pen: Pen): void {

@@ -5,8 +5,8 @@ import { linkKey } from '../../../timeline/links.ts';
 import { type OutlineMark, spanAt } from '../../../timeline/outline.ts';
 import { isHeartbeat } from '../../../timeline/step.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { durationOf } from '../../../timeline/words.ts';
 import { Table } from './table.ts';
+import { durationOf } from '../../../base/text.ts';
 
 /** How much a message matters. Zoomed out, only votes are drawn, and messages of traces that do not say what theirs are for. */
 export const messageRanks = { vote: 0, entries: 1, answer: 2, heartbeat: 3, other: 4 } as const;

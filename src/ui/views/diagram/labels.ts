@@ -1,9 +1,9 @@
 import type { Action } from '../../../timeline/action.ts';
 import { describeAction } from '../../../timeline/describe-action.ts';
 import { firstWhere, type OutlineMark } from '../../../timeline/outline.ts';
-import { capitalize, durationOf } from '../../../timeline/words.ts';
 import { LABEL_LINE_PX } from './lanes.ts';
 import { type Pen, widthOf } from './pen.ts';
+import { capitalize, durationOf } from '../../../base/text.ts';
 
 /** Actions that break something. */
 const faults: ReadonlySet<Action['type']> = new Set([

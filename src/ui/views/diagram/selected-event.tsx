@@ -3,7 +3,6 @@ import { useState } from 'react';
 import type { EventTrace } from '../../../timeline/causes.ts';
 import { kindOf } from '../../../timeline/describe.ts';
 import { leaderChangeAt } from '../../../timeline/view.ts';
-import { durationOf, pluralize } from '../../../timeline/words.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
@@ -13,6 +12,7 @@ import { describeOnScreen } from '../events/event-words.ts';
 import { WatchAgain } from '../events/leader-change.tsx';
 import { useRunDiagram } from './run-diagram.ts';
 import { windowAround } from './time-window.ts';
+import { durationOf, pluralize } from '../../../base/text.ts';
 
 interface SelectedEventProps {
   readonly trace: EventTrace;

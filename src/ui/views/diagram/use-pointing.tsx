@@ -1,13 +1,13 @@
 import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react';
 import { describeAction } from '../../../timeline/describe-action.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { capitalize, countOf, secondsOf } from '../../../timeline/words.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
 import { explainEvent } from '../events/explain-event.tsx';
 import { LeaderChangeCost } from '../events/leader-change.tsx';
 import { describePlace } from './describe-window.ts';
 import type { DiagramCanvas } from './diagram-canvas.ts';
+import { capitalize, countOf, secondsOf } from '../../../base/text.ts';
 
 /** How near to a mark the mouse must be. */
 export const REACH_PX = 7;

@@ -12,12 +12,13 @@ import {
 import { describeOperation } from '../../../timeline/describe-message.ts';
 import { describeLeaderChange } from '../../../timeline/describe.ts';
 import { describeUnsent, estimateAffected } from '../../../timeline/unsent-requests.ts';
-import { countOf, durationOf, pluralize, secondsOf } from '../../../timeline/words.ts';
-import { keepMovedFocus, useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
+import { useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import { wasOverwritten } from '../requests/request-entries.ts';
 import { OVERWRITTEN } from '../requests/request-words.ts';
+import { countOf, durationOf, pluralize, secondsOf } from '../../../base/text.ts';
+import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './affected-requests.css';
 
 const MAX_ROWS = 500;

@@ -4,10 +4,10 @@ import { isNoise, repeatsAppend } from '../../../timeline/step.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../../timeline/event.ts';
 import { type LeaderChange, leaderChangeAt } from '../../../timeline/view.ts';
 import type { Operation } from '../../../kv/command.ts';
-import { parseCommand } from '../../../kv/limits.ts';
 import type { Entry } from '../../../raft/types.ts';
 import { describeOnScreen } from './event-words.ts';
 import { isMainEvent } from './main-events.ts';
+import { parseCommand } from '../../../kv/parse-command.ts';
 
 /** How many events are looked at between two looks at the clock. */
 const SLICE_EVENTS = 256;

@@ -6,7 +6,6 @@ import type { TimelineEvent } from '../../../timeline/event.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { leaderChangeAt } from '../../../timeline/view.ts';
-import { countOf, secondsOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
@@ -15,6 +14,7 @@ import type { EventIndex } from './event-index.ts';
 import { EventRow, eventRowId } from './event-row.tsx';
 import { explainEvent } from './explain-event.tsx';
 import { ROW_PX, useWrappedRows } from './use-wrapped-rows.ts';
+import { countOf, secondsOf } from '../../../base/text.ts';
 
 /** The events that match the filter. Selecting one shows the cluster just after it. */
 export function EventList({ index }: { readonly index: EventIndex }) {

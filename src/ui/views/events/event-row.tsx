@@ -18,9 +18,9 @@ import { memo } from 'react';
 import { describeLeaderChange } from '../../../timeline/describe.ts';
 import type { EventBody, TimelineEvent } from '../../../timeline/event.ts';
 import type { LeaderChange } from '../../../timeline/view.ts';
-import { secondsOf } from '../../../timeline/words.ts';
 import { describeOnScreen } from './event-words.ts';
 import { isMainEvent } from './main-events.ts';
+import { secondsOf } from '../../../base/text.ts';
 
 interface EventRowProps {
   readonly event: TimelineEvent;

@@ -1,6 +1,5 @@
 import { Download } from 'lucide-react';
 import { memo, useMemo, useState } from 'react';
-import { countOf } from '../../../timeline/words.ts';
 import { useActions, usePlayground } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
@@ -10,6 +9,7 @@ import { EventList } from './event-list.tsx';
 import { OWN_CLIENT } from './event-words.ts';
 import { SelectedEvent } from './selected-event.tsx';
 import { useEventIndex } from './use-event-index.ts';
+import { countOf } from '../../../base/text.ts';
 import './events.css';
 
 /** Lists the events with their reasons. It opens on elections, faults, requests and commits. */

@@ -2,10 +2,10 @@ import type { ReactNode } from 'react';
 import type { EventDescription } from '../../../timeline/describe.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { leaderChangeAt } from '../../../timeline/view.ts';
-import { secondsOf } from '../../../timeline/words.ts';
 import { isRemoved } from '../stage/node-status.ts';
 import { describeOnScreen } from './event-words.ts';
 import { LeaderChangeCost } from './leader-change.tsx';
+import { secondsOf } from '../../../base/text.ts';
 
 /** The full text of an event with its reason, for a tooltip. Undefined if the timeline dropped it. */
 export function explainEvent(timeline: Timeline, position: number, isFile: boolean): ReactNode {

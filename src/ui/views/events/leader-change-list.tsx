@@ -1,12 +1,12 @@
 import { costOf } from '../../../timeline/affected-requests.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { Interruption, LeaderChange } from '../../../timeline/view.ts';
-import { countOf, durationOf, secondsOf } from '../../../timeline/words.ts';
 import { changeWorld, initialWorld, isSameData } from '../../../timeline/world.ts';
 import { useActions, usePlayground } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import { describeCause, describeInterruption } from './leader-change.tsx';
+import { countOf, durationOf, secondsOf } from '../../../base/text.ts';
 
 /** Lists all changes of leader with their costs. */
 export function LeaderChangeList() {

@@ -6,10 +6,10 @@ import { describeUnsent } from '../../../timeline/unsent-requests.ts';
 import { type ActionMark, spanAt } from '../../../timeline/outline.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { Interruption, LeaderChange } from '../../../timeline/view.ts';
-import { countOf } from '../../../timeline/words.ts';
 import { hasLinkFault } from '../../../timeline/world.ts';
 import { useActions } from '../../shell/hooks.ts';
 import type { PlaybackActions } from '../../shell/store.ts';
+import { countOf } from '../../../base/text.ts';
 
 interface Disruption {
   readonly leader: NodeId;

@@ -1,6 +1,6 @@
 import { type RefObject, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from 'react';
-import { useBoxSize } from '../../shell/hooks.ts';
 import type { EventIndex } from './event-index.ts';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 
 /** The height of a row of one line, in pixels. Rows that are not drawn count with it. */
 export const ROW_PX = 28;

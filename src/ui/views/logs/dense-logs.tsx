@@ -1,12 +1,12 @@
 import { type CSSProperties, memo, type PointerEvent, useState } from 'react';
 import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
-import { countOf, pluralize } from '../../../timeline/words.ts';
 import { committedSpan, PlaceDetails } from './log-details.tsx';
 import { isRemoved } from '../stage/node-status.ts';
 import { RoleMark } from './role-mark.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
 import { usePacedView } from './use-paced-view.ts';
+import { countOf, pluralize } from '../../../base/text.ts';
 import './dense-logs.css';
 
 /** Up to this number of entries, lines between them can be seen. */

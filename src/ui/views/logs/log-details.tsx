@@ -3,14 +3,14 @@ import { describeConfiguration } from '../../../timeline/describe-membership.ts'
 import { describeOperation } from '../../../timeline/describe-message.ts';
 import type { Entry } from '../../../raft/types.ts';
 import { type CommittedSpan, entryAt, type NodeView, type View } from '../../../timeline/view.ts';
-import { byteCount, listed, oneLine } from '../../../timeline/words.ts';
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { inFlightLimit } from '../../../raft/config.ts';
 import type { Progress } from '../../../raft/state.ts';
 import type { RunConfig } from '../../../timeline/run.ts';
 import { nameOf } from '../../../cluster/commands/run.ts';
-import { parseCommand } from '../../../kv/limits.ts';
 import type { Operation } from '../../../kv/command.ts';
+import { byteCount, listed, oneLine } from '../../../base/text.ts';
+import { parseCommand } from '../../../kv/parse-command.ts';
 
 /** A position in one log. Index 0 is the name of the node. */
 export interface LogPlace {

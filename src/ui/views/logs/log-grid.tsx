@@ -1,7 +1,6 @@
 import { type CSSProperties, memo, useCallback, useId, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { Breakpoint } from '../../../timeline/breakpoint.ts';
 import { lastIndexOf, type View } from '../../../timeline/view.ts';
-import { useBoxSize } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
@@ -13,6 +12,7 @@ import { columnLeft, countLetters, layOutLogs } from './log-layout.ts';
 import { HIDDEN_COLUMNS, LogRows } from './log-rows.tsx';
 import { cellId, useLogPointing } from './use-log-pointing.tsx';
 import { usePacedView } from './use-paced-view.ts';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 
 interface LogGridProps {
   /** The height of the grid with the line below it, in pixels. */

@@ -1,10 +1,10 @@
 import { SlidersHorizontal } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
-import { keepMovedFocus } from '../../shell/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { recall, remember } from '../../widgets/memory.ts';
+import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './log-options.css';
 
 /** A choice that the browser remembers. */

@@ -3,7 +3,7 @@ import { leaderOf } from '../../../cluster/cluster-control.ts';
 import type { ReplicationState } from '../../../raft/state.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
 import { lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
-import { pluralize, shareOf } from '../../../timeline/words.ts';
+import { shareOf } from '../../../timeline/words.ts';
 import type { Machine } from '../../../timeline/world.ts';
 import { isRemoved } from '../stage/node-status.ts';
 import { LogCells, type LogWindow } from './log-cells.tsx';
@@ -11,6 +11,7 @@ import type { LogPlace } from './log-details.tsx';
 import { columnLeft } from './log-layout.ts';
 import { RoleMark, roleWord } from './role-mark.tsx';
 import { cellId } from './use-log-pointing.tsx';
+import { pluralize } from '../../../base/text.ts';
 
 /** How long an overwritten entry stays to be seen, in virtual microseconds. */
 const STRUCK_US = 2_000_000;

@@ -1,8 +1,9 @@
 import { useRef } from 'react';
-import { useBoxSize, usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../shell/hooks.ts';
 import { findLogHeights } from './log-layout.ts';
 import { LogsPanel } from './logs-panel.tsx';
 import { StatePanel } from './state-panel.tsx';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 
 /** The heights of the data in pixels: with two keys and the summary, and with one key and a scroll bar. */
 const DATA_PX = 114;

@@ -1,9 +1,10 @@
 import { useRef } from 'react';
-import { countOf } from '../../../timeline/words.ts';
-import { useBoxSize, usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import { findLongestLog, LogGrid } from './log-grid.tsx';
 import { LogOptions, useSwitch } from './log-options.tsx';
+import { countOf } from '../../../base/text.ts';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './logs.css';
 
 const DenseLogs = lazyPart('The dense view', async () => (await import('./dense-logs.tsx')).DenseLogs);

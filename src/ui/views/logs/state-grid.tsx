@@ -2,12 +2,12 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { type CSSProperties, memo, useMemo, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import type { View } from '../../../timeline/view.ts';
-import { useBoxSize } from '../../shell/hooks.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { LETTER_PX } from './log-layout.ts';
 import { shortenMiddle } from './shorten.ts';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
 import { stateCellId, useStatePointing } from './use-state-pointing.tsx';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 
 const ROW_PX = 28;
 /** The limits of the columns, in letters. If the columns do not fit, the nodes scroll. */

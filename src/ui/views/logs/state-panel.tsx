@@ -1,11 +1,11 @@
 import { useMemo, useState } from 'react';
-import { pluralize } from '../../../timeline/words.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { isBusy } from '../busy.ts';
 import { StateGrid } from './state-grid.tsx';
 import { StoreComparison } from './store-comparison.ts';
 import { summarizeStores } from './store-summary.ts';
 import { usePacedView } from './use-paced-view.ts';
+import { pluralize } from '../../../base/text.ts';
 import './state.css';
 
 /** The key-value store of each node, with the differences marked. */

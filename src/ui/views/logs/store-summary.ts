@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../raft/types.ts';
 import type { View } from '../../../timeline/view.ts';
-import { listed, pluralize } from '../../../timeline/words.ts';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
+import { listed, pluralize } from '../../../base/text.ts';
 
 /** Says in one line whether the nodes agree on their keys. */
 export function summarizeStores({ keys, reference, differing }: StoreRows, view: View): string {

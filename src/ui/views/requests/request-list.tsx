@@ -1,11 +1,11 @@
 import { memo, useRef } from 'react';
 import { nameOf } from '../../../cluster/commands/run.ts';
 import type { RequestView } from '../../../timeline/view.ts';
-import { durationOf } from '../../../timeline/words.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import { useScrolledSpan } from '../events/scrolling.ts';
 import { RequestLine } from './request-line.tsx';
 import { describeDetails } from './request-words.ts';
+import { durationOf } from '../../../base/text.ts';
 
 const REQUEST_PX = 72;
 

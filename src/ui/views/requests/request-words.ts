@@ -5,9 +5,9 @@ import { atIndex } from '../../../timeline/describe-message.ts';
 import { countCopies } from '../../../timeline/entry-copies.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { RequestView, View } from '../../../timeline/view.ts';
-import { shown } from '../../../timeline/words.ts';
 import { shortenCommand, shortenMiddle } from '../logs/shorten.ts';
 import { countLoggings, findLoggedEntry, wasOverwritten } from './request-entries.ts';
+import { shown } from '../../../base/text.ts';
 
 export const OVERWRITTEN = 'unknown to the client; its entry was overwritten';
 

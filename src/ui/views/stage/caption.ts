@@ -15,11 +15,11 @@ import {
   termAt,
   type View,
 } from '../../../timeline/view.ts';
-import { capitalize, durationOf, listed, pluralize, shown } from '../../../timeline/words.ts';
 import { isFlooded } from '../busy.ts';
 import { chipLabel, followedWrites, isCommitted, personalOperation } from './followed-writes.ts';
 import type { Narrated } from './headline.ts';
 import { countVotes, leaderTrouble, majorityOf } from './node-status.ts';
+import { capitalize, durationOf, listed, pluralize, shown } from '../../../base/text.ts';
 
 /** The latest news in plain words, and the exact rules behind it. */
 export interface CaptionText {

@@ -2,13 +2,13 @@ import { Bandage, X } from 'lucide-react';
 import { useEffect } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import { linkKey } from '../../../timeline/links.ts';
-import { listed } from '../../../timeline/words.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { halves } from '../actions/cluster-actions.ts';
 import { between, cutShare, linksOf, type Scene } from './geometry.ts';
 import { findSpotOnBorder } from './layout.ts';
 import { cutOff } from './cut-off.ts';
+import { listed } from '../../../base/text.ts';
 
 /** Takes the place of the caption while the tool that cuts the network is active. */
 export function CutBar({ picked }: { readonly picked: readonly NodeId[] }) {

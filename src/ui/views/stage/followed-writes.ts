@@ -1,11 +1,11 @@
 import type { Operation } from '../../../kv/command.ts';
-import { parseCommand } from '../../../kv/limits.ts';
 import type { Entry, LogPlace } from '../../../raft/types.ts';
 import { isLoadClient } from '../../../timeline/load.ts';
 import { entryAt, lastIndexOf, type RequestView, type View } from '../../../timeline/view.ts';
 import { isSameData } from '../../../timeline/world.ts';
-import { oneLine } from '../../../timeline/words.ts';
 import { isFlooded } from '../busy.ts';
+import { oneLine } from '../../../base/text.ts';
+import { parseCommand } from '../../../kv/parse-command.ts';
 
 /** The most characters of a key and of a value on a chip. */
 const MAX_KEY = 10;

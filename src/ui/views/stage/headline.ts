@@ -1,10 +1,10 @@
 import { diagnose } from '../../../timeline/diagnosis.ts';
 import { obstacleOf, presentConfiguration, workingLeader } from '../../../timeline/membership.ts';
 import type { View } from '../../../timeline/view.ts';
-import { capitalize, listed } from '../../../timeline/words.ts';
 import { GOING_BACK } from '../../../cluster/cluster-control.ts';
 import type { Playground } from '../../shell/store.ts';
 import { majorityOf } from './node-status.ts';
+import { capitalize, listed } from '../../../base/text.ts';
 
 /** The state of the cluster, as a title and one line below it. */
 export interface HeadlineText {

@@ -1,8 +1,8 @@
 import { linkKey, linkState } from '../../../timeline/links.ts';
-import { countOf, percent } from '../../../timeline/words.ts';
 import { qualityFault, qualityOf, type World } from '../../../timeline/world.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { angleOf, between, cutShare, distance, type Link, type Point, type Scene } from './geometry.ts';
+import { countOf, percent } from '../../../base/text.ts';
 
 interface MarkedLink extends Link {
   readonly isSelected: boolean;

@@ -1,10 +1,10 @@
-import { parseCommand } from '../../../kv/limits.ts';
 import type { AnyMessage } from '../../../timeline/event.ts';
 import { isLoadClient } from '../../../timeline/load.ts';
 import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { chipLabel, personalOperation } from './followed-writes.ts';
+import { parseCommand } from '../../../kv/parse-command.ts';
 
 /** A message that is drawn with a label, because it carries a person's request or decides an election. */
 export interface Chip {

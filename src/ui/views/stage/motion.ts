@@ -4,13 +4,14 @@ import { presentConfiguration } from '../../../timeline/membership.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
 import type { MessageView, NodeView, View } from '../../../timeline/view.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
-import { useMedia, usePlaygroundStore, useScheduler } from '../../shell/hooks.ts';
+import { usePlaygroundStore, useScheduler } from '../../shell/hooks.ts';
 import { isBusy, isFlooded } from '../busy.ts';
 import { type Box, type Point, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { dotOf, Dots } from './message-dots.ts';
 import { type Chip, chipOf, drawChip } from './message-chip.ts';
 import { createStamps, drawBurst, type DrawMark, drawMessage, flightOf, shapeOf } from './message-mark.ts';
 import { createInk, type Ink } from '../../widgets/ink.ts';
+import { useMedia } from '../../widgets/use-media.ts';
 
 /** The most messages drawn at once, the oldest first. */
 const MAX_MARKS = 400;

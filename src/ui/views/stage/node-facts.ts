@@ -3,18 +3,9 @@ import { describeDamage } from '../../../timeline/describe-action.ts';
 import { heldUntilUs, linkKey, linkState } from '../../../timeline/links.ts';
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/world.ts';
 import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view.ts';
-import {
-  byteCount,
-  countOf,
-  listed,
-  percent,
-  pluralize,
-  shareOf,
-  shownDelay,
-  shownDrift,
-  shownLateness,
-} from '../../../timeline/words.ts';
+import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/words.ts';
 import { majorityOf, membershipOf, roleText } from './node-status.ts';
+import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
 
 /** Returns the lines of a node's tooltip at the moment shown. `present` is the cluster's configuration at that moment. */
 export function nodeFacts(

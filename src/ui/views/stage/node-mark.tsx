@@ -4,7 +4,6 @@ import type { NodeId } from '../../../raft/types.ts';
 import { presentConfiguration } from '../../../timeline/membership.ts';
 import { termColor } from '../../../timeline/term-hues.ts';
 import type { NodeView } from '../../../timeline/view.ts';
-import { capitalize } from '../../../timeline/words.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { isBusy } from '../busy.ts';
@@ -13,6 +12,7 @@ import { labelBox } from './ring.ts';
 import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
 import { leaderTrouble, membershipNow, membershipWord, nodeLabel, statusOf, voteShare } from './node-status.ts';
 import { JointHalves, RimMarks } from './rim-marks.tsx';
+import { capitalize } from '../../../base/text.ts';
 
 interface NodeMarkProps {
   readonly scene: Scene;

@@ -7,9 +7,10 @@ import { linkActions, messageActions, nodeActions } from '../actions/action-list
 import { type ActionGroups, withLimits } from '../actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../actions/cluster-items.tsx';
 import { ActionMenu, NodeBreakItems } from '../actions/action-menu.tsx';
-import { useControl, useActions, useMedia, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import type { Point, Target } from './geometry.ts';
 import { MESSAGE_KEY, WRITE_KEY, writeLineFor } from './use-node-keys.ts';
+import { useMedia } from '../../widgets/use-media.ts';
 
 /** The target of a menu and its place, in CSS pixels of the window. */
 export interface MenuRequest {

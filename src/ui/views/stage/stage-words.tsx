@@ -1,12 +1,13 @@
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { keepMovedFocus, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
+import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import type { Playground } from '../../shell/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import { captionOf, type CaptionText } from './caption.ts';
 import { headlineOf } from './headline.ts';
+import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 
 const Why = lazyPart('The explanation', async () => (await import('./why.tsx')).Why);
 

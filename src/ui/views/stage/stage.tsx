@@ -1,6 +1,6 @@
 import { type ReactNode, useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { useActions, useBoxSize, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import { cutOff } from './cut-off.ts';
 import { CutPreview } from './cut-preview.tsx';
@@ -14,6 +14,7 @@ import type { MenuRequest } from './stage-menu.tsx';
 import { useStagePointer } from './stage-pointer.ts';
 import { focusNode, useNodeKeys } from './use-node-keys.ts';
 import { useScene } from './use-scene.ts';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './stage.css';
 import './marks.css';
 

@@ -1,9 +1,10 @@
 import { useEffect, useMemo, useState } from 'react';
 import { sidesOf } from '../../../timeline/links.ts';
-import { useMedia, usePlayground, useScheduler, useThrottledSelector } from '../../shell/hooks.ts';
+import { usePlayground, useScheduler, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import type { Scene } from './geometry.ts';
 import { blend, clientsOf, layOut, type Room } from './layout.ts';
+import { useMedia } from '../../widgets/use-media.ts';
 
 /** The time in which nodes move to their new places, in real milliseconds. */
 const MOVE_MS = 500;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
 import { defaultRunConfig, type RunConfig } from '../../../../src/timeline/run.ts';
 import { RunMonitor } from '../../../../src/ui/shell/runs/run-monitor.ts';
-import { createFrameScheduler } from '../../../../src/ui/shell/hooks.ts';
+import { createFrameScheduler } from '../../../../src/ui/shell/frame-scheduler.ts';
 
 /** A monitor of a simulated cluster, with frames on demand and a record of its actions. */
 function open(config: Partial<RunConfig> = {}) {

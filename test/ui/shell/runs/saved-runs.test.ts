@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { wirePlayground } from '../../../../src/ui/shell/playground.ts';
 import { SavedRuns, UNNAMED } from '../../../../src/ui/shell/runs/saved-runs.ts';
 import { branchOffers } from '../../../../src/ui/views/actions/branch-items.tsx';
-import { createFrameScheduler } from '../../../../src/ui/shell/hooks.ts';
 import { memoryRuns } from '../../../support/memory-runs.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
+import { createFrameScheduler } from '../../../../src/ui/shell/frame-scheduler.ts';
 
 function open() {
   const control = createSimulatedCluster({ seed: 77 });

@@ -1,0 +1,73 @@
+/** The most characters of a key or value in a sentence. */
+const MAX_SHOWN = 40;
+/** The most characters of a text of another program. */
+const MAX_LINE = 200;
+
+/** Unicode marks that change the text direction and would reorder the words of a sentence. */
+const directionMarks = /[\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+
+/** Formats a key or value for a sentence: quoted unless it is one plain word, and cut if it is long. */
+export function shown(text: string): string {
+  // A character takes up to two UTF-16 code units.
+  const characters = Array.from(text.slice(0, 2 * (MAX_SHOWN + 1)));
+  const cut = characters.length > MAX_SHOWN ? `${characters.slice(0, MAX_SHOWN).join('')}…` : text;
+  if (/^[\w.:/-]+…?$/u.test(cut)) return cut;
+  return JSON.stringify(cut).replace(directionMarks, (mark) => `\\u${mark.charCodeAt(0).toString(16)}`);
+}
+
+/** A text of another program as a part of a sentence: without line breaks and control characters, and cut if it is very long. */
+export function oneLine(text: string): string {
+  const line = text
+    .slice(0, 2 * MAX_LINE)
+    .replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ')
+    .replace(directionMarks, '');
+  return line.length > MAX_LINE ? `${line.slice(0, MAX_LINE)}…` : line;
+}
+
+/** Formats a count with thousands separators: `12,345`, `1,000.5`. Indexes, terms and seeds are names and have none. */
+export function countOf(count: number): string {
+  const [whole = '', ...fraction] = String(count).split('.');
+  return [whole.replaceAll(/\B(?=(?:\d{3})+$)/g, ','), ...fraction].join('.');
+}
+
+/** Formats microseconds as milliseconds, to a tenth. */
+export function milliseconds(us: number): string {
+  return `${countOf(Number((us / 1_000).toFixed(1)))} ms`;
+}
+
+/** Formats microseconds as seconds: `12.345`. */
+export function secondsOf(us: number): string {
+  return (us / 1_000_000).toFixed(3);
+}
+
+/** Formats microseconds as a duration: `0.4 ms`, `47 ms` or `1.25 s`. */
+export function durationOf(us: number): string {
+  if (us < 10_000) return `${Number((us / 1_000).toFixed(1))} ms`;
+  if (us < 1_000_000) return `${Math.round(us / 1_000)} ms`;
+  return `${(us / 1_000_000).toFixed(2)} s`;
+}
+
+export function percent(probability: number): string {
+  return `${Number((probability * 100).toFixed(2))} %`;
+}
+
+/** The text as the start of a sentence. The id of a node or client keeps its small letter. */
+export function capitalize(text: string): string {
+  return /^[cn]\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** `1 entry`, `2 entries`. */
+export function pluralize(count: number, one: string, many = `${one}s`): string {
+  return `${countOf(count)} ${count === 1 ? one : many}`;
+}
+
+/** `n1`, `n1 and n2`, `n1, n2 and n3`. */
+export function listed(items: readonly string[], word: 'and' | 'or' = 'and'): string {
+  const last = items.at(-1) ?? '';
+  return items.length < 2 ? last : `${items.slice(0, -1).join(', ')} ${word} ${last}`;
+}
+
+/** `1 byte`, `2,048 bytes`. */
+export function byteCount(bytes: number): string {
+  return pluralize(bytes, 'byte');
+}

@@ -1,0 +1,25 @@
+import { useEffect, useState, useSyncExternalStore } from 'react';
+import { useActions, useControl, usePlaygroundStore, useScheduler } from '../hooks.ts';
+import { RunMonitor } from './run-monitor.ts';
+import type { PlaygroundStore } from '../store.ts';
+
+/** One for each playground, because the checks continue while the panel is closed. */
+const monitors = new WeakMap<PlaygroundStore, RunMonitor>();
+
+/** Returns the monitor of this playground, and redraws a few times a second. */
+export function useRunMonitor(): RunMonitor {
+  const store = usePlaygroundStore();
+  const control = useControl();
+  const actions = useActions();
+  const scheduler = useScheduler();
+  const [monitor] = useState(() => {
+    const known =
+      monitors.get(store) ?? new RunMonitor({ control, actions, scheduler, wallMs: () => performance.now() });
+    monitors.set(store, known);
+    return known;
+  });
+  useEffect(() => monitor.watch(control), [monitor, control]);
+  const [subscribe] = useState(() => (listener: () => void) => monitor.subscribe(listener));
+  useSyncExternalStore(subscribe, () => monitor.revision);
+  return monitor;
+}
