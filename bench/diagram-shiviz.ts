@@ -2,7 +2,7 @@ import type { Browser } from 'playwright-core';
 import { Simulator } from '../src/sim/simulator.ts';
 import { excerptOf, rowsOf } from '../src/timeline/export/excerpt.ts';
 import { writeShiviz } from '../src/timeline/export/formats.ts';
-import { defaultRunConfig } from '../src/timeline/run.ts';
+import { defaultRunConfig } from '../src/timeline/run/run.ts';
 import { Timeline } from '../src/timeline/timeline.ts';
 import { openPage, waitForDiagram, watchDiagram } from './page-probe.ts';
 import { median, type Report } from './report.ts';

@@ -1,6 +1,6 @@
-import { defaultRunConfig } from '../src/timeline/run.ts';
-import type { AnyMessage, EventBody, TimelineEvent } from '../src/timeline/event.ts';
-import { fold, initialView } from '../src/timeline/fold.ts';
+import { defaultRunConfig } from '../src/timeline/run/run.ts';
+import type { AnyMessage, EventBody, TimelineEvent } from '../src/timeline/events/event.ts';
+import { fold, initialView } from '../src/timeline/view/fold.ts';
 import { Timeline } from '../src/timeline/timeline.ts';
 import type { Report } from './report.ts';
 

@@ -1,6 +1,6 @@
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import { exportTimeline } from '../src/timeline/export/formats.ts';
-import { defaultRunConfig } from '../src/timeline/run.ts';
+import { defaultRunConfig } from '../src/timeline/run/run.ts';
 import { Timeline } from '../src/timeline/timeline.ts';
 import { Simulator } from '../src/sim/simulator.ts';
 import { fillLogs } from './page-logs.ts';

@@ -2,7 +2,7 @@ import { InvariantChecker } from '../src/check/invariants/invariant-checker.ts';
 import { LinearizabilityChecker } from '../src/check/linearizability/linearizability-checker.ts';
 import type { Operation } from '../src/kv/command.ts';
 import { Simulator } from '../src/sim/simulator.ts';
-import { defaultRunConfig } from '../src/timeline/run.ts';
+import { defaultRunConfig } from '../src/timeline/run/run.ts';
 import type { Report } from './report.ts';
 
 /** Virtual seconds of an idle cluster with a leader, in each round. */

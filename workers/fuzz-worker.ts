@@ -1,6 +1,6 @@
 import { type FuzzUpdate, type FuzzSettings, type FuzzTotals, playSeeds } from '../src/sim/fuzz/play-seeds.ts';
 import { shrink } from '../src/sim/fuzz/shrink.ts';
-import { MAX_SEED } from '../src/timeline/run.ts';
+import { MAX_SEED } from '../src/timeline/run/run.ts';
 
 /** The number of seeds between two reports to the page, which take a fraction of a second. */
 const SEEDS_PER_REPORT = 5;

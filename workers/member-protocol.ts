@@ -1,7 +1,7 @@
 import type { NodeEnvelope } from '../src/host/node-event-loop.ts';
 import type { NodeId } from '../src/raft/types.ts';
-import type { TimelineEvent } from '../src/timeline/event.ts';
-import type { RunConfig } from '../src/timeline/run.ts';
+import type { TimelineEvent } from '../src/timeline/events/event.ts';
+import type { RunConfig } from '../src/timeline/run/run.ts';
 
 /** From a page to the worker that runs its member of a real cluster. */
 export type ToMember =

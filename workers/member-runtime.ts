@@ -1,7 +1,7 @@
 import { type NodeEnvelope, NodeEventLoop } from '../src/host/node-event-loop.ts';
 import type { NodeStorage, Recovered } from '../src/host/ports.ts';
 import { stateReportOf } from '../src/host/state-report.ts';
-import type { EventBody, TimelineEvent } from '../src/timeline/event.ts';
+import type { EventBody, TimelineEvent } from '../src/timeline/events/event.ts';
 import type { FromMember, ToMember } from './member-protocol.ts';
 
 /** The most bytes of entries in one append. It keeps messages below the limit of a frame to a node. */

@@ -1,10 +1,10 @@
-import { NodeHost } from '../src/host/node-host.ts';
+import { NodeHost } from '../src/host/simulated/node-host.ts';
 import { type Envelope, type NodeStorage, type Recovered, StorageError, type StorageWrite } from '../src/host/ports.ts';
 import type { NodeId } from '../src/raft/types.ts';
 import type { Simulator } from '../src/sim/simulator.ts';
 import type { MemoryDisk } from '../src/storage/memory-storage.ts';
-import type { DiskDamage } from '../src/timeline/action.ts';
-import type { TimelineEvent } from '../src/timeline/event.ts';
+import type { DiskDamage } from '../src/timeline/run/action.ts';
+import type { TimelineEvent } from '../src/timeline/events/event.ts';
 import { PeerLinks } from './peer-links.ts';
 import {
   type Answer,

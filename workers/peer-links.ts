@@ -1,4 +1,4 @@
-import { MAX_ON_LINK } from '../src/host/outbox.ts';
+import { MAX_ON_LINK } from '../src/host/simulated/outbox.ts';
 import type { Envelope } from '../src/host/ports.ts';
 import type { NodeId } from '../src/raft/types.ts';
 import type { Expected, Posted } from './protocol.ts';

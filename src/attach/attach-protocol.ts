@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { eventSchema } from '../timeline/event-schema.ts';
+import { eventSchema } from '../timeline/events/event-schema.ts';
 import {
   anyMoment,
   anyText,
@@ -9,8 +9,8 @@ import {
   shortName,
   whole,
   yesOrNo,
-} from '../timeline/message-schema.ts';
-import { actionSchema, configSchema, faultOf, nodeName } from '../timeline/run-schema.ts';
+} from '../timeline/events/message-schema.ts';
+import { actionSchema, configSchema, faultOf, nodeName } from '../timeline/run/run-schema.ts';
 import { splitFragment } from './token-source.ts';
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';

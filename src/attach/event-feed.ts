@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../timeline/event.ts';
+import type { TimelineEvent } from '../timeline/events/event.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { PageFrame } from './attach-protocol.ts';
 import { mapMoments } from './event-moments.ts';

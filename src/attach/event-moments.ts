@@ -1,4 +1,4 @@
-import type { EventBody, NodeStateReport } from '../timeline/event.ts';
+import type { EventBody, NodeStateReport } from '../timeline/events/event.ts';
 
 type Convert = (momentUs: number) => number;
 

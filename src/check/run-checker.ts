@@ -1,5 +1,5 @@
-import type { TimelineEvent } from '../timeline/event.ts';
-import type { RunConfig } from '../timeline/run.ts';
+import type { TimelineEvent } from '../timeline/events/event.ts';
+import type { RunConfig } from '../timeline/run/run.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { type InvariantName, invariantNames, type Violation } from './invariants/invariant-catalog.ts';
 import { InvariantChecker } from './invariants/invariant-checker.ts';

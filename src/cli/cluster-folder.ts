@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { stringify } from 'yaml';
 import type { NodeId } from '../raft/types.ts';
-import { leasesToSee } from '../timeline/run.ts';
-import { nodeIds, numberOf } from '../timeline/world.ts';
+import { leasesToSee } from '../timeline/run/run.ts';
+import { nodeIds, numberOf } from '../timeline/run/world.ts';
 import { MAX_PORT } from '../server/config/cluster-config.ts';
 import { parseConfig } from '../server/config/read-config.ts';
 import {

@@ -3,9 +3,9 @@ import { type InvariantName, invariantNames } from '../check/invariants/invarian
 import { MAX_TRACE_BYTES, readTrace, TRACE_TOO_LARGE } from '../check/traces/read-content.ts';
 import type { NodeId } from '../raft/types.ts';
 import { playInParts } from '../sim/simulator.ts';
-import type { TimelineEvent } from '../timeline/event.ts';
-import type { RunConfig } from '../timeline/run.ts';
-import { isRunFile, parseRun } from '../timeline/run-file.ts';
+import type { TimelineEvent } from '../timeline/events/event.ts';
+import type { RunConfig } from '../timeline/run/run.ts';
+import { isRunFile, parseRun } from '../timeline/run/run-file.ts';
 import { describeReadError } from '../server/system/files.ts';
 import type { Terminal } from './terminal.ts';
 

@@ -2,15 +2,23 @@ import type { RequestOutcome } from '../kv/client-message.ts';
 import type { Operation } from '../kv/command.ts';
 import type { InvariantName } from '../check/invariants/invariant-catalog.ts';
 import type { Configuration, NodeId, Role } from '../raft/types.ts';
-import type { Action, Delay, DirectedLink, DiskDamage, DiskWrites, LinkQuality, Timing } from '../timeline/action.ts';
-import type { Breakpoint } from '../timeline/breakpoint.ts';
-import type { TimelineEvent } from '../timeline/event.ts';
-import type { Load } from '../timeline/load.ts';
-import type { Membership } from '../timeline/membership.ts';
-import type { Run, RunConfig } from '../timeline/run.ts';
+import type {
+  Action,
+  Delay,
+  DirectedLink,
+  DiskDamage,
+  DiskWrites,
+  LinkQuality,
+  Timing,
+} from '../timeline/run/action.ts';
+import type { Breakpoint } from '../timeline/analysis/breakpoint.ts';
+import type { TimelineEvent } from '../timeline/events/event.ts';
+import type { Load } from '../timeline/run/load.ts';
+import type { Membership } from '../timeline/view/membership.ts';
+import type { Run, RunConfig } from '../timeline/run/run.ts';
 import type { Timeline } from '../timeline/timeline.ts';
-import type { AffectedRequest } from '../timeline/affected-requests.ts';
-import type { LeaderChange, View } from '../timeline/view.ts';
+import type { AffectedRequest } from '../timeline/analysis/affected-requests.ts';
+import type { LeaderChange, View } from '../timeline/view/view.ts';
 import type { UnsupportedCommands } from '../attach/attach-protocol.ts';
 
 /** Options of a read. By default those of the run's config. */

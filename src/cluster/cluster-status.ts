@@ -1,9 +1,9 @@
-import { findAffectedRequests } from '../timeline/affected-requests.ts';
+import { findAffectedRequests } from '../timeline/analysis/affected-requests.ts';
 import type { Timeline } from '../timeline/timeline.ts';
-import { membershipIn, presentConfiguration } from '../timeline/membership.ts';
-import type { RunConfig } from '../timeline/run.ts';
-import { presentTimingWarning } from '../timeline/diagnosis.ts';
-import { lastIndexOf } from '../timeline/view.ts';
+import { membershipIn, presentConfiguration } from '../timeline/view/membership.ts';
+import type { RunConfig } from '../timeline/run/run.ts';
+import { presentTimingWarning } from '../timeline/analysis/diagnosis.ts';
+import { lastIndexOf } from '../timeline/view/view.ts';
 import { type ClockStatus, type ClusterStatus, leaderOf, type NodeStatus } from './cluster-control.ts';
 
 /** The status after the last event of a timeline. */

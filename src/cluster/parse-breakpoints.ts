@@ -1,8 +1,8 @@
 import * as v from 'valibot';
-import { type Breakpoint, MAX_BREAKPOINTS } from '../timeline/breakpoint.ts';
-import { eventTypeSchema } from '../timeline/event-schema.ts';
-import { actorName, whole } from '../timeline/message-schema.ts';
-import { faultOf } from '../timeline/run-schema.ts';
+import { type Breakpoint, MAX_BREAKPOINTS } from '../timeline/analysis/breakpoint.ts';
+import { eventTypeSchema } from '../timeline/events/event-schema.ts';
+import { actorName, whole } from '../timeline/events/message-schema.ts';
+import { faultOf } from '../timeline/run/run-schema.ts';
 import { ClusterError } from './cluster-control.ts';
 
 const schema = v.pipe(

@@ -3,9 +3,9 @@ import type { ClientRead, ClientReply, ClientRequest } from '../kv/client-messag
 import type { Operation, OperationResult } from '../kv/command.ts';
 import type { RaftLine } from '../postmortem/systems/etcd/etcd.ts';
 import type { NodeId } from '../raft/types.ts';
-import type { Action } from '../timeline/action.ts';
-import type { ActorId, EventBody, NodeStateReport, TimelineEvent } from '../timeline/event.ts';
-import type { RunConfig } from '../timeline/run.ts';
+import type { Action } from '../timeline/run/action.ts';
+import type { ActorId, EventBody, NodeStateReport, TimelineEvent } from '../timeline/events/event.ts';
+import type { RunConfig } from '../timeline/run/run.ts';
 import { type AttachableNode, CommandRefusedError } from '../server/api/attachable-cluster-node.ts';
 import { NoResponseError } from '../server/net/http-client.ts';
 import type { ReplyListener } from '../server/node/pending-requests.ts';

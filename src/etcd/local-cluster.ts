@@ -6,9 +6,9 @@ import type { NodeAddress, UnsupportedCommands } from '../attach/attach-protocol
 import { parseRaftLine } from '../postmortem/systems/etcd/etcd.ts';
 import type { MembershipChange } from '../raft/membership-change.ts';
 import type { NodeId } from '../raft/types.ts';
-import { type Action, type DirectedLink, isProcessAction, type LinkQuality } from '../timeline/action.ts';
-import type { RunConfig } from '../timeline/run.ts';
-import { nextNode, nodeIds, numberOf } from '../timeline/world.ts';
+import { type Action, type DirectedLink, isProcessAction, type LinkQuality } from '../timeline/run/action.ts';
+import type { RunConfig } from '../timeline/run/run.ts';
+import { nextNode, nodeIds, numberOf } from '../timeline/run/world.ts';
 import { outgoingLinks } from '../server/api/attachable-cluster-node.ts';
 import type { AttachOptions } from '../server/api/attached-page.ts';
 import { defaultRun } from '../server/config/cluster-config.ts';

@@ -10,7 +10,7 @@ import {
   type NodeId,
   type Role,
 } from '../raft/types.ts';
-import type { AnyMessage, EventBody, NodeStateReport, PeerView } from '../timeline/event.ts';
+import type { AnyMessage, EventBody, NodeStateReport, PeerView } from '../timeline/events/event.ts';
 import type { LoggedRequest } from './member-log.ts';
 import { KeyStore } from './key-store.ts';
 

@@ -1,7 +1,7 @@
 import { createConnection, createServer, type Server, type Socket } from 'node:net';
 import type { NodeId } from '../raft/types.ts';
-import type { Delay } from '../timeline/action.ts';
-import { linkKey } from '../timeline/links.ts';
+import type { Delay } from '../timeline/run/action.ts';
+import { linkKey } from '../timeline/run/links.ts';
 
 /** The most bytes of the head of a request. */
 const MAX_HEAD_BYTES = 65_536;

@@ -1,8 +1,8 @@
 import type { NodeAddress, UnsupportedCommands } from '../attach/attach-protocol.ts';
 import { parseRaftLine } from '../postmortem/systems/etcd/etcd.ts';
 import { configurationOf, type NodeId } from '../raft/types.ts';
-import type { Action } from '../timeline/action.ts';
-import type { RunConfig } from '../timeline/run.ts';
+import type { Action } from '../timeline/run/action.ts';
+import type { RunConfig } from '../timeline/run/run.ts';
 import { defaultRun } from '../server/config/cluster-config.ts';
 import { findFreePorts } from '../tools/supervisor/supervisor.ts';
 import { EtcdClient, type EtcdClientOptions, type EtcdDetails, type EtcdMember } from './etcd-client.ts';
@@ -17,7 +17,7 @@ import {
 import { MemberIds } from './member-log.ts';
 import { PageServer } from '../server/api/page.ts';
 import type { AttachOptions } from '../server/api/attached-page.ts';
-import { numberOf } from '../timeline/world.ts';
+import { numberOf } from '../timeline/run/world.ts';
 import { byteCount } from '../base/text.ts';
 
 /** How often the members, their databases and alarms are looked up, milliseconds. */

@@ -7,7 +7,7 @@ import {
 } from '../kv/client-message.ts';
 import { isWellFormed, type Message } from '../raft/message.ts';
 import type { NodeId } from '../raft/types.ts';
-import type { ActorId, LinkMessage } from '../timeline/event.ts';
+import type { ActorId, LinkMessage } from '../timeline/events/event.ts';
 
 /** Returns the value itself if it is a valid message between nodes or of a client. It never throws. */
 export function parseLinkMessage(value: unknown): LinkMessage | undefined {

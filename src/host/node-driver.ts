@@ -5,19 +5,19 @@ import { type RaftConfig, type RaftTiming, SNAPSHOT_CHUNK_BYTES } from '../raft/
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import { RaftNode } from '../raft/raft-node.ts';
 import { defaultRules, type Rules, rulesOf } from '../raft/rules.ts';
-import type { ActorId, EventBody, LinkMessage, ListedKeys } from '../timeline/event.ts';
-import type { RunConfig, SnapshotConfig } from '../timeline/run.ts';
+import type { ActorId, EventBody, LinkMessage, ListedKeys } from '../timeline/events/event.ts';
+import type { RunConfig, SnapshotConfig } from '../timeline/run/run.ts';
 import { returnReply } from './link-message.ts';
 import { HeldMessages, WaitingWrites } from './write-queue.ts';
 import { type Persist, type Recovered, StorageError } from './ports.ts';
 import { type FullOutcome, ProposalTracker, ReadTracker } from './request-tracker.ts';
-import { RequestWindows } from './request-windows.ts';
-import { QuotaEnforcer } from './quota.ts';
+import { RequestWindows } from './admission/request-windows.ts';
+import { QuotaEnforcer } from './admission/quota.ts';
 import type { LogCommand } from '../kv/command.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
-import type { Timing } from '../timeline/action.ts';
-import { microseconds } from '../timeline/links.ts';
-import { nodeIds } from '../timeline/world.ts';
+import type { Timing } from '../timeline/run/action.ts';
+import { microseconds } from '../timeline/run/links.ts';
+import { nodeIds } from '../timeline/run/world.ts';
 import { commandBytes, heapBytes } from '../kv/sizes.ts';
 
 /** Called by the driver, in order, during its own methods. They must not call the driver. */

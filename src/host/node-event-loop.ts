@@ -1,6 +1,6 @@
 import type { DiskId, Disks, NodeId } from '../raft/types.ts';
-import { type ActorId, type EventBody, type LinkMessage, summarizeMessage } from '../timeline/event.ts';
-import type { RunConfig } from '../timeline/run.ts';
+import { type ActorId, type EventBody, type LinkMessage, summarizeMessage } from '../timeline/events/event.ts';
+import type { RunConfig } from '../timeline/run/run.ts';
 import {
   type DiskSpace,
   type DriverInput,

@@ -1,9 +1,9 @@
 import type { Effect } from '../raft/inputs-and-effects.ts';
 import type { DiskId, Entry, LogPlace, NodeId, Snapshot } from '../raft/types.ts';
-import type { ActorId, LinkMessage } from '../timeline/event.ts';
+import type { ActorId, LinkMessage } from '../timeline/events/event.ts';
 
 // src/storage may not import src/timeline.
-export type { DiskDamage } from '../timeline/action.ts';
+export type { DiskDamage } from '../timeline/run/action.ts';
 
 /** The state that a node reads from its disk when it starts. `entries[i].index === (base?.index ?? 0) + i + 1`. */
 export interface Recovered {

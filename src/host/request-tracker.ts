@@ -2,9 +2,9 @@ import type { ClientRead, ClientReply, ClientRequest, ReadVia } from '../kv/clie
 import type { LogCommand, OperationResult } from '../kv/command.ts';
 import { assertUnreachable, type Entry, type NodeId } from '../raft/types.ts';
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
-import type { ActorId, HostEvent, LinkMessage } from '../timeline/event.ts';
+import type { ActorId, HostEvent, LinkMessage } from '../timeline/events/event.ts';
 import { forwardRequest } from './link-message.ts';
-import { MAX_SHORT_CHARACTERS, type RequestWindows } from './request-windows.ts';
+import { MAX_SHORT_CHARACTERS, type RequestWindows } from './admission/request-windows.ts';
 import type { KvStateMachine } from '../kv/state-machine.ts';
 import { TransientMap } from '../base/transient-map.ts';
 

@@ -1,7 +1,7 @@
 import type { KvStateMachine } from '../kv/state-machine.ts';
 import { type LogPlace, membersOf, type NodeId } from '../raft/types.ts';
 import type { RaftNode } from '../raft/raft-node.ts';
-import type { ListedKeys, NodeStateReport, PeerView } from '../timeline/event.ts';
+import type { ListedKeys, NodeStateReport, PeerView } from '../timeline/events/event.ts';
 
 /** The most entries, from the end of the log, and the most keys in a report. */
 export const MAX_REPORT_ENTRIES = 1_000;

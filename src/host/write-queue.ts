@@ -1,5 +1,5 @@
 import { assertUnreachable, type Entry, type LogPlace, type NodeId, type Snapshot } from '../raft/types.ts';
-import type { DiskWrites } from '../timeline/action.ts';
+import type { DiskWrites } from '../timeline/run/action.ts';
 import { type Persist, StorageError, type StorageWrite } from './ports.ts';
 import type { Effect } from '../raft/inputs-and-effects.ts';
 

@@ -8,7 +8,7 @@ import {
   storedMembers,
   type SystemReader,
 } from './evidence.ts';
-import { entryRange } from '../timeline/words.ts';
+import { entryRange } from '../timeline/describe/words.ts';
 
 export function describeRecovery(members: readonly MemberEvidence[]): readonly string[] {
   const best = mostUpToDate(members);

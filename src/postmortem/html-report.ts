@@ -1,6 +1,6 @@
 import { readTrace } from '../check/traces/read-content.ts';
 import { termStyle } from '../timeline/export/html-style.ts';
-import { hueOf, noTermHues, type TermHues } from '../timeline/term-hues.ts';
+import { hueOf, noTermHues, type TermHues } from '../timeline/view/term-hues.ts';
 import { Timeline } from '../timeline/timeline.ts';
 import { type MemberDisk, storedMembers } from './evidence.ts';
 import type { GroupReport, Report } from './report.ts';

@@ -1,15 +1,15 @@
-import { actorRank } from '../host/inbox.ts';
-import { ClientHost } from '../host/client-host.ts';
-import { NodeHost } from '../host/node-host.ts';
+import { actorRank } from '../host/simulated/inbox.ts';
+import { ClientHost } from '../host/simulated/client-host.ts';
+import { NodeHost } from '../host/simulated/node-host.ts';
 import { type Envelope, StorageError } from '../host/ports.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { Rules } from '../raft/rules.ts';
 import { MemoryDisk } from '../storage/memory-storage.ts';
-import type { Action, TimedAction } from '../timeline/action.ts';
-import type { ActorId, TimelineEvent } from '../timeline/event.ts';
-import { loadClients } from '../timeline/load.ts';
-import type { Run, RunConfig } from '../timeline/run.ts';
-import { changeWorld, initialWorld, withKnownNodes, type World } from '../timeline/world.ts';
+import type { Action, TimedAction } from '../timeline/run/action.ts';
+import type { ActorId, TimelineEvent } from '../timeline/events/event.ts';
+import { loadClients } from '../timeline/run/load.ts';
+import type { Run, RunConfig } from '../timeline/run/run.ts';
+import { changeWorld, initialWorld, withKnownNodes, type World } from '../timeline/run/world.ts';
 
 export interface SimulatorOptions {
   readonly seed: number;

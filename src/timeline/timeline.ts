@@ -1,10 +1,10 @@
-import type { TimelineEvent } from './event.ts';
-import { fold, initialView } from './fold.ts';
-import { firstWhere, Outline } from './outline.ts';
-import type * as Packer from './packed-events.ts';
-import type { RunConfig } from './run.ts';
-import type { TermHues } from './term-hues.ts';
-import type { View } from './view.ts';
+import type { TimelineEvent } from './events/event.ts';
+import { fold, initialView } from './view/fold.ts';
+import { firstWhere, Outline } from './view/outline.ts';
+import type * as Packer from './events/packed-events.ts';
+import type { RunConfig } from './run/run.ts';
+import type { TermHues } from './view/term-hues.ts';
+import type { View } from './view/view.ts';
 
 /** The default for the most events that a timeline holds. Beyond it the oldest are dropped. */
 export const MAX_EVENTS = 200_000;
@@ -40,7 +40,7 @@ let packer: typeof Packer | undefined;
 
 async function loadPacker(): Promise<void> {
   try {
-    packer ??= await import('./packed-events.ts');
+    packer ??= await import('./events/packed-events.ts');
   } catch {
     // Events then take more memory.
   }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { EventFeed, MAX_EVENTS_PER_WINDOW } from '../../src/attach/event-feed.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 
 const someEvents = (count: number): readonly TimelineEvent[] =>
   Array.from({ length: count }, (_, atUs) => ({ atUs, actor: 'n1', event: { type: 'timer-set', deadlineUs: 1 } }));

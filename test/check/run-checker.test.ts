@@ -3,8 +3,8 @@ import type { Violation } from '../../src/check/invariants/invariant-catalog.ts'
 import type { ClusterControl } from '../../src/cluster/cluster-control.ts';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 import type { Operation } from '../../src/kv/command.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import { defaultRunConfig, type RunConfig } from '../../src/timeline/run.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 import { RealInvariantChecker } from '../../src/check/invariants/real-invariant-checker.ts';
 import { RunChecker } from '../../src/check/run-checker.ts';

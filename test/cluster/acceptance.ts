@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type ClusterControl, ClusterError, type ClusterStatus } from '../../src/cluster/cluster-control.ts';
 import type { RequestOutcome } from '../../src/kv/client-message.ts';
-import type { Action } from '../../src/timeline/action.ts';
-import { defaultRunConfig, newClusterConfig, type Run } from '../../src/timeline/run.ts';
+import type { Action } from '../../src/timeline/run/action.ts';
+import { defaultRunConfig, newClusterConfig, type Run } from '../../src/timeline/run/run.ts';
 
 /** An update that a listener received, as plain data. */
 export interface ReceivedUpdate {

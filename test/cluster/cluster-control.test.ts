@@ -2,7 +2,7 @@ import { noFrames } from '../../src/cluster/run/clock.ts';
 import { EngineCluster } from '../../src/cluster/run/engine-cluster.ts';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 import { WorkerEngine } from '../../src/cluster/workers/worker-engine.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import { type NodeDatabases, ThreadWorker } from '../support/thread-worker.ts';
 import { describeClusterControl, observeUpdates } from './acceptance.ts';
 

@@ -13,7 +13,7 @@ import { commandFile } from '../../src/server/system/files.ts';
 import { buildOpenApi } from '../../src/server/api/openapi.ts';
 import { problemTypes } from '../../src/server/net/problem.ts';
 import { commandHelp } from '../../src/cluster/commands/help.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 
 /**
  * The lists in docs/ that repeat what the code says. Each is written between `<!-- generated: NAME -->` and `<!-- end
@@ -28,7 +28,7 @@ const lists: Readonly<Record<string, () => string>> = {
   configuration: () =>
     table(
       ['Setting', 'Default', 'Meaning'],
-      [...membersOf('src/timeline/run.ts', 'RunConfig'), ...membersOf('src/timeline/action.ts', 'Timing')].map(
+      [...membersOf('src/timeline/run/run.ts', 'RunConfig'), ...membersOf('src/timeline/run/action.ts', 'Timing')].map(
         ({ name, comment }) => {
           const byDefault = (defaultRunConfig as unknown as Readonly<Record<string, unknown>>)[name];
           const [meaning = '', leftOut = ''] = comment.split(/ Left out: |\.$/);

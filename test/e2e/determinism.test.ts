@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { playRun } from '../../src/sim/simulator.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import type { Run } from '../../src/timeline/run.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import type { Run } from '../../src/timeline/run/run.ts';
 import { smallRuns } from '../support/random-run.ts';
 import { scaled } from '../support/scale.ts';
 import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock, toPlainData } from './playground.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { findEtcd } from '../../scripts/etcd.mjs';
-import { describeLeaderChange } from '../../src/timeline/describe.ts';
+import { describeLeaderChange } from '../../src/timeline/describe/describe.ts';
 import { startCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';
 import { runCommand, waitForAllParts, waitForStatus } from './playground.ts';

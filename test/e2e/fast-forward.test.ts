@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { playRun } from '../../src/sim/simulator.ts';
-import type { TimedAction } from '../../src/timeline/action.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run.ts';
+import type { TimedAction } from '../../src/timeline/run/action.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run/run.ts';
 import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock, toPlainData } from './playground.ts';
 
 /** Late enough that the page uses the simulator to get there. */

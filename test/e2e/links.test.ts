@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { encodeLink } from '../../src/cluster/run/run-link.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import { type OpenedPage, openPage } from './browser.ts';
 import { getRun, openPlayground, openShare, playUntil, stopClock, waitForStatus, writeKey } from './playground.ts';
 

@@ -1,7 +1,7 @@
 import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { encodeLink } from '../../src/cluster/run/run-link.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import { findViolations } from './screen-checks.ts';
 import { getStatus, openPlayground, playUntil, stopClock, writeKey } from './playground.ts';
 

@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
 import type { ClusterControl, ClusterStatus } from '../../src/cluster/cluster-control.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { type FormatName, formatOf } from '../../src/timeline/export/formats.ts';
-import type { Run } from '../../src/timeline/run.ts';
+import type { Run } from '../../src/timeline/run/run.ts';
 import { eventually, eventuallyStatus } from '../support/eventually.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from './browser.ts';
 

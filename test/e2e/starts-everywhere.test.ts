@@ -8,7 +8,7 @@ import sirv from 'sirv';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { encodeLink, encodeStory } from '../../src/cluster/run/run-link.ts';
 import { playRun } from '../../src/sim/simulator.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run/run.ts';
 import { startCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';
 import {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { forwardRequest, returnReply } from '../../src/host/link-message.ts';
 import { playRun } from '../../src/sim/simulator.ts';
-import type { Action, TimedAction } from '../../src/timeline/action.ts';
-import { describe as wordsOf } from '../../src/timeline/describe.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import { defaultRunConfig, RUN_VERSION, type RunConfig } from '../../src/timeline/run.ts';
+import type { Action, TimedAction } from '../../src/timeline/run/action.ts';
+import { describe as wordsOf } from '../../src/timeline/describe/describe.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { defaultRunConfig, RUN_VERSION, type RunConfig } from '../../src/timeline/run/run.ts';
 
 const operation = { type: 'append', key: 'x', value: '1' } as const;
 const request = {

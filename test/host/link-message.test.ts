@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fromJsonMessage, parseLinkMessage, toJsonMessage } from '../../src/host/link-message.ts';
 import { configurationOf } from '../../src/raft/types.ts';
-import type { LinkMessage } from '../../src/timeline/event.ts';
+import type { LinkMessage } from '../../src/timeline/events/event.ts';
 
 const chunk: LinkMessage = {
   type: 'install-snapshot',

@@ -6,19 +6,19 @@ import {
   raftConfigOf,
   type TakenSnapshot,
 } from '../../src/host/node-driver.ts';
-import { MAX_KEYS } from '../../src/host/quota.ts';
+import { MAX_KEYS } from '../../src/host/admission/quota.ts';
 import { StorageError } from '../../src/host/ports.ts';
 import type { Persist } from '../../src/host/ports.ts';
 import { MAX_DEFERRED_READS, READ_CHARACTERS_PER_TURN } from '../../src/host/request-tracker.ts';
-import { MAX_RESULT_BYTES } from '../../src/host/request-windows.ts';
+import { MAX_RESULT_BYTES } from '../../src/host/admission/request-windows.ts';
 import type { ClientRequest } from '../../src/kv/client-message.ts';
 import type { KvCommand, Operation } from '../../src/kv/command.ts';
 import { MAX_SESSIONS } from '../../src/kv/limits.ts';
 import { SESSION_RETENTION_US } from '../../src/kv/sessions.ts';
 import { KvStateMachine } from '../../src/kv/state-machine.ts';
 import { decodeEntry, encodeEntry } from '../../src/storage/codec.ts';
-import type { ActorId, LinkMessage } from '../../src/timeline/event.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import type { ActorId, LinkMessage } from '../../src/timeline/events/event.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 
 const nothing = { term: 0, votedFor: undefined, entries: [], atUs: -1 } as const;
 

@@ -11,8 +11,8 @@ import { MAX_REPORT_KEYS } from '../../src/host/state-report.ts';
 import { SnapshotWriter } from '../../src/kv/store-snapshot.ts';
 import { MAX_SNAPSHOT_BYTES } from '../../src/raft/config.ts';
 import { configurationOf } from '../../src/raft/types.ts';
-import type { EventBody } from '../../src/timeline/event.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import type { EventBody } from '../../src/timeline/events/event.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 
 const members = ['n1', 'n2', 'n3'];
 

@@ -9,10 +9,10 @@ import {
 import type { KvCommand, LogCommand, Operation } from '../../src/kv/command.ts';
 import { KvStateMachine } from '../../src/kv/state-machine.ts';
 import { playRun } from '../../src/sim/simulator.ts';
-import type { TimedAction } from '../../src/timeline/action.ts';
-import { describe as wordsOf } from '../../src/timeline/describe.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import { defaultRunConfig, RUN_VERSION, type RunConfig } from '../../src/timeline/run.ts';
+import type { TimedAction } from '../../src/timeline/run/action.ts';
+import { describe as wordsOf } from '../../src/timeline/describe/describe.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { defaultRunConfig, RUN_VERSION, type RunConfig } from '../../src/timeline/run/run.ts';
 
 const commandOf = (client: string, sequence: number): KvCommand => ({
   client,

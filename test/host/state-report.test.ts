@@ -7,16 +7,16 @@ import {
   MAX_REPORT_KEYS,
   stateReportOf,
 } from '../../src/host/state-report.ts';
-import type { NodeHost } from '../../src/host/node-host.ts';
+import type { NodeHost } from '../../src/host/simulated/node-host.ts';
 import { KvStateMachine } from '../../src/kv/state-machine.ts';
 import type { Entry } from '../../src/raft/types.ts';
 import { RaftNode } from '../../src/raft/raft-node.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
-import { fold, initialView } from '../../src/timeline/fold.ts';
-import { initialNode } from '../../src/timeline/fold-node.ts';
-import { momentOfReading } from '../../src/timeline/world.ts';
-import type { NodeStateReport } from '../../src/timeline/event.ts';
-import type { View } from '../../src/timeline/view.ts';
+import { fold, initialView } from '../../src/timeline/view/fold.ts';
+import { initialNode } from '../../src/timeline/view/fold-node.ts';
+import { momentOfReading } from '../../src/timeline/run/world.ts';
+import type { NodeStateReport } from '../../src/timeline/events/event.ts';
+import type { View } from '../../src/timeline/view/view.ts';
 import { stateOfView, stateOfHost } from '../support/node-states.ts';
 import { anyRun } from '../support/random-run.ts';
 import { enough, scaled } from '../support/scale.ts';

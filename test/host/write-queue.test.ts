@@ -10,9 +10,9 @@ import {
 import { configurationOf, type Entry, type LogPlace, type Snapshot } from '../../src/raft/types.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 import { MemoryDisk } from '../../src/storage/memory-storage.ts';
-import { describe as wordsOf } from '../../src/timeline/describe.ts';
-import { fold, initialView } from '../../src/timeline/fold.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run.ts';
+import { describe as wordsOf } from '../../src/timeline/describe/describe.ts';
+import { fold, initialView } from '../../src/timeline/view/fold.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run/run.ts';
 
 function noOps(from: number, count: number, term: number): Entry[] {
   return Array.from({ length: count }, (_, place) => ({ type: 'no-op', index: from + place, term }));

@@ -3,7 +3,7 @@ import type { NodeId } from '../../src/raft/types.ts';
 import type { Persisted } from '../../src/raft/config.ts';
 import { RaftNode } from '../../src/raft/raft-node.ts';
 import { defaultRules, type Rules } from '../../src/raft/rules.ts';
-import { clockReading, trueClock } from '../../src/timeline/world.ts';
+import { clockReading, trueClock } from '../../src/timeline/run/world.ts';
 
 const members = ['n1', 'n2', 'n3'];
 const STEP_US = 10_000;

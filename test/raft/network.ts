@@ -6,7 +6,7 @@ import { emptyLogPlace } from '../../src/raft/log.ts';
 import { below, chance, createRandom, nextUint32, type Random } from '../../src/raft/random.ts';
 import { RaftNode } from '../../src/raft/raft-node.ts';
 import { defaultRules, type Rules } from '../../src/raft/rules.ts';
-import { clockReading, momentOfReading, type NodeClock, trueClock } from '../../src/timeline/world.ts';
+import { clockReading, momentOfReading, type NodeClock, trueClock } from '../../src/timeline/run/world.ts';
 import type { EffectOf } from './one-node.ts';
 import { ConfigurationChecker } from './configuration-checker.ts';
 import { randomMembershipChange } from './random-input.ts';

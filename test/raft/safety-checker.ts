@@ -1,13 +1,13 @@
 import { invariantCatalog } from '../../src/check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../src/check/invariants/invariant-checker.ts';
-import { inVirtualTime } from '../../src/host/node-host.ts';
+import { inVirtualTime } from '../../src/host/simulated/node-host.ts';
 import type { RaftConfig } from '../../src/raft/config.ts';
 import type { Entry, NodeId, Snapshot } from '../../src/raft/types.ts';
 import type { Message } from '../../src/raft/message.ts';
 import type { RaftEvent } from '../../src/raft/event.ts';
-import { type EventBody, summarizeMessage } from '../../src/timeline/event.ts';
-import type { NodeClock } from '../../src/timeline/world.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import { type EventBody, summarizeMessage } from '../../src/timeline/events/event.ts';
+import type { NodeClock } from '../../src/timeline/run/world.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 
 /** A requested write. */
 interface Write {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { playRun } from '../../src/sim/simulator.ts';
-import type { TimedAction } from '../../src/timeline/action.ts';
-import { defaultRunConfig, leasesToSee, RUN_VERSION } from '../../src/timeline/run.ts';
+import type { TimedAction } from '../../src/timeline/run/action.ts';
+import { defaultRunConfig, leasesToSee, RUN_VERSION } from '../../src/timeline/run/run.ts';
 
 it('a busy leader renews its lease as an idle one does (thesis §6.4.1)', () => {
   // Less than a heartbeat apart, so that one would never be due if appends put it off.

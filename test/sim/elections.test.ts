@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { Simulator } from '../../src/sim/simulator.ts';
-import type { Action } from '../../src/timeline/action.ts';
-import { describe as wordsOf } from '../../src/timeline/describe.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import { fold, initialView } from '../../src/timeline/fold.ts';
-import { defaultRunConfig, type RunConfig } from '../../src/timeline/run.ts';
-import type { View } from '../../src/timeline/view.ts';
+import type { Action } from '../../src/timeline/run/action.ts';
+import { describe as wordsOf } from '../../src/timeline/describe/describe.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { fold, initialView } from '../../src/timeline/view/fold.ts';
+import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts';
+import type { View } from '../../src/timeline/view/view.ts';
 
 /** A cluster that a test controls step by step: its view and its events so far. */
 class Play {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { MAX_BACKLOG } from '../../src/host/inbox.ts';
-import { MAX_ON_LINK } from '../../src/host/outbox.ts';
+import { MAX_BACKLOG } from '../../src/host/simulated/inbox.ts';
+import { MAX_ON_LINK } from '../../src/host/simulated/outbox.ts';
 import { playRun } from '../../src/sim/simulator.ts';
-import type { Action } from '../../src/timeline/action.ts';
-import { defaultRunConfig, RUN_VERSION } from '../../src/timeline/run.ts';
+import type { Action } from '../../src/timeline/run/action.ts';
+import { defaultRunConfig, RUN_VERSION } from '../../src/timeline/run/run.ts';
 import { backlogRun } from '../support/backlog-run.ts';
 import { RecordedCluster } from '../support/recorded-cluster.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { Simulator } from '../../src/sim/simulator.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import { fold, initialView } from '../../src/timeline/fold.ts';
-import { MAX_PENDING_LOAD } from '../../src/timeline/load.ts';
-import { defaultRunConfig, newClusterConfig } from '../../src/timeline/run.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { fold, initialView } from '../../src/timeline/view/fold.ts';
+import { MAX_PENDING_LOAD } from '../../src/timeline/run/load.ts';
+import { defaultRunConfig, newClusterConfig } from '../../src/timeline/run/run.ts';
 
 const load = { clients: 4, intervalMs: 20, readShare: 0.5 };
 const config = { ...defaultRunConfig, nodes: 3 };

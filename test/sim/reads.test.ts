@@ -6,9 +6,9 @@ import type { ClientReadMode, Operation } from '../../src/kv/command.ts';
 import type { NodeId } from '../../src/raft/types.ts';
 import { defaultRules, type Rules } from '../../src/raft/rules.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
-import type { Action } from '../../src/timeline/action.ts';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import { defaultRunConfig, type RunConfig } from '../../src/timeline/run.ts';
+import type { Action } from '../../src/timeline/run/action.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts';
 
 /** A cluster that a test controls step by step, and its events so far. */
 class Scene {

@@ -2,9 +2,9 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defaultRules, type Rules } from '../../src/raft/rules.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
-import type { TimedAction } from '../../src/timeline/action.ts';
-import type { Run } from '../../src/timeline/run.ts';
-import { nodeIds } from '../../src/timeline/world.ts';
+import type { TimedAction } from '../../src/timeline/run/action.ts';
+import type { Run } from '../../src/timeline/run/run.ts';
+import { nodeIds } from '../../src/timeline/run/world.ts';
 import { anyRun } from '../support/random-run.ts';
 import { watchOver } from '../support/watched.ts';
 

@@ -3,13 +3,13 @@ import { SLICE_US } from '../../src/host/node-driver.ts';
 import { SLICE_UNITS } from '../../src/kv/store-snapshot.ts';
 import { configurationOf } from '../../src/raft/types.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
-import type { Action } from '../../src/timeline/action.ts';
-import { validateAction } from '../../src/timeline/validate-action.ts';
-import { describe as wordsOf } from '../../src/timeline/describe.ts';
-import type { EventBody, TimelineEvent } from '../../src/timeline/event.ts';
-import { fold, initialView } from '../../src/timeline/fold.ts';
-import { lastIndexOf, type NodeView, type View } from '../../src/timeline/view.ts';
-import { defaultRunConfig, type SnapshotConfig } from '../../src/timeline/run.ts';
+import type { Action } from '../../src/timeline/run/action.ts';
+import { validateAction } from '../../src/timeline/run/validate-action.ts';
+import { describe as wordsOf } from '../../src/timeline/describe/describe.ts';
+import type { EventBody, TimelineEvent } from '../../src/timeline/events/event.ts';
+import { fold, initialView } from '../../src/timeline/view/fold.ts';
+import { lastIndexOf, type NodeView, type View } from '../../src/timeline/view/view.ts';
+import { defaultRunConfig, type SnapshotConfig } from '../../src/timeline/run/run.ts';
 
 /** A cluster of three with a leader, and its events so far. */
 class Play {

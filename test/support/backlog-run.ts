@@ -1,6 +1,6 @@
-import { MAX_BACKLOG } from '../../src/host/inbox.ts';
-import type { TimedAction } from '../../src/timeline/action.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run.ts';
+import { MAX_BACKLOG } from '../../src/host/simulated/inbox.ts';
+import type { TimedAction } from '../../src/timeline/run/action.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run/run.ts';
 
 const PAUSE_US = 600_000;
 

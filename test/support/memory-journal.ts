@@ -1,6 +1,6 @@
 import type { ActionMark, RecordedAction } from '../../src/cluster/run/action-log.ts';
 import type { RunStart, RunJournal } from '../../src/cluster/run/journal.ts';
-import type { TimedAction } from '../../src/timeline/action.ts';
+import type { TimedAction } from '../../src/timeline/run/action.ts';
 
 /** A journal in memory, for several pages one after the other. Its clock is the moment of the last action. */
 export class MemoryJournal implements RunJournal {

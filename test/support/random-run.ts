@@ -1,14 +1,14 @@
 import * as fc from 'fast-check';
 import type { MembershipChange } from '../../src/raft/membership-change.ts';
 import type { Operation } from '../../src/kv/command.ts';
-import type { Action, DirectedLink, DiskDamage, TimedAction } from '../../src/timeline/action.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run.ts';
-import { splitShapes } from '../../src/timeline/links.ts';
-import { fold, initialView } from '../../src/timeline/fold.ts';
+import type { Action, DirectedLink, DiskDamage, TimedAction } from '../../src/timeline/run/action.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run/run.ts';
+import { splitShapes } from '../../src/timeline/run/links.ts';
+import { fold, initialView } from '../../src/timeline/view/fold.ts';
 import { below, chance, createRandom } from '../../src/raft/random.ts';
 import { pick } from '../../src/sim/fuzz/draw.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
-import { nodeIds } from '../../src/timeline/world.ts';
+import { nodeIds } from '../../src/timeline/run/world.ts';
 
 /** The most nodes that a run starts. */
 const MAX_NEW = 2;

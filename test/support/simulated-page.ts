@@ -5,7 +5,7 @@ import { restoreCluster } from '../../src/cluster/run/restore.ts';
 import type { RunJournal, SavedRun } from '../../src/cluster/run/journal.ts';
 import { SimulatedEngine } from '../../src/cluster/run/simulated-engine.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 
 /** Restores a cluster without databases, at its last action. */
 export async function restore(saved: SavedRun): Promise<RestoredRun> {

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../src/kv/command.ts';
 import { readTrace } from '../../src/check/traces/read-content.ts';
-import { defaultRunConfig, MAX_ACTIONS, MAX_ACTIONS_IN_ALL } from '../../src/timeline/run.ts';
-import { MAX_RUN_BYTES, parseRun } from '../../src/timeline/run-file.ts';
+import { defaultRunConfig, MAX_ACTIONS, MAX_ACTIONS_IN_ALL } from '../../src/timeline/run/run.ts';
+import { MAX_RUN_BYTES, parseRun } from '../../src/timeline/run/run-file.ts';
 import {
   MAX_CHUNK_BYTES,
   MAX_DELAY_MS,
@@ -12,7 +12,7 @@ import {
   MAX_REASON_LENGTH,
   MAX_REQUEST_ID_LENGTH,
   MAX_TIMEOUT_MS,
-} from '../../src/timeline/run-schema.ts';
+} from '../../src/timeline/run/run-schema.ts';
 import { actions, messages, sampleEvents } from './samples.ts';
 
 const page = (name: string): string => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');

@@ -1,5 +1,5 @@
-import type { AnyMessage, EventBody, TimelineEvent } from '../../src/timeline/event.ts';
-import type { Action } from '../../src/timeline/action.ts';
+import type { AnyMessage, EventBody, TimelineEvent } from '../../src/timeline/events/event.ts';
+import type { Action } from '../../src/timeline/run/action.ts';
 import { configurationOf, type Entry } from '../../src/raft/types.ts';
 import type { MembershipChange } from '../../src/raft/membership-change.ts';
 

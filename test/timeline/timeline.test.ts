@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { TimelineEvent } from '../../src/timeline/event.ts';
-import { fold, initialView } from '../../src/timeline/fold.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { fold, initialView } from '../../src/timeline/view/fold.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import { MAX_EVENTS, Timeline } from '../../src/timeline/timeline.ts';
-import { toPlainView } from './plain-view.ts';
+import { toPlainView } from './view/plain-view.ts';
 import { put } from './samples.ts';
 
 /** Event i happens at i * 10 us and appends entry i + 1 to n1's log. */
@@ -100,7 +100,7 @@ describe('A timeline', () => {
     const all = events(0, 40_000);
     const timeline = new Timeline(defaultRunConfig);
     // The timeline loads this, too.
-    await import('../../src/timeline/packed-events.ts');
+    await import('../../src/timeline/events/packed-events.ts');
     for (let from = 0; from < all.length; from += 1_000) timeline.append(all.slice(from, from + 1_000));
     for (const index of [9_000, 4_095, 4_096, 5_000, 8_191, 8_192, 39_998]) {
       expect(timeline.at(index)).toEqual(all[index]);

@@ -4,7 +4,7 @@ import { MAX_TURN_INPUTS, type NodeEnvelope } from '../../src/host/node-event-lo
 import { StorageError } from '../../src/host/ports.ts';
 import type { LevelStorage } from '../../src/storage/level-storage.ts';
 import { openMemoryStorage } from '../../src/storage/memory-storage.ts';
-import { defaultRunConfig } from '../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import type { FromMember } from '../../workers/member-protocol.ts';
 import { MemberRuntime } from '../../workers/member-runtime.ts';
 import { eventually } from '../support/eventually.ts';

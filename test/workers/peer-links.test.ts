@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { MAX_ON_LINK } from '../../src/host/outbox.ts';
+import { MAX_ON_LINK } from '../../src/host/simulated/outbox.ts';
 import type { Envelope } from '../../src/host/ports.ts';
 import { MAX_HELD, PeerLinks } from '../../workers/peer-links.ts';
 

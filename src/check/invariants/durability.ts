@@ -1,5 +1,5 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { AnyMessage } from '../../timeline/event.ts';
+import type { AnyMessage } from '../../timeline/events/event.ts';
 import type { Checks, Invariant, TrackedNode } from './tracked-cluster.ts';
 import type { ViolationDetails } from './invariant-catalog.ts';
 

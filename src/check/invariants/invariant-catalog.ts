@@ -1,5 +1,5 @@
 import type { Entry, NodeId } from '../../raft/types.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
 
 interface InvariantDescription {
   readonly title: string;

@@ -1,10 +1,10 @@
 import type { Configuration, DiskId, Entry, LogPlace, NodeId, Role } from '../../raft/types.ts';
-import type { Action } from '../../timeline/action.ts';
-import type { RunConfig } from '../../timeline/run.ts';
-import { changeWorld, initialWorld, isSameData, type World } from '../../timeline/world.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
+import { changeWorld, initialWorld, isSameData, type World } from '../../timeline/run/world.ts';
 import type { EventRef, InvariantName, KeptEvent, ViolationDetails } from './invariant-catalog.ts';
 import type { RaftEvent } from '../../raft/event.ts';
-import type { EventBody, NodeStateReport, TimelineEvent } from '../../timeline/event.ts';
+import type { EventBody, NodeStateReport, TimelineEvent } from '../../timeline/events/event.ts';
 
 /** A property of Raft that holds at every moment of a run, checked over the events of its timeline. */
 export interface Invariant {

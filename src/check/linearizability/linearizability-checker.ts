@@ -1,6 +1,6 @@
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
 import {
   type Call,
   compileHistory,

@@ -1,7 +1,7 @@
 import { configurationOf, type Entry, type NodeId, type Role } from '../../raft/types.ts';
-import type { Action } from '../../timeline/action.ts';
-import type { AnyMessage, EventBody, TimelineEvent } from '../../timeline/event.ts';
-import { defaultRunConfig } from '../../timeline/run.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import type { AnyMessage, EventBody, TimelineEvent } from '../../timeline/events/event.ts';
+import { defaultRunConfig } from '../../timeline/run/run.ts';
 import type { InvariantName } from '../invariants/invariant-catalog.ts';
 import {
   jsonLinesOf,
@@ -13,8 +13,8 @@ import {
   type TraceReader,
 } from './trace.ts';
 import * as v from 'valibot';
-import { anyText, whole, yesOrNo } from '../../timeline/message-schema.ts';
-import { faultOf } from '../../timeline/run-schema.ts';
+import { anyText, whole, yesOrNo } from '../../timeline/events/message-schema.ts';
+import { faultOf } from '../../timeline/run/run-schema.ts';
 import { countOf, pluralize } from '../../base/text.ts';
 
 const name = v.pipe(anyText, v.minLength(1, 'must not be empty'), v.maxLength(200, 'must have at most 200 characters'));

@@ -1,16 +1,16 @@
-import type { TimelineEvent } from '../../timeline/event.ts';
-import { isRunFile, parseRun, type ReadRun } from '../../timeline/run-file.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { isRunFile, parseRun, type ReadRun } from '../../timeline/run/run-file.ts';
 import { jsonLinesOf, readOrFail, type ReadResult, type Trace, TraceError, type TraceReader } from './trace.ts';
 import { raftTraceReader } from './raft-trace-reader.ts';
 import { shivizReader } from './shiviz-reader.ts';
 import * as v from 'valibot';
-import { eventSchema } from '../../timeline/event-schema.ts';
+import { eventSchema } from '../../timeline/events/event-schema.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
-import { noTermHues } from '../../timeline/term-hues.ts';
-import { configSchema, faultOf, moment, seed } from '../../timeline/run-schema.ts';
+import { noTermHues } from '../../timeline/view/term-hues.ts';
+import { configSchema, faultOf, moment, seed } from '../../timeline/run/run-schema.ts';
 import { type InvariantName, invariantNames } from '../invariants/invariant-catalog.ts';
 import { byteCount, countOf } from '../../base/text.ts';
-import { upgradeEvent } from '../../timeline/run-version-1.ts';
+import { upgradeEvent } from '../../timeline/run/run-version-1.ts';
 
 /** A Whitewater timeline: a header, then one event per line. */
 const timelineReader: TraceReader = {

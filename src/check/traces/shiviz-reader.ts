@@ -1,5 +1,5 @@
-import type { ActorId, TimelineEvent } from '../../timeline/event.ts';
-import { defaultRunConfig } from '../../timeline/run.ts';
+import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
+import { defaultRunConfig } from '../../timeline/run/run.ts';
 import { linesOf, nameNodes, readOrFail, type Trace, TraceError, type TraceReader } from './trace.ts';
 
 /** A log of ShiViz: each event has a text and a vector clock. */

@@ -1,9 +1,9 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import type { RunConfig } from '../../timeline/run.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 import type { InvariantName } from '../invariants/invariant-catalog.ts';
-import { MAX_NODES } from '../../timeline/run-schema.ts';
-import { nodeIds } from '../../timeline/world.ts';
+import { MAX_NODES } from '../../timeline/run/run-schema.ts';
+import { nodeIds } from '../../timeline/run/world.ts';
 import { countOf, oneLine } from '../../base/text.ts';
 import { jsonFault } from '../../base/json-fault.ts';
 

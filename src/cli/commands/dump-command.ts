@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
 import type { NodeId } from '../../raft/types.ts';
-import { describe } from '../../timeline/describe.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import { eventSchema } from '../../timeline/event-schema.ts';
+import { describe } from '../../timeline/describe/describe.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { eventSchema } from '../../timeline/events/event-schema.ts';
 import { exportRealHtml } from '../../timeline/export/html.ts';
 import { type HttpClient, NoResponseError } from '../../server/net/http-client.ts';
 import {
@@ -27,7 +27,7 @@ import {
   withMember,
 } from '../connection.ts';
 import { parseCommand, parseOpenSession } from '../../kv/parse-command.ts';
-import { upgradeEvent } from '../../timeline/run-version-1.ts';
+import { upgradeEvent } from '../../timeline/run/run-version-1.ts';
 
 /** A node that sends no events for this long counts as frozen, milliseconds. */
 const EVENTS_IDLE_MS = 10_000;

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { InvalidArgumentError, Option } from 'commander';
-import { type EventKind, eventKinds } from '../../timeline/describe.ts';
+import { type EventKind, eventKinds } from '../../timeline/describe/describe.ts';
 import { type FormatName, formatNames, formatOf, exportTimeline } from '../../timeline/export/formats.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { openPrivateFile } from '../../server/system/files.ts';

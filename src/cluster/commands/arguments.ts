@@ -1,7 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { Delay, DirectedLink, Lateness } from '../../timeline/action.ts';
+import type { Delay, DirectedLink, Lateness } from '../../timeline/run/action.ts';
 import type { CommandHelp } from './help.ts';
-import { notLate } from '../../timeline/links.ts';
+import { notLate } from '../../timeline/run/links.ts';
 import { MAX_SPEED, MIN_SPEED } from '../cluster-control.ts';
 import type { ClientReadMode } from '../../kv/command.ts';
 

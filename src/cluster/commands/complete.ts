@@ -1,7 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import { sabotageCatalog } from '../../raft/sabotage.ts';
 import { sabotageNames } from '../../raft/rules.ts';
-import { splitShapes } from '../../timeline/links.ts';
+import { splitShapes } from '../../timeline/run/links.ts';
 import { commandAliases, commandHelp, type CommandHelp } from './help.ts';
 import { findCommand, resetLimits, resetNumbers, resetSwitches } from './parse.ts';
 import { quoteWord, readModes, splitWords, type Word } from './arguments.ts';

@@ -1,8 +1,8 @@
 import type { ClientReadMode, Operation } from '../../kv/command.ts';
 import { checkOperation } from '../../kv/limits.ts';
-import type { Action, DirectedLink, DiskDamage, DiskWrites, LinkQuality, Timing } from '../../timeline/action.ts';
-import { linksAmong, splitShapes } from '../../timeline/links.ts';
-import { defaultLoad } from '../../timeline/load.ts';
+import type { Action, DirectedLink, DiskDamage, DiskWrites, LinkQuality, Timing } from '../../timeline/run/action.ts';
+import { linksAmong, splitShapes } from '../../timeline/run/links.ts';
+import { defaultLoad } from '../../timeline/run/load.ts';
 import {
   type Arguments,
   CommandParseError,
@@ -33,10 +33,10 @@ import {
 } from './arguments.ts';
 import { commandAliases, commandHelp, type CommandName } from './help.ts';
 import { type SabotageName, sabotageNames } from '../../raft/rules.ts';
-import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } from '../../timeline/run.ts';
+import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } from '../../timeline/run/run.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
-import type { Breakpoint } from '../../timeline/breakpoint.ts';
+import type { Breakpoint } from '../../timeline/analysis/breakpoint.ts';
 import { countOf } from '../../base/text.ts';
 import { closestWord } from '../../base/closest-word.ts';
 

@@ -1,7 +1,7 @@
 import { type FileContent, MAX_TRACE_BYTES, readContent, TRACE_TOO_LARGE } from '../../check/traces/read-content.ts';
 import { shivizReader } from '../../check/traces/shiviz-reader.ts';
-import type { ReadRun } from '../../timeline/run-file.ts';
-import { noTermHues } from '../../timeline/term-hues.ts';
+import type { ReadRun } from '../../timeline/run/run-file.ts';
+import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { type ClusterControl, ClusterError } from '../cluster-control.ts';
 import { yieldToEventLoop } from '../run/engine.ts';

@@ -1,10 +1,10 @@
 import type { InvariantName } from '../../check/invariants/invariant-catalog.ts';
 import type { Trace } from '../../check/traces/trace.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import type { Run } from '../../timeline/run.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
-import type { View } from '../../timeline/view.ts';
-import type { World } from '../../timeline/world.ts';
+import type { View } from '../../timeline/view/view.ts';
+import type { World } from '../../timeline/run/world.ts';
 import {
   type ClockStatus,
   type ClusterControl,

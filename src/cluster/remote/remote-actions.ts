@@ -1,7 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
-import { type Action, type DirectedLink, isProcessAction } from '../../timeline/action.ts';
-import { linksOfKeys } from '../../timeline/links.ts';
-import { changeWorld, type World } from '../../timeline/world.ts';
+import { type Action, type DirectedLink, isProcessAction } from '../../timeline/run/action.ts';
+import { linksOfKeys } from '../../timeline/run/links.ts';
+import { changeWorld, type World } from '../../timeline/run/world.ts';
 import { ClusterError } from '../cluster-control.ts';
 import type { UnsupportedCommands } from '../../attach/attach-protocol.ts';
 import type { RemoteNodes } from './remote-nodes.ts';

@@ -1,8 +1,8 @@
 import { RealTimeClerk } from '../../attach/real-time-clerk.ts';
 import type { ClientRead, ClientReply, ClientRequest } from '../../kv/client-message.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { EventBody } from '../../timeline/event.ts';
-import type { RunConfig } from '../../timeline/run.ts';
+import type { EventBody } from '../../timeline/events/event.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 
 interface RemoteClerkOptions {
   /** The client's name in the log. No other client may use it, before or after. */

@@ -1,13 +1,13 @@
 import type { Operation } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Action } from '../../timeline/action.ts';
-import type { ActorId, TimelineEvent } from '../../timeline/event.ts';
-import { type Breakpoint, describeBreakpoint } from '../../timeline/breakpoint.ts';
-import type { Run } from '../../timeline/run.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
+import { type Breakpoint, describeBreakpoint } from '../../timeline/analysis/breakpoint.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
-import { inverseOf } from '../../timeline/inverse.ts';
-import type { View } from '../../timeline/view.ts';
-import type { World } from '../../timeline/world.ts';
+import { inverseOf } from '../../timeline/run/inverse.ts';
+import type { View } from '../../timeline/view/view.ts';
+import type { World } from '../../timeline/run/world.ts';
 import {
   type AttachedCluster,
   type ClockStatus,

@@ -1,6 +1,6 @@
-import { LoadGenerator } from '../../host/client-host.ts';
-import type { ActorId } from '../../timeline/event.ts';
-import { type Load, loadClients } from '../../timeline/load.ts';
+import { LoadGenerator } from '../../host/simulated/client-host.ts';
+import type { ActorId } from '../../timeline/events/event.ts';
+import { type Load, loadClients } from '../../timeline/run/load.ts';
 import type { RemoteClerk } from './remote-clerk.ts';
 
 /** How often the clients look whether a request is due, milliseconds. */

@@ -1,12 +1,12 @@
 import { fromJsonMessage, toJsonMessage } from '../../host/link-message.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
-import type { Action } from '../../timeline/action.ts';
-import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
-import { linksOfKeys } from '../../timeline/links.ts';
-import type { RunConfig } from '../../timeline/run.ts';
-import { validateAction } from '../../timeline/validate-action.ts';
-import { changeWorld, initialWorld, nodeIds, withoutMachine, type World } from '../../timeline/world.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
+import { linksOfKeys } from '../../timeline/run/links.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
+import { validateAction } from '../../timeline/run/validate-action.ts';
+import { changeWorld, initialWorld, nodeIds, withoutMachine, type World } from '../../timeline/run/world.ts';
 import { ClusterError, type RealNode } from '../cluster-control.ts';
 import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from '../../attach/attach-protocol.ts';
 import { MemberEventRelay } from '../../attach/event-feed.ts';

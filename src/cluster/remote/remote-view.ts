@@ -1,5 +1,5 @@
-import type { Breakpoint } from '../../timeline/breakpoint.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
+import type { Breakpoint } from '../../timeline/analysis/breakpoint.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import { ClusterError, requireSpeed } from '../cluster-control.ts';
 import { Playhead } from '../run/run-session.ts';

@@ -1,8 +1,8 @@
 import type { FromMember, ToMember } from '../../../workers/member-protocol.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import type { RunConfig } from '../../timeline/run.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { takeLock } from '../browser/locks.ts';
 import { readItem, writeItem } from '../browser/web-storage.ts';

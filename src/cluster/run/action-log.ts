@@ -1,9 +1,9 @@
 import type { NodeId } from '../../raft/types.ts';
-import { addedBy } from '../../timeline/membership.ts';
-import type { Action, TimedAction } from '../../timeline/action.ts';
-import { MAX_ACTIONS, type Run, RUN_VERSION, type RunConfig } from '../../timeline/run.ts';
-import { inverseOf } from '../../timeline/inverse.ts';
-import { changeWorld, initialWorld, type World } from '../../timeline/world.ts';
+import { addedBy } from '../../timeline/view/membership.ts';
+import type { Action, TimedAction } from '../../timeline/run/action.ts';
+import { MAX_ACTIONS, type Run, RUN_VERSION, type RunConfig } from '../../timeline/run/run.ts';
+import { inverseOf } from '../../timeline/run/inverse.ts';
+import { changeWorld, initialWorld, type World } from '../../timeline/run/world.ts';
 import { ClusterError } from '../cluster-control.ts';
 
 /** Where an action came from, if neither a person nor a failure of the machine caused it. */

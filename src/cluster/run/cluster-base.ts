@@ -10,11 +10,11 @@ import type {
   DiskWrites,
   LinkQuality,
   Timing,
-} from '../../timeline/action.ts';
-import type { Load } from '../../timeline/load.ts';
-import type * as Validation from '../../timeline/validate-action.ts';
-import type { NodeView, View } from '../../timeline/view.ts';
-import { changeWorld, nextNode, type World } from '../../timeline/world.ts';
+} from '../../timeline/run/action.ts';
+import type { Load } from '../../timeline/run/load.ts';
+import type * as Validation from '../../timeline/run/validate-action.ts';
+import type { NodeView, View } from '../../timeline/view/view.ts';
+import { changeWorld, nextNode, type World } from '../../timeline/run/world.ts';
 import {
   type AddOptions,
   type ClockStatus,
@@ -291,7 +291,7 @@ export abstract class ClusterBase {
 
 /** Describes why a leader refused a change of the membership, in one sentence. */
 export async function describeRefusal(refusal: RefusedChange, leader: NodeId): Promise<string> {
-  const { refusalSentence } = await loadChunk(import('../../timeline/describe-membership.ts'));
+  const { refusalSentence } = await loadChunk(import('../../timeline/describe/describe-membership.ts'));
   return refusalSentence(refusal, leader);
 }
 
@@ -299,7 +299,7 @@ let validation: typeof Validation | undefined;
 
 /** Loads the rules for actions and their schemas once. The first picture does not need them. */
 async function loadValidation(): Promise<typeof Validation> {
-  validation ??= await loadChunk(import('../../timeline/validate-action.ts'));
+  validation ??= await loadChunk(import('../../timeline/run/validate-action.ts'));
   return validation;
 }
 

@@ -1,10 +1,10 @@
-import type { Action } from '../../timeline/action.ts';
-import type { Breakpoint } from '../../timeline/breakpoint.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import { MAX_ACTIONS, MAX_SEED, type Run, type RunConfig } from '../../timeline/run.ts';
-import { inverseOf } from '../../timeline/inverse.ts';
-import type { View } from '../../timeline/view.ts';
-import type { World } from '../../timeline/world.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import type { Breakpoint } from '../../timeline/analysis/breakpoint.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { MAX_ACTIONS, MAX_SEED, type Run, type RunConfig } from '../../timeline/run/run.ts';
+import { inverseOf } from '../../timeline/run/inverse.ts';
+import type { View } from '../../timeline/view/view.ts';
+import type { World } from '../../timeline/run/world.ts';
 import {
   type ClockStatus,
   type ClusterControl,
@@ -133,7 +133,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   async reset(options: { nodes?: number; seed?: number; config?: Partial<RunConfig> } = {}): Promise<void> {
     const { nodes, config, seed } = options;
     // The schema needs a parser that is not worth loading with the page.
-    const { completeConfig } = await import('../../timeline/run-file.ts');
+    const { completeConfig } = await import('../../timeline/run/run-file.ts');
     const completed = completeConfig({ ...config, ...(nodes === undefined ? {} : { nodes }) });
     if ('error' in completed) throw new ClusterError(completed.error);
     if (seed !== undefined && !(Number.isInteger(seed) && seed >= 0 && seed <= MAX_SEED)) {
@@ -144,7 +144,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
 
   async load(given: Run, { atMs }: LoadOptions = {}): Promise<void> {
     const atUs = atMs === undefined ? undefined : momentOf(atMs);
-    const { checkRun } = await import('../../timeline/run-file.ts');
+    const { checkRun } = await import('../../timeline/run/run-file.ts');
     const checked = checkRun(given);
     if ('error' in checked) throw new ClusterError(checked.error);
     const { seed, config, untilUs, actions } = checked.run;

@@ -1,7 +1,7 @@
-import type { Action, TimedAction } from '../../timeline/action.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
+import type { Action, TimedAction } from '../../timeline/run/action.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
-import type { World } from '../../timeline/world.ts';
+import type { World } from '../../timeline/run/world.ts';
 
 /** The result of an action, or of letting time pass. */
 export interface Progress {

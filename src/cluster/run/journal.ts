@@ -1,4 +1,4 @@
-import type { Run } from '../../timeline/run.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
 import { errorMessage } from '../../base/errors.ts';
 

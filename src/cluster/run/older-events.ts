@@ -1,7 +1,7 @@
 import type { ClusterControl } from '../cluster-control.ts';
 import { replayInSlices } from './simulated-engine.ts';
 import { Simulator } from '../../sim/simulator.ts';
-import type { Run } from '../../timeline/run.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import { findMoment, type Moment, Timeline } from '../../timeline/timeline.ts';
 import { countOf } from '../../base/text.ts';
 

@@ -1,10 +1,10 @@
 import type { NodeId } from '../../raft/types.ts';
 import { Simulator } from '../../sim/simulator.ts';
-import type { TimedAction } from '../../timeline/action.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import type { Run } from '../../timeline/run.ts';
+import type { TimedAction } from '../../timeline/run/action.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
-import { smallestLatencyUs, type World } from '../../timeline/world.ts';
+import { smallestLatencyUs, type World } from '../../timeline/run/world.ts';
 import type { Resume } from '../workers/worker-engine.ts';
 import type { Engine, RestoredRun } from './engine.ts';
 import type { SavedRun } from './journal.ts';

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { checkRun, type ReadRun } from '../../timeline/run-file.ts';
-import type { Run } from '../../timeline/run.ts';
+import { checkRun, type ReadRun } from '../../timeline/run/run-file.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import { countOf } from '../../base/text.ts';
 
 /**

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { commonPart, isBeginningOf } from '../../timeline/branch.ts';
-import { checkRun } from '../../timeline/run-file.ts';
-import type { Run } from '../../timeline/run.ts';
+import { commonPart, isBeginningOf } from '../../timeline/analysis/branch.ts';
+import { checkRun } from '../../timeline/run/run-file.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { createRandomId } from '../browser/random-id.ts';
 import { ClusterError } from '../cluster-control.ts';

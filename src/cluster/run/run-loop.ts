@@ -1,8 +1,8 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { RunConfig } from '../../timeline/run.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
-import { type Breakpoint, describeBreakpoint } from '../../timeline/breakpoint.ts';
-import { smallestLatencyUs } from '../../timeline/world.ts';
+import { type Breakpoint, describeBreakpoint } from '../../timeline/analysis/breakpoint.ts';
+import { smallestLatencyUs } from '../../timeline/run/world.ts';
 import {
   type BusyProgress,
   ChunkLoadError,

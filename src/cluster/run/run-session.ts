@@ -1,8 +1,8 @@
-import type { Action } from '../../timeline/action.ts';
-import { type Breakpoint, findBreakpoint } from '../../timeline/breakpoint.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import type { Run } from '../../timeline/run.ts';
-import { stepEnd } from '../../timeline/step.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import { type Breakpoint, findBreakpoint } from '../../timeline/analysis/breakpoint.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { Run } from '../../timeline/run/run.ts';
+import { stepEnd } from '../../timeline/analysis/step.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
 import type { Engine, Progress } from './engine.ts';

@@ -1,9 +1,9 @@
 import { Simulator } from '../../sim/simulator.ts';
-import type { Action, TimedAction } from '../../timeline/action.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import type { World } from '../../timeline/world.ts';
+import type { Action, TimedAction } from '../../timeline/run/action.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { World } from '../../timeline/run/world.ts';
 import { type Engine, type Progress, yieldToEventLoop } from './engine.ts';
-import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run/run.ts';
 import { MAX_EVENTS, Timeline } from '../../timeline/timeline.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { type FrameSource, noFrames } from './clock.ts';

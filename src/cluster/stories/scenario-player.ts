@@ -1,13 +1,13 @@
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { Simulator } from '../../sim/simulator.ts';
-import type { Action, MessageChange, TimedAction } from '../../timeline/action.ts';
-import { describe as wordsOf } from '../../timeline/describe.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import { fold, initialView } from '../../timeline/fold.ts';
-import { type Run, RUN_VERSION } from '../../timeline/run.ts';
-import type { NodeView, View } from '../../timeline/view.ts';
-import { nextNode } from '../../timeline/world.ts';
+import type { Action, MessageChange, TimedAction } from '../../timeline/run/action.ts';
+import { describe as wordsOf } from '../../timeline/describe/describe.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { fold, initialView } from '../../timeline/view/fold.ts';
+import { type Run, RUN_VERSION } from '../../timeline/run/run.ts';
+import type { NodeView, View } from '../../timeline/view/view.ts';
+import { nextNode } from '../../timeline/run/world.ts';
 import { leaderOf } from '../cluster-control.ts';
 import { parseCommandLine } from '../commands/parse.ts';
 

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { parse } from 'yaml';
-import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run.ts';
-import { configSchema, nodeName, seed } from '../../timeline/run-schema.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run/run.ts';
+import { configSchema, nodeName, seed } from '../../timeline/run/run-schema.ts';
 import { ClusterError } from '../cluster-control.ts';
 import { ScenarioPlayer } from './scenario-player.ts';
 import { errorMessage } from '../../base/errors.ts';

@@ -1,7 +1,7 @@
 import type { OpenResult, SimulationOptions, StoreOptions } from '../../../workers/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { Simulator } from '../../sim/simulator.ts';
-import type { TimedAction } from '../../timeline/action.ts';
+import type { TimedAction } from '../../timeline/run/action.ts';
 import type { Engine, FastForward } from '../run/engine.ts';
 import type { RunSession } from '../run/run-session.ts';
 import { replayInSlices, SimulatedEngine } from '../run/simulated-engine.ts';

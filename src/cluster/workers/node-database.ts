@@ -1,6 +1,6 @@
 import type { OpenResult } from '../../../workers/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Action } from '../../timeline/action.ts';
+import type { Action } from '../../timeline/run/action.ts';
 import { takeLock } from '../browser/locks.ts';
 import { readItem, writeItem } from '../browser/web-storage.ts';
 import { ClusterError } from '../cluster-control.ts';

@@ -1,5 +1,5 @@
 import type { Report, StartOptions } from '../../../workers/protocol.ts';
-import { actorRank } from '../../host/inbox.ts';
+import { actorRank } from '../../host/simulated/inbox.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { openDatabase } from './node-database.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';

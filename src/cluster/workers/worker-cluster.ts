@@ -1,6 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
-import { newClusterConfig, type Run } from '../../timeline/run.ts';
-import { nodesOfRun } from '../../timeline/world.ts';
+import { newClusterConfig, type Run } from '../../timeline/run/run.ts';
+import { nodesOfRun } from '../../timeline/run/world.ts';
 import { createRandomId } from '../browser/random-id.ts';
 import { type ClusterControl, loadChunk } from '../cluster-control.ts';
 import { pageFrames } from '../run/clock.ts';

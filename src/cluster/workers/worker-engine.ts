@@ -1,15 +1,15 @@
 import { emptyReport, endReport, type Grant, type Report } from '../../../workers/protocol.ts';
-import { actorRank } from '../../host/inbox.ts';
-import { ClientHost } from '../../host/client-host.ts';
-import type { OutboxPorts } from '../../host/outbox.ts';
+import { actorRank } from '../../host/simulated/inbox.ts';
+import { ClientHost } from '../../host/simulated/client-host.ts';
+import type { OutboxPorts } from '../../host/simulated/outbox.ts';
 import type { Envelope } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Action, TimedAction } from '../../timeline/action.ts';
-import type { ActorId, TimelineEvent } from '../../timeline/event.ts';
-import { loadClients } from '../../timeline/load.ts';
-import type { RunConfig } from '../../timeline/run.ts';
-import { changeWorld, initialWorld, smallestLatencyUs, withKnownNodes, type World } from '../../timeline/world.ts';
-import { linkKey } from '../../timeline/links.ts';
+import type { Action, TimedAction } from '../../timeline/run/action.ts';
+import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
+import { loadClients } from '../../timeline/run/load.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
+import { changeWorld, initialWorld, smallestLatencyUs, withKnownNodes, type World } from '../../timeline/run/world.ts';
+import { linkKey } from '../../timeline/run/links.ts';
 import type { Engine, Progress } from '../run/engine.ts';
 import { isDiskAction, performOnDatabase, readLastWrite } from './node-database.ts';
 import type { NodeWorkerHandle } from './node-worker-handle.ts';
@@ -377,7 +377,7 @@ export class WorkerEngine implements Engine {
     if (nodes.length === 0) return events;
     const { config, seed } = this.#options;
     const [{ NodeHost }, { MemoryDisk }] = await Promise.all([
-      import('../../host/node-host.ts'),
+      import('../../host/simulated/node-host.ts'),
       import('../../storage/memory-storage.ts'),
     ]);
     for (const id of nodes) {

@@ -2,8 +2,8 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import * as v from 'valibot';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { type Entry, membersOf, type NodeId } from '../../raft/types.ts';
-import { refusalSentence } from '../../timeline/describe-membership.ts';
-import { faultOf } from '../../timeline/run-schema.ts';
+import { refusalSentence } from '../../timeline/describe/describe-membership.ts';
+import { faultOf } from '../../timeline/run/run-schema.ts';
 import {
   addressesSchema,
   type ClusterConfig,

@@ -5,7 +5,7 @@ import type { OwnNumber } from '../../kv/clerk-request.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { ClientReadMode, Operation, OperationResult } from '../../kv/command.ts';
 import { checkOperation, MAX_CLIENT_BYTES } from '../../kv/limits.ts';
-import { faultOf } from '../../timeline/run-schema.ts';
+import { faultOf } from '../../timeline/run/run-schema.ts';
 import type { AsyncClient } from '../node/async-client.ts';
 import { type Caller, toProblem } from './guards.ts';
 import { formatResponse, readBody, type WholeRequestHandler } from '../net/listeners.ts';

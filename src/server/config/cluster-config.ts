@@ -1,7 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { RunConfig } from '../../timeline/run.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 import * as v from 'valibot';
-import { configFields, wholeWithin } from '../../timeline/run-schema.ts';
+import { configFields, wholeWithin } from '../../timeline/run/run-schema.ts';
 import { countOf } from '../../base/text.ts';
 import { closestWord } from '../../base/closest-word.ts';
 

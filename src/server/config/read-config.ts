@@ -4,8 +4,8 @@ import { dirname, resolve } from 'node:path';
 import * as v from 'valibot';
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 import type { NodeId } from '../../raft/types.ts';
-import { configSchema, faultOf } from '../../timeline/run-schema.ts';
-import { impossibleTiming } from '../../timeline/diagnosis.ts';
+import { configSchema, faultOf } from '../../timeline/run/run-schema.ts';
+import { impossibleTiming } from '../../timeline/analysis/diagnosis.ts';
 import { describeReadError } from '../system/files.ts';
 import {
   type ClusterConfig,

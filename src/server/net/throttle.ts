@@ -3,7 +3,7 @@ import type { Server, Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { Server as SecureServer, type TLSSocket } from 'node:tls';
 import type { WebSocket } from 'ws';
-import { MAX_SHORT_CHARACTERS } from '../../host/request-windows.ts';
+import { MAX_SHORT_CHARACTERS } from '../../host/admission/request-windows.ts';
 import { Problem } from './problem.ts';
 import { isRecord } from '../../base/guards.ts';
 

@@ -1,6 +1,6 @@
 import { RealTimeClerk, type RealTimeClerkOptions } from '../../attach/real-time-clerk.ts';
 import { MAX_WAITING_READS } from '../../host/request-tracker.ts';
-import { classifyOperation, MAX_SHORT_CHARACTERS, type RequestSize } from '../../host/request-windows.ts';
+import { classifyOperation, MAX_SHORT_CHARACTERS, type RequestSize } from '../../host/admission/request-windows.ts';
 import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/clerk.ts';
 import type { OwnNumber } from '../../kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../kv/client-message.ts';

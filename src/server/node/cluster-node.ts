@@ -11,9 +11,9 @@ import { describeNodes, type MembershipChange, type MembershipRefusal, nodesIn }
 import type { RaftNode } from '../../raft/raft-node.ts';
 import { defaultRules } from '../../raft/rules.ts';
 import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
-import { electionWarning, timingWarning } from '../../timeline/diagnosis.ts';
-import type { ActorId, EventBody, TimelineEvent } from '../../timeline/event.ts';
-import type { RunConfig } from '../../timeline/run.ts';
+import { electionWarning, timingWarning } from '../../timeline/analysis/diagnosis.ts';
+import type { ActorId, EventBody, TimelineEvent } from '../../timeline/events/event.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 import type { PeerTls } from '../peers/dialer.ts';
 import { FaultLayer } from '../peers/fault-layer.ts';
 import { isLoopback, isNodeName, parseHostPort } from '../config/cluster-config.ts';

@@ -2,7 +2,7 @@ import type { NodeDriver } from '../../host/node-driver.ts';
 import type { NodeEventLoop, NodeFailure } from '../../host/node-event-loop.ts';
 import { defaultRules } from '../../raft/rules.ts';
 import { type Configuration, type DiskId, membersOf, type NodeId, type Role } from '../../raft/types.ts';
-import type { EventBody, LinkMessage, TimelineEvent } from '../../timeline/event.ts';
+import type { EventBody, LinkMessage, TimelineEvent } from '../../timeline/events/event.ts';
 import type { LinkStatus } from '../peers/peer-link.ts';
 import { MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
 import { countEventCharacters } from './text-size.ts';

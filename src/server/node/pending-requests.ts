@@ -5,8 +5,8 @@ import type { ReadonlyLog } from '../../raft/log.ts';
 import type { MissingMajority } from '../../raft/membership-change.ts';
 import type { SnapshotRefusal, TransferRefusal } from '../../raft/event.ts';
 import { assertUnreachable, type NodeId } from '../../raft/types.ts';
-import { describe } from '../../timeline/describe.ts';
-import type { EventBody } from '../../timeline/event.ts';
+import { describe } from '../../timeline/describe/describe.ts';
+import type { EventBody } from '../../timeline/events/event.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
 import { TransientMap } from '../../base/transient-map.ts';
 

@@ -3,7 +3,7 @@ import type { KvStateMachine } from '../../kv/state-machine.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { MembershipChange, MembershipRefusal } from '../../raft/membership-change.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { CommandResult, SnapshotResult, TransferResult } from './pending-requests.ts';
 import type { NodeStatus } from './node-status.ts';
 import { Problem, type ProblemType } from '../net/problem.ts';

@@ -1,6 +1,6 @@
 import { is } from 'valibot';
 import { membersOf, type NodeId } from '../../raft/types.ts';
-import { processVerbs } from '../../timeline/action.ts';
+import { processVerbs } from '../../timeline/run/action.ts';
 import type { ClusterNode } from './cluster-node.ts';
 import * as v from 'valibot';
 

@@ -1,6 +1,6 @@
 import type { OperationResult } from '../../kv/command.ts';
 import type { Entry } from '../../raft/types.ts';
-import type { AnyMessage, EventBody } from '../../timeline/event.ts';
+import type { AnyMessage, EventBody } from '../../timeline/events/event.ts';
 import { isRecord } from '../../base/guards.ts';
 
 // Counts the characters of keys and values, to limit memory. It runs for every write, so it only reads lengths.

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import { drawDelayUs } from '../../host/outbox.ts';
+import { drawDelayUs } from '../../host/simulated/outbox.ts';
 import { chance, createRandom } from '../../raft/random.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Delay, Lateness, LinkQuality } from '../../timeline/action.ts';
-import type { RunConfig } from '../../timeline/run.ts';
+import type { Delay, Lateness, LinkQuality } from '../../timeline/run/action.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 
 /** The most delayed messages. One more is lost. */
 export const MAX_DELAYED = 10_000;

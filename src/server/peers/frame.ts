@@ -4,7 +4,7 @@ import { parseLinkMessage } from '../../host/link-message.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import { configurationOf, type DiskId, type Disks, isConfiguration, isDiskId, type NodeId } from '../../raft/types.ts';
 import { expandEntry, flattenEntry } from '../../storage/codec.ts';
-import type { LinkMessage } from '../../timeline/event.ts';
+import type { LinkMessage } from '../../timeline/events/event.ts';
 import { areNodeAddresses, isNodeName } from '../config/cluster-config.ts';
 import { countOf } from '../../base/text.ts';
 import { isRecord } from '../../base/guards.ts';

@@ -2,7 +2,7 @@ import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { OperationResult } from '../../kv/command.ts';
 import { ENTRY_OVERHEAD_BYTES } from '../../raft/log.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { LinkMessage } from '../../timeline/event.ts';
+import type { LinkMessage } from '../../timeline/events/event.ts';
 import type { Dialer } from './dialer.ts';
 import { encodeFrame } from './frame.ts';
 import type { PeerConnection, Traffic } from './peer-connection.ts';

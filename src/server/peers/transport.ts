@@ -4,7 +4,7 @@ import { TLSSocket } from 'node:tls';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { DiskId, NodeId } from '../../raft/types.ts';
-import { numberOf } from '../../timeline/world.ts';
+import { numberOf } from '../../timeline/run/world.ts';
 import { respondAndClose, webSocketSettings } from '../net/problem.ts';
 import type { NodeLogger } from '../node/node-status.ts';
 import { checkAlternativeNames, Dialer, type PeerTls } from './dialer.ts';

@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { MAX_VALUE_BYTES } from '../../kv/command.ts';
-import type { RunConfig } from '../../timeline/run.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 import { byteCount } from '../../base/text.ts';
 
 /** The limit of the heap includes its young generation of 48 MiB, and the program needs 32 MiB. */

@@ -1,11 +1,11 @@
 import { InvariantChecker } from '../../check/invariants/invariant-checker.ts';
 import { LinearizabilityChecker } from '../../check/linearizability/linearizability-checker.ts';
 import type { SearchLimits } from '../../check/linearizability/search.ts';
-import type { EventBody, TimelineEvent } from '../../timeline/event.ts';
-import type { Run } from '../../timeline/run.ts';
+import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import { Simulator } from '../simulator.ts';
 import { goalOf, ProgressChecker } from './progress.ts';
-import type { Action } from '../../timeline/action.ts';
+import type { Action } from '../../timeline/run/action.ts';
 
 /** The events are checked after each step of this many virtual microseconds. */
 const STEP_US = 200_000;

@@ -1,9 +1,9 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { Action, TimedAction } from '../../timeline/action.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import { notLate } from '../../timeline/links.ts';
-import type { Run, RunConfig } from '../../timeline/run.ts';
-import { nodesOfRun } from '../../timeline/world.ts';
+import type { Action, TimedAction } from '../../timeline/run/action.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { notLate } from '../../timeline/run/links.ts';
+import type { Run, RunConfig } from '../../timeline/run/run.ts';
+import { nodesOfRun } from '../../timeline/run/world.ts';
 import { at, type FaultTarget } from './faults.ts';
 
 /**

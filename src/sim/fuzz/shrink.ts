@@ -1,11 +1,11 @@
-import type { Action, LinkQuality, TimedAction } from '../../timeline/action.ts';
-import { isSameData, nodeIds, nodesOfRun } from '../../timeline/world.ts';
-import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run.ts';
+import type { Action, LinkQuality, TimedAction } from '../../timeline/run/action.ts';
+import { isSameData, nodeIds, nodesOfRun } from '../../timeline/run/world.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run/run.ts';
 import { type Failure, isSameFailure, playChecked } from './play-checked.ts';
 import { goalOf, isGoalReachable } from './progress.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { isAction } from '../../timeline/validate-action.ts';
-import { changedQuality, notLate, sameQuality } from '../../timeline/links.ts';
+import { isAction } from '../../timeline/run/validate-action.ts';
+import { changedQuality, notLate, sameQuality } from '../../timeline/run/links.ts';
 
 const MAX_SHRINK_PLAYS = 12_000;
 /** A change can turn a run into a completely different one, so this many seeds are tried, its own first. */

@@ -7,7 +7,7 @@ import {
   playFailover,
   timeoutRanges,
 } from './failover.ts';
-import type { Run } from '../../timeline/run.ts';
+import type { Run } from '../../timeline/run/run.ts';
 import { dataCentre, type LabMachines, loadRun, type LoadSettings, playLoad } from './load.ts';
 
 /** The settings of an experiment. */

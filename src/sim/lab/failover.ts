@@ -1,7 +1,7 @@
 import { below, createRandom } from '../../raft/random.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import { RUN_VERSION, type Run, type RunConfig } from '../../timeline/run.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { RUN_VERSION, type Run, type RunConfig } from '../../timeline/run/run.ts';
 import { Simulator } from '../simulator.ts';
 import { configOf, type LabMachines } from './load.ts';
 

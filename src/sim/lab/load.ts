@@ -1,6 +1,6 @@
 import type { ClientReadMode } from '../../kv/command.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
-import { newClusterConfig, type Run, RUN_VERSION, type RunConfig } from '../../timeline/run.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { newClusterConfig, type Run, RUN_VERSION, type RunConfig } from '../../timeline/run/run.ts';
 import { Simulator } from '../simulator.ts';
 
 /** The network and the disks of an experiment, virtual milliseconds. */

@@ -1,6 +1,6 @@
-import type { ActorId } from '../event.ts';
-import { describeOperation, describeRequestOutcome } from '../describe-message.ts';
-import type { View } from '../view.ts';
+import type { ActorId } from '../events/event.ts';
+import { describeOperation, describeRequestOutcome } from '../describe/describe-message.ts';
+import type { View } from '../view/view.ts';
 import { describeRow, type Excerpt, isActorExported, receivedMessages, type Row } from './excerpt.ts';
 
 /** The threads of each process. A client has further ones, because its requests overlap. */

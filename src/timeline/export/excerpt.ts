@@ -1,12 +1,12 @@
 import type { NodeId } from '../../raft/types.ts';
-import { describe, type EventDescription, type EventKind, kindOf } from '../describe.ts';
-import type { ActorId, TimelineEvent } from '../event.ts';
-import { fold } from '../fold.ts';
-import type { RunConfig } from '../run.ts';
-import { isNoise } from '../step.ts';
-import type { TermHues } from '../term-hues.ts';
+import { describe, type EventDescription, type EventKind, kindOf } from '../describe/describe.ts';
+import type { ActorId, TimelineEvent } from '../events/event.ts';
+import { fold } from '../view/fold.ts';
+import type { RunConfig } from '../run/run.ts';
+import { isNoise } from '../analysis/step.ts';
+import type { TermHues } from '../view/term-hues.ts';
 import type { Timeline } from '../timeline.ts';
-import type { View } from '../view.ts';
+import type { View } from '../view/view.ts';
 
 /** Selects the events to export. A field that is left out selects all. */
 export interface ExportFilter {

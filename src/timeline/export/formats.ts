@@ -1,4 +1,4 @@
-import type { EventKind } from '../describe.ts';
+import type { EventKind } from '../describe/describe.ts';
 import type { Timeline } from '../timeline.ts';
 import { writeChromeTrace } from './chrome-trace.ts';
 import {
@@ -15,8 +15,8 @@ import { writeHistory } from './history.ts';
 import { writeHtml } from './html.ts';
 import { writeNdjson } from './ndjson.ts';
 import { writeRaftTrace } from './raft-trace.ts';
-import type { ActorId, EventBody } from '../event.ts';
-import { describeMessage } from '../describe-message.ts';
+import type { ActorId, EventBody } from '../events/event.ts';
+import { describeMessage } from '../describe/describe-message.ts';
 import { pluralize } from '../../base/text.ts';
 
 interface ExportFormat {

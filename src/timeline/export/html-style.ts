@@ -1,4 +1,4 @@
-import { TERM_HUES } from '../term-hues.ts';
+import { TERM_HUES } from '../view/term-hues.ts';
 
 /** The colours are those of tokens.css, so that a term looks as it does in the playground. */
 const termColors = `:root { --term-0: oklch(55.5% 0.2 286); --term-1: oklch(54% 0.1 179); --term-2: oklch(57.3% 0.145 55); --term-3: oklch(53% 0.2 342); --term-4: oklch(54.6% 0.2 258); --term-5: oklch(52.4% 0.178 142); --term-6: oklch(55.4% 0.2 315); --term-7: oklch(53.9% 0.112 102); }

@@ -1,10 +1,10 @@
-import type { NodeStateReport, TimelineEvent } from '../event.ts';
-import type { RunConfig } from '../run.ts';
+import type { NodeStateReport, TimelineEvent } from '../events/event.ts';
+import type { RunConfig } from '../run/run.ts';
 import type { Excerpt, Row } from './excerpt.ts';
-import type { Action } from '../action.ts';
-import { linksOfKeys } from '../links.ts';
-import { nodeIds } from '../world.ts';
-import type { NodeView, View } from '../view.ts';
+import type { Action } from '../run/action.ts';
+import { linksOfKeys } from '../run/links.ts';
+import { nodeIds } from '../run/world.ts';
+import type { NodeView, View } from '../view/view.ts';
 
 export const TIMELINE_VERSION = 2;
 

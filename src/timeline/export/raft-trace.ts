@@ -1,7 +1,7 @@
 import type { Entry, NodeId } from '../../raft/types.ts';
-import { describeOperation } from '../describe-message.ts';
-import type { AnyMessage, EventBody } from '../event.ts';
-import { lastIndexOf, type NodeView, type View } from '../view.ts';
+import { describeOperation } from '../describe/describe-message.ts';
+import type { AnyMessage, EventBody } from '../events/event.ts';
+import { lastIndexOf, type NodeView, type View } from '../view/view.ts';
 import { type Excerpt, isActorExported, type Row } from './excerpt.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
 

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
-import { describe } from '../../timeline/describe.ts';
-import type { TimelineEvent } from '../../timeline/event.ts';
+import { describe } from '../../timeline/describe/describe.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { usePlaygroundStore } from './hooks.ts';
 
 /** The least time between two announcements, in real milliseconds, so that a fast cluster does not talk without end. */

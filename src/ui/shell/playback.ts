@@ -1,7 +1,7 @@
 import { hasRun, loadChunk } from '../../cluster/cluster-control.ts';
 import { MAX_FRAME_MS } from '../../cluster/run/clock.ts';
 import { findMoment, type Moment, type Timeline } from '../../timeline/timeline.ts';
-import { stepEnd, stepStart } from '../../timeline/step.ts';
+import { stepEnd, stepStart } from '../../timeline/analysis/step.ts';
 import type { FoundMoment, OlderEvents } from '../../cluster/run/older-events.ts';
 import { findJump } from './jumps.ts';
 import type { Playback, PlaybackActions, Playground, PlaygroundActions, PlaygroundStore } from './store.ts';

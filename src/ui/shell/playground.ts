@@ -6,9 +6,9 @@ import {
   hasRun,
   loadChunk,
 } from '../../cluster/cluster-control.ts';
-import { defaultRunConfig } from '../../timeline/run.ts';
+import { defaultRunConfig } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
-import { changeWorld } from '../../timeline/world.ts';
+import { changeWorld } from '../../timeline/run/world.ts';
 import { ClusterConnection } from './cluster-connection.ts';
 import type { PlaygroundContextValue } from './hooks.ts';
 import { openPlaceOf } from './places.ts';

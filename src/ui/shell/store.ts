@@ -1,11 +1,11 @@
 import { createStore } from 'zustand/vanilla';
 import type { ClockStatus, ClusterControl, ClusterSwitcher } from '../../cluster/cluster-control.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Action, DirectedLink } from '../../timeline/action.ts';
-import type { BranchPoint } from '../../timeline/branch.ts';
-import type { Run, RunConfig } from '../../timeline/run.ts';
+import type { Action, DirectedLink } from '../../timeline/run/action.ts';
+import type { BranchPoint } from '../../timeline/analysis/branch.ts';
+import type { Run, RunConfig } from '../../timeline/run/run.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
-import type { View } from '../../timeline/view.ts';
+import type { View } from '../../timeline/view/view.ts';
 import { isBusy } from '../views/busy.ts';
 
 /** The node, link or message that a toolbar or a menu is open for. */

@@ -1,4 +1,4 @@
-import type { View } from '../../timeline/view.ts';
+import type { View } from '../../timeline/view/view.ts';
 
 /** This many requests within this virtual time, in microseconds, are more than a person can follow. */
 const MANY_REQUESTS = 10;

@@ -5,8 +5,8 @@ import {
   invariantNames,
 } from '../../../src/check/invariants/invariant-catalog.ts';
 import { configurationOf, type Entry } from '../../../src/raft/types.ts';
-import type { NodeStateReport } from '../../../src/timeline/event.ts';
-import { changeWorld, initialWorld } from '../../../src/timeline/world.ts';
+import type { NodeStateReport } from '../../../src/timeline/events/event.ts';
+import { changeWorld, initialWorld } from '../../../src/timeline/run/world.ts';
 import { noOp, put } from '../../timeline/samples.ts';
 import { ScriptedTimeline } from './scripted-timeline.ts';
 

@@ -1,9 +1,9 @@
 import type { Violation } from '../../../src/check/invariants/invariant-catalog.ts';
 import { InvariantChecker, type InvariantCheckerOptions } from '../../../src/check/invariants/invariant-checker.ts';
 import { type Configuration, configurationOf, type Entry } from '../../../src/raft/types.ts';
-import type { Action } from '../../../src/timeline/action.ts';
-import type { AnyMessage, EventBody, TimelineEvent } from '../../../src/timeline/event.ts';
-import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run.ts';
+import type { Action } from '../../../src/timeline/run/action.ts';
+import type { AnyMessage, EventBody, TimelineEvent } from '../../../src/timeline/events/event.ts';
+import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
 
 interface NodeState {
   term: number;

@@ -6,7 +6,7 @@ import {
 } from '../../../src/check/linearizability/linearizability-checker.ts';
 import type { RequestOutcome } from '../../../src/kv/client-message.ts';
 import type { Operation, OperationResult } from '../../../src/kv/command.ts';
-import type { TimelineEvent } from '../../../src/timeline/event.ts';
+import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 
 const asked = (requestId: string, operation: Operation, actor = 'c1'): TimelineEvent => ({
   atUs: 0,

@@ -11,11 +11,11 @@ import type { Trace } from '../../../src/check/traces/trace.ts';
 import { below, createRandom } from '../../../src/raft/random.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
-import type { TimelineEvent } from '../../../src/timeline/event.ts';
-import { describe as describeEvent } from '../../../src/timeline/describe.ts';
+import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
+import { describe as describeEvent } from '../../../src/timeline/describe/describe.ts';
 import type { ExportFilter } from '../../../src/timeline/export/excerpt.ts';
 import { exportTimeline, type FormatName } from '../../../src/timeline/export/formats.ts';
-import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { enough } from '../../support/scale.ts';
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { InvariantChecker } from '../../../src/check/invariants/invariant-checker.ts';
 import { readTrace } from '../../../src/check/traces/read-content.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
-import type { TimedAction } from '../../../src/timeline/action.ts';
+import type { TimedAction } from '../../../src/timeline/run/action.ts';
 import { exportTimeline } from '../../../src/timeline/export/formats.ts';
-import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { sampleTraces } from '../../../src/ui/shell/runs/files.ts';
 

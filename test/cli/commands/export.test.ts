@@ -2,8 +2,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { defaultRunConfig, type Run } from '../../../src/timeline/run.ts';
-import { formatRun } from '../../../src/timeline/run-file.ts';
+import { defaultRunConfig, type Run } from '../../../src/timeline/run/run.ts';
+import { formatRun } from '../../../src/timeline/run/run-file.ts';
 import { runInProcess as run } from '../run-in-process.ts';
 
 const saved: Run = {

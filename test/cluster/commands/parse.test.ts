@@ -5,7 +5,7 @@ import { type Command, parseCommandLine } from '../../../src/cluster/commands/pa
 import { completeLine, MAX_COMPLETIONS } from '../../../src/cluster/commands/complete.ts';
 import { commandHelp } from '../../../src/cluster/commands/help.ts';
 import { sabotageNames } from '../../../src/raft/rules.ts';
-import { leasesToSee } from '../../../src/timeline/run.ts';
+import { leasesToSee } from '../../../src/timeline/run/run.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

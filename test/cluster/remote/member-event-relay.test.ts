@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { PageFrame } from '../../../src/attach/attach-protocol.ts';
 import { MAX_RELAYED_PER_WINDOW, MemberEventRelay } from '../../../src/attach/event-feed.ts';
-import type { TimelineEvent } from '../../../src/timeline/event.ts';
+import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 
 const eventAt = (atUs: number, reason = ''): TimelineEvent => ({
   atUs,

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { NodeConnection, type NodeConnectionOptions } from '../../../src/cluster/remote/node-connection.ts';
 import { proveToken } from '../../../src/attach/attach-protocol.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { FakeSocket } from './fake-socket.ts';
 
 describe('The connection of a page to a node', () => {

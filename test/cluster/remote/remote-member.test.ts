@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { type MemberFactory, type PageMember, RemoteMember } from '../../../src/cluster/remote/remote-member.ts';
 import type { ClusterIntroduction, RemoteNodes } from '../../../src/cluster/remote/remote-nodes.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 
 /** Nodes that accept every new member. */
 const nodes = {

@@ -3,7 +3,7 @@ import type { NodeAddress, NodeFrame, UnsupportedCommands } from '../../../src/a
 import type { PageMember } from '../../../src/cluster/remote/remote-member.ts';
 import { RemoteCluster, type RemoteClusterOptions } from '../../../src/cluster/remote/remote-cluster.ts';
 import { configurationOf, type NodeId } from '../../../src/raft/types.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventBodies } from '../../timeline/samples.ts';
 import { FakeSocket } from './fake-socket.ts';
 

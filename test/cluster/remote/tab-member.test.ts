@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { TabMember } from '../../../src/cluster/remote/tab-member.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import type { FromMember, ToMember } from '../../../workers/member-protocol.ts';
 
 /** A worker that is controlled by the test. */

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ActionLog, MAX_UNDO } from '../../../src/cluster/run/action-log.ts';
-import type { Action } from '../../../src/timeline/action.ts';
-import { validateAction } from '../../../src/timeline/validate-action.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
-import { changeWorld, initialWorld, type World } from '../../../src/timeline/world.ts';
+import type { Action } from '../../../src/timeline/run/action.ts';
+import { validateAction } from '../../../src/timeline/run/validate-action.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
+import { changeWorld, initialWorld, type World } from '../../../src/timeline/run/world.ts';
 import { anyRun } from '../../support/random-run.ts';
 
 const kill = (node: string): Action => ({ type: 'kill', node });

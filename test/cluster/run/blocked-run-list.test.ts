@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { openRunList } from '../../../src/cluster/run/run-list.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
 
 it('runs can be saved, renamed and deleted without IndexedDB', async () => {
   const run: Run = {

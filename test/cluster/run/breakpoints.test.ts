@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterControl } from '../../../src/cluster/cluster-control.ts';
-import type { TimelineEvent } from '../../../src/timeline/event.ts';
+import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';

@@ -7,7 +7,7 @@ import {
   SPEED_WINDOW_MS,
 } from '../../../src/cluster/run/clock.ts';
 import { DEFAULT_SPEED } from '../../../src/cluster/cluster-control.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 
 describe('SpeedMeter', () => {
   it('is 1 before the first measurement', () => {

@@ -9,7 +9,7 @@ import {
   type Shown,
 } from '../../../src/cluster/run/run-link.ts';
 import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
-import type { Run } from '../../../src/timeline/run.ts';
+import type { Run } from '../../../src/timeline/run/run.ts';
 import { anyRun } from '../../support/random-run.ts';
 
 async function createLink(run: Run, shown?: Shown): Promise<string> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MAX_SAVED_RUNS, requireRun, RunList } from '../../../src/cluster/run/run-list.ts';
-import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
 import { memoryRuns } from '../../support/memory-runs.ts';
 
 const run: Run = {

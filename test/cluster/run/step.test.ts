@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { ClusterControl } from '../../../src/cluster/cluster-control.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
-import { isNoise } from '../../../src/timeline/step.ts';
-import type { TimelineEvent } from '../../../src/timeline/event.ts';
-import { fold, initialView } from '../../../src/timeline/fold.ts';
+import { isNoise } from '../../../src/timeline/analysis/step.ts';
+import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
+import { fold, initialView } from '../../../src/timeline/view/fold.ts';
 
 const listed = ({ event }: TimelineEvent): boolean => !isNoise(event, undefined);
 

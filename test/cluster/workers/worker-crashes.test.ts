@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { NodeHost } from '../../../src/host/node-host.ts';
+import { NodeHost } from '../../../src/host/simulated/node-host.ts';
 import { StorageError } from '../../../src/host/ports.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
-import type { Action } from '../../../src/timeline/action.ts';
+import type { Action } from '../../../src/timeline/run/action.ts';
 import { BufferedDisk } from '../../../workers/node-worker-service.ts';
 import { RecordedCluster } from '../../support/recorded-cluster.ts';
 import { anyRun } from '../../support/random-run.ts';
@@ -13,8 +13,8 @@ import { EngineCluster } from '../../../src/cluster/run/engine-cluster.ts';
 import { noFrames } from '../../../src/cluster/run/clock.ts';
 import type { RecordedAction } from '../../../src/cluster/run/action-log.ts';
 import { WorkerEngine } from '../../../src/cluster/workers/worker-engine.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
-import { smallestLatencyUs } from '../../../src/timeline/world.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
+import { smallestLatencyUs } from '../../../src/timeline/run/world.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 
 /** The answer of a hanging worker: it never settles. */

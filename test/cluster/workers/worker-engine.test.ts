@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sabotageNames } from '../../../src/raft/rules.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
-import type { Run } from '../../../src/timeline/run.ts';
+import type { Run } from '../../../src/timeline/run/run.ts';
 import { backlogRun } from '../../support/backlog-run.ts';
 import { RecordedCluster } from '../../support/recorded-cluster.ts';
 import { anyRun, smallRuns } from '../../support/random-run.ts';

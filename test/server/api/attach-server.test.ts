@@ -3,12 +3,7 @@ import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { markServedPage, MAX_PAGES } from '../../../src/server/api/attached-page.ts';
-import {
-  ATTACH_PATH,
-  ATTACH_VERSION,
-  MAX_PAGE_FRAME_BYTES,
-  proveToken,
-} from '../../../src/attach/attach-protocol.ts';
+import { ATTACH_PATH, ATTACH_VERSION, MAX_PAGE_FRAME_BYTES, proveToken } from '../../../src/attach/attach-protocol.ts';
 import { SERVED_PAGE_MARK } from '../../../src/attach/served-page-mark.ts';
 import { eventually } from '../../support/eventually.ts';
 import { AttachedNodes, type AttachedNodesOptions } from './attached-nodes.ts';

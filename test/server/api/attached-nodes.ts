@@ -8,7 +8,7 @@ import { ATTACH_PATH } from '../../../src/attach/attach-protocol.ts';
 import { RemoteCluster, type RemoteClusterOptions } from '../../../src/cluster/remote/remote-cluster.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { defaultRun } from '../../../src/server/config/cluster-config.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { ListeningNodes } from '../node/listening-nodes.ts';
 
 const timerFrames: FrameSource = (callback) => {

@@ -3,7 +3,7 @@ import type { ClusterStatus, NodeStatus } from '../../../src/cluster/cluster-con
 import type { MemberFactory, PageMember } from '../../../src/cluster/remote/remote-member.ts';
 import type { MemberPorts } from '../../../src/cluster/remote/tab-member.ts';
 import { openMemoryStorage } from '../../../src/storage/memory-storage.ts';
-import type { RunConfig } from '../../../src/timeline/run.ts';
+import type { RunConfig } from '../../../src/timeline/run/run.ts';
 import { MemberRuntime } from '../../../workers/member-runtime.ts';
 import { eventuallyStatus } from '../../support/eventually.ts';
 import { AttachedNodes } from './attached-nodes.ts';

@@ -8,7 +8,7 @@ import { StorageError } from '../../../src/host/ports.ts';
 import type { ClientReply } from '../../../src/kv/client-message.ts';
 import type { MembershipChange } from '../../../src/raft/membership-change.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ListeningNodes } from './listening-nodes.ts';
 

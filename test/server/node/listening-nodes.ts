@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { ClusterNode, type ClusterNodeOptions } from '../../../src/server/node/cluster-node.ts';
 import { PEER_PATH } from '../../../src/server/peers/handshake.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
 
 /** Handles upgrade requests that are not from peers. Returns false if it does not accept one. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EventRing, MAX_RECENT_EVENTS, LagMonitor, MAX_LAG_MS } from '../../../src/server/node/node-status.ts';
 import { configurationOf } from '../../../src/raft/types.ts';
-import type { EventBody, TimelineEvent } from '../../../src/timeline/event.ts';
+import type { EventBody, TimelineEvent } from '../../../src/timeline/events/event.ts';
 
 const eventAt = (atUs: number): TimelineEvent => ({
   atUs,

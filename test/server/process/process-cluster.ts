@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { defaultRun } from '../../../src/server/config/cluster-config.ts';
 import type { ClientReply } from '../../../src/kv/client-message.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
-import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { NodeProcess, type ProcessEnd } from './node-process.ts';

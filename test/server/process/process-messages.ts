@@ -2,8 +2,8 @@ import type { NodeStatus } from '../../../src/server/node/node-status.ts';
 import type { ClientRead, ClientReply, ClientRequest } from '../../../src/kv/client-message.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import type { MembershipChange } from '../../../src/raft/membership-change.ts';
-import type { LinkQuality } from '../../../src/timeline/action.ts';
-import type { RunConfig } from '../../../src/timeline/run.ts';
+import type { LinkQuality } from '../../../src/timeline/run/action.ts';
+import type { RunConfig } from '../../../src/timeline/run/run.ts';
 
 /** The first message to a node process. */
 export interface NodeProcessOptions {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { computeDataHeapBytes, containerWarning, withMemoryLimits } from '../../../src/server/system/memory-limits.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { byteCount } from '../../../src/base/text.ts';
 
 const GIGABYTE = 2 ** 30;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodeMessage, MAX_LINE_LENGTH, decodeMessage, parseLine } from '../../../src/tools/maelstrom/maelstrom.ts';
 import { configurationOf } from '../../../src/raft/types.ts';
-import type { LinkMessage } from '../../../src/timeline/event.ts';
+import type { LinkMessage } from '../../../src/timeline/events/event.ts';
 
 const line = { src: 'n0', dest: 'n1', body: { type: 'read', msg_id: 1, key: 5 } };
 

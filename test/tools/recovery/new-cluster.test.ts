@@ -7,7 +7,7 @@ import { silentLogger } from '../../../src/server/node/node-status.ts';
 import type { ClientReply } from '../../../src/kv/client-message.ts';
 import { MAX_COUNT } from '../../../src/raft/message.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
 import { runInProcess } from '../../cli/run-in-process.ts';
 import { runWhitewater } from '../../cli/run-whitewater.ts';

@@ -4,8 +4,8 @@ import { compareLogs, type SurvivingDisk } from '../../../src/tools/recovery/com
 import type { Log } from '../../../src/raft/log.ts';
 import { configurationOf, type NodeId } from '../../../src/raft/types.ts';
 import { Simulator } from '../../../src/sim/simulator.ts';
-import type { Run } from '../../../src/timeline/run.ts';
-import { nodeIds } from '../../../src/timeline/world.ts';
+import type { Run } from '../../../src/timeline/run/run.ts';
+import { nodeIds } from '../../../src/timeline/run/world.ts';
 import { anyRun } from '../../support/random-run.ts';
 import { enough, scaled } from '../../support/scale.ts';
 

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
 import { exportTimeline } from '../../../src/timeline/export/formats.ts';
-import { defaultRunConfig } from '../../../src/timeline/run.ts';
-import { noTermHues, TERM_HUES, termColor } from '../../../src/timeline/term-hues.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
+import { noTermHues, TERM_HUES, termColor } from '../../../src/timeline/view/term-hues.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 
 const css = readFileSync(new URL('../../../src/ui/widgets/tokens.css', import.meta.url), 'utf8');

@@ -1,4 +1,4 @@
-import { entryRange } from '../../../timeline/words.ts';
+import { entryRange } from '../../../timeline/describe/words.ts';
 import { viewOf } from '../../binary.ts';
 import { damageIn, type EvidenceFile, groupByFolder, type MemberDisk } from '../../evidence.ts';
 

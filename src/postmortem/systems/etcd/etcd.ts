@@ -1,4 +1,4 @@
-import { entryRange } from '../../../timeline/words.ts';
+import { entryRange } from '../../../timeline/describe/words.ts';
 import {
   damageIn,
   type Election,

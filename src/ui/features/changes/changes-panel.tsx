@@ -1,10 +1,10 @@
 import { ArrowRight, Pin } from 'lucide-react';
 import { useMemo } from 'react';
-import { compareViews, type NodeChanges } from '../../../timeline/changes.ts';
-import { describeAction } from '../../../timeline/describe-action.ts';
-import { initialView } from '../../../timeline/fold.ts';
-import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
-import type { View } from '../../../timeline/view.ts';
+import { compareViews, type NodeChanges } from '../../../timeline/analysis/changes.ts';
+import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { initialView } from '../../../timeline/view/fold.ts';
+import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { Button } from '../../widgets/button.tsx';

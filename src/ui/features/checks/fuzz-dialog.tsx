@@ -3,7 +3,7 @@ import { useStore } from 'zustand';
 import type { Counterexample } from '../../../cluster/workers/simulation-workers.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
-import { MAX_SEED, type Run } from '../../../timeline/run.ts';
+import { MAX_SEED, type Run } from '../../../timeline/run/run.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { type EventRef, invariantCatalog, type Violation } from '../../../check/invariants/invariant-catalog.ts';
 import type { RunReport } from '../../../check/run-checker.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { termColor } from '../../../timeline/term-hues.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
 import { useActions, usePlayground } from '../../shell/hooks.ts';
 import { describeOnScreen, OWN_CLIENT } from '../../views/events/event-words.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';

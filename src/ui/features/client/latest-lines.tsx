@@ -1,6 +1,6 @@
 import { Activity, Info, TriangleAlert } from 'lucide-react';
 import { type CSSProperties, useRef } from 'react';
-import { type Load, loadRate } from '../../../timeline/load.ts';
+import { type Load, loadRate } from '../../../timeline/run/load.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { progressOf, RequestLine } from '../../views/requests/request-line.tsx';
 import { nameBriefly } from '../../views/requests/request-words.ts';

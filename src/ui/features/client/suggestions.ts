@@ -1,8 +1,8 @@
 import { leaderOf, READ_ONLY } from '../../../cluster/cluster-control.ts';
 import { quoteWord } from '../../../cluster/commands/arguments.ts';
 import { type Completion, completeLine } from '../../../cluster/commands/complete.ts';
-import { defaultLoad } from '../../../timeline/load.ts';
-import type { View } from '../../../timeline/view.ts';
+import { defaultLoad } from '../../../timeline/run/load.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import type { Playground } from '../../shell/store.ts';
 import { actionItem, clusterActions, halves, reviveItem, withLimits } from '../../views/actions/cluster-actions.ts';
 

@@ -2,7 +2,7 @@ import { useCallback, useEffect, useRef, useState } from 'react';
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
 import { nameOf } from '../../../cluster/commands/run.ts';
-import { isSameData } from '../../../timeline/world.ts';
+import { isSameData } from '../../../timeline/run/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { runOnPage } from '../../shell/run-on-page.ts';
 import type { Playground } from '../../shell/store.ts';

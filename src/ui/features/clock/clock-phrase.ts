@@ -1,5 +1,5 @@
 import type { ClockStatus } from '../../../cluster/cluster-control.ts';
-import { describeBreakpoint, findBreakpoint } from '../../../timeline/breakpoint.ts';
+import { describeBreakpoint, findBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
 import type { Playground } from '../../shell/store.ts';
 
 /** Describes what the screen shows in one short phrase, which is empty while the cluster runs as chosen. */

@@ -11,7 +11,7 @@ import {
 } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
-import { describeBreakpoint } from '../../../timeline/breakpoint.ts';
+import { describeBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import { jumpKinds } from '../../shell/shortcuts.ts';

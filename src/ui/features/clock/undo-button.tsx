@@ -1,5 +1,5 @@
 import { Undo2 } from 'lucide-react';
-import { describeUndo } from '../../../timeline/describe-action.ts';
+import { describeUndo } from '../../../timeline/describe/describe-action.ts';
 import { useActions, usePlayground } from '../../shell/hooks.ts';
 import { commandKey } from '../../shell/shortcuts.ts';
 import { Button } from '../../widgets/button.tsx';

@@ -1,7 +1,7 @@
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import { sidesOf } from '../../../timeline/links.ts';
-import type { View } from '../../../timeline/view.ts';
+import { sidesOf } from '../../../timeline/run/links.ts';
+import type { View } from '../../../timeline/view/view.ts';
 
 /** The steps for a first visitor, in their order. The browser stores these names. */
 export const steps = ['write', 'kill', 'revive', 'split', 'learn'] as const;

@@ -1,7 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import type { ClusterControl } from '../../../cluster/cluster-control.ts';
-import { defaultRunConfig, RUN_VERSION, type RunConfig } from '../../../timeline/run.ts';
-import type { View } from '../../../timeline/view.ts';
+import { defaultRunConfig, RUN_VERSION, type RunConfig } from '../../../timeline/run/run.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { showBeside } from '../../shell/runs/links.ts';
 import type { Sketch } from './sketch.tsx';
 

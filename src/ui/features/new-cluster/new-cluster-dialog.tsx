@@ -1,9 +1,9 @@
 import { Dices } from 'lucide-react';
 import { type SyntheticEvent, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
-import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } from '../../../timeline/run.ts';
-import { electionWarning } from '../../../timeline/diagnosis.ts';
-import { MAX_BYTES_LIMIT } from '../../../timeline/run-schema.ts';
+import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } from '../../../timeline/run/run.ts';
+import { electionWarning } from '../../../timeline/analysis/diagnosis.ts';
+import { MAX_BYTES_LIMIT } from '../../../timeline/run/run-schema.ts';
 import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
 import { useReplacingDialog } from '../../shell/use-replacing-dialog.ts';
 import { openPlace } from '../../shell/places.ts';

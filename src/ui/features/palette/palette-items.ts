@@ -1,9 +1,9 @@
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
-import { describeUndo } from '../../../timeline/describe-action.ts';
-import { defaultLoad } from '../../../timeline/load.ts';
-import { validateAction } from '../../../timeline/validate-action.ts';
-import type { View } from '../../../timeline/view.ts';
+import { describeUndo } from '../../../timeline/describe/describe-action.ts';
+import { defaultLoad } from '../../../timeline/run/load.ts';
+import { validateAction } from '../../../timeline/run/validate-action.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { openPlace, type PlaceId } from '../../shell/places.ts';
 import { openSample, sampleTraces, saveRun } from '../../shell/runs/files.ts';
 import { returnToOwnCluster } from '../../shell/runs/own-cluster.ts';

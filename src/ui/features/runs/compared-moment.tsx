@@ -1,6 +1,6 @@
-import { isListed } from '../../../timeline/step.ts';
+import { isListed } from '../../../timeline/analysis/step.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { lastIndexOf, type View } from '../../../timeline/view.ts';
+import { lastIndexOf, type View } from '../../../timeline/view/view.ts';
 import { describeOnScreen } from '../../views/events/event-words.ts';
 import { secondsOf } from '../../../base/text.ts';
 

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'react';
 import { type ListedRun, requireRun } from '../../../cluster/run/run-list.ts';
 import { playRunAround } from '../../../cluster/run/simulated-engine.ts';
-import { commonPart, describeDifference, firstDifference } from '../../../timeline/branch.ts';
-import { describeDifferentSettings } from '../../../timeline/describe-settings.ts';
-import type { Run } from '../../../timeline/run.ts';
+import { commonPart, describeDifference, firstDifference } from '../../../timeline/analysis/branch.ts';
+import { describeDifferentSettings } from '../../../timeline/describe/describe-settings.ts';
+import type { Run } from '../../../timeline/run/run.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { listed } from '../../../base/text.ts';
 import { errorMessage } from '../../../base/errors.ts';

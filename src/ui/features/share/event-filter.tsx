@@ -1,6 +1,6 @@
 import { SlidersHorizontal } from 'lucide-react';
 import { type SyntheticEvent, useState } from 'react';
-import { eventKinds } from '../../../timeline/describe.ts';
+import { eventKinds } from '../../../timeline/describe/describe.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
 import { type FormatName, formatOf } from '../../../timeline/export/formats.ts';
 import { Button } from '../../widgets/button.tsx';

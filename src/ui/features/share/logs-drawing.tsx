@@ -1,7 +1,7 @@
 import { Crown } from 'lucide-react';
 import type { Entry } from '../../../raft/types.ts';
-import { termColor } from '../../../timeline/term-hues.ts';
-import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
+import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { isCommitted } from '../../views/logs/log-details.tsx';
 import { type Column, entryText, type LogsLayout, MARGIN, NAMES_WIDTH, ROW_HEIGHT, TOP } from './logs-layout.ts';
 

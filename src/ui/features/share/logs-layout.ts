@@ -1,5 +1,5 @@
 import type { Entry } from '../../../raft/types.ts';
-import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
+import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { entryBrief } from '../../views/logs/log-details.tsx';
 import { oneLine } from '../../../base/text.ts';
 import { parseCommand } from '../../../kv/parse-command.ts';

@@ -1,7 +1,7 @@
 import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { formatRun } from '../../../timeline/run-file.ts';
+import { formatRun } from '../../../timeline/run/run-file.ts';
 import { saveRun } from '../../shell/runs/files.ts';
 import { NO_RUN, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';

@@ -1,5 +1,5 @@
 import { type ClusterControl, ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
-import { formatRun } from '../../../timeline/run-file.ts';
+import { formatRun } from '../../../timeline/run/run-file.ts';
 import { download } from '../../widgets/download.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 

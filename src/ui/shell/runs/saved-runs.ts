@@ -10,8 +10,8 @@ import {
   firstDifference,
   isBeginningOf,
   nameBranch,
-} from '../../../timeline/branch.ts';
-import type { Run } from '../../../timeline/run.ts';
+} from '../../../timeline/analysis/branch.ts';
+import type { Run } from '../../../timeline/run/run.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { recall, remember } from '../../widgets/memory.ts';

@@ -10,14 +10,14 @@ import type {
   DiskWrites,
   LinkQuality,
   MessageChange,
-} from '../../../timeline/action.ts';
-import { changedQuality, notLate, sameQuality, linkKey } from '../../../timeline/links.ts';
-import { describeForceRisk } from '../../../timeline/describe-membership.ts';
-import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../timeline/membership.ts';
-import { findMembershipRefusal, validateAction } from '../../../timeline/validate-action.ts';
-import type { MessageView, View } from '../../../timeline/view.ts';
-import { shownDelay, shownDrift } from '../../../timeline/words.ts';
-import { changeWorld, isSameData, nextNode, noDelay, qualityOf } from '../../../timeline/world.ts';
+} from '../../../timeline/run/action.ts';
+import { changedQuality, notLate, sameQuality, linkKey } from '../../../timeline/run/links.ts';
+import { describeForceRisk } from '../../../timeline/describe/describe-membership.ts';
+import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../timeline/view/membership.ts';
+import { findMembershipRefusal, validateAction } from '../../../timeline/run/validate-action.ts';
+import type { MessageView, View } from '../../../timeline/view/view.ts';
+import { shownDelay, shownDrift } from '../../../timeline/describe/words.ts';
+import { changeWorld, isSameData, nextNode, noDelay, qualityOf } from '../../../timeline/run/world.ts';
 import {
   type ActionGroups,
   type ActionItem,

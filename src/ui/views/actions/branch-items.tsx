@@ -3,11 +3,11 @@ import { type ContextMenu, DropdownMenu } from 'radix-ui';
 import { type ReactNode, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
-import { type BranchPoint, findSending, messageOf } from '../../../timeline/branch.ts';
-import { describeAction } from '../../../timeline/describe-action.ts';
-import type { Action, MessageChange } from '../../../timeline/action.ts';
-import type { ActorId } from '../../../timeline/event.ts';
-import type { Steps } from '../../../timeline/step.ts';
+import { type BranchPoint, findSending, messageOf } from '../../../timeline/analysis/branch.ts';
+import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import type { Action, MessageChange } from '../../../timeline/run/action.ts';
+import type { ActorId } from '../../../timeline/events/event.ts';
+import type { Steps } from '../../../timeline/analysis/step.ts';
 import { Button } from '../../widgets/button.tsx';
 
 interface BranchItemsProps {

@@ -1,8 +1,8 @@
 import { DropdownMenu } from 'radix-ui';
 import { READ_ONLY } from '../../../cluster/cluster-control.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
-import { shownDelay } from '../../../timeline/words.ts';
-import { isSameData, type Machine } from '../../../timeline/world.ts';
+import { shownDelay } from '../../../timeline/describe/words.ts';
+import { isSameData, type Machine } from '../../../timeline/run/world.ts';
 import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { addNodeItems, leaveJointAction } from './action-list.ts';

@@ -1,6 +1,6 @@
 import { type SyntheticEvent, useState } from 'react';
-import { timingWarning } from '../../../timeline/diagnosis.ts';
-import type { Timing } from '../../../timeline/action.ts';
+import { timingWarning } from '../../../timeline/analysis/diagnosis.ts';
+import type { Timing } from '../../../timeline/run/action.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import './timing-fields.css';

@@ -1,5 +1,5 @@
-import { describeAction } from '../../../timeline/describe-action.ts';
-import { type NodeSpan, type Outline, spanAt } from '../../../timeline/outline.ts';
+import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { type NodeSpan, type Outline, spanAt } from '../../../timeline/view/outline.ts';
 import type { Lanes } from './lanes.ts';
 import type { TimeWindow } from './time-window.ts';
 import { capitalize, durationOf, listed, pluralize, secondsOf } from '../../../base/text.ts';

@@ -1,4 +1,4 @@
-import type { EventTrace } from '../../../timeline/causes.ts';
+import type { EventTrace } from '../../../timeline/analysis/causes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import type { EventIndex } from '../events/event-index.ts';

@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import { useStore } from 'zustand';
-import { traceEvent } from '../../../timeline/causes.ts';
+import { traceEvent } from '../../../timeline/analysis/causes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';

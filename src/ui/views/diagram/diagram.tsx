@@ -1,5 +1,5 @@
 import { type KeyboardEvent, type MouseEvent, type PointerEvent, useEffect, useRef, useState } from 'react';
-import type { EventTrace } from '../../../timeline/causes.ts';
+import type { EventTrace } from '../../../timeline/analysis/causes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { useScheduler } from '../../shell/hooks.ts';
 import { Tip } from '../../widgets/explained-text.tsx';

@@ -1,4 +1,4 @@
-import { outagesIn } from '../../../timeline/view.ts';
+import { outagesIn } from '../../../timeline/view/view.ts';
 import { heightOfLine, isFault, type Label, visibleMarks } from './labels.ts';
 import type { Pen } from './pen.ts';
 

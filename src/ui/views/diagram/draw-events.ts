@@ -1,7 +1,7 @@
-import type { Action } from '../../../timeline/action.ts';
-import type { EventTrace } from '../../../timeline/causes.ts';
-import type { ActorId } from '../../../timeline/event.ts';
-import { isLoadClient } from '../../../timeline/load.ts';
+import type { Action } from '../../../timeline/run/action.ts';
+import type { EventTrace } from '../../../timeline/analysis/causes.ts';
+import type { ActorId } from '../../../timeline/events/event.ts';
+import { isLoadClient } from '../../../timeline/run/load.ts';
 import type { EventIndex } from '../events/event-index.ts';
 import type { Bar } from './draw-lanes.ts';
 import { LOAD_LANE } from './event-tables.ts';

@@ -1,5 +1,5 @@
-import { sidesOf } from '../../../timeline/links.ts';
-import { type LeaderSpan, type NodeSpan, spanIndexAt } from '../../../timeline/outline.ts';
+import { sidesOf } from '../../../timeline/run/links.ts';
+import { type LeaderSpan, type NodeSpan, spanIndexAt } from '../../../timeline/view/outline.ts';
 import type { ActorLane } from './lanes.ts';
 import { colorOfTerm, type Pen, widthOf, writeWithin } from './pen.ts';
 import { durationOf } from '../../../base/text.ts';

@@ -1,4 +1,4 @@
-import { describeOperation } from '../../../timeline/describe-message.ts';
+import { describeOperation } from '../../../timeline/describe/describe-message.ts';
 import { outcomes } from './event-tables.ts';
 import { type Pen, writeWithin } from './pen.ts';
 import { durationOf } from '../../../base/text.ts';

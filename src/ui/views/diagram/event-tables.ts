@@ -1,9 +1,9 @@
-import type { ActorId, AnyMessage, EventBody, TimelineEvent } from '../../../timeline/event.ts';
-import { describeOperation } from '../../../timeline/describe-message.ts';
-import { isLoadClient } from '../../../timeline/load.ts';
-import { linkKey } from '../../../timeline/links.ts';
-import { type OutlineMark, spanAt } from '../../../timeline/outline.ts';
-import { isHeartbeat } from '../../../timeline/step.ts';
+import type { ActorId, AnyMessage, EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
+import { describeOperation } from '../../../timeline/describe/describe-message.ts';
+import { isLoadClient } from '../../../timeline/run/load.ts';
+import { linkKey } from '../../../timeline/run/links.ts';
+import { type OutlineMark, spanAt } from '../../../timeline/view/outline.ts';
+import { isHeartbeat } from '../../../timeline/analysis/step.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { Table } from './table.ts';
 import { durationOf } from '../../../base/text.ts';

@@ -1,6 +1,6 @@
-import type { Action } from '../../../timeline/action.ts';
-import { describeAction } from '../../../timeline/describe-action.ts';
-import { firstWhere, type OutlineMark } from '../../../timeline/outline.ts';
+import type { Action } from '../../../timeline/run/action.ts';
+import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { firstWhere, type OutlineMark } from '../../../timeline/view/outline.ts';
 import { LABEL_LINE_PX } from './lanes.ts';
 import { type Pen, widthOf } from './pen.ts';
 import { capitalize, durationOf } from '../../../base/text.ts';

@@ -1,5 +1,5 @@
-import type { ActorId } from '../../../timeline/event.ts';
-import { numberOf } from '../../../timeline/world.ts';
+import type { ActorId } from '../../../timeline/events/event.ts';
+import { numberOf } from '../../../timeline/run/world.ts';
 import { type EventTables, LOAD_LANE } from './event-tables.ts';
 
 /** A horizontal row of the diagram; `y` is its middle. */

@@ -1,5 +1,5 @@
 import { scaleLinear, type ScaleLinear } from 'd3-scale';
-import { hueOf, TERM_HUES, type TermHues } from '../../../timeline/term-hues.ts';
+import { hueOf, TERM_HUES, type TermHues } from '../../../timeline/view/term-hues.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { EventTables } from './event-tables.ts';
 import type { Lanes } from './lanes.ts';

@@ -1,8 +1,8 @@
 import { ChevronDown, ChevronRight } from 'lucide-react';
 import { useState } from 'react';
-import type { EventTrace } from '../../../timeline/causes.ts';
-import { kindOf } from '../../../timeline/describe.ts';
-import { leaderChangeAt } from '../../../timeline/view.ts';
+import type { EventTrace } from '../../../timeline/analysis/causes.ts';
+import { kindOf } from '../../../timeline/describe/describe.ts';
+import { leaderChangeAt } from '../../../timeline/view/view.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';

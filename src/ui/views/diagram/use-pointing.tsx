@@ -1,5 +1,5 @@
 import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react';
-import { describeAction } from '../../../timeline/describe-action.ts';
+import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';

@@ -8,10 +8,10 @@ import {
   findAffectedRequests,
   hasAttemptTimedOut,
   type OutageCost,
-} from '../../../timeline/affected-requests.ts';
-import { describeOperation } from '../../../timeline/describe-message.ts';
-import { describeLeaderChange } from '../../../timeline/describe.ts';
-import { describeUnsent, estimateAffected } from '../../../timeline/unsent-requests.ts';
+} from '../../../timeline/analysis/affected-requests.ts';
+import { describeOperation } from '../../../timeline/describe/describe-message.ts';
+import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
+import { describeUnsent, estimateAffected } from '../../../timeline/analysis/unsent-requests.ts';
 import { useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { Button } from '../../widgets/button.tsx';

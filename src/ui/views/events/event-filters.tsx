@@ -1,7 +1,7 @@
 import { ListFilter, Search } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { memo } from 'react';
-import { eventKinds } from '../../../timeline/describe.ts';
+import { eventKinds } from '../../../timeline/describe/describe.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { EventFilter } from './event-index.ts';

@@ -1,11 +1,11 @@
 import { ArrowDown } from 'lucide-react';
 import { type KeyboardEvent, type PointerEvent, useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import type { Breakpoint } from '../../../timeline/breakpoint.ts';
-import type { TimelineEvent } from '../../../timeline/event.ts';
-import { termColor } from '../../../timeline/term-hues.ts';
+import type { Breakpoint } from '../../../timeline/analysis/breakpoint.ts';
+import type { TimelineEvent } from '../../../timeline/events/event.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { leaderChangeAt } from '../../../timeline/view.ts';
+import { leaderChangeAt } from '../../../timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';

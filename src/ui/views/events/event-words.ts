@@ -1,6 +1,6 @@
-import { describe, type EventDescription } from '../../../timeline/describe.ts';
-import type { ActorId, TimelineEvent } from '../../../timeline/event.ts';
-import type { View } from '../../../timeline/view.ts';
+import { describe, type EventDescription } from '../../../timeline/describe/describe.ts';
+import type { ActorId, TimelineEvent } from '../../../timeline/events/event.ts';
+import type { View } from '../../../timeline/view/view.ts';
 
 /** The client that sends the requests of the person at the screen. */
 export const OWN_CLIENT: ActorId = 'c1';

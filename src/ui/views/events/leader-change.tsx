@@ -1,12 +1,12 @@
 import { Button } from '../../widgets/button.tsx';
 import type { NodeId } from '../../../raft/types.ts';
-import { describeLeaderChange } from '../../../timeline/describe.ts';
-import { diagnose } from '../../../timeline/diagnosis.ts';
-import { describeUnsent } from '../../../timeline/unsent-requests.ts';
-import { type ActionMark, spanAt } from '../../../timeline/outline.ts';
+import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
+import { diagnose } from '../../../timeline/analysis/diagnosis.ts';
+import { describeUnsent } from '../../../timeline/analysis/unsent-requests.ts';
+import { type ActionMark, spanAt } from '../../../timeline/view/outline.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import type { Interruption, LeaderChange } from '../../../timeline/view.ts';
-import { hasLinkFault } from '../../../timeline/world.ts';
+import type { Interruption, LeaderChange } from '../../../timeline/view/view.ts';
+import { hasLinkFault } from '../../../timeline/run/world.ts';
 import { useActions } from '../../shell/hooks.ts';
 import type { PlaybackActions } from '../../shell/store.ts';
 import { countOf } from '../../../base/text.ts';

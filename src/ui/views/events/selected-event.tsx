@@ -1,7 +1,7 @@
 import { useState } from 'react';
-import { causeOf } from '../../../timeline/causes.ts';
-import { describeLeaderChange } from '../../../timeline/describe.ts';
-import { leaderChangeAt } from '../../../timeline/view.ts';
+import { causeOf } from '../../../timeline/analysis/causes.ts';
+import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
+import { leaderChangeAt } from '../../../timeline/view/view.ts';
 import { useActions, usePlayground } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';

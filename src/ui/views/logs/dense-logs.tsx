@@ -1,6 +1,6 @@
 import { type CSSProperties, memo, type PointerEvent, useState } from 'react';
-import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
-import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
+import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
+import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { committedSpan, PlaceDetails } from './log-details.tsx';
 import { isRemoved } from '../stage/node-status.ts';
 import { RoleMark } from './role-mark.tsx';

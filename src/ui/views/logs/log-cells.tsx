@@ -1,7 +1,7 @@
 import { type AnimationEvent, type CSSProperties, memo, useLayoutEffect, useRef } from 'react';
 import type { Entry } from '../../../raft/types.ts';
-import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
-import { entryAt, lastIndexOf, type NodeView, termAt, type View } from '../../../timeline/view.ts';
+import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
+import { entryAt, lastIndexOf, type NodeView, termAt, type View } from '../../../timeline/view/view.ts';
 import { entryBrief, isCommitted } from './log-details.tsx';
 import { columnLeft, type LogLayout } from './log-layout.ts';
 import { isPlain, shortenCommand } from './shorten.ts';

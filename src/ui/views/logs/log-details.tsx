@@ -1,12 +1,12 @@
 import { useThrottledSelector } from '../../shell/hooks.ts';
-import { describeConfiguration } from '../../../timeline/describe-membership.ts';
-import { describeOperation } from '../../../timeline/describe-message.ts';
+import { describeConfiguration } from '../../../timeline/describe/describe-membership.ts';
+import { describeOperation } from '../../../timeline/describe/describe-message.ts';
 import type { Entry } from '../../../raft/types.ts';
-import { type CommittedSpan, entryAt, type NodeView, type View } from '../../../timeline/view.ts';
+import { type CommittedSpan, entryAt, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { inFlightLimit } from '../../../raft/config.ts';
 import type { Progress } from '../../../raft/state.ts';
-import type { RunConfig } from '../../../timeline/run.ts';
+import type { RunConfig } from '../../../timeline/run/run.ts';
 import { nameOf } from '../../../cluster/commands/run.ts';
 import type { Operation } from '../../../kv/command.ts';
 import { byteCount, listed, oneLine } from '../../../base/text.ts';

@@ -1,6 +1,6 @@
 import { type CSSProperties, memo, useCallback, useId, useLayoutEffect, useMemo, useRef, useState } from 'react';
-import type { Breakpoint } from '../../../timeline/breakpoint.ts';
-import { lastIndexOf, type View } from '../../../timeline/view.ts';
+import type { Breakpoint } from '../../../timeline/analysis/breakpoint.ts';
+import { lastIndexOf, type View } from '../../../timeline/view/view.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';

@@ -1,4 +1,4 @@
-import { entryAt, lastIndexOf, type View } from '../../../timeline/view.ts';
+import { entryAt, lastIndexOf, type View } from '../../../timeline/view/view.ts';
 import { entryBrief } from './log-details.tsx';
 
 // All sizes are in pixels. They follow from counts of letters, because measuring a text would lay the page out.

@@ -1,10 +1,10 @@
 import { type CSSProperties, memo } from 'react';
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import type { ReplicationState } from '../../../raft/state.ts';
-import { termColor } from '../../../timeline/term-hues.ts';
-import { lastIndexOf, type NodeView, type View } from '../../../timeline/view.ts';
-import { shareOf } from '../../../timeline/words.ts';
-import type { Machine } from '../../../timeline/world.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
+import { lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
+import { shareOf } from '../../../timeline/describe/words.ts';
+import type { Machine } from '../../../timeline/run/world.ts';
 import { isRemoved } from '../stage/node-status.ts';
 import { LogCells, type LogWindow } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';

@@ -1,7 +1,7 @@
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { type CSSProperties, memo, useMemo, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import type { View } from '../../../timeline/view.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { LETTER_PX } from './log-layout.ts';
 import { shortenMiddle } from './shorten.ts';

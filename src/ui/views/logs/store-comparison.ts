@@ -1,6 +1,6 @@
 import type { Map as ImmutableMap } from 'immutable';
 import type { NodeId } from '../../../raft/types.ts';
-import { tellsLog, type View } from '../../../timeline/view.ts';
+import { tellsLog, type View } from '../../../timeline/view/view.ts';
 import { isRemoved } from '../stage/node-status.ts';
 
 /** Why the keys of a node are not compared with the others. */

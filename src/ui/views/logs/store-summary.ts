@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../raft/types.ts';
-import type { View } from '../../../timeline/view.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
 import { listed, pluralize } from '../../../base/text.ts';
 

@@ -1,4 +1,4 @@
-import type { View } from '../../../timeline/view.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import { isBusy } from '../busy.ts';
 

@@ -2,7 +2,7 @@ import type { RequestOutcome } from '../../../kv/client-message.ts';
 import type { KvCommand } from '../../../kv/command.ts';
 import type { LogPlace } from '../../../raft/types.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { MAX_REQUESTS, type RequestView, termAt, type View } from '../../../timeline/view.ts';
+import { MAX_REQUESTS, type RequestView, termAt, type View } from '../../../timeline/view/view.ts';
 import { parseCommand } from '../../../kv/parse-command.ts';
 
 // A client does not know the log entries of its requests. These functions find them in the timeline.

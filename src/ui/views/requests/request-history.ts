@@ -1,5 +1,5 @@
-import type { TimelineEvent } from '../../../timeline/event.ts';
-import { isLoadClient } from '../../../timeline/load.ts';
+import type { TimelineEvent } from '../../../timeline/events/event.ts';
+import { isLoadClient } from '../../../timeline/run/load.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 
 /** The most ended requests that are remembered. Beyond it the oldest are dropped. */

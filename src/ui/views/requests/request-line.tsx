@@ -1,8 +1,8 @@
 import { CircleCheck, CircleHelp, CircleMinus, CircleX, Hourglass } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { nameOf } from '../../../cluster/commands/run.ts';
-import { termColor } from '../../../timeline/term-hues.ts';
-import type { RequestView } from '../../../timeline/view.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
+import type { RequestView } from '../../../timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { findDeletion, findLoggedEntry } from './request-entries.ts';

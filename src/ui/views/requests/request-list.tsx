@@ -1,6 +1,6 @@
 import { memo, useRef } from 'react';
 import { nameOf } from '../../../cluster/commands/run.ts';
-import type { RequestView } from '../../../timeline/view.ts';
+import type { RequestView } from '../../../timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import { useScrolledSpan } from '../events/scrolling.ts';
 import { RequestLine } from './request-line.tsx';

@@ -1,10 +1,10 @@
 import { missingLease, nameOf } from '../../../cluster/commands/run.ts';
 import type { RequestOutcome } from '../../../kv/client-message.ts';
 import type { Operation } from '../../../kv/command.ts';
-import { atIndex } from '../../../timeline/describe-message.ts';
-import { countCopies } from '../../../timeline/entry-copies.ts';
+import { atIndex } from '../../../timeline/describe/describe-message.ts';
+import { countCopies } from '../../../timeline/analysis/entry-copies.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import type { RequestView, View } from '../../../timeline/view.ts';
+import type { RequestView, View } from '../../../timeline/view/view.ts';
 import { shortenCommand, shortenMiddle } from '../logs/shorten.ts';
 import { countLoggings, findLoggedEntry, wasOverwritten } from './request-entries.ts';
 import { shown } from '../../../base/text.ts';

@@ -1,12 +1,12 @@
 import { ruleCatalog, type RuleId } from '../../../raft/rule-catalog.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import type { Action } from '../../../timeline/action.ts';
-import { describeAction, explainAction } from '../../../timeline/describe-action.ts';
-import { describeResult } from '../../../timeline/describe-message.ts';
-import { diagnose } from '../../../timeline/diagnosis.ts';
-import { countCopies } from '../../../timeline/entry-copies.ts';
-import { sidesOf } from '../../../timeline/links.ts';
-import { obstacleOf, presentConfiguration, workingLeader } from '../../../timeline/membership.ts';
+import type { Action } from '../../../timeline/run/action.ts';
+import { describeAction, explainAction } from '../../../timeline/describe/describe-action.ts';
+import { describeResult } from '../../../timeline/describe/describe-message.ts';
+import { diagnose } from '../../../timeline/analysis/diagnosis.ts';
+import { countCopies } from '../../../timeline/analysis/entry-copies.ts';
+import { sidesOf } from '../../../timeline/run/links.ts';
+import { obstacleOf, presentConfiguration, workingLeader } from '../../../timeline/view/membership.ts';
 import {
   lastIndexOf,
   type LeaderChange,
@@ -14,7 +14,7 @@ import {
   type RequestView,
   termAt,
   type View,
-} from '../../../timeline/view.ts';
+} from '../../../timeline/view/view.ts';
 import { isFlooded } from '../busy.ts';
 import { chipLabel, followedWrites, isCommitted, personalOperation } from './followed-writes.ts';
 import type { Narrated } from './headline.ts';

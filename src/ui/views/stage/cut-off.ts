@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../raft/types.ts';
-import type { Action } from '../../../timeline/action.ts';
-import { sidesOf } from '../../../timeline/links.ts';
-import type { World } from '../../../timeline/world.ts';
+import type { Action } from '../../../timeline/run/action.ts';
+import { sidesOf } from '../../../timeline/run/links.ts';
+import type { World } from '../../../timeline/run/world.ts';
 
 /** Returns the split that takes these nodes from the others, and keeps the present sides apart. Undefined if it separates no nodes. */
 export function cutOff(world: World, nodes: readonly NodeId[]): Action | undefined {

@@ -1,8 +1,8 @@
 import type { Operation } from '../../../kv/command.ts';
 import type { Entry, LogPlace } from '../../../raft/types.ts';
-import { isLoadClient } from '../../../timeline/load.ts';
-import { entryAt, lastIndexOf, type RequestView, type View } from '../../../timeline/view.ts';
-import { isSameData } from '../../../timeline/world.ts';
+import { isLoadClient } from '../../../timeline/run/load.ts';
+import { entryAt, lastIndexOf, type RequestView, type View } from '../../../timeline/view/view.ts';
+import { isSameData } from '../../../timeline/run/world.ts';
 import { isFlooded } from '../busy.ts';
 import { oneLine } from '../../../base/text.ts';
 import { parseCommand } from '../../../kv/parse-command.ts';

@@ -1,6 +1,6 @@
-import { diagnose } from '../../../timeline/diagnosis.ts';
-import { obstacleOf, presentConfiguration, workingLeader } from '../../../timeline/membership.ts';
-import type { View } from '../../../timeline/view.ts';
+import { diagnose } from '../../../timeline/analysis/diagnosis.ts';
+import { obstacleOf, presentConfiguration, workingLeader } from '../../../timeline/view/membership.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { GOING_BACK } from '../../../cluster/cluster-control.ts';
 import type { Playground } from '../../shell/store.ts';
 import { majorityOf } from './node-status.ts';

@@ -1,5 +1,5 @@
-import { linkKey, linkState } from '../../../timeline/links.ts';
-import { qualityFault, qualityOf, type World } from '../../../timeline/world.ts';
+import { linkKey, linkState } from '../../../timeline/run/links.ts';
+import { qualityFault, qualityOf, type World } from '../../../timeline/run/world.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { angleOf, between, cutShare, distance, type Link, type Point, type Scene } from './geometry.ts';
 import { countOf, percent } from '../../../base/text.ts';

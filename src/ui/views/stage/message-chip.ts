@@ -1,6 +1,6 @@
-import type { AnyMessage } from '../../../timeline/event.ts';
-import { isLoadClient } from '../../../timeline/load.ts';
-import { termColor, type TermHues } from '../../../timeline/term-hues.ts';
+import type { AnyMessage } from '../../../timeline/events/event.ts';
+import { isLoadClient } from '../../../timeline/run/load.ts';
+import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { chipLabel, personalOperation } from './followed-writes.ts';

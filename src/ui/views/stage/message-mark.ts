@@ -1,7 +1,7 @@
-import type { AnyMessage } from '../../../timeline/event.ts';
-import { hueOf, termColor, type TermHues } from '../../../timeline/term-hues.ts';
-import type { MessageView } from '../../../timeline/view.ts';
-import { hasInboxDelay, type World } from '../../../timeline/world.ts';
+import type { AnyMessage } from '../../../timeline/events/event.ts';
+import { hueOf, termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
+import type { MessageView } from '../../../timeline/view/view.ts';
+import { hasInboxDelay, type World } from '../../../timeline/run/world.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import { angleOf, between, cutShare, laneOf, type Point, type Scene } from './geometry.ts';

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { termColor } from '../../../timeline/term-hues.ts';
-import type { View } from '../../../timeline/view.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { usePlaygroundStore } from '../../shell/hooks.ts';
 import { followedWrites } from './followed-writes.ts';
 import type { Scene } from './geometry.ts';

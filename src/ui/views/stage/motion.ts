@@ -1,8 +1,8 @@
 import { type RefObject, useCallback, useEffect, useEffectEvent, useRef } from 'react';
 import { isVoter } from '../../../raft/types.ts';
-import { presentConfiguration } from '../../../timeline/membership.ts';
-import { termColor } from '../../../timeline/term-hues.ts';
-import type { MessageView, NodeView, View } from '../../../timeline/view.ts';
+import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
+import type { MessageView, NodeView, View } from '../../../timeline/view/view.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import { usePlaygroundStore, useScheduler } from '../../shell/hooks.ts';
 import { isBusy, isFlooded } from '../busy.ts';

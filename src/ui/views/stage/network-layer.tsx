@@ -1,9 +1,9 @@
 import { memo } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { linkKey } from '../../../timeline/links.ts';
-import { obstacleOf, presentConfiguration } from '../../../timeline/membership.ts';
-import type { View } from '../../../timeline/view.ts';
-import { hasLinkFault } from '../../../timeline/world.ts';
+import { linkKey } from '../../../timeline/run/links.ts';
+import { obstacleOf, presentConfiguration } from '../../../timeline/view/membership.ts';
+import type { View } from '../../../timeline/view/view.ts';
+import { hasLinkFault } from '../../../timeline/run/world.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import { type Island, type Link, linksOf, type Scene } from './geometry.ts';
 import { titleBox } from './layout.ts';

@@ -1,8 +1,8 @@
 import { Lock } from 'lucide-react';
 import { type CSSProperties, memo } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { termColor } from '../../../timeline/term-hues.ts';
-import { type NodeView, termAt } from '../../../timeline/view.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
+import { type NodeView, termAt } from '../../../timeline/view/view.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { chipLabel, followedWrites } from './followed-writes.ts';

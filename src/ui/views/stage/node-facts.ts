@@ -1,9 +1,9 @@
 import { type Configuration, isVoter, membersOf, type NodeId } from '../../../raft/types.ts';
-import { describeDamage } from '../../../timeline/describe-action.ts';
-import { heldUntilUs, linkKey, linkState } from '../../../timeline/links.ts';
-import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/world.ts';
-import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view.ts';
-import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/words.ts';
+import { describeDamage } from '../../../timeline/describe/describe-action.ts';
+import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts';
+import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
+import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view/view.ts';
+import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/describe/words.ts';
 import { majorityOf, membershipOf, roleText } from './node-status.ts';
 import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
 

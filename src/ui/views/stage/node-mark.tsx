@@ -1,9 +1,9 @@
 import { Crown, Power, TriangleAlert } from 'lucide-react';
 import { type CSSProperties, memo, useState } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { presentConfiguration } from '../../../timeline/membership.ts';
-import { termColor } from '../../../timeline/term-hues.ts';
-import type { NodeView } from '../../../timeline/view.ts';
+import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
+import type { NodeView } from '../../../timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { isBusy } from '../busy.ts';

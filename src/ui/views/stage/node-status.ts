@@ -5,10 +5,10 @@ import {
   type Membership,
   membershipIn,
   presentConfiguration,
-} from '../../../timeline/membership.ts';
-import type { NodeView, View } from '../../../timeline/view.ts';
-import { shownDrift } from '../../../timeline/words.ts';
-import type { Machine } from '../../../timeline/world.ts';
+} from '../../../timeline/view/membership.ts';
+import type { NodeView, View } from '../../../timeline/view/view.ts';
+import { shownDrift } from '../../../timeline/describe/words.ts';
+import type { Machine } from '../../../timeline/run/world.ts';
 
 /** The role of a node that runs, or why it does not run. */
 type NodeStatus = 'leader' | 'candidate' | 'pre-candidate' | 'follower' | 'paused' | 'down' | 'halted';

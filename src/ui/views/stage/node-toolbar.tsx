@@ -2,7 +2,7 @@ import { Bandage, Ellipsis, type LucideIcon, Pause, Play, Power, Unplug } from '
 import { Toolbar } from 'radix-ui';
 import { useEffect, useLayoutEffect, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { sidesOf } from '../../../timeline/links.ts';
+import { sidesOf } from '../../../timeline/run/links.ts';
 import { useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';

@@ -1,5 +1,5 @@
-import type { NodeView } from '../../../timeline/view.ts';
-import { isDiskBad, isSlow, type Machine } from '../../../timeline/world.ts';
+import type { NodeView } from '../../../timeline/view/view.ts';
+import { isDiskBad, isSlow, type Machine } from '../../../timeline/run/world.ts';
 import { SMALL_RADIUS } from './geometry.ts';
 import { type MembershipNow, statusOf } from './node-status.ts';
 

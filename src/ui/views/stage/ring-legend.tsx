@@ -1,5 +1,5 @@
 import { type CSSProperties, type ReactNode, useLayoutEffect, useRef } from 'react';
-import { noTermHues } from '../../../timeline/term-hues.ts';
+import { noTermHues } from '../../../timeline/view/term-hues.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { drawBurst, drawMessage, type MessageShape } from './message-mark.ts';
 import { createInk } from '../../widgets/ink.ts';

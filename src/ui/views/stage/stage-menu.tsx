@@ -2,7 +2,7 @@ import { DropdownMenu } from 'radix-ui';
 import { type KeyboardEvent, useEffect, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import { nameMessage } from '../../../timeline/describe-message.ts';
+import { nameMessage } from '../../../timeline/describe/describe-message.ts';
 import { linkActions, messageActions, nodeActions } from '../actions/action-list.ts';
 import { type ActionGroups, withLimits } from '../actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../actions/cluster-items.tsx';

@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef, useState } from 'react';
-import { describeMessage } from '../../../timeline/describe-message.ts';
-import { presentConfiguration } from '../../../timeline/membership.ts';
-import type { View } from '../../../timeline/view.ts';
+import { describeMessage } from '../../../timeline/describe/describe-message.ts';
+import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { usePlayground } from '../../shell/hooks.ts';
 import type { Target } from './geometry.ts';
 import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'react';
-import { sidesOf } from '../../../timeline/links.ts';
+import { sidesOf } from '../../../timeline/run/links.ts';
 import { usePlayground, useScheduler, useThrottledSelector } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import type { Scene } from './geometry.ts';

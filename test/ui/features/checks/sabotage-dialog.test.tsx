@@ -3,7 +3,7 @@ import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
 import { sabotageNames } from '../../../../src/raft/rules.ts';
 import { sabotageCatalog } from '../../../../src/raft/sabotage.ts';
-import type { RunConfig } from '../../../../src/timeline/run.ts';
+import type { RunConfig } from '../../../../src/timeline/run/run.ts';
 import { SabotageDialog } from '../../../../src/ui/features/checks/sabotage-dialog.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 

@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { nodeIds } from '../../../../src/timeline/world.ts';
+import { nodeIds } from '../../../../src/timeline/run/world.ts';
 import { Invitation } from '../../../../src/ui/features/invitations/invitation.tsx';
 import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';

@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
-import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../../../src/timeline/run.ts';
+import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../../../src/timeline/run/run.ts';
 import { NewClusterDialog, switchesOf } from '../../../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 

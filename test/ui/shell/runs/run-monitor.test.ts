@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
-import { defaultRunConfig, type RunConfig } from '../../../../src/timeline/run.ts';
+import { defaultRunConfig, type RunConfig } from '../../../../src/timeline/run/run.ts';
 import { RunMonitor } from '../../../../src/ui/shell/runs/run-monitor.ts';
 import { createFrameScheduler } from '../../../../src/ui/shell/frame-scheduler.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Simulator } from '../../../../src/sim/simulator.ts';
-import { defaultRunConfig } from '../../../../src/timeline/run.ts';
-import type { TimelineEvent } from '../../../../src/timeline/event.ts';
+import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
+import type { TimelineEvent } from '../../../../src/timeline/events/event.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
 import { detailOf } from '../../../../src/ui/views/diagram/draw-messages.ts';
 import { EventTables, fates, type MessageTable } from '../../../../src/ui/views/diagram/event-tables.ts';

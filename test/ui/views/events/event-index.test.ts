@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { playRun } from '../../../../src/sim/simulator.ts';
-import { defaultRunConfig, RUN_VERSION } from '../../../../src/timeline/run.ts';
+import { defaultRunConfig, RUN_VERSION } from '../../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
-import type { TimelineEvent } from '../../../../src/timeline/event.ts';
+import type { TimelineEvent } from '../../../../src/timeline/events/event.ts';
 import { noOp } from '../../../timeline/samples.ts';
 import {
   type EventFilter,

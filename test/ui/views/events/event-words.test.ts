@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { describe } from '../../../../src/timeline/describe.ts';
-import type { TimelineEvent } from '../../../../src/timeline/event.ts';
+import { describe } from '../../../../src/timeline/describe/describe.ts';
+import type { TimelineEvent } from '../../../../src/timeline/events/event.ts';
 import { describeOnScreen } from '../../../../src/ui/views/events/event-words.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
 

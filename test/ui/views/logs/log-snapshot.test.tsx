@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
-import { shareOf } from '../../../../src/timeline/words.ts';
+import { shareOf } from '../../../../src/timeline/describe/words.ts';
 import { nodeFacts } from '../../../../src/ui/views/stage/node-facts.ts';
 import { shapeOf } from '../../../../src/ui/views/stage/message-mark.ts';
 import { messages } from '../../../timeline/samples.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { EventBody, TimelineEvent } from '../../../../src/timeline/event.ts';
-import { defaultRunConfig } from '../../../../src/timeline/run.ts';
+import type { EventBody, TimelineEvent } from '../../../../src/timeline/events/event.ts';
+import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
 import { MAX_ENDED_REQUESTS, RequestHistory } from '../../../../src/ui/views/requests/request-history.ts';
 

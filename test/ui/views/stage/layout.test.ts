@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { nodeIds } from '../../../../src/timeline/world.ts';
+import { nodeIds } from '../../../../src/timeline/run/world.ts';
 import { type Box, distance, overlaps, type Scene } from '../../../../src/ui/views/stage/geometry.ts';
 import { blend, findSpotOnBorder, layOut, titleBox } from '../../../../src/ui/views/stage/layout.ts';
 import { labelBox } from '../../../../src/ui/views/stage/ring.ts';

@@ -5,8 +5,8 @@ import { headlineOf } from '../../../../src/ui/views/stage/headline.ts';
 import { nodeFacts } from '../../../../src/ui/views/stage/node-facts.ts';
 import { voteShare } from '../../../../src/ui/views/stage/node-status.ts';
 import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
-import { presentConfiguration } from '../../../../src/timeline/membership.ts';
-import type { View } from '../../../../src/timeline/view.ts';
+import { presentConfiguration } from '../../../../src/timeline/view/membership.ts';
+import type { View } from '../../../../src/timeline/view/view.ts';
 import { Drawing } from './drawing.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Simulator } from '../../../../src/sim/simulator.ts';
-import { fold, initialView } from '../../../../src/timeline/fold.ts';
-import type { Action } from '../../../../src/timeline/action.ts';
-import { defaultRunConfig, leasesToSee } from '../../../../src/timeline/run.ts';
-import { changeWorld } from '../../../../src/timeline/world.ts';
+import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
+import type { Action } from '../../../../src/timeline/run/action.ts';
+import { defaultRunConfig, leasesToSee } from '../../../../src/timeline/run/run.ts';
+import { changeWorld } from '../../../../src/timeline/run/world.ts';
 import {
   diskSpeedFacts,
   leaseFacts,

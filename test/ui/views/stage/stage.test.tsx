@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { View } from '../../../../src/timeline/view.ts';
+import type { View } from '../../../../src/timeline/view/view.ts';
 import { halves } from '../../../../src/ui/views/actions/cluster-actions.ts';
 import { cutOff } from '../../../../src/ui/views/stage/cut-off.ts';
 import { chipOf } from '../../../../src/ui/views/stage/message-chip.ts';

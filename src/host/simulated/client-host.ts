@@ -1,0 +1,243 @@
+import { Clerk, type ClerkEffect } from '../../kv/clerk.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { Action, LinkQuality } from '../../timeline/run/action.ts';
+import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
+import { microseconds } from '../../timeline/run/links.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
+import { changeWorld, type Machine, type World } from '../../timeline/run/world.ts';
+import { type Actor, Inbox } from './inbox.ts';
+import { Outbox, type OutboxPorts } from './outbox.ts';
+import type { Envelope } from '../ports.ts';
+import type { Operation } from '../../kv/command.ts';
+import { below, chance, createRandom, type Random } from '../../raft/random.ts';
+import { type Load, loadClients, MAX_PENDING_LOAD } from '../../timeline/run/load.ts';
+
+interface ClientHostOptions {
+  readonly id: ActorId;
+  readonly config: RunConfig;
+  readonly seed: number;
+  readonly world: World;
+  readonly nowUs: number;
+  /** Starts at 1 and grows with each power failure. */
+  readonly incarnation: number;
+  readonly deliver: (envelope: Envelope) => void;
+  readonly emit: (event: TimelineEvent) => void;
+}
+
+/** Runs a clerk in virtual time, on the same kind of links as the nodes. */
+export class ClientHost implements Actor {
+  readonly id: ActorId;
+  readonly #options: Pick<ClientHostOptions, 'config' | 'seed'>;
+  #ports: OutboxPorts;
+  readonly #inbox = new Inbox();
+  #world: World;
+  #incarnation: number;
+  #clerk: Clerk;
+  #outbox: Outbox;
+  #load: LoadGenerator;
+  readonly #pending = new Set<string>();
+  /** The nodes that were stopped on purpose. Of a crash the client learns nothing, because a run records it only afterwards. */
+  readonly #stopped: Set<NodeId>;
+
+  constructor(options: ClientHostOptions) {
+    this.id = options.id;
+    // The ports would keep the simulator in memory after the client has moved out of it.
+    this.#options = { config: options.config, seed: options.seed };
+    this.#ports = { deliver: options.deliver, emit: options.emit };
+    this.#world = options.world;
+    this.#incarnation = options.incarnation;
+    this.#stopped = new Set(this.#world.nodes.filter((node) => isStopped(this.#world.machines[node])));
+    this.#clerk = this.#createClerk();
+    this.#outbox = this.#createOutbox();
+    this.#load = this.#createLoad(options.nowUs);
+  }
+
+  /** Continues with its state in another simulator or page. */
+  moveTo(ports: OutboxPorts): void {
+    this.#ports = ports;
+    this.#outbox.moveTo(ports);
+  }
+
+  nextDueUs(): number {
+    return Math.min(this.#inbox.nextDueUs(), this.#clerk.nextDeadlineUs, this.#load.nextDueUs(this.#pending.size));
+  }
+
+  receive(envelope: Envelope): void {
+    this.#inbox.add(envelope);
+  }
+
+  act(atUs: number, action: Action): void {
+    this.#world = changeWorld(this.#world, action, atUs);
+    this.#updateStopped(action);
+    this.#load.setLoad(atUs, this.#world.load);
+    this.#clerk.setLinksMayDuplicate(this.#linksMayDuplicate());
+    if (action.type === 'change-message') this.#inbox.change(atUs, action.messageId, action.change);
+    if (action.type === 'start-node') this.#clerk.setNodes(this.#world.nodes);
+    if (action.type === 'request' && action.client === this.id) {
+      this.#apply(atUs, this.#clerk.submit(atUs, action.requestId, action.operation));
+    }
+    if (action.type === 'power-failure' && action.clients) this.#losePower(atUs);
+  }
+
+  advance(untilUs: number): void {
+    while (this.nextDueUs() < untilUs) this.advanceOne();
+  }
+
+  /** Handles the next message or timer, or sends the next request of the load. At the same moment they go in that order. */
+  advanceOne(): void {
+    const nowUs = this.nextDueUs();
+    const envelope = this.#inbox.takeDue(nowUs);
+    if (envelope === undefined) {
+      if (this.#clerk.nextDeadlineUs <= nowUs) return this.#apply(nowUs, this.#clerk.handleTimer(nowUs));
+      const { requestId, operation } = this.#load.next(nowUs);
+      return this.#apply(nowUs, this.#clerk.submit(nowUs, requestId, operation));
+    }
+    const { messageId, from, message } = envelope;
+    const event = { type: 'message-received', messageId, from, messageType: message.type } as const;
+    this.#ports.emit({ atUs: nowUs, actor: this.id, event });
+    if (message.type === 'client-reply') this.#apply(nowUs, this.#clerk.handleReply(nowUs, from, message));
+  }
+
+  /** The outcome of pending requests becomes unknown. The new clerk has a new name, because it counts from 1 again. */
+  #losePower(atUs: number): void {
+    for (const requestId of this.#pending) {
+      const outcome = { type: 'unknown', reason: 'The client lost its power before the reply.' } as const;
+      this.#ports.emit({ atUs, actor: this.id, event: { type: 'request-ended', requestId, outcome } });
+    }
+    this.#pending.clear();
+    this.#inbox.clear();
+    this.#incarnation += 1;
+    this.#clerk = this.#createClerk();
+    this.#outbox = this.#createOutbox();
+    this.#load = this.#createLoad(atUs);
+  }
+
+  #apply(nowUs: number, effects: readonly ClerkEffect[]): void {
+    for (const effect of effects) {
+      if (effect.type === 'send') {
+        this.#outbox.send(nowUs, effect.to, effect.message, this.#world);
+        // A real client cannot connect to it.
+        if (this.#stopped.has(effect.to)) this.#clerk.handleUnreachable(effect.message.requestId);
+        continue;
+      }
+      const { event } = effect;
+      if (event.type === 'request-submitted') this.#pending.add(event.requestId);
+      if (event.type === 'request-ended') {
+        this.#pending.delete(event.requestId);
+        this.#load.onEnded(nowUs);
+      }
+      this.#ports.emit({ atUs: nowUs, actor: this.id, event });
+    }
+  }
+
+  #updateStopped(action: Action): void {
+    if (action.type === 'kill') this.#stopped.add(action.node);
+    if (action.type === 'power-failure') for (const node of action.nodes) this.#stopped.add(node);
+    if (action.type === 'revive') this.#stopped.delete(action.node);
+    if (action.type === 'power-return') for (const node of action.nodes) this.#stopped.delete(node);
+  }
+
+  #createLoad(nowUs: number): LoadGenerator {
+    const load = new LoadGenerator(this.#options.seed, this.id, this.#incarnation);
+    load.setLoad(nowUs, this.#world.load);
+    return load;
+  }
+
+  #createOutbox(): Outbox {
+    const { seed, config } = this.#options;
+    const { orderedLinks } = config;
+    return new Outbox({ id: this.id, seed, incarnation: this.#incarnation, orderedLinks }, this.#ports);
+  }
+
+  #createClerk(): Clerk {
+    const { client, reads, sessions } = this.#options.config;
+    const clerk = new Clerk({
+      client: `${this.id}.${this.#incarnation}`,
+      nodes: this.#world.nodes,
+      attemptTimeoutUs: microseconds(client.attemptTimeoutMs),
+      deadlineUs: microseconds(client.deadlineMs),
+      retryDelayUs: microseconds(client.retryDelayMs),
+      forwarding: this.#forwarding,
+      readMode: reads ?? 'log',
+      opensSession: sessions !== undefined,
+    });
+    clerk.setLinksMayDuplicate(this.#linksMayDuplicate());
+    return clerk;
+  }
+
+  /** If nodes forward requests, the links between them count too. */
+  #linksMayDuplicate(): boolean {
+    const { network, linkQualities } = this.#world;
+    return mayDuplicate(network) || (this.#forwarding && Object.values(linkQualities).some(mayDuplicate));
+  }
+
+  get #forwarding(): boolean {
+    return this.#options.config.forwarding === true;
+  }
+}
+
+function isStopped(machine: Machine | undefined): boolean {
+  return machine?.status === 'down' && machine.failure === undefined;
+}
+
+function mayDuplicate({ duplication, replay }: LinkQuality): boolean {
+  return duplication > 0 || replay !== undefined;
+}
+
+/** The keys that all clients of the load share. */
+const KEYS = ['load1', 'load2', 'load3', 'load4', 'load5'];
+
+/** Draws the requests of one client of the load. They depend only on the seed, the client, its incarnation and the load. */
+export class LoadGenerator {
+  readonly #client: ActorId;
+  readonly #name: string;
+  readonly #random: Random;
+  #load: Load | undefined;
+  #nextUs = Infinity;
+  #count = 0;
+
+  constructor(seed: number, client: ActorId, incarnation: number) {
+    this.#client = client;
+    this.#name = `${client}.${incarnation}`;
+    this.#random = createRandom(seed, 'load', client, incarnation);
+  }
+
+  /**
+   * When the client sends its next request, microseconds, if `pending` of its requests have no outcome. Infinity if it waits for
+   * one, or has no part in the load.
+   */
+  nextDueUs(pending: number): number {
+    return pending < (this.#load?.maxPending ?? MAX_PENDING_LOAD) ? this.#nextUs : Infinity;
+  }
+
+  /** Follows a change of the load. The same object changes nothing. */
+  setLoad(nowUs: number, load: Load | undefined): void {
+    if (load === this.#load) return;
+    this.#load = load;
+    const isTaking = load !== undefined && loadClients(load).includes(this.#client);
+    // Clients start at different moments, so that they do not send in step.
+    this.#nextUs = isTaking ? nowUs + below(this.#random, Math.round(load.intervalMs * 1_000)) : Infinity;
+  }
+
+  /** The request that is due. */
+  next(nowUs: number): { readonly requestId: string; readonly operation: Operation } {
+    const { intervalMs, readShare } = this.#load ?? { intervalMs: Infinity, readShare: 0 };
+    const intervalUs = Math.round(intervalMs * 1_000);
+    this.#nextUs = nowUs + Math.ceil(intervalUs / 2) + below(this.#random, intervalUs);
+    this.#count += 1;
+    const requestId = `${this.#name}.${this.#count}`;
+    const isRead = chance(this.#random, readShare);
+    const key = KEYS[below(this.#random, KEYS.length)] ?? 'load1';
+    return {
+      requestId,
+      operation: isRead
+        ? { type: 'get', key }
+        : { type: 'set', key, value: `${this.#client.slice(-2)}.${this.#count}` },
+    };
+  }
+
+  /** A request has its outcome. A client that waited for it sends its next one now, not in the past. */
+  onEnded(nowUs: number): void {
+    this.#nextUs = Math.max(this.#nextUs, nowUs);
+  }
+}

@@ -1,0 +1,139 @@
+import type { Envelope } from '../ports.ts';
+import type { Action, MessageChange } from '../../timeline/run/action.ts';
+import { changeMessage } from '../../timeline/run/links.ts';
+import type { ActorId } from '../../timeline/events/event.ts';
+
+/**
+ * A node or client in virtual time. It handles its messages and timers in order and has no clock of its own. Before the caller
+ * calls `advance(untilUs)`, it must pass every envelope that is due before `untilUs` to `receive`.
+ */
+export interface Actor {
+  readonly id: ActorId;
+  /** The moment of the next message, write or timer, microseconds; Infinity if there is none. */
+  nextDueUs(): number;
+  receive(envelope: Envelope): void;
+  /** Applies an action. The actor has handled everything before `atUs` and nothing at `atUs`. */
+  act(atUs: number, action: Action): void;
+  /** Handles everything that is due before `untilUs`, in order. Returns a promise if the disk takes real time. */
+  advance(untilUs: number): void | Promise<void>;
+}
+
+/** Orders the actors of one moment: `cluster`, then nodes by number, then clients by number. */
+export function actorRank(id: ActorId): number {
+  if (id === 'cluster') return -1;
+  const number = Number(id.slice(1));
+  return id.startsWith('n') ? number : 1_000_000 + number;
+}
+
+/** The most messages that wait for a paused or slow node. Beyond it the oldest are dropped. */
+export const MAX_BACKLOG = 1_000;
+
+/**
+ * The messages in flight to one actor, ordered by due moment, sender and sequence. `MAX_ON_LINK` bounds them per link. An actor
+ * handles a message when it is due; a paused one keeps at most {@link MAX_BACKLOG} messages that are due.
+ */
+export class Inbox {
+  readonly #envelopes: Envelope[] = [];
+  #dropped = 0;
+
+  get size(): number {
+    return this.#envelopes.length;
+  }
+
+  /** Infinity if there is none. */
+  nextDueUs(): number {
+    return this.#envelopes[0]?.dueUs ?? Infinity;
+  }
+
+  add(envelope: Envelope): void {
+    // A new message is mostly due last, so the search starts at the end.
+    let place = this.#envelopes.length;
+    for (let before = this.#envelopes[place - 1]; before !== undefined; before = this.#envelopes[place - 1]) {
+      if (!precedes(envelope, before)) break;
+      place -= 1;
+    }
+    if (place === this.#envelopes.length) this.#envelopes.push(envelope);
+    else this.#envelopes.splice(place, 0, envelope);
+  }
+
+  /** Removes and returns the first message if it is due by `nowUs`. */
+  takeDue(nowUs: number): Envelope | undefined {
+    return this.nextDueUs() <= nowUs ? this.#envelopes.shift() : undefined;
+  }
+
+  /** Drops the messages that would arrive at or after `fromUs` over a cut link. */
+  dropDueFrom(fromUs: number, isCut: (from: string) => boolean): void {
+    const kept = this.#envelopes.filter((envelope) => envelope.dueUs < fromUs || !isCut(envelope.from));
+    this.#envelopes.splice(0, this.#envelopes.length, ...kept);
+  }
+
+  /** Drops, delays or duplicates a message that is due at `atUs` or later. */
+  change(atUs: number, messageId: string, change: MessageChange): void {
+    const place = this.#envelopes.findIndex((one) => one.messageId === messageId && one.dueUs >= atUs);
+    const [envelope] = place === -1 ? [] : this.#envelopes.splice(place, 1);
+    if (envelope !== undefined) for (const changed of changeMessage(envelope, change, atUs)) this.add(changed);
+  }
+
+  /** Drops the oldest messages that arrived at a paused node before `nowUs`, beyond {@link MAX_BACKLOG}. */
+  trimBacklog(nowUs: number): void {
+    let arrived = 0;
+    while ((this.#envelopes[arrived]?.dueUs ?? Infinity) < nowUs) arrived += 1;
+    const excess = arrived - MAX_BACKLOG;
+    if (excess <= 0) return;
+    this.#envelopes.splice(0, excess);
+    this.#dropped += excess;
+  }
+
+  /** How many messages {@link trimBacklog} has dropped since the last call. */
+  takeDropped(): number {
+    const dropped = this.#dropped;
+    this.#dropped = 0;
+    return dropped;
+  }
+
+  clear(): void {
+    this.#envelopes.length = 0;
+  }
+}
+
+function precedes(one: Envelope, other: Envelope): boolean {
+  if (one.dueUs !== other.dueUs) return one.dueUs < other.dueUs;
+  if (one.from !== other.from) return actorRank(one.from) < actorRank(other.from);
+  return one.sequence < other.sequence;
+}
+
+/** The messages at a slow node, which handles one after the other. At most {@link MAX_BACKLOG} wait; the oldest are dropped. */
+export class HandlingQueue {
+  #current: { readonly envelope: Envelope; readonly dueUs: number } | undefined;
+  readonly #waiting: Envelope[] = [];
+
+  /** When the current message is handled, microseconds; Infinity if there is none. */
+  get dueUs(): number {
+    return this.#current?.dueUs ?? Infinity;
+  }
+
+  get isEmpty(): boolean {
+    return this.#current === undefined;
+  }
+
+  /** Returns how many messages were dropped to make room: 0 or 1. */
+  add(nowUs: number, envelope: Envelope, drawDelayUs: () => number): number {
+    if (this.#current === undefined) {
+      this.#current = { envelope, dueUs: nowUs + drawDelayUs() };
+      return 0;
+    }
+    this.#waiting.push(envelope);
+    if (this.#waiting.length <= MAX_BACKLOG) return 0;
+    this.#waiting.shift();
+    return 1;
+  }
+
+  /** Returns the current message if it is handled by `nowUs`, and starts the next one. */
+  takeDone(nowUs: number, drawDelayUs: () => number): Envelope | undefined {
+    if (this.#current === undefined || this.#current.dueUs > nowUs) return undefined;
+    const { envelope } = this.#current;
+    const next = this.#waiting.shift();
+    this.#current = next && { envelope: next, dueUs: nowUs + drawDelayUs() };
+    return envelope;
+  }
+}

@@ -1,0 +1,295 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { KvStateMachine } from '../../kv/state-machine.ts';
+import type { RaftNode } from '../../raft/raft-node.ts';
+import { createRandom, nextUint32, type Random } from '../../raft/random.ts';
+import { type Rules, rulesOf } from '../../raft/rules.ts';
+import type { Action, Timing } from '../../timeline/run/action.ts';
+import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
+import { DISK_FLOOR_US, type RunConfig } from '../../timeline/run/run.ts';
+import {
+  changeWorld,
+  clockReading,
+  isSlow,
+  momentOfReading,
+  type NodeClock,
+  noDelay,
+  trueClock,
+  type World,
+} from '../../timeline/run/world.ts';
+import { linkKey } from '../../timeline/run/links.ts';
+import { type Actor, HandlingQueue, Inbox } from './inbox.ts';
+import { injectedWriteError, UnsyncedWriteCache } from '../write-queue.ts';
+import { NodeDriver, raftConfigOf, raftTimingOf, storeOptionsOf } from '../node-driver.ts';
+import { drawDelayUs, Outbox } from './outbox.ts';
+import type { Envelope, NodeStorage, Persist, Recovered } from '../ports.ts';
+
+export interface NodeHostOptions {
+  readonly id: NodeId;
+  readonly config: RunConfig;
+  readonly seed: number;
+  /** The world at `nowUs`, when this node's machine starts. */
+  readonly world: World;
+  readonly nowUs: number;
+  readonly storage: NodeStorage;
+  readonly recovered: Recovered;
+  /** Passes a message to its receiver. */
+  readonly deliver: (envelope: Envelope) => void;
+  readonly emit: (event: TimelineEvent) => void;
+  /** Replace the rules of the config. */
+  readonly rules?: Rules | undefined;
+}
+
+/**
+ * Runs a node in virtual time: its driver, with simulated links and disk delays. It depends only on its seed, its disk and the
+ * messages it receives, so it gives the same events in a worker and in the simulator.
+ */
+export class NodeHost implements Actor {
+  readonly id: NodeId;
+  readonly #seed: number;
+  readonly #incarnation: number;
+  readonly #driver: NodeDriver;
+  #storage: NodeStorage;
+  readonly #outbox: Outbox;
+  readonly #inbox = new Inbox();
+  readonly #handling = new HandlingQueue();
+  readonly #unsyncedWrites = new UnsyncedWriteCache();
+  /** Draws the handling delays; created for a slow node only. */
+  #handlingRandom: Random | undefined;
+  // V8 puts a closure that a constructor assigns into the old generation, where it keeps the whole node alive until a major collection.
+  readonly #drawHandlingUs = (): number => {
+    this.#handlingRandom ??= createRandom(this.#seed, 'handling', this.id, this.#incarnation);
+    return drawDelayUs(this.#handlingRandom, this.#world.machines[this.id]?.handling ?? noDelay, 0);
+  };
+  #emitEvent: (event: TimelineEvent) => void;
+  readonly #diskRandom;
+  #world: World;
+  /** The times that the node uses. A paused node gets new ones when it is resumed. */
+  #timing: Timing | undefined;
+  #writing: { readonly write: Persist; readonly dueUs: number } | undefined;
+  /** Nothing is handled before this moment. A resumed node then handles everything that became due during the pause. */
+  #wakeUs: number;
+
+  constructor(options: NodeHostOptions) {
+    const { id, config, seed, world, nowUs, recovered, rules } = options;
+    const { incarnation = 1, diskId, timing } = world.machines[id] ?? {};
+    this.id = id;
+    this.#seed = seed;
+    this.#incarnation = incarnation;
+    this.#storage = options.storage;
+    this.#emitEvent = options.emit;
+    this.#outbox = new Outbox({ id, seed, incarnation, disk: diskId, orderedLinks: config.orderedLinks }, options);
+    this.#diskRandom = createRandom(seed, 'disk', id, incarnation);
+    this.#world = world;
+    this.#timing = timing;
+    this.#wakeUs = nowUs;
+    if (recovered.torn !== undefined) this.#emit(nowUs, { type: 'torn-write-dropped', index: recovered.torn });
+    this.#driver = new NodeDriver(
+      {
+        raft: raftConfigOf(id, { ...config, ...timing }, diskId),
+        seed: nextUint32(createRandom(seed, 'node', id, incarnation)),
+        nowUs,
+        recovered,
+        store: storeOptionsOf(config),
+        quotaBytes: config.quotaBytes,
+        snapshot: config.snapshot,
+        forwarding: config.forwarding === true,
+        rules: rules ?? rulesOf(config.sabotages),
+      },
+      {
+        reading: (atUs) => clockReading(this.clock, atUs),
+        emit: (atUs, event) => this.#emit(atUs, inVirtualTime(event, this.clock)),
+        send: (atUs, to, message) => this.#outbox.send(atUs, to, message, this.#world),
+        startWrite: (atUs, write) => this.#startWrite(atUs, write),
+      },
+    );
+  }
+
+  /** Read only. Tests compare it with the fold of the events. */
+  get core(): RaftNode {
+    return this.#driver.core;
+  }
+
+  get store(): KvStateMachine {
+    return this.#driver.store;
+  }
+
+  /** The disk error that stopped the node. */
+  get failure(): NodeDriver['failure'] {
+    return this.#driver.failure;
+  }
+
+  /** The clock of the node's machine, which the core uses. */
+  get clock(): NodeClock {
+    return this.#world.machines[this.id]?.clock ?? trueClock;
+  }
+
+  /** Continues on another disk with the same content, and with other receivers. */
+  moveTo({ storage, deliver, emit }: Pick<NodeHostOptions, 'storage' | 'deliver' | 'emit'>): void {
+    this.#storage = storage;
+    this.#emitEvent = emit;
+    this.#outbox.moveTo({ deliver, emit });
+  }
+
+  get #paused(): boolean {
+    return this.#world.machines[this.id]?.status === 'paused';
+  }
+
+  nextDueUs(): number {
+    if (this.#paused || this.failure !== undefined) return Infinity;
+    const due = Math.min(
+      this.#writing?.dueUs ?? Infinity,
+      this.#handling.dueUs,
+      this.#inbox.nextDueUs(),
+      this.#deadlineUs(),
+      this.#driver.snapshotDueUs,
+    );
+    return due < this.#wakeUs ? this.#wakeUs : due;
+  }
+
+  #deadlineUs(): number {
+    return momentOfReading(this.clock, this.#driver.deadlineUs);
+  }
+
+  receive(envelope: Envelope): void {
+    this.#inbox.add(envelope);
+    // The sender has reached `sentUs`, so every message that was due before has arrived.
+    if (this.#paused) this.#inbox.trimBacklog(envelope.sentUs);
+  }
+
+  /** `action` comes from `withKnownNodes`. */
+  act(atUs: number, action: Action): void {
+    const before = this.#world;
+    const clockBefore = this.clock;
+    this.#world = changeWorld(before, action, atUs);
+    if (this.clock !== clockBefore) this.#changeClock(atUs);
+    if (this.#world.cuts !== before.cuts) {
+      this.#inbox.dropDueFrom(atUs, (from) => this.#world.cuts.has(linkKey(from, this.id)));
+    }
+    if (action.type === 'change-message') this.#inbox.change(atUs, action.messageId, action.change);
+    if (action.type === 'resume' && action.node === this.id && this.#world !== before) this.#resume(atUs);
+    if (action.type === 'time-out-now' && action.node === this.id) {
+      this.#driver.handle(atUs, [{ type: 'time-out-now' }]);
+    }
+    const { timing } = this.#world.machines[this.id] ?? {};
+    if (timing !== undefined && timing !== this.#timing && !this.#paused) {
+      this.#timing = timing;
+      this.#driver.handle(atUs, [{ type: 'set-timing', timing: raftTimingOf(timing) }]);
+    }
+    if (action.type === 'snapshot' && action.node === this.id && !this.#paused) this.#driver.takeSnapshot(atUs);
+    if (action.type === 'transfer' && action.from === this.id && !this.#paused) {
+      this.#driver.handle(atUs, [{ type: 'transfer-leadership', to: action.to }]);
+    }
+    if (action.type === 'change-membership' && action.from === this.id && !this.#paused) {
+      this.#driver.handle(atUs, [{ type: 'change-membership', change: action.change }]);
+    }
+  }
+
+  advance(untilUs: number): void | Promise<void> {
+    for (;;) {
+      const due = this.nextDueUs();
+      if (due >= untilUs) return;
+      const waiting = this.#handleNext(due);
+      if (waiting !== undefined) return waiting.then(() => this.advance(untilUs));
+    }
+  }
+
+  /** Handles only the next message, write or timer. */
+  advanceOne(): void | Promise<void> {
+    return this.#handleNext(this.nextDueUs());
+  }
+
+  /** The core's deadlines are at other moments now. Those in the past are handled now. */
+  #changeClock(atUs: number): void {
+    this.#wakeUs = Math.max(this.#wakeUs, atUs);
+    const { role, lease } = this.#driver.core;
+    const momentOf = (readingUs: number): number | undefined =>
+      readingUs === 0 ? undefined : momentOfReading(this.clock, readingUs);
+    this.#emit(atUs, {
+      type: 'clock-changed',
+      deadlineUs: this.#deadlineUs(),
+      heldUntilUs: momentOf(lease.heldUntilUs),
+      promisedUntilUs: momentOf(lease.promisedUntilUs),
+      waitUntilUs: role === 'leader' ? momentOf(lease.waitUntilUs) : undefined,
+    });
+  }
+
+  #resume(atUs: number): void {
+    this.#wakeUs = atUs;
+    this.#inbox.trimBacklog(atUs);
+    const count = this.#inbox.takeDropped();
+    if (count > 0) this.#emit(atUs, { type: 'inbox-overflow', count });
+  }
+
+  /** The order within one moment is: disk, messages, snapshot, timer. */
+  #handleNext(nowUs: number): void | Promise<void> {
+    if (this.#writing !== undefined && this.#writing.dueUs <= nowUs) {
+      return this.#completeWrite(nowUs, this.#writing.write);
+    }
+    const handled = this.#handling.takeDone(nowUs, this.#drawHandlingUs);
+    const envelope = handled === undefined ? this.#inbox.takeDue(nowUs) : undefined;
+    if (handled !== undefined) this.#handleEnvelope(nowUs, handled);
+    else if (envelope !== undefined) this.#handleArrival(nowUs, envelope);
+    else if (this.#driver.snapshotDueUs <= nowUs) this.#driver.continueSnapshot(nowUs);
+    else this.#driver.handle(nowUs, [{ type: 'timer' }]);
+  }
+
+  /** Handles a message at once, unless the node is slow or other messages wait. */
+  #handleArrival(nowUs: number, envelope: Envelope): void {
+    if (this.#handling.isEmpty && !isSlow(this.#world.machines[this.id])) return this.#handleEnvelope(nowUs, envelope);
+    const count = this.#handling.add(nowUs, envelope, this.#drawHandlingUs);
+    if (count > 0) this.#emit(nowUs, { type: 'inbox-overflow', count });
+  }
+
+  #handleEnvelope(nowUs: number, { messageId, from, disk, message }: Envelope): void {
+    this.#emit(nowUs, { type: 'message-received', messageId, from, messageType: message.type });
+    this.#driver.handle(nowUs, [{ type: 'received', from, disk, message }]);
+  }
+
+  #startWrite(nowUs: number, write: Persist): void {
+    const disk = this.#world.machines[this.id]?.disk ?? noDelay;
+    const dueUs = nowUs + drawDelayUs(this.#diskRandom, disk, DISK_FLOOR_US);
+    this.#writing = { write, dueUs };
+    this.#emit(nowUs, { type: 'disk-write-started', sequence: write.sequence, dueUs });
+  }
+
+  /** Makes the real write at the virtual moment at which it becomes durable. Virtual time waits for it. */
+  #completeWrite(nowUs: number, write: Persist): void | Promise<void> {
+    const injected = injectedWriteError(this.id, this.#world.machines[this.id]?.writes ?? 'kept');
+    if (injected !== undefined) return this.#fail(nowUs, injected);
+    const unsynced = this.#world.machines[this.id]?.unsynced ?? 0;
+    const synced = this.#unsyncedWrites.add({ ...write, atUs: nowUs }, unsynced);
+    if (synced === undefined) return this.#written(nowUs);
+    try {
+      const writing = this.#storage.write(synced);
+      if (writing === undefined) return this.#written(nowUs);
+      return writing.then(
+        () => this.#written(nowUs),
+        (error: unknown) => this.#fail(nowUs, error),
+      );
+    } catch (error) {
+      this.#fail(nowUs, error);
+    }
+  }
+
+  #written(nowUs: number): void {
+    this.#writing = undefined;
+    this.#driver.written(nowUs);
+  }
+
+  #fail(nowUs: number, error: unknown): void {
+    this.#writing = undefined;
+    this.#driver.fail(nowUs, error);
+  }
+
+  #emit(nowUs: number, event: EventBody): void {
+    this.#emitEvent({ atUs: nowUs, actor: this.id, event });
+  }
+}
+
+/** Converts the times in an event from readings of the node's clock to virtual time. */
+export function inVirtualTime(event: EventBody, clock: NodeClock): EventBody {
+  if (clock.driftPpm === 0 && clock.sinceUs === clock.readsUs) return event;
+  if ('deadlineUs' in event) return { ...event, deadlineUs: momentOfReading(clock, event.deadlineUs) };
+  if ('untilUs' in event) return { ...event, untilUs: momentOfReading(clock, event.untilUs) };
+  return event;
+}

@@ -1,0 +1,162 @@
+import { below, chance, createRandom, type Random } from '../../raft/random.ts';
+import type { DiskId } from '../../raft/types.ts';
+import type { Delay, Lateness } from '../../timeline/run/action.ts';
+import { type ActorId, type LinkMessage, type TimelineEvent, summarizeMessage } from '../../timeline/events/event.ts';
+import { heldUntilUs, isFlappedDown, linkKey } from '../../timeline/run/links.ts';
+import { LATENCY_FLOOR_US } from '../../timeline/run/run.ts';
+import type { World } from '../../timeline/run/world.ts';
+import type { Envelope } from '../ports.ts';
+
+/**
+ * The most messages in flight on one link, in one direction and from one incarnation of the sender. A full link loses further
+ * messages. This also bounds the inbox of the receiver.
+ */
+export const MAX_ON_LINK = 10_000;
+
+/** Draws a delay in whole microseconds, uniformly from mean - spread to mean + spread, at least `floorUs`. */
+export function drawDelayUs(random: Random, delay: Delay, floorUs: number): number {
+  const least = Math.round((delay.meanMs - delay.spreadMs) * 1_000);
+  const most = Math.round((delay.meanMs + delay.spreadMs) * 1_000);
+  const drawn = least + below(random, most - least + 1);
+  return drawn < floorUs ? floorUs : drawn;
+}
+
+interface Link {
+  /** Its `linkKey`. */
+  readonly key: string;
+  readonly random: Random;
+  /** Draws reordering and replays. A generator of its own keeps the other draws the same with and without them. */
+  lateRandom: Random | undefined;
+  /** The due moments of the messages in flight, in order. */
+  readonly dueUs: number[];
+  /** When the last message arrives that no later one may overtake. */
+  lastDueUs: number;
+}
+
+export interface OutboxPorts {
+  readonly emit: (event: TimelineEvent) => void;
+  readonly deliver: (envelope: Envelope) => void;
+}
+
+/** `incarnation` counts the actor's starts. `disk` is the name of a node's disk, undefined for its first one. */
+export interface Sender {
+  readonly id: ActorId;
+  readonly seed: number;
+  readonly incarnation: number;
+  readonly disk?: DiskId | undefined;
+  /** No message overtakes an earlier one to the same receiver, unless a fault delays that one. */
+  readonly orderedLinks?: boolean | undefined;
+}
+
+/**
+ * The sending end of an actor's links. It draws delay, loss and duplication from one generator per link, so that they depend only
+ * on the seed and on earlier messages.
+ */
+export class Outbox {
+  readonly #id: ActorId;
+  readonly #seed: number;
+  readonly #incarnation: number;
+  readonly #disk: Pick<Envelope, 'disk'>;
+  readonly #isOrdered: boolean;
+  #ports: OutboxPorts;
+  readonly #links = new Map<ActorId, Link>();
+  #sequence = 0;
+
+  constructor({ id, seed, incarnation, disk, orderedLinks = false }: Sender, ports: OutboxPorts) {
+    this.#id = id;
+    this.#seed = seed;
+    this.#incarnation = incarnation;
+    this.#disk = disk === undefined ? {} : { disk };
+    this.#isOrdered = orderedLinks;
+    this.#ports = ports;
+  }
+
+  moveTo(ports: OutboxPorts): void {
+    this.#ports = ports;
+  }
+
+  send(nowUs: number, to: ActorId, message: LinkMessage, world: World): void {
+    const link = this.#linkTo(to);
+    const { key, random } = link;
+    const quality = world.linkQualities[key] ?? world.network;
+    // Every message makes the same draws, so that a change of the loss rate does not change later latencies.
+    const latencyUs = drawDelayUs(random, quality.latency, LATENCY_FLOOR_US);
+    const lost = chance(random, quality.loss);
+    const duplicated = chance(random, quality.duplication);
+    const copyLatencyUs = drawDelayUs(random, quality.latency, LATENCY_FLOOR_US);
+    const heldBackUs = this.#drawLateUs(link, to, quality.reordering);
+    const replayedUs = this.#drawLateUs(link, to, quality.replay);
+    const isDown = world.cuts.has(key) || isFlappedDown(world, key, nowUs);
+    const stopped = isDown ? 'cut' : lost ? 'lost' : undefined;
+    const sendCopy = (wishedUs: number, isDuplicate: boolean): void => {
+      const dueUs = Math.max(wishedUs, heldUntilUs(world, key, nowUs));
+      const delivery = stopped ?? (isFlappedDown(world, key, dueUs) ? 'cut' : 'sent');
+      this.#sendOne(nowUs, to, message, dueUs, delivery, isDuplicate);
+    };
+    const arrivesUs = nowUs + latencyUs;
+    if (heldBackUs !== undefined) sendCopy(arrivesUs + heldBackUs, false);
+    else sendCopy(this.#isOrdered ? Math.max(arrivesUs, link.lastDueUs) : arrivesUs, false);
+    // A lost message is not duplicated, so that nothing passes at a loss of 1.
+    if (stopped !== undefined) return;
+    if (heldBackUs === undefined) link.lastDueUs = Math.max(arrivesUs, link.lastDueUs);
+    if (duplicated) sendCopy(nowUs + copyLatencyUs, true);
+    if (replayedUs !== undefined) sendCopy(nowUs + copyLatencyUs + replayedUs, true);
+  }
+
+  #sendOne(
+    nowUs: number,
+    to: ActorId,
+    message: LinkMessage,
+    dueUs: number,
+    wished: 'sent' | 'lost' | 'cut',
+    isDuplicate: boolean,
+  ): void {
+    const delivery = wished === 'sent' && !reserve(this.#linkTo(to), nowUs, dueUs) ? 'lost' : wished;
+    this.#sequence += 1;
+    const messageId = `${this.#id}.${this.#incarnation}.${this.#sequence}`;
+    this.#ports.emit({
+      atUs: nowUs,
+      actor: this.#id,
+      event: { type: 'message-sent', messageId, to, dueUs, delivery, isDuplicate, message: summarizeMessage(message) },
+    });
+    if (delivery !== 'sent') return;
+    const sender = { from: this.#id, ...this.#disk };
+    this.#ports.deliver({ messageId, sequence: this.#sequence, ...sender, to, sentUs: nowUs, dueUs, message });
+  }
+
+  #linkTo(to: ActorId): Link {
+    let link = this.#links.get(to);
+    if (link === undefined) {
+      const random = createRandom(this.#seed, 'link', this.#id, to, this.#incarnation);
+      link = { key: linkKey(this.#id, to), random, lateRandom: undefined, dueUs: [], lastDueUs: 0 };
+      this.#links.set(to, link);
+    }
+    return link;
+  }
+
+  /** Draws the extra delay of this message, microseconds; undefined if it has none. */
+  #drawLateUs(link: Link, to: ActorId, lateness: Lateness | undefined): number | undefined {
+    if (lateness === undefined) return undefined;
+    link.lateRandom ??= createRandom(this.#seed, 'late', this.#id, to, this.#incarnation);
+    const random = link.lateRandom;
+    const isLate = chance(random, lateness.chance);
+    const lateUs = drawDelayUs(random, lateness.delay, 0);
+    return isLate ? lateUs : undefined;
+  }
+}
+
+/** Records a message in flight. Returns false if the link is full. */
+function reserve({ dueUs: inFlight }: Link, nowUs: number, dueUs: number): boolean {
+  // Arrived messages are removed only when the link looks full, so that sending stays cheap.
+  if (inFlight.length >= MAX_ON_LINK) {
+    const arrived = inFlight.findIndex((moment) => moment > nowUs);
+    inFlight.splice(0, arrived === -1 ? inFlight.length : arrived);
+    if (inFlight.length >= MAX_ON_LINK) return false;
+  }
+  // A later message is mostly due later, so the search starts at the end.
+  let place = inFlight.length;
+  while (place > 0 && (inFlight[place - 1] ?? 0) > dueUs) place -= 1;
+  if (place === inFlight.length) inFlight.push(dueUs);
+  else inFlight.splice(place, 0, dueUs);
+  return true;
+}

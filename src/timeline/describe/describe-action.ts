@@ -1,0 +1,237 @@
+import { assertUnreachable, type NodeId } from '../../raft/types.ts';
+import type { Action, Delay, DiskDamage, DiskWrites, LinkQuality, MessageChange } from '../run/action.ts';
+import { changeEffects, describeChange } from './describe-membership.ts';
+import { type Load, MAX_PENDING_LOAD } from '../run/load.ts';
+import { describeOperation, nameMessage } from './describe-message.ts';
+import type { View } from '../view/view.ts';
+import { entryRange, listedLinks, listedNodes, shownDelay, shownDrift, shownLateness } from './words.ts';
+import { countOf, listed, percent, pluralize, secondsOf } from '../../base/text.ts';
+
+type ActionByType = { readonly [One in Action as One['type']]: One };
+
+/** For each type of action the function that describes it. */
+const commands: {
+  readonly [Type in Action['type']]: (action: ActionByType[Type], before: View | undefined) => string;
+} = {
+  kill: describeOnNode,
+  revive: describeOnNode,
+  restart: describeOnNode,
+  pause: describeOnNode,
+  resume: describeOnNode,
+  isolate: describeOnNode,
+  'time-out-now': ({ node }) => `time out ${node} now`,
+  snapshot: ({ node }) => `take a snapshot on ${node}`,
+  transfer: ({ from, to }) => `transfer leadership from ${from} to ${to}`,
+  'start-node': ({ node }) => `start ${node}, a new node`,
+  'change-membership': ({ change, from }) => `${describeChange(change)} (request to ${from})`,
+  cut: ({ links }) => `cut ${listedLinks(links)}`,
+  heal: ({ links }) => `heal ${links === undefined ? 'all cuts' : listedLinks(links)}`,
+  // A split replaces all cuts. The shrinker can leave one without nodes.
+  split: ({ groups }) =>
+    groups.flat().length === 0 ? 'heal all cuts' : `split ${groups.map((group) => group.join(' ')).join(' | ')}`,
+  'set-links': ({ links, quality }) => `set ${listedLinks(links)} to ${describeQuality(quality)}`,
+  clog: ({ links, forMs }) =>
+    forMs === 0 ? `unclog ${listedLinks(links)}` : `clog ${listedLinks(links)} for ${countOf(forMs)} ms`,
+  flap: ({ links, downMs, upMs }) =>
+    downMs === 0
+      ? `stop flapping ${listedLinks(links)}`
+      : `flap ${listedLinks(links)}: ${countOf(downMs)} ms down, ${countOf(upMs)} ms up`,
+  'change-message': ({ messageId, from, to, change }, before) => {
+    const message = before?.messages.get(messageId)?.message;
+    const name = `${message === undefined ? 'a message' : nameMessage(message)} from ${from} to ${to}`;
+    return change.type === 'delay' ? `delay ${name} by ${countOf(change.byMs)} ms` : `${change.type} ${name}`;
+  },
+  'set-disk': describeDisk,
+  'damage-disk': ({ node, damage }) => describeDamage(node, damage),
+  'empty-disk': ({ node }) => `replace the disk of ${node} by an empty one`,
+  'swap-disks': (action) => `swap the disks of ${action.node} and ${action.with}`,
+  'copy-disk': ({ node }) => `back up the disk of ${node}`,
+  'restore-copy': ({ node }) => `restore the disk of ${node} from its backup`,
+  'set-handling': ({ nodes, delay }) =>
+    isNone(delay)
+      ? `process messages without delay on ${listedNodes(nodes)}`
+      : `delay each message on ${listedNodes(nodes)} by ${shownDelay(delay)}`,
+  'set-timing': ({ nodes, electionTimeoutMs, heartbeatMs }) => {
+    const timeout =
+      electionTimeoutMs &&
+      `the election timeout of ${listedNodes(nodes)} to ${countOf(electionTimeoutMs.min)}–${countOf(electionTimeoutMs.max)} ms`;
+    const heartbeat = heartbeatMs && `the heartbeat interval of ${listedNodes(nodes)} to ${countOf(heartbeatMs)} ms`;
+    return `set ${[timeout, heartbeat].filter((part) => part !== undefined).join(' and ')}`;
+  },
+  'set-clock': ({ nodes, driftPpm }) => `run the clock of ${listedNodes(nodes)} ${shownDrift(driftPpm)}`,
+  'jump-clock': ({ nodes, byMs }) => `move the clock of ${listedNodes(nodes)} ${countOf(byMs)} ms ahead`,
+  'set-load': ({ load }) => (load === undefined ? 'stop the load' : `start a load: ${describeLoad(load)}`),
+  request: ({ client, operation }) => `${client} requests: ${describeOperation(operation)}`,
+  'power-failure': ({ nodes, clients }) => `power failure of ${listed(clients ? [...nodes, 'the clients'] : nodes)}`,
+  'power-return': ({ nodes }) => `power returns to ${listedNodes(nodes)}`,
+  crash: ({ node, reason }) => `crash of ${node}: ${reason.replace(/\.$/, '')}`,
+};
+
+function describeOnNode({ type, node }: Extract<Action, { readonly node: NodeId }>): string {
+  return `${type} ${node}`;
+}
+
+/** Describes an action as a command in lower case, without a full stop: `kill n3`. `before` is the view before it, if known. */
+export function describeAction(action: Action, before?: View): string {
+  return describeTyped(action.type, action, before);
+}
+
+function describeTyped<Type extends Action['type']>(
+  type: Type,
+  action: ActionByType[Type],
+  before: View | undefined,
+): string {
+  return commands[type](action, before);
+}
+
+/** The effect of each type of action on the cluster, in one sentence. */
+const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type]) => string } = {
+  kill: () => 'Its process ends. State that is not on its disk and messages on their way to it are lost.',
+  revive: () => 'It starts as a follower with the term, vote and log on its disk.',
+  restart: () => 'Its process ends and starts again from its disk at the same moment.',
+  pause: () => 'Its process stops handling messages and timers; arriving messages wait.',
+  resume: () => 'Its process continues, first with the messages that arrived during the pause.',
+  'time-out-now': () => 'Its election timer expires now; a leader ignores it.',
+  snapshot: () => 'It saves its applied state as a snapshot and discards its log up to there (§7).',
+  transfer: () => 'The leader brings the target up to date and tells it to start an election at once (thesis §3.10).',
+  'start-node': () => 'It is not a member yet and waits for a leader to contact it.',
+  'change-membership': ({ change }) => changeEffects[change.type],
+  cut: () => 'A cut link delivers nothing, and messages in flight on it are lost.',
+  heal: () => 'The links deliver messages again and are neither clogged nor flapping. Their loss and latency stay.',
+  isolate: () => 'All its links are cut in both directions.',
+  split: () =>
+    'Links between nodes that share no group are cut, all others are healed. A node in two groups reaches both.',
+  'set-links': () => 'This applies to messages sent from now on.',
+  clog: ({ forMs }) =>
+    forMs === 0
+      ? 'Messages sent from now on are no longer held back.'
+      : 'Messages sent from now on are held back until then and arrive together.',
+  flap: ({ downMs }) =>
+    downMs === 0
+      ? 'The links no longer go down by themselves.'
+      : 'The links go down and up periodically. A message sent or due while a link is down is lost.',
+  'change-message': ({ change }) => messageEffects[change.type],
+  'set-disk': explainDisk,
+  'damage-disk': ({ damage }) => damageEffects[damage.type],
+  'empty-disk': () =>
+    'The node forgets its votes and its log, so it does not count until the cluster has taken it in again.',
+  'swap-disks': () => 'Each disk stores the identity of its node, so neither node starts from the wrong one.',
+  'copy-disk': () => 'The backup stays as it is while the node continues to write to its disk.',
+  'restore-copy': () =>
+    'If the node has run since the backup, this disk is too old: the cluster has to take the node in again.',
+  'set-handling': ({ delay }) =>
+    isNone(delay)
+      ? 'Waiting and new messages are handled at once.'
+      : 'It handles one message after the other, each with that delay; the others wait.',
+  'set-timing': () => 'The election timeout must be much longer than a message and its answer take (§5.6).',
+  'set-clock': () => 'Its timers and leases use this clock; other nodes cannot observe it.',
+  'jump-clock': () => 'Timers that would expire within that time expire at once; a clock never goes back.',
+  'set-load': ({ load }) =>
+    load === undefined
+      ? 'The clients of the load send no more requests. Pending ones go on.'
+      : `A client sends no further request while ${load.maxPending ?? MAX_PENDING_LOAD} of its requests have no outcome.`,
+  request: () => 'The client finds the leader and retries.',
+  'power-failure': () => 'All state that is not on their disks is lost at once.',
+  'power-return': () => 'The nodes that are down start again from their disks.',
+  crash: () => 'The machine that runs the node failed, so the node stopped.',
+};
+
+export function explainAction(action: Action): string {
+  return explainTyped(action.type, action);
+}
+
+function explainTyped<Type extends Action['type']>(type: Type, action: ActionByType[Type]): string {
+  return effects[type](action);
+}
+
+/** `10 clients, each every 50 ms, 80 % reads`. */
+function describeLoad({ clients, intervalMs, readShare }: Load): string {
+  return `${pluralize(clients, 'client')}, each every ${countOf(intervalMs)} ms, ${percent(readShare)} reads`;
+}
+
+const messageEffects: Readonly<Record<MessageChange['type'], string>> = {
+  drop: 'It never arrives, as if the link had lost it.',
+  delay: 'It arrives that much later, so later messages can overtake it.',
+  duplicate: 'It arrives twice. A repeated RPC does no harm (§5.5).',
+};
+
+const damageEffects: Readonly<Record<DiskDamage['type'], string>> = {
+  'flip-byte': 'Each record has a checksum, so the node refuses to start: it may have forgotten a vote or an entry.',
+  'lose-entries': 'The disk stores where the log ends, so the node notices the gap and refuses to start.',
+  'torn-write': 'The write was never acknowledged, so the node drops it and starts.',
+};
+
+const writesEffects: Readonly<Record<DiskWrites, string>> = {
+  kept: 'Writes from now on are durable.',
+  'fail-next': 'A node stops after a failed write, because it does not know what its disk still holds.',
+  full: 'A node that cannot write stops, after each start again until there is room.',
+};
+
+function isNone({ meanMs, spreadMs }: Delay): boolean {
+  return meanMs === 0 && spreadMs === 0;
+}
+
+function describeQuality({ latency, loss, duplication, reordering, replay }: Partial<LinkQuality>): string {
+  const parts = [
+    latency && `latency ${shownDelay(latency)}`,
+    loss === undefined ? undefined : `loss ${percent(loss)}`,
+    duplication === undefined ? undefined : `duplication ${percent(duplication)}`,
+    reordering && `reordering ${shownLateness(reordering)}`,
+    replay && `replay ${shownLateness(replay)}`,
+  ];
+  return parts.filter((part) => part !== undefined).join(', ');
+}
+
+type SetDisk = Extract<Action, { readonly type: 'set-disk' }>;
+
+function describeDisk({ nodes, latency, writes, unsynced }: SetDisk): string {
+  const disk = `the disk of ${listedNodes(nodes)}`;
+  const commandsByWrites = {
+    kept: `let writes to ${disk} succeed`,
+    'fail-next': `fail the next write to ${disk}`,
+    full: `fill ${disk}`,
+  };
+  const parts = [
+    latency && `set the disk latency of ${listedNodes(nodes)} to ${shownDelay(latency)}`,
+    writes && commandsByWrites[writes],
+    unsynced === undefined ? undefined : describeUnsynced(disk, unsynced),
+  ];
+  return listed(parts.filter((part) => part !== undefined));
+}
+
+function describeUnsynced(disk: string, unsynced: number): string {
+  return unsynced === 0
+    ? `sync every write to ${disk}`
+    : `leave the last ${pluralize(unsynced, 'write')} to ${disk} unsynced`;
+}
+
+function explainDisk({ writes, unsynced = 0 }: SetDisk): string {
+  if (unsynced > 0) {
+    return 'Raft relies on stable storage: a node that forgets acknowledged votes or entries can undo committed entries (§5.1).';
+  }
+  return writes === undefined ? 'This applies to writes that start from now on.' : writesEffects[writes];
+}
+
+/** Describes damage to the disk of a node as a command. */
+export function describeDamage(node: NodeId, damage: DiskDamage): string {
+  switch (damage.type) {
+    case 'flip-byte':
+      return `flip a bit of ${nameRecord(damage)} on the disk of ${node}`;
+    case 'lose-entries':
+      return `delete ${entryRange(damage.from, damage.to)} from the disk of ${node}`;
+    case 'torn-write':
+      return `leave a torn write at the end of the log on the disk of ${node}`;
+    default:
+      return assertUnreachable(damage);
+  }
+}
+
+function nameRecord({ record, index }: Extract<DiskDamage, { readonly type: 'flip-byte' }>): string {
+  if (record === 'entry') return index === undefined ? 'the last entry' : `entry ${index}`;
+  return record === 'state' ? 'the term and vote' : `the ${record}`;
+}
+
+/** Names what undo does. `backToUs` is set if it goes back in time, which also discards everything after the action. */
+export function describeUndo(action: Action, backToUs: number | undefined): string {
+  return `${describeAction(action)}${backToUs === undefined ? '' : ` (back to ${secondsOf(backToUs)} s)`}`;
+}

@@ -1,0 +1,189 @@
+import type { ClientEvent, ClientRead, ClientReply, ClientRequest, ReadVia } from '../../kv/client-message.ts';
+import type { OperationResult } from '../../kv/command.ts';
+import type { Configuration, DiskId, Entry, LogPlace, NodeId, Role } from '../../raft/types.ts';
+import type { RaftEvent } from '../../raft/event.ts';
+import type { InstallSnapshot, Message } from '../../raft/message.ts';
+import type { RuleId } from '../../raft/rule-catalog.ts';
+import type { Action } from '../run/action.ts';
+import type { Progress } from '../../raft/state.ts';
+
+/** A node (`n1`), a client (`c1`), or `cluster` for actions from outside. */
+export type ActorId = NodeId;
+
+/** Every message on a link, between nodes or between a client and a node. */
+export type LinkMessage = Message | ClientRequest | ClientRead | ClientReply;
+
+/** A snapshot chunk without its data, which would make timelines larger than all logs. */
+export type ChunkSummary = Omit<InstallSnapshot, 'data'> & { readonly bytes: number };
+
+/** A message in the trace of another program, of which only the name and maybe the term are known. */
+export interface NamedMessage {
+  readonly type: 'named';
+  readonly name: string;
+  readonly term?: number;
+}
+
+/** A message as it is in a timeline. */
+export type AnyMessage = Exclude<LinkMessage, InstallSnapshot> | ChunkSummary | NamedMessage;
+
+/** The keys and values of a store, in order. */
+export interface ListedKeys {
+  readonly entries: readonly (readonly [key: string, value: string])[];
+  /** How many further keys a real node leaves out. */
+  readonly omitted?: number;
+}
+
+/** The events of a node's host and state machine. Times are virtual microseconds. */
+export type HostEvent =
+  /**
+   * The actor sent a message. `messageId` is unique in the run. `dueUs` is when it arrives, or would have arrived. `delivery`: `lost`
+   * by the link, `cut` because the link is cut, or `sent`. A sent message is still lost if its receiver stops or the link is cut
+   * before it arrives. `isDuplicate`: the link duplicated the message.
+   */
+  | {
+      readonly type: 'message-sent';
+      readonly messageId: string;
+      readonly to: ActorId;
+      readonly dueUs: number;
+      readonly delivery: 'sent' | 'lost' | 'cut';
+      readonly isDuplicate: boolean;
+      readonly message: AnyMessage;
+    }
+  /** The actor handles the message: at `dueUs`, or later if it was paused or is slow. */
+  | {
+      readonly type: 'message-received';
+      readonly messageId: string;
+      readonly from: ActorId;
+      readonly messageType: AnyMessage['type'];
+    }
+  /** A paused or slow node dropped its oldest `count` messages unread, because too many waited. */
+  | { readonly type: 'inbox-overflow'; readonly count: number }
+  /** The node forwarded a client's request to the leader. */
+  | {
+      readonly type: 'request-forwarded';
+      readonly requestId: string;
+      readonly client: ActorId;
+      readonly to: NodeId;
+      readonly rule: RuleId;
+    }
+  /** The node dropped the oldest `count` messages that waited for its disk, because too many waited. */
+  | { readonly type: 'outbox-overflow'; readonly count: number }
+  /** The node replaced its store by the snapshot up to `index`. */
+  | ({ readonly type: 'store-restored'; readonly index: number } & ListedKeys)
+  /** The node's clock was changed, which moves its deadlines. Undefined: there is no such deadline. */
+  | {
+      readonly type: 'clock-changed';
+      readonly deadlineUs: number;
+      readonly heldUntilUs: number | undefined;
+      readonly promisedUntilUs: number | undefined;
+      readonly waitUntilUs: number | undefined;
+    }
+  /** The node answered a read from its store, which had applied `index`. `via` is the method that confirmed the read. */
+  | {
+      readonly type: 'read-answered';
+      readonly requestId: string;
+      readonly key: string;
+      readonly value: string | undefined;
+      readonly index: number;
+      readonly via: ReadVia;
+    }
+  /** A text that another program wrote into its trace. It changes nothing. */
+  | { readonly type: 'note'; readonly text: string }
+  /** A node in a browser tab left the real cluster. */
+  | { readonly type: 'node-left' }
+  /** The complete state of a node whose earlier events are unknown. */
+  | { readonly type: 'state-report'; readonly report: NodeStateReport }
+  /** At its start the node dropped an incomplete write of entry `index` at the end of its log. */
+  | { readonly type: 'torn-write-dropped'; readonly index: number }
+  /** A disk write started. It is durable at `dueUs`, with a `durable` event. */
+  | { readonly type: 'disk-write-started'; readonly sequence: number; readonly dueUs: number }
+  /**
+   * The node applied a committed entry. `change` is its effect on the store, undefined if there is none; a `value` of undefined
+   * deletes the key. `more`: further keys that a transaction of etcd changed. `isDuplicate`: the session has applied the command
+   * before, so it changed nothing.
+   */
+  | {
+      readonly type: 'applied';
+      readonly entry: Entry;
+      readonly result: OperationResult | undefined;
+      readonly change: { readonly key: string; readonly value: string | undefined } | undefined;
+      readonly more?: readonly { readonly key: string; readonly value: string | undefined }[];
+      readonly isDuplicate: boolean;
+    };
+
+/** An action from outside. Its actor is `cluster`. */
+export interface ActionEvent {
+  readonly type: 'action';
+  readonly action: Action;
+}
+
+export type EventBody = RaftEvent | HostEvent | ClientEvent | ActionEvent;
+
+/** One event of a timeline. Events are ordered by `atUs`, then by actor (`cluster`, nodes, clients), then as they happened. */
+export interface TimelineEvent {
+  readonly atUs: number;
+  readonly actor: ActorId;
+  readonly event: EventBody;
+}
+
+/** Removes the data of a snapshot chunk. */
+export function summarizeMessage(message: LinkMessage): AnyMessage {
+  if (message.type !== 'install-snapshot') return message;
+  const { data, ...summary } = message;
+  return { ...summary, bytes: data.length };
+}
+
+/** The state of a node between two turns, complete enough to start a fold with it. Times are microseconds, as in events. */
+export interface NodeStateReport {
+  readonly role: Role;
+  readonly term: number;
+  readonly votedFor: NodeId | undefined;
+  readonly leader: NodeId | undefined;
+  readonly votes: Readonly<Record<NodeId, boolean>>;
+  readonly configuration: Configuration;
+  /** The name of the node's disk. Left out: its first disk. */
+  readonly diskId?: DiskId;
+  /** The node knows that it was removed from the cluster. Left out: no. */
+  readonly isRemoved?: boolean;
+  /** The place before the first of `entries`. A long log is not reported from its start. */
+  readonly base: LogPlace;
+  readonly entries: readonly Entry[];
+  readonly snapshot: SnapshotView | undefined;
+  readonly receiving: (SnapshotProgress & { readonly from: NodeId }) | undefined;
+  readonly durableIndex: number;
+  /** The term and vote on its disk, which also holds the log up to `durableIndex`. */
+  readonly disk: { readonly term: number; readonly votedFor: NodeId | undefined };
+  readonly commitIndex: number;
+  readonly lastApplied: number;
+  readonly progress: Readonly<Record<NodeId, PeerView>>;
+  readonly deadlineUs: number;
+  readonly transferTo: NodeId | undefined;
+  readonly waitingReads: number;
+  readonly lease: {
+    readonly heldUntilUs: number | undefined;
+    readonly promisedUntilUs: number | undefined;
+    readonly waitUntilUs: number | undefined;
+  };
+  readonly store: readonly (readonly [key: string, value: string])[];
+  readonly halted: string | undefined;
+  /** How many entries and keys the report leaves out. */
+  readonly omitted: { readonly entries: number; readonly keys: number };
+}
+
+/** A snapshot without its data: the last entry that it replaces, and its size. */
+export interface SnapshotView extends LogPlace {
+  readonly bytes: number;
+}
+
+/** How much of the snapshot up to `index` has arrived. */
+export interface SnapshotProgress {
+  readonly index: number;
+  readonly heldBytes: number;
+  readonly totalBytes: number;
+}
+
+/** A leader's progress for a peer. */
+export interface PeerView extends Omit<Progress, 'sending'> {
+  /** In state `snapshot`: the progress of the transfer. */
+  readonly sending?: SnapshotProgress;
+}

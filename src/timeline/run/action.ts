@@ -1,0 +1,164 @@
+import type { Operation } from '../../kv/command.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { MembershipChange } from '../../raft/membership-change.ts';
+import type { Load } from './load.ts';
+
+export interface DirectedLink {
+  readonly from: NodeId;
+  readonly to: NodeId;
+}
+
+/** A delay drawn uniformly from [mean - spread, mean + spread], in virtual milliseconds, never below the floor. */
+export interface Delay {
+  readonly meanMs: number;
+  readonly spreadMs: number;
+}
+
+/** `kept`: writes succeed. `fail-next`: the next write fails. `full`: all writes fail. */
+export type DiskWrites = 'kept' | 'fail-next' | 'full';
+
+/** Damage to the records of a disk whose node is down. It has no effect if there is no such record. */
+export type DiskDamage =
+  /** Flips a bit in the entry at `index` (left out: the last), the term and vote, the snapshot, or the identity of the node. */
+  | {
+      readonly type: 'flip-byte';
+      readonly record: 'entry' | 'state' | 'snapshot' | 'identity';
+      readonly index?: number;
+    }
+  /** Deletes these entries. */
+  | { readonly type: 'lose-entries'; readonly from: number; readonly to: number }
+  /** Leaves an incomplete entry at the end of the log. */
+  | { readonly type: 'torn-write' };
+
+/** Delays a message by `delay` with the probability `chance`, 0 to 1. */
+export interface Lateness {
+  readonly chance: number;
+  readonly delay: Delay;
+}
+
+/** The times of elections and heartbeats, in virtual milliseconds. They can change while the cluster runs. */
+export interface Timing {
+  /** Each election timeout is drawn from this range. */
+  readonly electionTimeoutMs: { readonly min: number; readonly max: number };
+  /** How often an idle leader sends heartbeats. */
+  readonly heartbeatMs: number;
+}
+
+/** How a link treats messages. `loss` and `duplication` are probabilities, 0 to 1. */
+export interface LinkQuality {
+  readonly latency: Delay;
+  readonly loss: number;
+  readonly duplication: number;
+  /** Extra latency for some messages, so that later ones overtake them. Left out: none. */
+  readonly reordering?: Lateness;
+  /** Copies of some messages that arrive later. Left out: none. */
+  readonly replay?: Lateness;
+}
+
+/** A change to one message in flight. A duplicate arrives `byMs` after the message. */
+export type MessageChange = { readonly type: 'drop' } | { readonly type: 'delay' | 'duplicate'; readonly byMs: number };
+
+/**
+ * An action of a user, a script or the fuzzer on the cluster. Runs store actions with their virtual time. If `links` or `nodes`
+ * is undefined, the action applies to all of them.
+ */
+export type Action =
+  | { readonly type: 'kill'; readonly node: NodeId }
+  | { readonly type: 'revive'; readonly node: NodeId }
+  /** Kills and revives the node at the same moment. */
+  | { readonly type: 'restart'; readonly node: NodeId }
+  /** The process stops (SIGSTOP): it handles nothing, and arriving messages wait. */
+  | { readonly type: 'pause'; readonly node: NodeId }
+  | { readonly type: 'resume'; readonly node: NodeId }
+  /** The node's election timer expires now. */
+  | { readonly type: 'time-out-now'; readonly node: NodeId }
+  /** `from`, if it is the leader, transfers leadership to `to` (thesis 3.10). */
+  | { readonly type: 'transfer'; readonly from: NodeId; readonly to: NodeId }
+  /** The node takes a snapshot of its applied state and compacts its log (§7). */
+  | { readonly type: 'snapshot'; readonly node: NodeId }
+  /** Starts a machine with a new name. It is not a member until a leader adds it. */
+  | { readonly type: 'start-node'; readonly node: NodeId }
+  /** `from`, if it is the leader, changes the membership (§6). */
+  | { readonly type: 'change-membership'; readonly from: NodeId; readonly change: MembershipChange }
+  | { readonly type: 'cut'; readonly links: readonly DirectedLink[] }
+  /** Ends cuts, clogs and flapping. */
+  | { readonly type: 'heal'; readonly links: readonly DirectedLink[] | undefined }
+  /** Cuts every link of the node, both ways. */
+  | { readonly type: 'isolate'; readonly node: NodeId }
+  /** Heals all cuts, then cuts every link between nodes that share no group. Nodes in no group form one more group. */
+  | { readonly type: 'split'; readonly groups: readonly (readonly NodeId[])[] }
+  | {
+      readonly type: 'set-links';
+      readonly links: readonly DirectedLink[] | undefined;
+      readonly quality: Partial<LinkQuality>;
+    }
+  /** Holds back messages sent in the next `forMs` until that time has passed. 0: ends the clog. */
+  | { readonly type: 'clog'; readonly links: readonly DirectedLink[]; readonly forMs: number }
+  /** The links go down for `downMs` and up for `upMs`, again and again. A `downMs` of 0 ends that. */
+  | { readonly type: 'flap'; readonly links: readonly DirectedLink[]; readonly downMs: number; readonly upMs: number }
+  /** Has no effect if the message has arrived or is lost. Its sender and receiver can be clients. */
+  | {
+      readonly type: 'change-message';
+      readonly messageId: string;
+      readonly from: string;
+      readonly to: string;
+      readonly change: MessageChange;
+    }
+  /** Sets the given properties of these disks. */
+  | {
+      readonly type: 'set-disk';
+      readonly nodes: readonly NodeId[] | undefined;
+      readonly latency?: Delay;
+      readonly writes?: DiskWrites;
+      /** How many of the last writes are lost at a power failure, although the disk acknowledged them. */
+      readonly unsynced?: number;
+    }
+  /** Damages the disk of a node that is down. The node notices at its next start. */
+  | { readonly type: 'damage-disk'; readonly node: NodeId; readonly damage: DiskDamage }
+  /** Replaces the disk of a node that is down by an empty one. The cluster then has to take the node in again. */
+  | { readonly type: 'empty-disk'; readonly node: NodeId }
+  /** Swaps the disks of two nodes that are down. */
+  | { readonly type: 'swap-disks'; readonly node: NodeId; readonly with: NodeId }
+  /** Backs up the disk of a node that is down, in place of its previous backup. */
+  | { readonly type: 'copy-disk'; readonly node: NodeId }
+  /**
+   * Restores the disk of a node that is down from its backup. If the node has run since the backup, the disk lacks votes and
+   * entries that it has acknowledged. So it counts as another disk, and the cluster has to take the node in again.
+   */
+  | { readonly type: 'restore-copy'; readonly node: NodeId }
+  /** The nodes handle one message after the other, each with this delay. */
+  | { readonly type: 'set-handling'; readonly nodes: readonly NodeId[] | undefined; readonly delay: Delay }
+  /** The nodes use these times from now on. Without `nodes`, nodes that start later do so, too. */
+  | ({ readonly type: 'set-timing'; readonly nodes: readonly NodeId[] | undefined } & Partial<Timing>)
+  /** The clocks run fast by `driftPpm` millionths, or slow if it is negative. */
+  | { readonly type: 'set-clock'; readonly nodes: readonly NodeId[] | undefined; readonly driftPpm: number }
+  /** The clocks jump ahead. They never go back. */
+  | { readonly type: 'jump-clock'; readonly nodes: readonly NodeId[] | undefined; readonly byMs: number }
+  /** A client requests an operation. `requestId` is unique in the run. */
+  | { readonly type: 'request'; readonly client: string; readonly requestId: string; readonly operation: Operation }
+  /** Clients keep sending requests until the next `set-load`. Their requests follow from the seed. Without `load` they stop. */
+  | { readonly type: 'set-load'; readonly load?: Load }
+  /**
+   * The nodes lose all state that is not on their disks, as when the page is reloaded. If `clients` is true, the clients stop too
+   * and never learn the outcome of their requests.
+   */
+  | { readonly type: 'power-failure'; readonly nodes: readonly NodeId[]; readonly clients: boolean }
+  /** The nodes start again from their disks. */
+  | { readonly type: 'power-return'; readonly nodes: readonly NodeId[] }
+  /** The node stops because the real machine failed, such as a full or corrupt database. `reason` is one sentence. */
+  | { readonly type: 'crash'; readonly node: NodeId; readonly reason: string };
+
+/** The types of actions on the process of a node. */
+export const processVerbs = ['kill', 'revive', 'restart', 'pause', 'resume'] as const;
+
+export function isProcessAction(
+  action: Action,
+): action is Extract<Action, { readonly type: (typeof processVerbs)[number] }> {
+  return processVerbs.some((verb) => verb === action.type);
+}
+
+/** An action and its virtual moment, microseconds. It precedes all other events of that moment. */
+export interface TimedAction {
+  readonly atUs: number;
+  readonly action: Action;
+}

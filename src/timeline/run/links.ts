@@ -1,0 +1,205 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { DirectedLink, Lateness, LinkQuality, MessageChange } from './action.ts';
+
+/** The key of a directed link in the records of a world. */
+export function linkKey(from: NodeId, to: NodeId): string {
+  return `${from}>${to}`;
+}
+
+/** Every directed link between these nodes. */
+export function linksAmong(nodes: readonly NodeId[]): readonly DirectedLink[] {
+  return nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
+}
+
+export function linksOfKeys(keys: readonly string[]): readonly DirectedLink[] {
+  return keys.map((key) => {
+    const [from = '', to = ''] = key.split('>');
+    return { from, to };
+  });
+}
+
+interface CutNetwork {
+  readonly nodes: readonly NodeId[];
+  readonly cuts: ReadonlySet<string>;
+}
+
+const knownSides = new WeakMap<CutNetwork, readonly (readonly NodeId[])[]>();
+
+/** Groups the nodes so that no message passes between two groups. Cached, because the screen asks for it in every frame. */
+export function sidesOf(world: CutNetwork): readonly (readonly NodeId[])[] {
+  const known = knownSides.get(world) ?? findSides(world);
+  knownSides.set(world, known);
+  return known;
+}
+
+function findSides({ nodes, cuts }: CutNetwork): readonly (readonly NodeId[])[] {
+  if (cuts.size === 0) return [nodes];
+  const left = new Set(nodes);
+  const sides: NodeId[][] = [];
+  for (const first of nodes) {
+    if (!left.delete(first)) continue;
+    const side = [first];
+    // The loop also visits the nodes that it adds.
+    for (const node of side) {
+      for (const other of left) {
+        if (cuts.has(linkKey(node, other)) && cuts.has(linkKey(other, node))) continue;
+        left.delete(other);
+        side.push(other);
+      }
+    }
+    sides.push(side);
+  }
+  return sides;
+}
+
+export const notLate: Lateness = { chance: 0, delay: { meanMs: 0, spreadMs: 0 } };
+
+/** Applies a change to a link quality. Reordering and replay are left out if their chance is 0. */
+export function changedQuality(quality: LinkQuality, change: Partial<LinkQuality> = {}): LinkQuality {
+  const { latency, loss, duplication, reordering, replay } = { ...quality, ...change };
+  return {
+    latency,
+    loss,
+    duplication,
+    ...(reordering !== undefined && reordering.chance > 0 && { reordering }),
+    ...(replay !== undefined && replay.chance > 0 && { replay }),
+  };
+}
+
+export function sameQuality(one: LinkQuality, other: LinkQuality): boolean {
+  return JSON.stringify(changedQuality(one)) === JSON.stringify(changedQuality(other));
+}
+
+/** The values in `quality` that `change` would replace. */
+export function replacedBy(quality: LinkQuality, change: Partial<LinkQuality>): Partial<LinkQuality> {
+  return {
+    ...(change.latency !== undefined && { latency: quality.latency }),
+    ...(change.loss !== undefined && { loss: quality.loss }),
+    ...(change.duplication !== undefined && { duplication: quality.duplication }),
+    ...(change.reordering !== undefined && { reordering: quality.reordering ?? notLate }),
+    ...(change.replay !== undefined && { replay: quality.replay ?? notLate }),
+  };
+}
+
+/** A link that is down for `downMs` from `sinceUs` on, then up for `upMs`, and so on. */
+export interface Flap {
+  readonly sinceUs: number;
+  readonly downMs: number;
+  readonly upMs: number;
+}
+
+export interface LinkTroubles {
+  /** The ends of clogs, microseconds, by {@link linkKey}. They may be in the past. */
+  readonly clogs: Readonly<Record<string, number>>;
+  /** The flapping links, by {@link linkKey}. */
+  readonly flaps: Readonly<Record<string, Flap>>;
+}
+
+/** Returns true if the link flaps and is down at that moment. Ignores cuts. */
+export function isFlappedDown(world: LinkTroubles, link: string, atUs: number): boolean {
+  const flap = world.flaps[link];
+  if (flap === undefined || atUs < flap.sinceUs) return false;
+  const downUs = microseconds(flap.downMs);
+  return (atUs - flap.sinceUs) % (downUs + microseconds(flap.upMs)) < downUs;
+}
+
+/** The earliest arrival of a message sent at `atUs`: the end of a clog, or `atUs` itself. */
+export function heldUntilUs(world: LinkTroubles, link: string, atUs: number): number {
+  return Math.max(atUs, world.clogs[link] ?? atUs);
+}
+
+/** A fault that comes and goes with time. */
+type LinkState = 'clogged' | 'flapped-down' | 'flapping' | undefined;
+
+/** Returns the state of one direction of a link at a moment, apart from cuts. */
+export function linkState(world: LinkTroubles, from: NodeId, to: NodeId, nowUs: number): LinkState {
+  // Each link asks in every frame, and making keys takes time.
+  if (Object.keys(world.clogs).length === 0 && Object.keys(world.flaps).length === 0) return undefined;
+  if (heldUntilUs(world, linkKey(from, to), nowUs) > nowUs) return 'clogged';
+  if (world.flaps[linkKey(from, to)] === undefined) return undefined;
+  return isFlappedDown(world, linkKey(from, to), nowUs) ? 'flapped-down' : 'flapping';
+}
+
+/** Clogs the links for `forMs`; 0 ends their clogs. */
+export function withClogs<World extends LinkTroubles>(
+  world: World,
+  links: readonly DirectedLink[],
+  forMs: number,
+  atUs: number,
+): World {
+  const named =
+    forMs === 0 ? links.filter(({ from, to }) => heldUntilUs(world, linkKey(from, to), atUs) > atUs) : links;
+  const clogs = withValues(world.clogs, named, forMs === 0 ? undefined : atUs + microseconds(forMs));
+  return clogs === world.clogs ? world : { ...world, clogs };
+}
+
+/** Makes the links flap; a `downMs` of 0 ends that. A link that already flaps in the same way keeps its phase. */
+export function withFlaps<World extends LinkTroubles>(
+  world: World,
+  links: readonly DirectedLink[],
+  { downMs, upMs }: Pick<Flap, 'downMs' | 'upMs'>,
+  atUs: number,
+): World {
+  const others = links.filter(({ from, to }) => {
+    const flap = world.flaps[linkKey(from, to)];
+    return flap?.downMs !== downMs || flap.upMs !== upMs;
+  });
+  const flaps = withValues(world.flaps, others, downMs === 0 ? undefined : { sinceUs: atUs, downMs, upMs });
+  return flaps === world.flaps ? world : { ...world, flaps };
+}
+
+/** Ends flapping and clogs of the links; undefined means all. */
+export function withoutTrouble<World extends LinkTroubles>(
+  world: World,
+  links: readonly DirectedLink[] | undefined,
+  atUs: number,
+): World {
+  const free = withClogs(world, links ?? linksOfKeys(Object.keys(world.clogs)), 0, atUs);
+  return withFlaps(free, links ?? linksOfKeys(Object.keys(world.flaps)), { downMs: 0, upMs: 1 }, atUs);
+}
+
+/** Sets or removes the value of each link. Returns the same record if nothing changes. */
+function withValues<Value>(
+  record: Readonly<Record<string, Value>>,
+  links: readonly DirectedLink[],
+  value: Value | undefined,
+): Readonly<Record<string, Value>> {
+  const keys = links.map(({ from, to }) => linkKey(from, to)).filter((key) => record[key] !== value);
+  if (keys.length === 0) return record;
+  const named = new Set(keys);
+  const others = Object.entries(record).filter(([key]) => !named.has(key));
+  const added = value === undefined ? [] : [...named].map((key) => [key, value] as const);
+  return Object.fromEntries([...others, ...added]);
+}
+
+/** The message after a change of it at `atUs`, and its duplicate. Only messages that are due later can change. */
+export function changeMessage<Message extends { readonly messageId: string; readonly dueUs: number }>(
+  message: Message,
+  change: MessageChange,
+  atUs: number,
+): readonly Message[] {
+  if (change.type === 'drop') return [];
+  const dueUs = message.dueUs + microseconds(change.byMs);
+  if (change.type === 'delay') return [{ ...message, dueUs }];
+  return [message, { ...message, dueUs, messageId: `${message.messageId}.${atUs}` }];
+}
+
+/** Converts to whole microseconds. */
+export function microseconds(ms: number): number {
+  return Math.round(ms * 1_000);
+}
+
+/** Named partitions, as groups of a `split`. A node in two groups reaches both. */
+export const splitShapes = {
+  /** Two halves, and one node in the middle that reaches both. */
+  bridge: (nodes: readonly NodeId[]): readonly (readonly NodeId[])[] => {
+    const middle = Math.floor((nodes.length - 1) / 2);
+    return [nodes.slice(0, middle + 1), nodes.slice(middle)];
+  },
+  /** Each node reaches only its nearest neighbours, just enough for a majority, and no two nodes reach the same set. */
+  ring: (nodes: readonly NodeId[]): readonly (readonly NodeId[])[] => {
+    // A node and half of the others are a majority.
+    const reach = Math.ceil(Math.floor(nodes.length / 2) / 2);
+    return nodes.map((_, place) => [...nodes.slice(place), ...nodes.slice(0, place)].slice(0, reach + 1));
+  },
+} as const;

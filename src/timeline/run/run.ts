@@ -1,0 +1,141 @@
+import type { Delay, LinkQuality, TimedAction, Timing } from './action.ts';
+import type { ClientReadMode } from '../../kv/command.ts';
+import type { SabotageName } from '../../raft/rules.ts';
+
+export const RUN_VERSION = 2;
+
+/** The most actions of users in a run. */
+export const MAX_ACTIONS = 100_000;
+
+/** The most actions in a run. The page adds its own, such as a power failure at each reload, even to a full run. */
+export const MAX_ACTIONS_IN_ALL = 110_000;
+
+/** The largest seed: seeds are whole numbers from 0. */
+export const MAX_SEED = 2 ** 32 - 1;
+
+/**
+ * A run is a value: every replay gives the same timeline, event for event. `actions` are ordered by time, and applied in that
+ * order. `untilUs` is how far it was played, virtual microseconds.
+ */
+export interface Run {
+  readonly format: 'whitewater-run';
+  readonly version: typeof RUN_VERSION;
+  /** 0 to {@link MAX_SEED}. */
+  readonly seed: number;
+  readonly config: RunConfig;
+  readonly actions: readonly TimedAction[];
+  readonly untilUs: number;
+}
+
+/** The smallest latency of a link, virtual microseconds. It lets nodes run in parallel. */
+export const LATENCY_FLOOR_US = 100;
+
+/** The shortest disk write, virtual microseconds. So no two writes end at one moment, and the moment identifies a write. */
+export const DISK_FLOOR_US = 1;
+
+/** How nodes take snapshots. Without `everyEntries` and `everyBytes` only actions start them. */
+export interface SnapshotConfig {
+  /** The number of applied entries after which a node takes the next snapshot. */
+  readonly everyEntries?: number;
+  /** The same in bytes of commands. */
+  readonly everyBytes?: number;
+  /**
+   * With `everyEntries`: the node also waits until the applied entries are this many times as large as the last snapshot, so that large
+   * stores cost few snapshots. Left out: 0.
+   */
+  readonly minShare?: number;
+  /** How many entries covered by the snapshot stay in the log, for followers that are a little behind. */
+  readonly keepEntries: number;
+  /** The most bytes of those entries. Left out: no limit. */
+  readonly keepBytes?: number;
+  /** The most bytes of a snapshot that one message carries. Left out: 65,536. */
+  readonly chunkBytes?: number;
+}
+
+/** Snapshots often enough to be seen, in pieces that take a few messages. */
+export const snapshotsToSee: SnapshotConfig = { everyEntries: 20, keepEntries: 4, chunkBytes: 512 };
+
+/** Leases a few heartbeats long, on clocks that are trusted to be off by a hundredth at most. */
+export const leasesToSee: NonNullable<RunConfig['leases']> = { durationMs: 200, driftPpm: 10_000 };
+
+/** Sessions that expire soon enough to be seen. */
+export const sessionsToSee: NonNullable<RunConfig['sessions']> = { expiryMs: 10_000 };
+
+/** How a cluster is set up. Part of the run; all times virtual milliseconds. */
+export interface RunConfig extends Timing {
+  /** The number of nodes. They are named n1, n2 and so on. */
+  readonly nodes: number;
+  /** Latency, loss and duplication of all links at the start, including those of clients. */
+  readonly network: LinkQuality;
+  /** Messages of a link arrive in the order in which they were sent, as over TCP. New clusters have it. Left out: they can overtake each other. */
+  readonly orderedLinks?: boolean;
+  /** How long a disk takes for a write. */
+  readonly disk: Delay;
+  /** The most entries in one append. */
+  readonly maxEntriesPerAppend: number;
+  /** The limit for uncommitted entries, beyond which a leader refuses commands. */
+  readonly maxUncommittedEntries: number;
+  /** A node runs a pre-vote before it starts an election (thesis 9.6). Left out: no. */
+  readonly preVote?: boolean;
+  /** A leader without contact to a majority for an election timeout steps down (thesis 6.2). Left out: no. */
+  readonly checkQuorum?: boolean;
+  /** A node that has just heard from a leader ignores vote requests (thesis 4.2.3). Left out: no. */
+  readonly leaderStickiness?: boolean;
+  /** The leader sends further entries before earlier ones are acknowledged (thesis 10.2.1). Left out: yes. */
+  readonly pipelining?: boolean;
+  /** The most appends with entries in flight to one follower. Left out: 256. */
+  readonly maxInflightMessages?: number;
+  /** The limit for bytes of entries in flight to one follower. Left out: no limit. */
+  readonly maxInflightBytes?: number;
+  /** The most bytes of entries in one append, which carries one entry at least. Left out: no limit. */
+  readonly maxBytesPerAppend?: number;
+  /** The limit for bytes of uncommitted entries, beyond which a leader refuses commands. Left out: no limit. */
+  readonly maxUncommittedBytes?: number;
+  /** The limit for bytes in the store, beyond which a leader refuses writes. Reads and deletes still work. Left out: no limit. */
+  readonly quotaBytes?: number;
+  /** A follower that is silent for an election timeout gets one append at a time. Left out: only once its window is full. */
+  readonly probeSilent?: boolean;
+  /** An idle leader sends a new commit index at once. Left out: with the next heartbeat. */
+  readonly eagerCommit?: boolean;
+  /** A follower forwards client requests to the leader (thesis 6.2). Left out: it refuses them and names the leader. */
+  readonly forwarding?: boolean;
+  /** When and how nodes take snapshots (§7). Left out: only actions start them. */
+  readonly snapshot?: SnapshotConfig;
+  /** The default consistency of reads (thesis 6.4). Left out: `log`. */
+  readonly reads?: ClientReadMode;
+  /**
+   * Leaders hold leases (thesis 6.4.1) that are longer than a heartbeat. `driftPpm` is the most that clocks may drift, in
+   * millionths. Left out: no leases.
+   */
+  readonly leases?: { readonly durationMs: number; readonly driftPpm: number };
+  /**
+   * Clients open sessions, which expire if they are unused for this time. Leaders write the time into the log, so that a session
+   * expires at the same entry on all replicas (thesis 6.3). Left out: a client's first command starts its session.
+   */
+  readonly sessions?: { readonly expiryMs: number };
+  /** Rules that are broken on purpose on every node. Left out: none. */
+  readonly sabotages?: readonly SabotageName[];
+  /** How clients retry. */
+  readonly client: {
+    /** How long the client waits for one node before it tries another. */
+    readonly attemptTimeoutMs: number;
+    /** How long the client tries in all before the outcome is failed or unknown. */
+    readonly deadlineMs: number;
+    /** How long it waits after a refusal before it retries. */
+    readonly retryDelayMs: number;
+  };
+}
+
+export const defaultRunConfig: RunConfig = {
+  nodes: 5,
+  electionTimeoutMs: { min: 150, max: 300 },
+  heartbeatMs: 50,
+  network: { latency: { meanMs: 18, spreadMs: 6 }, loss: 0, duplication: 0 },
+  disk: { meanMs: 3, spreadMs: 1 },
+  maxEntriesPerAppend: 64,
+  maxUncommittedEntries: 1_000,
+  client: { attemptTimeoutMs: 400, deadlineMs: 4_000, retryDelayMs: 60 },
+};
+
+/** The configuration of new clusters. Runs of earlier versions rely on {@link defaultRunConfig}. */
+export const newClusterConfig: RunConfig = { ...defaultRunConfig, orderedLinks: true };

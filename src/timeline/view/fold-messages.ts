@@ -1,0 +1,147 @@
+import { OrderedMap } from 'immutable';
+import { assertUnreachable, type NodeId } from '../../raft/types.ts';
+import { type Draft, MAX_MESSAGES, MAX_REQUESTS, type MessageView, opened, type RequestView } from './view.ts';
+import type { ActorId, HostEvent } from '../events/event.ts';
+import { isLoadClient } from '../run/load.ts';
+import type { MessageChange } from '../run/action.ts';
+import { changeMessage, linkKey } from '../run/links.ts';
+import type { World } from '../run/world.ts';
+import type { RequestEvent } from '../../kv/client-message.ts';
+
+type MessageSent = Extract<HostEvent, { readonly type: 'message-sent' }>;
+
+export const noMessages: OrderedMap<string, MessageView> = OrderedMap();
+
+export function foldMessageSent(draft: Draft, from: ActorId, event: MessageSent): void {
+  const { messageId, to, dueUs, delivery, message } = event;
+  const sentUs = draft.atUs;
+  const lostUs = delivery === 'sent' ? undefined : delivery === 'cut' ? sentUs : Math.floor((sentUs + dueUs) / 2);
+  const messages = opened(draft.messages);
+  draft.messages = messages.set(messageId, { messageId, from, to, sentUs, dueUs, delivery, lostUs, message });
+  if (messages.size > MAX_MESSAGES) forgetOldest(draft);
+}
+
+function forgetOldest(draft: Draft): void {
+  const oldest = draft.messages.first();
+  if (oldest !== undefined) draft.messages = draft.messages.delete(oldest.messageId);
+}
+
+/**
+ * Replaces the map instead of deleting its last message. Otherwise a mutable OrderedMap can turn the shared empty map into itself
+ * (a bug of immutable 4.3), and then no map is empty any more.
+ */
+function forget(draft: Draft, messageId: string): void {
+  const isLast = draft.messages.size === 1 && draft.messages.has(messageId);
+  draft.messages = isLast ? noMessages : opened(draft.messages).delete(messageId);
+}
+
+export function foldMessageReceived(draft: Draft, messageId: string): void {
+  if (draft.messages.has(messageId)) forget(draft, messageId);
+}
+
+/** Changes a message in flight. A delayed one continues from where it is. */
+export function foldMessageChange(draft: Draft, messageId: string, change: MessageChange): void {
+  const message = draft.messages.get(messageId);
+  if (message === undefined || !isInFlight(message, draft.world, draft.atUs)) return;
+  const changed = changeMessage(message, change, draft.atUs);
+  const messages = opened(draft.messages);
+  if (changed.length === 0) messages.set(messageId, { ...message, delivery: 'lost', lostUs: draft.atUs });
+  for (const one of changed) messages.set(one.messageId, one === message ? one : movedOn(message, one, draft.atUs));
+  draft.messages = messages;
+}
+
+/** Returns true if the message can still arrive, and has not arrived yet. */
+export function isInFlight({ delivery, dueUs, to }: MessageView, world: World, atUs: number): boolean {
+  return delivery === 'sent' && dueUs >= atUs && world.machines[to]?.status !== 'down';
+}
+
+/** Moves the start of the flight, so that the message is at the same place now, although it is due later. */
+function movedOn({ sentUs, dueUs }: MessageView, later: MessageView, atUs: number): MessageView {
+  const share = (atUs - sentUs) / Math.max(1, dueUs - sentUs);
+  return { ...later, sentUs: share < 1 ? atUs - (share * (later.dueUs - atUs)) / (1 - share) : sentUs };
+}
+
+/** Loses the messages that are in flight to these actors or wait for them. */
+export function loseMessagesTo(draft: Draft, isLost: (actor: ActorId) => boolean): void {
+  loseWhere(draft, 'down', (message) => isLost(message.to));
+}
+
+/** Loses the messages in flight on these links, by {@link linkKey}, but not those that have arrived and wait. */
+export function cutMessagesOn(draft: Draft, links: ReadonlySet<string>): void {
+  loseWhere(draft, 'cut', (message) => message.dueUs >= draft.atUs && links.has(linkKey(message.from, message.to)));
+}
+
+function loseWhere(draft: Draft, delivery: 'down' | 'cut', lost: (message: MessageView) => boolean): void {
+  const found = [...draft.messages.values()].filter((message) => message.delivery === 'sent' && lost(message));
+  for (const message of found) {
+    draft.messages = opened(draft.messages).set(message.messageId, { ...message, delivery, lostUs: draft.atUs });
+  }
+}
+
+/**
+ * Removes the oldest messages that waited for a paused or slow node. A slow node keeps its current message, which no event names,
+ * so the view may be wrong by one message until the node stops.
+ */
+export function dropBacklog(draft: Draft, node: NodeId, count: number): void {
+  const waiting = [...draft.messages.values()].filter(
+    (message) => message.to === node && message.delivery === 'sent' && message.dueUs <= draft.atUs,
+  );
+  waiting.sort((one, other) => one.dueUs - other.dueUs);
+  for (const message of waiting.slice(0, count)) forget(draft, message.messageId);
+}
+
+/** Removes messages that were lost or became due at a node that is down. Running nodes remove theirs when they receive them. */
+export function sweepMessages(draft: Draft): void {
+  const over = [...draft.messages.values()].filter(
+    (message) =>
+      message.dueUs < draft.atUs &&
+      (message.delivery !== 'sent' || draft.world.machines[message.to]?.status === 'down'),
+  );
+  for (const message of over) forget(draft, message.messageId);
+}
+
+/** Leaves out the requests of the load, because they would push the others out of the list. */
+export function foldClientEvent(draft: Draft, client: ActorId, event: RequestEvent): void {
+  if (isLoadClient(client)) return;
+  switch (event.type) {
+    case 'request-submitted': {
+      const requests = opened(draft.requests).push({
+        requestId: event.requestId,
+        client,
+        operation: event.operation,
+        submittedUs: draft.atUs,
+        outcome: undefined,
+        endedUs: undefined,
+        node: undefined,
+        attempts: 0,
+        retryReason: undefined,
+        forwardedTo: undefined,
+      });
+      draft.requests = requests.size > MAX_REQUESTS ? requests.shift() : requests;
+      return;
+    }
+    case 'request-attempted':
+      changeRequest(draft, event.requestId, {
+        node: event.node,
+        attempts: event.attempt,
+        retryReason: event.attempt === 1 ? undefined : event.reason,
+        forwardedTo: undefined,
+      });
+      return;
+    case 'request-ended':
+      changeRequest(draft, event.requestId, { outcome: event.outcome, endedUs: draft.atUs });
+      return;
+    default:
+      assertUnreachable(event);
+  }
+}
+
+export function changeRequest(draft: Draft, requestId: string, change: Partial<RequestView>): void {
+  // Requests that still change are near the end.
+  for (let position = draft.requests.size - 1; position >= 0; position--) {
+    const request = draft.requests.get(position);
+    if (request?.requestId !== requestId) continue;
+    draft.requests = opened(draft.requests).set(position, { ...request, ...change });
+    return;
+  }
+}

@@ -1,0 +1,388 @@
+import { List, Map as ImmutableMap } from 'immutable';
+import { type Configuration, configurationOf, type LogPlace, membersOf } from '../../raft/types.ts';
+import type { RaftEvent } from '../../raft/event.ts';
+import {
+  type Draft,
+  lastIndexOf,
+  type LeaseView,
+  MAX_COMMITTED_SPANS,
+  MAX_OVERWRITTEN,
+  nodeDraft,
+  type NodeDraft,
+  type NodeView,
+  opened,
+  own,
+  termAt,
+} from './view.ts';
+import type { ActorId, HostEvent, NodeStateReport, PeerView } from '../events/event.ts';
+import { colorTerm, leaveTerm, MAX_COLORED_TERMS } from './term-hues.ts';
+
+/** The events that change only the node that they happen to. */
+export type NodeEvent =
+  | RaftEvent
+  | Extract<
+      HostEvent,
+      {
+        readonly type:
+          'disk-write-started' | 'applied' | 'store-restored' | 'clock-changed' | 'read-answered' | 'state-report';
+      }
+    >;
+
+const none: List<never> = List();
+const nothing = {};
+const logStart: LogPlace = { index: 0, term: 0 };
+
+const noLeases: LeaseView = {
+  heldUntilUs: undefined,
+  extendedUs: 0,
+  promisedUntilUs: undefined,
+  promisedTo: undefined,
+  waitUntilUs: undefined,
+};
+
+/** The state that a node loses when it stops. */
+const volatileState = {
+  role: 'follower',
+  leader: undefined,
+  votes: nothing,
+  receiving: undefined,
+  commitIndex: 0,
+  lastApplied: 0,
+  progress: nothing,
+  transferTo: undefined,
+  waitingReads: 0,
+  lease: noLeases,
+  store: ImmutableMap<string, string>(),
+  diskWrite: undefined,
+  unsynced: [],
+} satisfies Partial<NodeView>;
+
+/** A node with an empty disk, before its first start. */
+export function initialNode(id: ActorId): NodeView {
+  const disk = { term: 0, votedFor: undefined, base: logStart, log: none, snapshot: undefined };
+  return {
+    id,
+    ...volatileState,
+    ...disk,
+    configuration: configurationOf([]),
+    durableIndex: 0,
+    deadlineUs: 0,
+    timerSetUs: 0,
+    overwritten: none,
+    halted: undefined,
+    diskId: undefined,
+    isRemoved: false,
+    disk,
+    diskCopy: undefined,
+  };
+}
+
+/** Resets the node to the state on its disk. It applies its log again after the next start. */
+export function losePower(node: NodeDraft): void {
+  Object.assign(node, volatileState, node.disk satisfies Partial<NodeView>);
+  node.durableIndex = lastIndexOf(node);
+}
+
+type NodeEventByType = { readonly [Event in NodeEvent as Event['type']]: Event };
+type NodeFold<Event> = (node: NodeDraft, event: Event, draft: Draft) => void;
+
+export function foldNodeEvent<Type extends NodeEvent['type']>(
+  draft: Draft,
+  actor: ActorId,
+  type: Type,
+  event: NodeEventByType[Type],
+): void {
+  const foldInto = nodeFolds[type];
+  const node = foldInto && nodeDraft(draft, actor);
+  if (node === undefined) return;
+  const { term } = node;
+  foldInto?.(node, event, draft);
+  if (node.term !== term) colorTerms(draft, [node.term], term);
+  const last = Math.min(node.commitIndex, lastIndexOf(node));
+  if (last > (draft.committed.at(-1)?.to ?? 0)) noteCommitted(draft, node, last);
+}
+
+/** A stopped node has no commit index, so the view remembers which entries were committed, up to `last`. */
+function noteCommitted(draft: Draft, node: NodeView, last: number): void {
+  const spans = [...draft.committed];
+  for (let index = Math.max((spans.at(-1)?.to ?? 0) + 1, node.base.index); index <= last; index += 1) {
+    const term = termAt(node, index) ?? 0;
+    const from = spans.at(-1)?.term === term ? spans.pop()?.from : undefined;
+    spans.push({ term, from: from ?? index, to: index });
+  }
+  draft.committed = spans.slice(-MAX_COMMITTED_SPANS);
+}
+
+/** Gives new terms their hues. `left` is the term that the node was in before. */
+function colorTerms(draft: Draft, terms: readonly number[], left: number): void {
+  const { nodes, world } = draft;
+  const live = world.nodes.flatMap((id) => (world.machines[id]?.status === 'down' ? [] : (nodes[id]?.term ?? [])));
+  draft.termHues = leaveTerm(draft.termHues, left);
+  for (const term of terms) draft.termHues = colorTerm(draft.termHues, term, live);
+}
+
+/** For each type of event how it changes its node; undefined if it changes nothing. */
+const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByType[Type]> | undefined } = {
+  started: foldStarted,
+  'timer-set': (node, { deadlineUs }, { atUs }) => {
+    node.deadlineUs = deadlineUs;
+    node.timerSetUs = atUs;
+  },
+  halted: (node, { reason }) => {
+    node.halted = reason;
+  },
+  'state-report': (node, { report }, draft) => {
+    foldStateReport(node, report, draft.atUs);
+    const terms = new Set([report.base.term, ...report.entries.map(({ term }) => term)]);
+    colorTerms(draft, [...terms], 0);
+  },
+
+  'term-advanced': (node, { term }) => {
+    node.term = term;
+    node.votedFor = undefined;
+    node.leader = undefined;
+    node.receiving = undefined;
+  },
+  'became-pre-candidate': (node, { term, forTerm }, draft) => {
+    colorTerms(draft, [forTerm], term);
+    node.term = term;
+    node.role = 'pre-candidate';
+    node.votes = { [node.id]: true };
+    node.leader = undefined;
+  },
+  'became-candidate': (node, { term }) => {
+    node.term = term;
+    node.role = 'candidate';
+    node.votedFor = node.id;
+    node.votes = { [node.id]: true };
+    node.leader = undefined;
+    node.progress = nothing;
+  },
+  'became-follower': (node, { term, leader }) => {
+    node.term = term;
+    node.role = 'follower';
+    node.leader = leader;
+    node.transferTo = undefined;
+    node.lease = { ...node.lease, heldUntilUs: undefined, waitUntilUs: undefined };
+    node.votes = nothing;
+    node.progress = nothing;
+  },
+  'became-leader': (node, { term, lastIndex, peers }) => {
+    const start = initialProgress(lastIndex);
+    node.term = term;
+    node.role = 'leader';
+    node.leader = node.id;
+    node.progress = Object.fromEntries(peers.map((peer) => [peer, start]));
+  },
+  'leader-known': (node, { leader }) => {
+    node.leader = leader;
+    node.isRemoved = false;
+  },
+  removed: (node) => {
+    node.isRemoved = true;
+  },
+  'pre-vote-cast': undefined,
+  'vote-cast': (node, { granted, candidate }) => {
+    if (granted) node.votedFor = candidate;
+  },
+  'vote-counted': (node, { from, granted }, draft) => {
+    const votes = own<Record<string, boolean>>(draft, node.votes);
+    votes[from] = granted;
+    node.votes = votes;
+  },
+  'transfer-started': (node, { to }) => {
+    node.transferTo = to;
+  },
+  'transfer-timed-out': (node) => {
+    node.transferTo = undefined;
+  },
+  'transfer-refused': undefined,
+  'configuration-changed': (node, { configuration }) => foldConfiguration(node, configuration),
+  'membership-refused': undefined,
+
+  'entries-appended': (node, { entries }, draft) => {
+    const newTerms = new Set<number>();
+    for (const { term } of entries) if (term > 0 && !draft.termHues.byTerm.has(term)) newTerms.add(term);
+    if (newTerms.size > 0) colorTerms(draft, [...newTerms].slice(-MAX_COLORED_TERMS), 0);
+    // Hostile files have more entries in one event than a call can have arguments.
+    node.log = opened(node.log).concat(entries);
+  },
+  'entries-truncated': foldTruncated,
+  'append-accepted': undefined,
+  'append-refused': undefined,
+  'progress-changed': (node, { peer, nextIndex, matchIndex, state, inFlight }, draft) => {
+    const progress = own<Record<string, PeerView>>(draft, node.progress);
+    const sending = state === 'snapshot' ? progress[peer]?.sending : undefined;
+    progress[peer] = { nextIndex, matchIndex, state, inFlight, ...(sending && { sending }) };
+    node.progress = progress;
+  },
+  'commit-advanced': (node, { commitIndex }) => {
+    node.commitIndex = commitIndex;
+    if ((node.receiving?.index ?? Infinity) <= commitIndex) node.receiving = undefined;
+  },
+  'message-ignored': undefined,
+
+  'disk-write-started': (node, { sequence, dueUs }, { atUs }) => {
+    node.log = node.log.asImmutable();
+    const { base, log, snapshot } = node;
+    node.diskWrite = { sequence, startedUs: atUs, dueUs, base, log, snapshot };
+  },
+  durable: (node, event, { world }) => foldDurable(node, event, world.machines[node.id]?.unsynced ?? 0),
+
+  applied: (node, { entry, change, more = [] }) => {
+    node.lastApplied = entry.index;
+    if (change === undefined) return;
+    let store = opened(node.store);
+    for (const { key, value } of [change, ...more]) {
+      // Immutable allows `delete` on a map that changes in place.
+      store = value === undefined ? store.delete(key) : store.set(key, value);
+    }
+    node.store = store;
+  },
+  'store-restored': (node, { entries }) => {
+    node.store = storeOf(entries);
+  },
+  'read-answered': undefined,
+
+  'snapshot-taken': (node, { index, term, bytes }) => {
+    node.snapshot = { index, term, bytes };
+  },
+  'snapshot-refused': undefined,
+  'log-compacted': (node, { index, term }) => {
+    // A state report may hold only the end of the log.
+    if (index <= node.base.index) return;
+    node.log = node.log.asImmutable().slice(index - node.base.index);
+    node.base = { index, term };
+  },
+  'snapshot-progress': (node, { peer, index, heldBytes, totalBytes }, draft) => {
+    const progress = own<Record<string, PeerView>>(draft, node.progress);
+    const known = progress[peer];
+    if (known === undefined) return;
+    progress[peer] = { ...known, sending: { index, heldBytes, totalBytes } };
+    node.progress = progress;
+  },
+  'snapshot-chunk-received': (node, { from, index, heldBytes, totalBytes }) => {
+    node.receiving = { from, index, heldBytes, totalBytes };
+  },
+  'snapshot-installed': (node, { index, term, bytes, keepsLog }) => {
+    node.receiving = undefined;
+    node.snapshot = { index, term, bytes };
+    if (keepsLog) return;
+    node.base = { index, term };
+    node.log = none;
+    node.durableIndex = 0;
+    node.commitIndex = index;
+    node.lastApplied = index;
+  },
+
+  'read-queued': foldWaitingReads,
+  'read-round-started': foldWaitingReads,
+  'reads-ready': foldWaitingReads,
+  'reads-refused': foldWaitingReads,
+  'lease-extended': (node, { untilUs }, { atUs }) => {
+    node.lease = { ...node.lease, heldUntilUs: untilUs, extendedUs: atUs };
+  },
+  'lease-promised': (node, { untilUs, leader }) => {
+    node.lease = { ...node.lease, promisedUntilUs: untilUs, promisedTo: leader };
+  },
+  'lease-wait-started': (node, { untilUs }) => {
+    node.lease = { ...node.lease, waitUntilUs: untilUs };
+  },
+  'lease-wait-ended': (node) => {
+    node.lease = { ...node.lease, waitUntilUs: undefined };
+  },
+  'lease-released': (node) => {
+    node.lease = { ...node.lease, heldUntilUs: undefined };
+  },
+  'clock-changed': (node, { deadlineUs, heldUntilUs, promisedUntilUs, waitUntilUs }) => {
+    node.deadlineUs = deadlineUs;
+    node.lease = { ...node.lease, heldUntilUs, promisedUntilUs, waitUntilUs };
+  },
+};
+
+function foldWaitingReads(node: NodeDraft, { waiting }: { readonly waiting: number }): void {
+  node.waitingReads = waiting;
+}
+
+/** The `started` event gives what the node read from its disk. If the view holds a longer log, it is cut. */
+function foldStarted(node: NodeDraft, event: NodeEventByType['started'], { atUs }: Draft): void {
+  losePower(node);
+  const { term, votedFor, lastIndex, snapshot, base = logStart } = event;
+  if (node.base.index !== base.index) node.log = none;
+  node.base = base;
+  if (lastIndexOf(node) > lastIndex) node.log = node.log.slice(0, lastIndex - base.index);
+  node.snapshot = snapshot;
+  node.durableIndex = lastIndexOf(node);
+  // A snapshot replaces only entries that are committed and applied.
+  node.commitIndex = snapshot?.index ?? 0;
+  node.lastApplied = node.commitIndex;
+  node.term = term;
+  node.votedFor = votedFor;
+  node.disk = { term, votedFor, base, log: node.log, snapshot };
+  node.configuration = event.configuration;
+  node.deadlineUs = event.deadlineUs;
+  node.timerSetUs = atUs;
+  node.halted = undefined;
+  node.diskId = event.disk;
+  node.isRemoved = false;
+}
+
+/** The progress of a peer of which a new leader knows nothing. */
+function initialProgress(lastIndex: number): PeerView {
+  return { nextIndex: lastIndex + 1, matchIndex: 0, state: 'replicate', inFlight: { messages: 0, bytes: 0 } };
+}
+
+/** A leader keeps the progress of the members that stay. */
+function foldConfiguration(node: NodeDraft, configuration: Configuration): void {
+  node.configuration = configuration;
+  if (node.role !== 'leader') return;
+  const peers = membersOf(configuration).filter((id) => id !== node.id);
+  const start = initialProgress(lastIndexOf(node));
+  node.progress = Object.fromEntries(peers.map((id) => [id, node.progress[id] ?? start]));
+}
+
+/** Changes the log in memory only: the disk holds the deleted entries until the next write is durable. */
+function foldTruncated(node: NodeDraft, { fromIndex }: { readonly fromIndex: number }, { atUs }: Draft): void {
+  const log = node.log.asImmutable();
+  const kept = Math.max(0, fromIndex - 1 - node.base.index);
+  node.overwritten = node.overwritten.concat(log.slice(kept).map((entry) => ({ entry, atUs }))).slice(-MAX_OVERWRITTEN);
+  if (fromIndex <= node.durableIndex) node.durableIndex = fromIndex - 1;
+  node.log = log.slice(0, kept);
+}
+
+/**
+ * The disk now holds the log as it was when the write started, which may include entries deleted since. The last `unsynced`
+ * writes are only acknowledged, not durable.
+ */
+function foldDurable(node: NodeDraft, event: NodeEventByType['durable'], unsynced: number): void {
+  const write = node.diskWrite;
+  const { base, snapshot } = write?.sequence === event.sequence ? write : node;
+  const log =
+    write?.sequence === event.sequence
+      ? write.log
+      : node.log.asImmutable().slice(0, Math.max(0, event.durableIndex - base.index));
+  node.durableIndex = event.durableIndex;
+  const acknowledged = [...node.unsynced, { term: event.term, votedFor: event.votedFor, base, log, snapshot }];
+  const synced = acknowledged.splice(0, Math.max(0, acknowledged.length - unsynced)).at(-1);
+  if (synced !== undefined) node.disk = synced;
+  if (acknowledged.length > 0 || node.unsynced.length > 0) node.unsynced = acknowledged;
+  if (write !== undefined && write.sequence <= event.sequence) node.diskWrite = undefined;
+}
+
+/** Replaces everything but the overwritten entries, which no report holds. */
+function foldStateReport(node: NodeDraft, report: NodeStateReport, atUs: number): void {
+  const { entries, store, lease, disk, omitted: _, ...fields } = report;
+  Object.assign(node, { diskId: undefined, isRemoved: false }, fields satisfies Partial<NodeView>);
+  node.log = List(entries);
+  node.store = storeOf(store);
+  node.lease = { ...noLeases, ...lease, extendedUs: lease.heldUntilUs === undefined ? 0 : atUs };
+  node.timerSetUs = atUs;
+  node.diskWrite = undefined;
+  const { base, snapshot } = report;
+  const log = node.log.slice(0, Math.max(0, report.durableIndex - base.index));
+  node.disk = { ...disk, base, log, snapshot };
+}
+
+function storeOf(entries: NodeStateReport['store']): NodeView['store'] {
+  return ImmutableMap<string, string>(entries.map(([key, value]): [string, string] => [key, value]));
+}

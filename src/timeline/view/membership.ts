@@ -1,0 +1,144 @@
+import type { MembershipChange } from '../../raft/membership-change.ts';
+import { type Configuration, configurationOf, type NodeId } from '../../raft/types.ts';
+import { linkKey } from '../run/links.ts';
+import type { Leadership, NodeView, View } from './view.ts';
+
+/** In a joint configuration `incoming` nodes vote only in the new set, and `outgoing` nodes only in the old one. */
+export type Membership = 'voter' | 'incoming' | 'outgoing' | 'learner' | 'outsider';
+
+export function membershipIn({ voters, outgoing, learners }: Configuration, id: NodeId): Membership {
+  if (outgoing.length > 0) {
+    if (voters.includes(id)) return outgoing.includes(id) ? 'voter' : 'incoming';
+    if (outgoing.includes(id)) return 'outgoing';
+  } else if (voters.includes(id)) return 'voter';
+  return learners.includes(id) ? 'learner' : 'outsider';
+}
+
+/**
+ * The configuration of the leader with the highest term. Without a leader, that of the node with the most up-to-date log. Nodes
+ * that are down count only if all are down.
+ */
+export function presentConfiguration(view: View): Configuration {
+  const known = configurations.get(view) ?? findConfiguration(view);
+  configurations.set(view, known);
+  return known;
+}
+
+/** Returns true for a member whose disk is not the one that the cluster knows, so that the node does not count. */
+export function hasOtherDisk({ nodes }: Pick<View, 'nodes'>, configuration: Configuration, id: NodeId): boolean {
+  const node = nodes[id];
+  if (node === undefined || node.diskId === configuration.disks?.[id]) return false;
+  return membershipIn(configuration, id) !== 'outsider';
+}
+
+/** A cache, because the screen needs the configuration for every node in every frame. */
+const configurations = new WeakMap<View, Configuration>();
+
+function findConfiguration(view: Pick<View, 'nodes' | 'world'>): Configuration {
+  const nodes = view.world.nodes.flatMap((id) => view.nodes[id] ?? []);
+  const running = nodes.filter(({ id }) => view.world.machines[id]?.status !== 'down');
+  const among = running.length > 0 ? running : nodes;
+  const leaders = among.filter(({ role }) => role === 'leader');
+  const best = leaders.length > 0 ? highest(leaders, ({ term }) => [term]) : highest(among, logEnd);
+  return best?.configuration ?? configurationOf([]);
+}
+
+/** Why a member cannot take part in decisions at the moment. */
+export type Obstacle = 'down' | 'paused' | 'halted' | 'lost-disk' | 'cut-off';
+
+/** Returns the reason why `id` does not answer `asker`. Undefined if it answers. */
+export function obstacleOf(
+  view: Pick<View, 'nodes' | 'world'>,
+  configuration: Configuration,
+  id: NodeId,
+  asker: NodeId,
+): Obstacle | undefined {
+  const status = view.world.machines[id]?.status;
+  if (status === 'down' || status === 'paused') return status;
+  if (view.nodes[id]?.halted !== undefined) return 'halted';
+  if (hasOtherDisk(view, configuration, id)) return 'lost-disk';
+  const isCut = view.world.cuts.has(linkKey(asker, id)) || view.world.cuts.has(linkKey(id, asker));
+  return isCut ? 'cut-off' : undefined;
+}
+
+/** How many of the silent voters a majority needs. */
+export function missingVotes(voters: readonly NodeId[], silent: number): number {
+  return Math.floor(voters.length / 2) + 1 - (voters.length - silent);
+}
+
+/** A set of voters of which too few answer one node. */
+export interface Shortage {
+  readonly voters: readonly NodeId[];
+  /** True for the outgoing voters of a joint configuration. */
+  readonly isOld: boolean;
+  readonly obstacles: ReadonlyMap<NodeId, Obstacle>;
+  /** How many more must answer. */
+  readonly needed: number;
+}
+
+/** Finds the voters whose majority `asker` cannot get. `refuses` tells which of those that answer say no. */
+export function findShortage(
+  view: Pick<View, 'nodes' | 'world'>,
+  configuration: Configuration,
+  asker: NodeId,
+  refuses: (id: NodeId) => boolean = () => false,
+): Shortage | undefined {
+  for (const voters of [configuration.outgoing, configuration.voters]) {
+    const obstacles = new Map<NodeId, Obstacle>();
+    for (const id of voters) {
+      const obstacle = obstacleOf(view, configuration, id, asker);
+      if (obstacle !== undefined) obstacles.set(id, obstacle);
+    }
+    const silent = voters.filter((id) => obstacles.has(id) || refuses(id)).length;
+    const needed = missingVotes(voters, silent);
+    if (voters.length > 0 && needed > 0) return { voters, isOld: voters === configuration.outgoing, obstacles, needed };
+  }
+  return undefined;
+}
+
+/** The leader of the highest term that is neither paused nor halted. */
+export function workingLeader({ nodes, world }: Pick<View, 'nodes' | 'world'>): NodeView | undefined {
+  const leaders = world.nodes.flatMap((id) => nodes[id] ?? []).filter(({ role }) => role === 'leader');
+  const working = leaders.filter(({ id, halted }) => world.machines[id]?.status === 'up' && halted === undefined);
+  return highest(working, ({ term }) => [term]);
+}
+
+/** The voters that could ask for votes. In a joint configuration both sets. */
+export function runningVoters(view: Pick<View, 'nodes' | 'world'>, configuration: Configuration): readonly NodeId[] {
+  const voters = [...new Set([...configuration.outgoing, ...configuration.voters])];
+  return voters.filter((id) => obstacleOf(view, configuration, id, id) === undefined);
+}
+
+/** Whether a leader reaches its majority. If not: whether any node does, and whether such a node campaigns. */
+export function findLeadership(view: Pick<View, 'nodes' | 'world'>): Leadership['state'] {
+  const configuration = findConfiguration(view);
+  if (configuration.voters.length === 0) return 'waiting';
+  const reachesMajority = (id: NodeId): boolean => findShortage(view, configuration, id) === undefined;
+  const leader = workingLeader(view);
+  // Nodes in a higher term reject its entries.
+  const refuses = (id: NodeId): boolean => (view.nodes[id]?.term ?? 0) > (leader?.term ?? 0);
+  if (leader !== undefined && findShortage(view, configuration, leader.id, refuses) === undefined) return 'leader';
+  const electable = runningVoters(view, configuration).filter(reachesMajority);
+  if (electable.length === 0) return 'no-quorum';
+  return electable.some((id) => view.nodes[id]?.role.endsWith('candidate')) ? 'electing' : 'waiting';
+}
+
+function logEnd({ base, log }: NodeView): readonly number[] {
+  const last = log.last() ?? base;
+  return [last.term, last.index];
+}
+
+/** The first node with the highest numbers, compared in order. */
+function highest(nodes: readonly NodeView[], numbersOf: (node: NodeView) => readonly number[]): NodeView | undefined {
+  return nodes.reduce<NodeView | undefined>((best, node) => {
+    if (best === undefined) return node;
+    const others = numbersOf(best);
+    const place = numbersOf(node).findIndex((number, at) => number !== others[at]);
+    return place >= 0 && (numbersOf(node)[place] ?? 0) > (others[place] ?? 0) ? node : best;
+  }, undefined);
+}
+
+export function addedBy(change: MembershipChange): readonly NodeId[] {
+  if (change.type === 'set-voters') return [...new Set(change.voters)];
+  return change.type === 'add-voter' || change.type === 'add-learner' ? [change.node] : [];
+}

@@ -1,0 +1,322 @@
+import type { NodeId, Role } from '../../raft/types.ts';
+import type { Action } from '../run/action.ts';
+import type { TimelineEvent } from '../events/event.ts';
+import type { RunConfig } from '../run/run.ts';
+import type { Mutable } from './view.ts';
+import { changeWorld, initialWorld, type Machine, withoutMachine, type World } from '../run/world.ts';
+
+/** The role of a node from `fromUs` to `toUs`, which is Infinity for the present role. A node that is down is a follower. */
+export interface NodeSpan {
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly role: Role;
+  readonly term: number;
+  readonly status: Machine['status'] | 'halted';
+}
+
+/** A node that led a term. Two can overlap: a leader that is cut off does not know of the next one. */
+export interface LeaderSpan {
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly node: NodeId;
+  readonly term: number;
+  /** The index of the event that made it the leader. */
+  readonly index: number;
+}
+
+/** The nodes and the cut links of a stretch of time; see `sidesOf`. */
+export interface NetworkSpan {
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly nodes: readonly NodeId[];
+  readonly cuts: ReadonlySet<string>;
+}
+
+/** Something that happened at one moment, and the index of its event. */
+export interface OutlineMark {
+  readonly atUs: number;
+  readonly index: number;
+}
+
+export interface ActionMark extends OutlineMark {
+  readonly action: Action;
+}
+
+export interface ViolationMark extends OutlineMark {
+  /** One sentence that says what is wrong. */
+  readonly description: string;
+}
+
+/** How many entries were committed in each stretch of time since the start of the run. */
+export interface CommitCounts {
+  readonly stretchUs: number;
+  readonly counts: readonly number[];
+}
+
+/** The most spans of all nodes, of leaders, and of the network, and the most actions. */
+export const MAX_OUTLINE_SPANS = 40_000;
+export const MAX_STRETCHES = 8_192;
+
+/**
+ * The history of a whole run in a few facts: who led, which term and role each node had, what was done to the cluster, and how
+ * much was committed. It grows with elections and faults, not with events, so it stays complete when a timeline drops its oldest
+ * events. Beyond its bounds short spans are merged.
+ */
+export class Outline {
+  readonly #spans = new Map<NodeId, Mutable<NodeSpan>[]>();
+  #spanCount = 0;
+  #leaders: Mutable<LeaderSpan>[] = [];
+  readonly #openLeaders = new Map<NodeId, Mutable<LeaderSpan>>();
+  #networks: Mutable<NetworkSpan>[];
+  #actions: ActionMark[] = [];
+  readonly #violations: ViolationMark[] = [];
+  #commits: { stretchUs: number; counts: number[] } = { stretchUs: 1_000, counts: [] };
+  #committed = 0;
+  #knowsRoles = false;
+  #world: World;
+
+  constructor(config: RunConfig) {
+    this.#world = initialWorld(config);
+    const { nodes, cuts } = this.#world;
+    this.#networks = [{ fromUs: 0, toUs: Infinity, nodes, cuts }];
+    for (const node of nodes) this.#change(node, 0, { role: 'follower', term: 0, status: 'up' });
+    // So far they are only assumed.
+    this.#knowsRoles = false;
+  }
+
+  /** False for a trace that has messages, but nothing about roles and terms. */
+  get knowsRoles(): boolean {
+    return this.#knowsRoles;
+  }
+
+  /** All nodes that the run ever had, with their spans in order. */
+  get nodes(): ReadonlyMap<NodeId, readonly NodeSpan[]> {
+    return this.#spans;
+  }
+
+  /** In the order of their elections. */
+  get leaders(): readonly LeaderSpan[] {
+    return this.#leaders;
+  }
+
+  get networks(): readonly NetworkSpan[] {
+    return this.#networks;
+  }
+
+  /** The actions of a person, a script or the fuzzer, without requests. */
+  get actions(): readonly ActionMark[] {
+    return this.#actions;
+  }
+
+  get violations(): readonly ViolationMark[] {
+    return this.#violations;
+  }
+
+  get commits(): CommitCounts {
+    return this.#commits;
+  }
+
+  /** Each event counts once. The page adds a violation when its checks find one. */
+  addViolation(violation: ViolationMark): void {
+    if (
+      this.#violations.length < MAX_OUTLINE_SPANS &&
+      !this.#violations.some(({ index }) => index === violation.index)
+    ) {
+      this.#violations.push(violation);
+    }
+  }
+
+  /** Takes the next event of the timeline and its index. */
+  add({ atUs, actor, event }: TimelineEvent, index: number): void {
+    switch (event.type) {
+      case 'action':
+        if (event.action.type !== 'request') this.#act(event.action, atUs, index);
+        return;
+      case 'started':
+        this.#change(actor, atUs, { role: 'follower', term: event.term, status: 'up' });
+        return;
+      case 'state-report': {
+        const { role, term, halted, commitIndex } = event.report;
+        this.#committed = Math.max(this.#committed, commitIndex);
+        this.#change(actor, atUs, { role, term, status: halted === undefined ? 'up' : 'halted' }, index);
+        return;
+      }
+      case 'became-pre-candidate':
+        this.#change(actor, atUs, { role: 'pre-candidate', term: event.term });
+        return;
+      case 'became-candidate':
+        this.#change(actor, atUs, { role: 'candidate', term: event.term });
+        return;
+      // It steps down at this moment, and never leads the new term.
+      case 'term-advanced':
+      case 'became-follower':
+        this.#change(actor, atUs, { role: 'follower', term: event.term });
+        return;
+      case 'became-leader':
+        this.#change(actor, atUs, { role: 'leader', term: event.term }, index);
+        return;
+      case 'halted':
+        this.#change(actor, atUs, { status: 'halted' });
+        return;
+      case 'commit-advanced':
+        this.#commit(atUs, event.commitIndex - Math.max(this.#committed, event.from));
+        this.#committed = Math.max(this.#committed, event.commitIndex);
+        return;
+      case 'node-left':
+        this.#end(actor, atUs);
+        this.#changeWorld(withoutMachine(this.#world, actor), atUs);
+        return;
+      default:
+    }
+  }
+
+  #act(action: Action, atUs: number, index: number): void {
+    this.#actions.push({ atUs, index, action });
+    if (this.#actions.length > MAX_OUTLINE_SPANS) this.#actions = this.#actions.slice(MAX_OUTLINE_SPANS / 2);
+    this.#changeWorld(changeWorld(this.#world, action, atUs), atUs);
+  }
+
+  #changeWorld(world: World, atUs: number): void {
+    const before = this.#world;
+    if (world === before) return;
+    this.#world = world;
+    const { nodes, cuts, machines } = world;
+    for (const node of nodes) {
+      const status = machines[node]?.status ?? 'down';
+      if (machines[node] === before.machines[node] || status === before.machines[node]?.status) continue;
+      this.#change(node, atUs, status === 'down' ? { status, role: 'follower' } : { status });
+    }
+    if (nodes === before.nodes && cuts === before.cuts) return;
+    const last = this.#networks.at(-1);
+    if (last !== undefined) last.toUs = atUs;
+    this.#networks.push({ fromUs: atUs, toUs: Infinity, nodes, cuts });
+    if (this.#networks.length > MAX_OUTLINE_SPANS) this.#networks = dropShortest(this.#networks);
+  }
+
+  /** Starts a new span of the node if the change makes a difference. */
+  #change(node: NodeId, atUs: number, change: Partial<NodeSpan>, index = 0): void {
+    this.#knowsRoles = true;
+    const spans = this.#spans.get(node) ?? [];
+    if (spans.length === 0) this.#spans.set(node, spans);
+    const last = spans.at(-1);
+    const before = last ?? { role: 'follower', term: 0, status: 'up' };
+    const { role, term, status } = { ...before, ...change };
+    const isOpen = last?.toUs === Infinity;
+    if (isOpen && last.role === role && last.term === term && last.status === status) return;
+    const led = isOpen && last.role === 'leader';
+    if (led && (role !== 'leader' || last.term !== term)) this.#endLeader(node, atUs);
+    if (role === 'leader' && !(led && last.term === term)) this.#startLeader(node, term, atUs, index);
+    if (isOpen && last.fromUs === atUs) {
+      Object.assign(last, { role, term, status });
+      return;
+    }
+    if (isOpen) last.toUs = atUs;
+    spans.push({ fromUs: atUs, toUs: Infinity, role, term, status });
+    this.#spanCount += 1;
+    if (this.#spanCount > MAX_OUTLINE_SPANS) this.#mergeSpans();
+  }
+
+  #end(node: NodeId, atUs: number): void {
+    this.#endLeader(node, atUs);
+    const last = this.#spans.get(node)?.at(-1);
+    if (last !== undefined) last.toUs = Math.min(last.toUs, atUs);
+  }
+
+  #startLeader(node: NodeId, term: number, fromUs: number, index: number): void {
+    const span = { fromUs, toUs: Infinity, node, term, index };
+    this.#leaders.push(span);
+    this.#openLeaders.set(node, span);
+    if (this.#leaders.length > MAX_OUTLINE_SPANS) this.#leaders = dropShortest(this.#leaders);
+  }
+
+  #endLeader(node: NodeId, atUs: number): void {
+    const span = this.#openLeaders.get(node);
+    if (span !== undefined) span.toUs = atUs;
+    this.#openLeaders.delete(node);
+  }
+
+  #mergeSpans(): void {
+    this.#spanCount = 0;
+    for (const [node, spans] of this.#spans) {
+      const merged = mergeSpans(spans);
+      this.#spans.set(node, merged);
+      this.#spanCount += merged.length;
+    }
+  }
+
+  #commit(atUs: number, entries: number): void {
+    if (entries <= 0) return;
+    while (Math.floor(atUs / this.#commits.stretchUs) >= MAX_STRETCHES) {
+      const { stretchUs, counts } = this.#commits;
+      const pairs = Array.from({ length: Math.ceil(counts.length / 2) }, (_, position) => 2 * position);
+      this.#commits = {
+        stretchUs: 2 * stretchUs,
+        counts: pairs.map((position) => (counts[position] ?? 0) + (counts[position + 1] ?? 0)),
+      };
+    }
+    const { stretchUs, counts } = this.#commits;
+    const stretch = Math.floor(atUs / stretchUs);
+    while (counts.length <= stretch) counts.push(0);
+    counts[stretch] = (counts[stretch] ?? 0) + entries;
+  }
+}
+
+interface Span {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** The first place for which the condition holds; `length` if there is none. It holds for all places after that, too. */
+export function firstWhere(length: number, holds: (place: number) => boolean): number {
+  let low = 0;
+  let high = length;
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (holds(middle)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+/** The position of the first span that ends after that moment. */
+export function spanIndexAt(spans: readonly Span[], atUs: number): number {
+  return firstWhere(spans.length, (place) => (spans[place]?.toUs ?? Infinity) > atUs);
+}
+
+/** The span that contains the moment. */
+export function spanAt<Found extends Span>(spans: readonly Found[], atUs: number): Found | undefined {
+  const span = spans[spanIndexAt(spans, atUs)];
+  return span !== undefined && span.fromUs <= atUs ? span : undefined;
+}
+
+/** Open spans count as the longest. */
+const lengthOf = ({ fromUs, toUs }: Span): number => Math.min(toUs, Number.MAX_SAFE_INTEGER) - fromUs;
+
+/** Drops the shorter half. */
+function dropShortest<Kept extends Span>(spans: readonly Kept[]): Kept[] {
+  const ranked = [...spans].sort((one, other) => lengthOf(one) - lengthOf(other));
+  const dropped = new Set(ranked.slice(0, Math.floor(spans.length / 2)));
+  return spans.filter((span) => !dropped.has(span));
+}
+
+/** Merges neighbours into groups of at least twice the median length. A group is what its longest span is, in the last term. */
+function mergeSpans(spans: readonly Mutable<NodeSpan>[]): Mutable<NodeSpan>[] {
+  const lengths = spans.map(lengthOf).sort((one, other) => one - other);
+  const leastUs = 2 * (lengths[Math.floor(lengths.length / 2)] ?? 0);
+  const merged: Mutable<NodeSpan>[] = [];
+  let longestUs = 0;
+  for (const span of spans) {
+    const group = merged.at(-1);
+    if (group === undefined || lengthOf(group) >= leastUs || lengthOf(span) >= leastUs) {
+      merged.push(span);
+      longestUs = lengthOf(span);
+      continue;
+    }
+    if (lengthOf(span) > longestUs) {
+      longestUs = lengthOf(span);
+      Object.assign(group, { role: span.role, status: span.status });
+    }
+    Object.assign(group, { toUs: span.toUs, term: span.term });
+  }
+  return merged;
+}

@@ -1,0 +1,345 @@
+import { isImmutable, type List, type Map as ImmutableMap, type OrderedMap } from 'immutable';
+import type { RequestOutcome } from '../../kv/client-message.ts';
+import type { Operation } from '../../kv/command.ts';
+import type { Configuration, DiskId, Entry, LogPlace, NodeId, Role } from '../../raft/types.ts';
+import type { ActorId, AnyMessage, PeerView, SnapshotProgress, SnapshotView, TimelineEvent } from '../events/event.ts';
+import type { TermHues } from './term-hues.ts';
+import type { World } from '../run/world.ts';
+
+/**
+ * The state of a cluster at one moment: the fold of the timeline up to it. Immutable. Unchanged parts keep their identity, so
+ * readers can compare with `===`.
+ */
+export interface View {
+  /** The virtual time of the last event folded in, microseconds. */
+  readonly atUs: number;
+  /** How many events have been folded in since the start of the run. */
+  readonly eventCount: number;
+  readonly world: World;
+  readonly nodes: Readonly<Record<NodeId, NodeView>>;
+  /**
+   * Messages in flight by messageId, oldest first, at most {@link MAX_MESSAGES}. Lost messages and messages to a node that is
+   * down stay for a while, so that they can be drawn.
+   */
+  readonly messages: OrderedMap<string, MessageView>;
+  /** The last {@link MAX_REQUESTS} client requests, oldest first. */
+  readonly requests: List<RequestView>;
+  readonly leadership: Leadership;
+  /** The entries that any node has committed, the last {@link MAX_COMMITTED_SPANS} spans, oldest first. */
+  readonly committed: readonly CommittedSpan[];
+  readonly termHues: TermHues;
+  /** The last {@link MAX_LEADER_CHANGES}, oldest first. */
+  readonly leaderChanges: readonly LeaderChange[];
+  /** The last {@link MAX_LEADER_CHANGES} outages after which the leader stayed: it had no majority, or its transfer timed out. */
+  readonly interruptions: readonly Interruption[];
+  /**
+   * The requests of all clients: how many have no outcome, and how many failed or ended with an unknown outcome since the
+   * last outage began. `misdirected` names the last {@link MAX_MISDIRECTED} that went to the former leader first.
+   */
+  readonly traffic: { readonly pending: number; readonly failed: number; readonly misdirected: readonly string[] };
+}
+
+/** Committed entries of the same term. */
+export interface CommittedSpan {
+  readonly term: number;
+  readonly from: number;
+  readonly to: number;
+}
+
+export const MAX_COMMITTED_SPANS = 400;
+
+/**
+ * Whether a leader can commit, the election timers run (`waiting`), a candidate can win, or no node reaches a majority; and since
+ * when.
+ */
+export interface Leadership {
+  readonly state: 'leader' | 'waiting' | 'electing' | 'no-quorum';
+  readonly sinceUs: number;
+  /** When a leader last accepted writes, or 0. Undefined while one does. A leader refuses them during a transfer (thesis 3.10). */
+  readonly lostUs: number | undefined;
+  /** When the state was last `leader`, or 0. Undefined while it is. */
+  readonly leaderlessUs: number | undefined;
+  /** How long the state was `no-quorum` since `lostUs`, before `sinceUs`. Absent if it never was. */
+  readonly noQuorumUs?: number;
+}
+
+/**
+ * An election, and how long no new write could be committed. Moments are virtual microseconds.
+ *
+ * The cluster loses its leader when that node stops, is paused, halts, steps down, or loses its majority: the voters that it
+ * reaches over links that are not cut, and that are not in a higher term. In a joint configuration it needs both majorities. A
+ * leader that is cut off may not know it. If it has its majority again before another is elected, there is no change.
+ */
+export interface LeaderChange {
+  readonly term: number;
+  readonly leader: NodeId;
+  /**
+   * When the cluster lost its leader, or when that leader started a transfer; 0 for the first election. If a leader was replaced
+   * before it committed anything, the next change counts from the same moment.
+   */
+  readonly lostUs: number;
+  /** When the cluster lost its leader. Later than `lostUs` only after a transfer, in which the leader refused new writes. */
+  readonly leaderlessUs: number;
+  /** For how much of the outage no node reached a majority. Absent if one always did. */
+  readonly noQuorumUs?: number;
+  readonly electedUs: number;
+  /** When the new leader first committed an entry. Undefined before. */
+  readonly committedUs: number | undefined;
+  /** The requests that had no outcome when the leader was elected, and those in `retried`. */
+  readonly waiting: number;
+  /** The requests that still went to the former leader, up to {@link MISDIRECTED_WINDOW_US} after the election, and were sent again before the next outage. */
+  readonly retried: number;
+  /** The requests that failed, or ended with an unknown outcome, from `lostUs` to `committedUs`. */
+  readonly failed: number;
+}
+
+export const MAX_LEADER_CHANGES = 400;
+/** How long after an election a request to the former leader counts as delayed by the change. */
+export const MISDIRECTED_WINDOW_US = 5_000_000;
+/** As many as the largest load can have open. */
+export const MAX_MISDIRECTED = 400;
+
+/** A time in which no new write could be committed. */
+export interface Outage {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** An outage after which the leader stayed. */
+export interface Interruption extends Outage, Pick<LeaderChange, 'noQuorumUs'> {
+  /** The requests that had no outcome at its end. */
+  readonly waiting: number;
+  /** The requests that failed during it, or ended with an unknown outcome. */
+  readonly failed: number;
+  /** The target of the transfer, if the outage ended because that transfer timed out. */
+  readonly transferTo?: NodeId;
+}
+
+/** Returns all outages, not in order. One may continue until `nowUs`. */
+export function outagesIn(
+  { leaderChanges, leadership, interruptions }: Pick<View, 'leaderChanges' | 'leadership' | 'interruptions'>,
+  nowUs: number,
+): readonly Outage[] {
+  const last = leaderChanges.at(-1);
+  const sinceUs = last !== undefined && last.committedUs === undefined ? last.lostUs : leadership.lostUs;
+  // A leader that was replaced before it committed anything is part of the next outage.
+  const over = leaderChanges.flatMap(({ lostUs: fromUs, committedUs: toUs }) =>
+    toUs === undefined ? [] : [{ fromUs, toUs }],
+  );
+  const all = [...over, ...interruptions];
+  return sinceUs === undefined ? all : [...all, { fromUs: sinceUs, toUs: nowUs }];
+}
+
+/** Returns the leader change of a `became-leader` event. Undefined for other events, and if the view has dropped it. */
+export function leaderChangeAt({ leaderChanges }: View, { actor, event }: TimelineEvent): LeaderChange | undefined {
+  if (event.type !== 'became-leader') return undefined;
+  return leaderChanges.find(({ leader, term }) => leader === actor && term === event.term);
+}
+
+export const MAX_REQUESTS = 1_000;
+
+export const MAX_MESSAGES = 8_192;
+
+/** The state of a node. The status of its machine is in `world.machines`. */
+export interface NodeView {
+  readonly id: NodeId;
+  readonly role: Role;
+  readonly term: number;
+  readonly votedFor: NodeId | undefined;
+  readonly leader: NodeId | undefined;
+  /**
+   * The votes that a candidate received, its own included: true if granted. Pre-votes on a pre-candidate. A leader keeps the
+   * votes of its election.
+   */
+  readonly votes: Readonly<Record<NodeId, boolean>>;
+  /** The latest configuration in its log, committed or not. Without voters if it knows none. */
+  readonly configuration: Configuration;
+  /** The last compacted entry; index and term 0 if there is none. */
+  readonly base: LogPlace;
+  /** The entries after the base: entry i is at position i - base.index - 1. See `entryAt` and `lastIndexOf`. */
+  readonly log: List<Entry>;
+  /** The last snapshot that it took or installed. */
+  readonly snapshot: SnapshotView | undefined;
+  /** The snapshot that it is receiving from a leader. */
+  readonly receiving: (SnapshotProgress & { readonly from: NodeId }) | undefined;
+  /** The log is durable up to this index. A crash loses later entries. */
+  readonly durableIndex: number;
+  readonly commitIndex: number;
+  readonly lastApplied: number;
+  /** On a leader: its progress for each peer. Empty otherwise. */
+  readonly progress: Readonly<Record<NodeId, PeerView>>;
+  /** The election deadline or the next heartbeat, and when that timer was set. Microseconds. */
+  readonly deadlineUs: number;
+  readonly timerSetUs: number;
+  /** On a leader: the target of a leadership transfer. */
+  readonly transferTo: NodeId | undefined;
+  /** How many reads that bypass the log wait on this node. */
+  readonly waitingReads: number;
+  readonly lease: LeaseView;
+  /** The keys and values of its state machine. */
+  readonly store: ImmutableMap<string, string>;
+  /** The last {@link MAX_OVERWRITTEN} entries deleted because of a conflict with the leader's log, newest last. */
+  readonly overwritten: List<{ readonly entry: Entry; readonly atUs: number }>;
+  /** The disk write in progress, and the log that it makes durable. */
+  readonly diskWrite:
+    | {
+        readonly sequence: number;
+        readonly startedUs: number;
+        readonly dueUs: number;
+        readonly base: LogPlace;
+        readonly log: List<Entry>;
+        readonly snapshot: SnapshotView | undefined;
+      }
+    | undefined;
+  readonly halted: string | undefined;
+  /** The name of its disk. Undefined for its first disk. */
+  readonly diskId: DiskId | undefined;
+  /** The node knows that it was removed from the cluster. */
+  readonly isRemoved: boolean;
+  /** The durable state, which survives a crash. */
+  readonly disk: DiskView;
+  /** The backup of its disk. */
+  readonly diskCopy: DiskView | undefined;
+  /** The disk states after acknowledged writes that are not durable, oldest first. */
+  readonly unsynced: readonly DiskView[];
+}
+
+interface DiskView {
+  readonly term: number;
+  readonly votedFor: NodeId | undefined;
+  readonly base: LogPlace;
+  readonly log: List<Entry>;
+  readonly snapshot: SnapshotView | undefined;
+}
+
+/** The leases that a node knows (thesis 6.4.1). Virtual microseconds; undefined if there is none. */
+export interface LeaseView {
+  /** On a leader: the end of its lease, and when it was last extended. */
+  readonly heldUntilUs: number | undefined;
+  readonly extendedUs: number;
+  /** The latest end of a lease that this node has acknowledged, maybe in the past, and the leader that holds it. */
+  readonly promisedUntilUs: number | undefined;
+  readonly promisedTo: NodeId | undefined;
+  /** On a new leader: until when it commits nothing, because the previous leader may hold a lease. */
+  readonly waitUntilUs: number | undefined;
+}
+
+export const MAX_OVERWRITTEN = 100;
+
+export interface MessageView {
+  readonly messageId: string;
+  readonly from: ActorId;
+  readonly to: ActorId;
+  readonly sentUs: number;
+  readonly dueUs: number;
+  /**
+   * `lost` by chance, `cut` by a cut link, or `down` because its receiver stopped, at `lostUs`. A message `lost` by chance is
+   * drawn up to the middle of its link.
+   */
+  readonly delivery: 'sent' | 'lost' | 'cut' | 'down';
+  readonly lostUs: number | undefined;
+  readonly message: AnyMessage;
+}
+
+export interface RequestView {
+  readonly requestId: string;
+  readonly client: ActorId;
+  readonly operation: Operation;
+  readonly submittedUs: number;
+  /** Undefined while the request is pending. */
+  readonly outcome: RequestOutcome | undefined;
+  readonly endedUs: number | undefined;
+  /** The node of the last attempt, and the number of attempts. */
+  readonly node: NodeId | undefined;
+  readonly attempts: number;
+  /** Why the last attempt was necessary, as a clause. Undefined for the first. */
+  readonly retryReason: string | undefined;
+  /** The leader to which that node forwarded the request. */
+  readonly forwardedTo: NodeId | undefined;
+}
+
+/** The entry at `index`; undefined if it is compacted or does not exist yet. */
+export function entryAt({ base, log }: Pick<NodeView, 'base' | 'log'>, index: number): Entry | undefined {
+  // `List.get` counts negative positions from the end.
+  return index > base.index ? log.get(index - base.index - 1) : undefined;
+}
+
+/** The index of the last entry, or of the base if the log is empty. */
+export function lastIndexOf({ base, log }: Pick<NodeView, 'base' | 'log'>): number {
+  return base.index + log.size;
+}
+
+/** Returns false for members of another program that does not tell the entries of its log. */
+export function tellsLog(node: Pick<NodeView, 'base' | 'log' | 'commitIndex'>): boolean {
+  return lastIndexOf(node) >= node.commitIndex;
+}
+
+/** The term of the entry at `index`, which may be the base; undefined if it is unknown. */
+export function termAt(node: Pick<NodeView, 'base' | 'log'>, index: number): number | undefined {
+  return index === node.base.index ? node.base.term : entryAt(node, index)?.term;
+}
+
+export type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
+
+export type NodeDraft = Mutable<NodeView>;
+
+/**
+ * A view that a batch of events changes. The draft may change the objects in `owns` in place; all others belong to the original
+ * view. Collections may be mutable copies until {@link closeDraft}.
+ */
+export interface Draft extends Mutable<View> {
+  readonly owns: Set<object>;
+}
+
+export function openDraft(view: View): Draft {
+  return { ...view, owns: new Set() };
+}
+
+export function closeDraft(draft: Draft): View {
+  for (const node of Object.values(draft.nodes)) {
+    if (!draft.owns.has(node)) continue;
+    // `asImmutable` closes the collection itself.
+    node.log.asImmutable();
+    node.store.asImmutable();
+  }
+  const { atUs, eventCount, world, nodes, leadership, committed, termHues, leaderChanges, interruptions, traffic } =
+    draft;
+  return {
+    atUs,
+    eventCount,
+    world,
+    nodes,
+    messages: draft.messages.asImmutable(),
+    requests: draft.requests.asImmutable(),
+    leadership,
+    committed,
+    termHues,
+    leaderChanges,
+    interruptions,
+    traffic,
+  };
+}
+
+/** Returns a copy that may be changed in place, or the object itself if it is such a copy. */
+export function own<T extends object>(draft: Draft, value: T): Mutable<T> {
+  if (draft.owns.has(value)) return value;
+  const copy = { ...value };
+  draft.owns.add(copy);
+  return copy;
+}
+
+/** Returns the node, to be changed in place; undefined if the actor is not a node. */
+export function nodeDraft(draft: Draft, id: NodeId): NodeDraft | undefined {
+  const node = draft.nodes[id];
+  if (node === undefined || draft.owns.has(node)) return node;
+  const copy = own(draft, node);
+  const nodes = own<Record<NodeId, NodeView>>(draft, draft.nodes);
+  nodes[id] = copy;
+  draft.nodes = nodes;
+  return copy;
+}
+
+/** Returns a mutable copy of the collection, or the collection itself if it is mutable. */
+export function opened<T extends { asMutable(): T }>(collection: T): T {
+  return isImmutable(collection) ? collection.asMutable() : collection;
+}
