@@ -18,7 +18,7 @@ import { bytesToHex, randomBytes } from '@noble/hashes/utils.js';
 import type { NodeId } from '../raft/types.ts';
 import { countOf } from '../base/text.ts';
 
-// The protocol between a playground and a node: docs/attach-protocol.md describes every frame.
+// The protocol between a playground and a node: docs/reference/attach-protocol.md describes every frame.
 export const ATTACH_PROTOCOL = 'whitewater-attach';
 export const ATTACH_VERSION = 2;
 export const ATTACH_PATH = '/attach';

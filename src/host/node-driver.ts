@@ -406,7 +406,7 @@ export class NodeDriver {
   }
 }
 
-/** Lists the fields, because a spread would give each command a hidden class of its own (docs/performance.md). */
+/** Lists the fields, because a spread would give each command a hidden class of its own (docs/internals/performance.md). */
 function withTime(command: LogCommand, atUs: number): LogCommand {
   const { client } = command;
   if (!('operation' in command)) return { type: 'open-session', client, atUs };

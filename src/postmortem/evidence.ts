@@ -75,7 +75,7 @@ export interface Election {
   readonly time: string | undefined;
 }
 
-/** An event of a member, read from a line of its log. `change` has the fields of a Raft trace (docs/trace-format.md). */
+/** An event of a member, read from a line of its log. `change` has the fields of a Raft trace (docs/reference/trace-format.md). */
 export interface LogEvent {
   readonly path: string;
   readonly line: number;

@@ -6,7 +6,7 @@ import type { GroupReport } from './report.ts';
 const MAX_ENTRIES = 200;
 
 /**
- * Returns what the logs tell, and after it the state of the disks, as a Raft trace (docs/trace-format.md). Each line has a note that names
+ * Returns what the logs tell, and after it the state of the disks, as a Raft trace (docs/reference/trace-format.md). Each line has a note that names
  * its source.
  */
 export function traceOf(report: GroupReport): string {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { closestWord } from '../../src/base/closest-word.ts';
 
 describe('closestWord', () => {

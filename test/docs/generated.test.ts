@@ -77,7 +77,14 @@ const lists: Readonly<Record<string, () => string>> = {
     ),
 };
 
-const pages = ['playground-commands', 'configuration', 'scripting', 'commands', 'cluster-yml', 'http-api'];
+const pages = [
+  'playground/commands',
+  'playground/scripting',
+  'reference/configuration',
+  'reference/commands',
+  'reference/cluster-yml',
+  'reference/http-api',
+];
 
 it.each(pages)('docs/%s.md lists what the code has', async (page) => {
   const path = new URL(`../../docs/${page}.md`, import.meta.url).pathname;

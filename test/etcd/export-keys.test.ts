@@ -13,7 +13,7 @@ import { program, startCluster } from '../cli/run-whitewater.ts';
 
 const etcd = findEtcd();
 
-it('copies all keys to etcd with the commands in docs/outgrow.md', async ({ skip }) => {
+it('copies all keys to etcd with the commands in docs/operating/outgrow.md', async ({ skip }) => {
   if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
   if (findOnPath('curl') === undefined) return skip('The commands need curl.');
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-outgrow-'));
@@ -30,7 +30,7 @@ it('copies all keys to etcd with the commands in docs/outgrow.md', async ({ skip
       const url = `${source.urls[0]}/kv/${encodeURIComponent(key)}`;
       expect((await fetch(url, { method: 'PUT', headers: source.authorized, body })).status).toBe(204);
     }
-    const page = await readFile(join(program, '../../docs/outgrow.md'), 'utf8');
+    const page = await readFile(join(program, '../../docs/operating/outgrow.md'), 'utf8');
     const commands = /^ {4}set -o pipefail\n(?: {4}.*\n)+/m.exec(page)?.[0] ?? '';
     const script = commands
       .replace('npx whitewater', `"${process.execPath}" "${program}"`)

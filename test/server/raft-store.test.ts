@@ -55,7 +55,7 @@ describe('The npm package', () => {
   beforeAll(installPacked);
 
   it('runs the example of the documentation', async () => {
-    await copyFile(join(root, 'docs/embedding-example.mjs'), join(folder, 'example.mjs'));
+    await copyFile(join(root, 'docs/library/embedding-example.mjs'), join(folder, 'example.mjs'));
     const port = await reservePorts(3);
     const { stdout, stderr } = await run(process.execPath, ['example.mjs', 'data', String(port)], { cwd: folder });
     expect(stderr).toBe('');

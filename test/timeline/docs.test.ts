@@ -15,10 +15,10 @@ import {
 } from '../../src/timeline/run/run-schema.ts';
 import { actions, messages, sampleEvents } from './samples.ts';
 
-const page = (name: string): string => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
+const page = (name: string): string => readFileSync(new URL(`../../docs/reference/${name}`, import.meta.url), 'utf8');
 const example = (text: string): string => /```json\n(.*?)```/s.exec(text)?.[1] ?? '';
 
-describe('docs/run-format.md', () => {
+describe('docs/reference/run-format.md', () => {
   const text = page('run-format.md');
 
   it('has an example that parseRun accepts', () => {
@@ -50,7 +50,7 @@ describe('docs/run-format.md', () => {
   });
 });
 
-describe('docs/timeline-format.md', () => {
+describe('docs/reference/timeline-format.md', () => {
   const text = page('timeline-format.md');
 
   it('has an example event that is read', () => {

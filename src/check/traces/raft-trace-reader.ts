@@ -95,7 +95,7 @@ function parseTraceLine(value: unknown, number: number): TraceLine {
   return { ...parsed.output, number };
 }
 
-/** The trace format of docs/trace-format.md, which any implementation of Raft can print. */
+/** The trace format of docs/reference/trace-format.md, which any implementation of Raft can print. */
 export const raftTraceReader: TraceReader = {
   accepts: (start) => /^\s*\{[^\n]*"(?:time|node)"\s*:/.test(start),
   read: (text) =>

@@ -48,7 +48,7 @@ interface CheckFlags {
 }
 
 const help = `
-The file can be a run, a timeline, a Raft trace (docs/trace-format.md) or a ShiViz log. The command then checks every invariant for
+The file can be a run, a timeline, a Raft trace (docs/reference/trace-format.md) or a ShiViz log. The command then checks every invariant for
 which the events suffice, and whether the requests of the clients are linearizable.
 
 Otherwise it is a history of clients. It has one of the formats that Jepsen writes:

@@ -189,7 +189,7 @@ const MAX_BYTES = 1_000_000;
 
 const help = `
 Each line is a transaction for the JSON gateway of etcd, with up to ${MAX_OPERATIONS} keys. All lines together have the keys of one moment, with every
-write that was acknowledged before the command started. docs/outgrow.md shows how to send them.
+write that was acknowledged before the command started. docs/operating/outgrow.md shows how to send them.
 `;
 
 /** `whitewater export-keys`: prints all keys for etcd. */

@@ -8,7 +8,7 @@ const variables = Object.entries(environmentVariables)
   .join('\n');
 
 const help = `
-The configuration is a YAML file, the same for all nodes. docs/cluster-yml.md describes all fields. Example:
+The configuration is a YAML file, the same for all nodes. docs/reference/cluster-yml.md describes all fields. Example:
   nodes:
     n1: 10.0.0.1:4101
     n2: 10.0.0.2:4101

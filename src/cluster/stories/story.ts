@@ -27,7 +27,7 @@ export interface StoryStep {
   readonly check: readonly string[];
 }
 
-/** A guided story, as docs/stories.md describes its file. */
+/** A guided story, as docs/playground/stories.md describes its file. */
 export interface Story {
   readonly title: string;
   readonly summary: string;

@@ -64,7 +64,7 @@ export interface AttachOptions {
 
 type Frame<Type extends PageFrame['type']> = Extract<PageFrame, { readonly type: Type }>;
 
-/** A page that is attached to a node, from its first frame to its last (docs/attach-protocol.md). */
+/** A page that is attached to a node, from its first frame to its last (docs/reference/attach-protocol.md). */
 export class AttachedPage {
   readonly #socket: WebSocket;
   readonly #options: AttachOptions;

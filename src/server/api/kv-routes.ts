@@ -3,7 +3,13 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import * as v from 'valibot';
 import type { OwnNumber } from '../../kv/clerk-request.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
-import type { ClientReadMode, Operation, OperationResult } from '../../kv/command.ts';
+import {
+  type ClientReadMode,
+  MAX_KEY_BYTES,
+  MAX_VALUE_BYTES,
+  type Operation,
+  type OperationResult,
+} from '../../kv/command.ts';
 import { checkOperation, MAX_CLIENT_BYTES } from '../../kv/limits.ts';
 import { faultOf } from '../../timeline/run/run-schema.ts';
 import type { AsyncClient } from '../node/async-client.ts';

@@ -71,7 +71,7 @@ interface JournalOptions {
 /**
  * A LevelDB database behind a journal. A write is durable when it is in the journal, and the database gets many of them in one batch.
  * A sync of LevelDB's own log takes several times as long, because that file grows with each write
- * (docs/decisions/journal.md). Opening the database applies what the journal holds. The database never gets log entries that were
+ * (docs/internals/decisions/journal.md). Opening the database applies what the journal holds. The database never gets log entries that were
  * compacted before their checkpoint.
  */
 export class JournaledDatabase implements RecordDatabase {

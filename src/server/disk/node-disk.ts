@@ -296,7 +296,7 @@ const USED_BYTES = 12;
  * A file beside a node's database with the sequence number of the last durable write. LevelDB takes a truncated log for an
  * interrupted write and silently opens without it. A node that forgets a vote or an entry in this way can undo what was committed, so
  * it compares its database with this file. Written after the database and not synced, so it may lag behind the database but is never
- * ahead of it (docs/decisions/durability-marker.md).
+ * ahead of it (docs/internals/decisions/durability-marker.md).
  */
 export class DurabilityMarker {
   readonly #file: FileHandle;

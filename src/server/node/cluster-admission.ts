@@ -39,7 +39,7 @@ export interface AdmissionPorts {
 }
 
 /**
- * Decides to which cluster this node belongs, and which peers belong to it (docs/peer-protocol.md). A cluster is created once: when all
+ * Decides to which cluster this node belongs, and which peers belong to it (docs/reference/peer-protocol.md). A cluster is created once: when all
  * its first members are connected and all their disks are empty. Later a disk without a cluster joins only if the configuration names it.
  */
 export class ClusterAdmission {

@@ -6,7 +6,7 @@ import type { DiskId, NodeId } from '../../raft/types.ts';
 import { areNodeAddresses, isNodeName, MAX_ADDRESSES } from '../config/cluster-config.ts';
 import { listed } from '../../base/text.ts';
 
-/** Version of the peer protocol (docs/peer-protocol.md). Nodes with different versions do not connect. */
+/** Version of the peer protocol (docs/reference/peer-protocol.md). Nodes with different versions do not connect. */
 export const PEER_PROTOCOL = 3;
 export const PEER_PATH = '/peer';
 

@@ -87,7 +87,7 @@ export interface OpenedLink {
 }
 
 /**
- * A node's connections to its peers, one WebSocket per pair (docs/decisions/one-websocket-per-pair.md). Messages wait in bounded
+ * A node's connections to its peers, one WebSocket per pair (docs/internals/decisions/one-websocket-per-pair.md). Messages wait in bounded
  * queues until {@link flush}. Lost messages are not repeated, because Raft tolerates the loss.
  */
 export class Transport {

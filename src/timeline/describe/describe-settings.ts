@@ -9,7 +9,7 @@ export function describeDifferentSettings(first: Run, second: Run): readonly (re
     .map((key) => [one[key] ?? `${key} not set`, other[key] ?? `${key} not set`]);
 }
 
-/** The rarer settings have the names of docs/configuration.md. */
+/** The rarer settings have the names of docs/reference/configuration.md. */
 function describeSettings({ seed, config }: Run): Readonly<Record<string, string>> {
   const { nodes, electionTimeoutMs, heartbeatMs, sabotages = [], ...others } = config;
   const texts: Record<string, string> = {

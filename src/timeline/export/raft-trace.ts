@@ -6,7 +6,7 @@ import { type Excerpt, isActorExported, type Row } from './excerpt.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
 
 /**
- * The trace format of docs/trace-format.md: one line per change of a node's state, and per message between nodes. All changes of the
+ * The trace format of docs/reference/trace-format.md: one line per change of a node's state, and per message between nodes. All changes of the
  * chosen nodes are written, whatever their kind, because a reader adds them up.
  */
 export function* writeRaftTrace(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {

@@ -205,8 +205,8 @@ describe('A Raft trace', () => {
   });
 });
 
-describe('docs/trace-format.md', () => {
-  const page = readFile(new URL('../../../docs/trace-format.md', import.meta.url), 'utf8');
+describe('docs/reference/trace-format.md', () => {
+  const page = readFile(new URL('../../../docs/reference/trace-format.md', import.meta.url), 'utf8');
   const exampleIn = async (language: string): Promise<string> =>
     new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, 's').exec(await page)?.[1] ?? '';
 

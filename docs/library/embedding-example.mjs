@@ -1,7 +1,7 @@
 // A replicated key-value store inside your own program.
 //
 // This example runs three nodes in one process. In production, each machine runs one node: the same `nodes`, another `id`.
-// Run it with: node docs/embedding-example.mjs FOLDER FIRST_PORT
+// Run it with: node docs/library/embedding-example.mjs FOLDER FIRST_PORT
 import { RaftStore } from 'whitewater';
 
 const [, , folder = 'data', firstPort = '4201'] = process.argv;
