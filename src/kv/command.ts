@@ -11,6 +11,8 @@ export const MAX_VALUE_BYTES = 65_536;
  */
 export type ClientReadMode = 'log' | ReadMode | 'stale';
 
+export const READ_MODES = ['log', 'read-index', 'lease', 'follower', 'stale'] as const;
+
 /**
  * An operation of a client on the store. Only `node`, if it is set, gets the request from the client: if that node does not lead,
  * it can refuse. By default the client finds the leader.

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { sabotageNames } from '../../raft/rules.ts';
-import type { Operation } from '../../kv/command.ts';
+import { type Operation, READ_MODES } from '../../kv/command.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import type { Action } from './action.ts';
 import { MAX_LOAD_CLIENTS, MAX_LOAD_INTERVAL_MS, MAX_PENDING_LOAD } from './load.ts';
@@ -100,10 +100,7 @@ const someQuality = v.strictObject(
 const yesOrNo = v.boolean('must be true or false');
 const timeout = numberWithin(1, MAX_TIMEOUT_MS);
 
-const readMode = v.picklist(
-  ['log', 'read-index', 'lease', 'follower', 'stale'],
-  'must be log, read-index, lease, follower or stale',
-);
+const readMode = v.picklist(READ_MODES, 'must be log, read-index, lease, follower or stale');
 
 const sabotage = v.picklist(sabotageNames, `must be one of the sabotages ${sabotageNames.join(', ')}`);
 
