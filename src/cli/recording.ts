@@ -6,8 +6,8 @@ import { playInParts } from '../sim/simulator.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
 import { isRunFile, parseRun } from '../timeline/run/run-file.ts';
-import { describeReadError } from '../server/system/files.ts';
 import type { Terminal } from './terminal.ts';
+import { describeReadError } from '../server/system/system-errors.ts';
 
 /** The events of a run that is played, or of a trace. */
 export interface Recording {

@@ -12,7 +12,7 @@ import { nextNode, nodeIds, numberOf } from '../timeline/run/world.ts';
 import { outgoingLinks } from '../server/api/attachable-cluster-node.ts';
 import type { AttachOptions } from '../server/api/attached-page.ts';
 import { defaultRun } from '../server/config/cluster-config.ts';
-import { makeFolder, readIfPresent, replaceFile } from '../server/system/files.ts';
+import { readIfPresent } from '../server/system/files.ts';
 import { findFreePorts, Supervisor } from '../tools/supervisor/supervisor.ts';
 import { EtcdClient } from './etcd-client.ts';
 import {
@@ -28,6 +28,7 @@ import { MemberIds, MemberLog } from './member-log.ts';
 import { PageServer } from '../server/api/page.ts';
 import { LinkFaults, PeerProxy } from './peer-proxy.ts';
 import { findLeader, NOT_OURS, WatchedMembers } from './watched-cluster.ts';
+import { makeFolder, replaceFile } from '../server/system/durable-writes.ts';
 
 const NEVER_BACK = 'etcd never starts a removed member again. Add a new one with that name.';
 const NO_TLS = 'The members reach each other through proxies, so that links can be cut. So they use no TLS.';

@@ -4,7 +4,7 @@ import { type Configuration, configurationOf, type Entry, type LogPlace, type No
 import { describeRequest } from './key-store.ts';
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { isMissingFile } from '../server/system/files.ts';
+import { isMissingFile } from '../server/system/system-errors.ts';
 
 /** An entry, and the request in it as etcd has written it. */
 export interface LoggedRequest {

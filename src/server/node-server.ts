@@ -10,7 +10,6 @@ import { AttachableClusterNode } from './api/attachable-cluster-node.ts';
 import { AttachServer, markServedPage } from './api/attached-page.ts';
 import { type ClusterConfig, formatHostPort, type HostPort, requestsCertificates } from './config/cluster-config.ts';
 import { parseCertificates, readTlsFiles, type TlsCredentials } from './config/read-config.ts';
-import { builtPageFolder, readSharedSecret, restrictDataFolder } from './system/files.ts';
 import { ApiServer } from './api/api-server.ts';
 import { checkCaller, checkOrigin } from './api/guards.ts';
 import { createPageHandler } from './api/page.ts';
@@ -21,6 +20,9 @@ import { PEER_PATH } from './peers/handshake.ts';
 import { ClientSockets } from './api/client-sockets.ts';
 import { checkAlternativeNames } from './peers/dialer.ts';
 import { errorMessage } from '../base/errors.ts';
+import { builtPageFolder } from './system/installation.ts';
+import { restrictDataFolder } from './system/permissions.ts';
+import { readSharedSecret } from './system/shared-secret.ts';
 
 export interface NodeServerOptions {
   readonly config: ClusterConfig;

@@ -2,7 +2,8 @@ import { chmod, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { makeFolder, restrictDataFolder, restrictToUser, writePrivateFile } from '../../src/server/system/files.ts';
+import { restrictDataFolder, restrictToUser, writePrivateFile } from '../../src/server/system/permissions.ts';
+import { makeFolder } from '../../src/server/system/durable-writes.ts';
 
 let folder = '';
 beforeEach(async () => {

@@ -9,11 +9,11 @@ import { wrapText } from '../../src/cli/terminal.ts';
 import { connectionHelp } from '../../src/cli/connection.ts';
 import type { ClusterFile } from '../../src/server/config/cluster-config.ts';
 import { environmentVariables, parseConfig } from '../../src/server/config/read-config.ts';
-import { commandFile } from '../../src/server/system/files.ts';
 import { buildOpenApi } from '../../src/server/api/openapi.ts';
 import { problemTypes } from '../../src/server/net/problem.ts';
 import { commandHelp } from '../../src/cluster/commands/help.ts';
 import { defaultRunConfig } from '../../src/timeline/run/run.ts';
+import { commandFile } from '../../src/server/system/installation.ts';
 
 /**
  * The lists in docs/ that repeat what the code says. Each is written between `<!-- generated: NAME -->` and `<!-- end

@@ -5,7 +5,6 @@ import { open, stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { setInterval as every } from 'node:timers/promises';
 import { LocalTokens } from '../local-tokens.ts';
-import { describeReadError } from '../../server/system/files.ts';
 import { WatchedEtcdCluster } from '../../etcd/watched-cluster.ts';
 import {
   type AddCommand,
@@ -19,6 +18,7 @@ import {
 } from '../terminal.ts';
 import { CommandError, type ConnectionFlags, readAccess } from '../connection.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { describeReadError } from '../../server/system/system-errors.ts';
 
 interface AttachFlags extends Omit<ConnectionFlags, 'url' | 'tokenFile'> {
   readonly etcd: string;

@@ -19,7 +19,6 @@ import {
 import { explain, type Explanation, guessInitialValue } from '../../check/linearizability/explain.ts';
 import type { HistoryOperation } from '../../check/linearizability/compiled-history.ts';
 import type { SearchLimits } from '../../check/linearizability/search.ts';
-import { writePrivateFile } from '../../server/system/files.ts';
 import { readRecording, readText, type Recording } from '../recording.ts';
 import {
   type AddCommand,
@@ -36,6 +35,7 @@ import { InvariantChecker } from '../../check/invariants/invariant-checker.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { countOf, milliseconds, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { writePrivateFile } from '../../server/system/permissions.ts';
 
 interface CheckFlags {
   readonly model?: ModelName;

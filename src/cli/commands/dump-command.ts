@@ -6,13 +6,6 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { eventSchema } from '../../timeline/events/event-schema.ts';
 import { exportRealHtml } from '../../timeline/export/html.ts';
 import { type HttpClient, NoResponseError } from '../../server/net/http-client.ts';
-import {
-  describeFolderError,
-  isSystemError,
-  makeFolder,
-  restrictDataFolder,
-  writePrivateFile,
-} from '../../server/system/files.ts';
 import { type AddCommand, escapeControls, EXIT, printResult, type Terminal } from '../terminal.ts';
 import {
   addConnectionOptions,
@@ -28,6 +21,9 @@ import {
 } from '../connection.ts';
 import { parseCommand, parseOpenSession } from '../../kv/parse-command.ts';
 import { upgradeEvent } from '../../timeline/run/run-version-1.ts';
+import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
+import { restrictDataFolder, writePrivateFile } from '../../server/system/permissions.ts';
+import { makeFolder } from '../../server/system/durable-writes.ts';
 
 /** A node that sends no events for this long counts as frozen, milliseconds. */
 const EVENTS_IDLE_MS = 10_000;

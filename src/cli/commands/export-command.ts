@@ -3,7 +3,6 @@ import { InvalidArgumentError, Option } from 'commander';
 import { type EventKind, eventKinds } from '../../timeline/describe/describe.ts';
 import { type FormatName, formatNames, formatOf, exportTimeline } from '../../timeline/export/formats.ts';
 import { Timeline } from '../../timeline/timeline.ts';
-import { openPrivateFile } from '../../server/system/files.ts';
 import { readRecording, readText } from '../recording.ts';
 import {
   type AddCommand,
@@ -16,6 +15,7 @@ import {
 } from '../terminal.ts';
 import { byteCount, listed, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { openPrivateFile } from '../../server/system/permissions.ts';
 
 /** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
 const MAX_EXPORTED_EVENTS = 1_000_000;

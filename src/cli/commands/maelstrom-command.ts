@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
-import { commandFile } from '../../server/system/files.ts';
 import { type AddCommand, EXIT, helpText } from '../terminal.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { commandFile } from '../../server/system/installation.ts';
 
 function quoteForShell(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;

@@ -21,7 +21,6 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { REPORT_PAGE_MARK } from '../../attach/served-page-mark.ts';
 import { matchesToken } from '../../server/config/read-config.ts';
-import { builtPageFolder } from '../../server/system/files.ts';
 import { createPageHandler } from '../../server/api/page.ts';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -30,6 +29,7 @@ import { listed, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { summaryOf } from '../../postmortem/summary.ts';
 import { describeEvidence, nameOfGroup } from '../../postmortem/describe-report.ts';
+import { builtPageFolder } from '../../server/system/installation.ts';
 
 const help = `
 Takes log files and data folders of the servers of one cluster, in any mix, also in gzip, tar and zip archives:

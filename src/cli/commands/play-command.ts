@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { builtPageFolder } from '../../server/system/files.ts';
 import { createFileServer, createPageHandler } from '../../server/api/page.ts';
 import { openBrowser } from '../open-browser.ts';
 import {
@@ -13,6 +12,7 @@ import {
   type Terminal,
 } from '../terminal.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { builtPageFolder } from '../../server/system/installation.ts';
 
 /** The port of `npm start`. It is fixed, because a browser keeps the cluster and the saved runs for each port. */
 const DEFAULT_PORT = 5173;

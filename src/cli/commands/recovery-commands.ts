@@ -3,15 +3,7 @@ import { open, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { BackupReader } from '../../server/disk/backup-file.ts';
 import type { HttpClient } from '../../server/net/http-client.ts';
-import {
-  describeFolderError,
-  isPresent,
-  isSystemError,
-  linkNewFile,
-  makeFolder,
-  PRIVATE_FILE,
-  syncFolder,
-} from '../../server/system/files.ts';
+import { isPresent } from '../../server/system/files.ts';
 import { type AddCommand, EXIT, helpText, printResult, type Terminal, withDraft } from '../terminal.ts';
 import { addConnectionOptions, CommandError, type ConnectionFlags, requireSuccess, withClient } from '../connection.ts';
 import { InvalidArgumentError } from 'commander';
@@ -19,6 +11,9 @@ import type { NodeId } from '../../raft/types.ts';
 import type { RecoverFlags, RestoreFlags } from '../../tools/recovery/recover.ts';
 import { isNodeName } from '../../server/config/cluster-config.ts';
 import { byteCount, countOf, pluralize } from '../../base/text.ts';
+import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
+import { PRIVATE_FILE } from '../../server/system/permissions.ts';
+import { linkNewFile, makeFolder, syncFolder } from '../../server/system/durable-writes.ts';
 
 const help = `
 The backup has all keys at one moment, with every write that was acknowledged before the command started. Clients can go on writing.

@@ -14,7 +14,6 @@ import { describeAction } from '../../timeline/describe/describe-action.ts';
 import { nextNode } from '../../timeline/run/world.ts';
 import type { HttpClient, HttpRequest } from '../../server/net/http-client.ts';
 import { stateFolder } from '../local-tokens.ts';
-import { makeFolder, replaceFile } from '../../server/system/files.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../terminal.ts';
 import {
   addConnectionOptions,
@@ -36,6 +35,7 @@ import {
 import { keyPath, listKeys, readKey, writeKey } from './kv-commands.ts';
 import { addMember, printStatus } from './member-commands.ts';
 import type { RemoteClusterClient } from '../remote-cluster-client.ts';
+import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
 
 const help = `
 Commands are those of the playground, one per line:

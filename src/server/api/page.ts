@@ -4,8 +4,8 @@ import { extname } from 'node:path';
 import { ATTACH_PATH } from '../../attach/attach-protocol.ts';
 import type { AttachableNode } from './attachable-cluster-node.ts';
 import { type AttachOptions, AttachServer, markServedPage } from './attached-page.ts';
-import { builtPageFolder } from '../system/files.ts';
 import { resetConnection, TurnQueue } from '../net/throttle.ts';
+import { builtPageFolder } from '../system/installation.ts';
 
 /** For pages that hold a token. */
 const protectiveHeaders: Readonly<Record<string, string>> = {

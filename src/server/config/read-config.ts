@@ -6,7 +6,6 @@ import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocume
 import type { NodeId } from '../../raft/types.ts';
 import { configSchema, faultOf } from '../../timeline/run/run-schema.ts';
 import { impossibleTiming } from '../../timeline/analysis/diagnosis.ts';
-import { describeReadError } from '../system/files.ts';
 import {
   type ClusterConfig,
   type ClusterFile,
@@ -21,6 +20,7 @@ import {
   type TlsFiles,
 } from './cluster-config.ts';
 import { byteCount, listed } from '../../base/text.ts';
+import { describeReadError } from '../system/system-errors.ts';
 
 /** The largest cluster.yml. */
 export const MAX_CONFIG_BYTES = 1_048_576;

@@ -3,8 +3,8 @@ import * as v from 'valibot';
 import { decodeRecord, encodeRecord } from '../../kv/record.ts';
 import type { StoreState } from '../../kv/state-machine.ts';
 import { SnapshotReader } from '../../kv/store-snapshot.ts';
-import { describeReadError, isSystemError } from '../system/files.ts';
 import { countOf } from '../../base/text.ts';
+import { describeReadError, isSystemError } from '../system/system-errors.ts';
 
 // A backup starts with a line of text. Then come slices like those of a snapshot: a header, and the snapshot of the store. Each is a
 // record with its own checksum, preceded by its length (four bytes, big-endian).

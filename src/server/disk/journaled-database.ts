@@ -452,7 +452,7 @@ class JournalFile {
     const isNew = !existsSync(path);
     this.#descriptor = openSync(path, isNew ? 'wx+' : 'r+', 0o600);
     this.#size = fstatSync(this.#descriptor).size;
-    if (isNew) syncFolder(this.#folder);
+    if (isNew) syncFolderNow(this.#folder);
     return this.#descriptor;
   }
 }
@@ -462,7 +462,7 @@ function writeAll(descriptor: number, bytes: Buffer, offset: number): void {
 }
 
 /** Makes new files of the folder durable. */
-function syncFolder(folder: string): void {
+function syncFolderNow(folder: string): void {
   // Windows cannot open a folder, and needs no sync.
   if (platform() === 'win32') return;
   const descriptor = openSync(folder, 'r');

@@ -12,15 +12,6 @@ import type { NodeId, Snapshot } from '../../raft/types.ts';
 import { decodeIdentity, type Identity, IDENTITY_KEY } from '../../storage/codec.ts';
 import { LevelStorage, type WriteOptions } from '../../storage/level-storage.ts';
 import { corruptMessage, toStorageError } from '../../storage/storage-failure.ts';
-import {
-  isMissingFile,
-  describeLockHolder,
-  findLockHolder,
-  lockFolder,
-  makeFolder,
-  restrictToUser,
-  syncFolder,
-} from '../system/files.ts';
 import { ClassicLevel } from 'classic-level';
 import type { Decoded } from '../../kv/record.ts';
 import { JournaledDatabase } from './journaled-database.ts';
@@ -28,6 +19,10 @@ import { writeSync } from 'node:fs';
 import type { NodeLogger } from '../node/node-status.ts';
 import { byteCount } from '../../base/text.ts';
 import { crc32 } from '../../base/crc32.ts';
+import { isMissingFile } from '../system/system-errors.ts';
+import { describeLockHolder, findLockHolder, lockFolder } from '../system/locks.ts';
+import { restrictToUser } from '../system/permissions.ts';
+import { makeFolder, syncFolder } from '../system/durable-writes.ts';
 
 /** The names in a node's folder. */
 export const DATABASE = 'disk';
@@ -110,10 +105,10 @@ export class NodeDisk implements NodeStorage {
       await renameEarlierMarker(folder);
       marker = await DurabilityMarker.open(join(folder, MARKER));
       const marked = marker.recovered;
-      if (marked === undefined) throw corrupt(node, 'its durability marker is damaged');
+      if (marked === undefined) throw corruptError(node, 'its durability marker is damaged');
       const recovered = await storage.load(marked !== 'new' && marked >= 0);
-      if (marked === 'new' && recovered.atUs >= 0) throw corrupt(node, 'its durability marker is missing');
-      if (marked !== 'new' && recovered.atUs < marked) throw corrupt(node, 'its last writes are gone');
+      if (marked === 'new' && recovered.atUs >= 0) throw corruptError(node, 'its durability marker is missing');
+      if (marked !== 'new' && recovered.atUs < marked) throw corruptError(node, 'its last writes are gone');
       if (marked === 'new') {
         await marker.initialize();
         await syncFolder(folder);
@@ -196,7 +191,7 @@ async function checkFolder(folder: string, node: NodeId): Promise<void> {
   const entries = await readdir(folder, { withFileTypes: true });
   for (const entry of entries) {
     const isWrong = isMarker(entry) ? !entry.isFile() : entry.name === DATABASE && !entry.isDirectory();
-    if (isWrong) throw corrupt(node, `${entry.name} in its folder has the wrong type`);
+    if (isWrong) throw corruptError(node, `${entry.name} in its folder has the wrong type`);
   }
   const hasMarker = entries.some(isMarker);
   const hasDatabase = entries.some(({ name }) => name === DATABASE);
@@ -207,7 +202,7 @@ async function checkFolder(folder: string, node: NodeId): Promise<void> {
   }
   const files = hasDatabase ? await readdir(join(folder, DATABASE), { withFileTypes: true }) : [];
   const subfolder = files.find((entry) => !entry.isFile());
-  if (subfolder !== undefined) throw corrupt(node, `${subfolder.name} in its database is not a file`);
+  if (subfolder !== undefined) throw corruptError(node, `${subfolder.name} in its database is not a file`);
   await checkDatabase(join(folder, DATABASE), new Set(files.map(({ name }) => name)), hasMarker, node);
 }
 
@@ -221,20 +216,20 @@ async function checkDatabase(
   const records = [...names].filter((name) => RECORDS.test(name));
   if (!hasMarker) {
     const sizes = await Promise.all(records.map(async (name) => (await stat(join(path, name))).size));
-    if (sizes.some((size) => size > 0)) throw corrupt(node, 'its durability marker is missing');
+    if (sizes.some((size) => size > 0)) throw corruptError(node, 'its durability marker is missing');
     // An interrupted first start leaves an empty database without a marker.
     return;
   }
   if (names.has('CURRENT')) {
     const current = await readFile(join(path, 'CURRENT'), 'latin1');
     if (current.endsWith('\n') && names.has(current.slice(0, -1))) return;
-    throw corrupt(node, 'the file CURRENT of its database names a file that does not exist');
+    throw corruptError(node, 'the file CURRENT of its database names a file that does not exist');
   }
   if (records.length === 0 && ![...names].some((name) => MANIFEST.test(name))) return;
-  throw corrupt(node, 'the file CURRENT of its database is missing');
+  throw corruptError(node, 'the file CURRENT of its database is missing');
 }
 
-function corrupt(node: NodeId, problem: string): StorageError {
+function corruptError(node: NodeId, problem: string): StorageError {
   return new StorageError('corrupt', corruptMessage(node, problem));
 }
 

@@ -15,13 +15,7 @@ import {
 } from '../../server/disk/node-disk.ts';
 import { recoverIntactPart } from '../../storage/recover.ts';
 import { toStorageError } from '../../storage/storage-failure.ts';
-import {
-  describeLockHolder,
-  describeReadError,
-  findLockHolder,
-  isPresent,
-  isSystemError,
-} from '../../server/system/files.ts';
+import { isPresent } from '../../server/system/files.ts';
 import { type DiskState, isInGap, PEER_DISKS, PeerDisks } from '../../server/node/peer-disks.ts';
 import type { WriteGap } from '../../server/peers/handshake.ts';
 import { isNodeName } from '../../server/config/cluster-config.ts';
@@ -29,6 +23,8 @@ import type { SurvivingDisk } from './compare-logs.ts';
 import { legacyClusterId } from '../../server/node/cluster-admission.ts';
 import { shown } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { describeReadError, isSystemError } from '../../server/system/system-errors.ts';
+import { describeLockHolder, findLockHolder } from '../../server/system/locks.ts';
 
 /** A disk that could be read. */
 export interface FoundDisk extends SurvivingDisk {

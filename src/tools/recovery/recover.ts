@@ -6,18 +6,7 @@ import { configurationOf, type NodeId } from '../../raft/types.ts';
 import { readBackup } from '../../server/disk/backup-file.ts';
 import { ClusterFolder, LOCAL_CLUSTER } from '../../cli/cluster-folder.ts';
 import { CommandError } from '../../cli/connection.ts';
-import {
-  describeFolderError,
-  describeLockHolder,
-  findLockHolder,
-  isMissingFile,
-  isPresent,
-  isSystemError,
-  lockFolder,
-  makeFolder,
-  syncFile,
-  syncFolder,
-} from '../../server/system/files.ts';
+import { isPresent } from '../../server/system/files.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal, withDraft } from '../../cli/terminal.ts';
 import { buildStore, type Choice, compareLogs, estimateLosses } from './compare-logs.ts';
 import {
@@ -38,6 +27,9 @@ import type { Identity } from '../../storage/codec.ts';
 import { DATABASE, NodeDisk } from '../../server/disk/node-disk.ts';
 import { listed, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { describeFolderError, isMissingFile, isSystemError } from '../../server/system/system-errors.ts';
+import { describeLockHolder, findLockHolder, lockFolder } from '../../server/system/locks.ts';
+import { makeFolder, syncFile, syncFolder } from '../../server/system/durable-writes.ts';
 
 /** Options of `whitewater recover`. */
 export interface RecoverFlags extends OutputOptions {

@@ -2,13 +2,13 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, truncate, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { lockFolder } from '../../../src/server/system/files.ts';
 import { encodeBackupStart } from '../../../src/server/disk/backup-file.ts';
 import { NodeDisk, openDirectoryStorage } from '../../../src/server/disk/node-disk.ts';
 import { KvStateMachine } from '../../../src/kv/state-machine.ts';
 import { SnapshotWriter } from '../../../src/kv/store-snapshot.ts';
 import { configurationOf, type Entry } from '../../../src/raft/types.ts';
 import { runInProcess } from '../../cli/run-in-process.ts';
+import { lockFolder } from '../../../src/server/system/locks.ts';
 
 let root = '';
 beforeEach(async () => {

@@ -1,0 +1,50 @@
+import { errorMessage } from '../../base/errors.ts';
+
+/** Returns true for errors of the operating system, or only for those with that code. */
+export function isSystemError(error: unknown, code = codeOf(error)): boolean {
+  return code !== undefined && codeOf(error) === code;
+}
+
+export function isMissingFile(error: unknown): boolean {
+  return codeOf(error) === 'ENOENT';
+}
+
+export function codeOf(error: unknown): string | undefined {
+  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  return typeof code === 'string' ? code : undefined;
+}
+
+export function describeReadError(path: string, error: unknown): string {
+  switch (codeOf(error)) {
+    case 'ENOENT':
+    case 'ENOTDIR':
+      return `There is no file ${path}.`;
+    case 'EISDIR':
+      return `${path} is a folder, not a file.`;
+    case 'EACCES':
+    case 'EPERM':
+      return `No permission to read ${path}.`;
+    default:
+      return `Cannot read ${path}: ${errorMessage(error)}.`;
+  }
+}
+
+export function describeFolderError(path: string, error: unknown): string {
+  switch (codeOf(error)) {
+    case 'ENOENT':
+      return `Cannot create the folder ${path}.`;
+    case 'EEXIST':
+    case 'ENOTDIR':
+      return `Cannot create the folder ${path} because a file is in the way.`;
+    case 'EACCES':
+    case 'EPERM':
+      return `No permission to write to the folder ${path}.`;
+    case 'EROFS':
+      return `The folder ${path} is on a read-only disk.`;
+    case 'ENOSPC':
+    case 'EDQUOT':
+      return `The disk of the folder ${path} is full.`;
+    default:
+      return `Cannot write to the folder ${path}: ${errorMessage(error)}.`;
+  }
+}
