@@ -25,10 +25,10 @@ import {
   transferLeadership,
 } from './etcd-node.ts';
 import { MemberIds, MemberLog } from './member-log.ts';
-import { PageServer } from '../server/api/page.ts';
 import { LinkFaults, PeerProxy } from './peer-proxy.ts';
 import { findLeader, NOT_OURS, WatchedMembers } from './watched-cluster.ts';
 import { makeFolder, replaceFile } from '../server/system/durable-writes.ts';
+import { PageServer } from './page-server.ts';
 
 const NEVER_BACK = 'etcd never starts a removed member again. Add a new one with that name.';
 const NO_TLS = 'The members reach each other through proxies, so that links can be cut. So they use no TLS.';

@@ -15,10 +15,10 @@ import {
   transferLeadership,
 } from './etcd-node.ts';
 import { MemberIds } from './member-log.ts';
-import { PageServer } from '../server/api/page.ts';
 import type { AttachOptions } from '../server/api/attached-page.ts';
 import { numberOf } from '../timeline/run/world.ts';
 import { byteCount } from '../base/text.ts';
+import { PageServer } from './page-server.ts';
 
 /** How often the members, their databases and alarms are looked up, milliseconds. */
 const REFRESH_MS = 3_000;

@@ -23,6 +23,7 @@ import { errorMessage } from '../base/errors.ts';
 import { builtPageFolder } from './system/installation.ts';
 import { restrictDataFolder } from './system/permissions.ts';
 import { readSharedSecret } from './system/shared-secret.ts';
+import { MAX_DRAIN_MS, RESERVED_FILES } from './config/limits.ts';
 
 export interface NodeServerOptions {
   readonly config: ClusterConfig;
@@ -169,12 +170,6 @@ export class NodeServer {
     }
   }
 }
-
-/** Without a majority, requests would delay the stop of a node until their deadline. */
-const MAX_DRAIN_MS = 1_000;
-
-/** The open files that a node needs beside the connections of clients. */
-const RESERVED_FILES = 256;
 
 /** A node stops if its database cannot open a file, so connections must not use up the limit of the process. Only Linux tells it. */
 async function fitConnections(config: ClusterConfig, logger: FastifyBaseLogger): Promise<ClusterConfig> {

@@ -25,8 +25,6 @@ import {
   discardUnusedQuery,
   isChunked,
   logFailure,
-  MAX_HEADERS,
-  MAX_TARGET_BYTES,
   passesGuards,
   resolveTarget,
   toProblem,
@@ -35,8 +33,6 @@ import { addKvRoutes, createPutHandlers, hasValueBody, KEY_ROUTE, valueTooLong }
 import {
   ConnectionLimiter,
   DirectConnections,
-  KEEP_ALIVE_MS,
-  LISTEN_BACKLOG,
   type Listeners,
   MIN_COUNTED_BYTES,
   openListeners,
@@ -60,6 +56,13 @@ import {
 import type { ServedNode } from '../node/served-node.ts';
 import { RequestScheduler } from '../net/throttle.ts';
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import {
+  KEEP_ALIVE_MS,
+  LISTEN_BACKLOG,
+  MAX_HEADERS,
+  MAX_PIPELINED_REQUESTS,
+  MAX_TARGET_BYTES,
+} from '../config/limits.ts';
 
 /**
  * Handles an upgrade request to a valid host. It checks the credentials itself, and then calls `takePlace`. That returns a problem if
@@ -197,12 +200,6 @@ export class ApiServer {
     await this.#app.close();
   }
 }
-
-/**
- * The most requests in progress on one connection. More arrive only if a client does not wait for the responses, which then fill the
- * memory. It is disconnected.
- */
-const MAX_PIPELINED_REQUESTS = 16;
 
 const hasPostQuantumGroup = process.versions.openssl.localeCompare('3.5', 'en', { numeric: true }) >= 0;
 

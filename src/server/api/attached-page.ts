@@ -30,24 +30,20 @@ import { SERVED_PAGE_MARK } from '../../attach/served-page-mark.ts';
 import { readFrames } from '../net/throttle.ts';
 import { type Problem, refuseMalformedUpgrades, webSocketSettings } from '../net/problem.ts';
 import { errorMessage } from '../../base/errors.ts';
-
-/** How long a page may take to attach, milliseconds. */
-const HELLO_TIMEOUT_MS = 5_000;
-/** The largest frame of a page that has not attached yet. */
-const MAX_GREETING_BYTES = 4_096;
-/** The most bytes that a connection may send before its page has attached, with unfinished frames and pings. */
-const MAX_UNATTACHED_BYTES = 2 * MAX_GREETING_BYTES;
+import {
+  ATTACH_TIMEOUT_MS,
+  MAX_GREETING_BYTES,
+  MAX_PAGE_COMMANDS,
+  MAX_PAGE_REQUESTS,
+  MAX_PAGES,
+  MAX_UNATTACHED_BYTES,
+  MAX_UNREAD_PAGE_BYTES,
+} from '../config/limits.ts';
 /** The shortest time between two state reports that a page requests. */
 const REPORT_INTERVAL_MS = 250;
-/** The most unread bytes of all pages. Each has an equal share. A page with more unread bytes than its share is disconnected. */
-const MAX_UNREAD_BYTES = 64 * 1_048_576;
 /** The parts of a page's share beyond which it gets no events, and that a state report may use. */
 const FEED_PART = 1 / 16;
 const REPORT_PART = 1 / 8;
-/** The most unfinished commands of one page. */
-const MAX_COMMANDS = 64;
-/** The most requests of one page that wait for a reply. */
-const MAX_PENDING_REQUESTS = 1_024;
 
 /** WebSocket close code for a page that may not attach (RFC 6455, 7.4.1). */
 const POLICY_VIOLATION = 1008;
@@ -107,7 +103,7 @@ export class AttachedPage {
       unreadBytes: () => socket.bufferedAmount,
       maxUnreadBytes: () => this.#maxUnreadBytes * FEED_PART,
     });
-    this.#helloTimer = setTimeout(() => this.#reject('The page did not send hello in time.'), HELLO_TIMEOUT_MS);
+    this.#helloTimer = setTimeout(() => this.#reject('The page did not send hello in time.'), ATTACH_TIMEOUT_MS);
     readFrames(socket, (data, isBinary) => {
       try {
         this.#receive(data, isBinary);
@@ -311,7 +307,7 @@ export class AttachedPage {
   #request({ messageId, message }: Frame<'request'>): void {
     const { requestId } = message;
     this.#feed.add([this.#event({ type: 'message-received', messageId, from: 'c1', messageType: message.type })]);
-    if (this.#pendingRequests.size >= MAX_PENDING_REQUESTS && !this.#pendingRequests.has(requestId)) {
+    if (this.#pendingRequests.size >= MAX_PAGE_REQUESTS && !this.#pendingRequests.has(requestId)) {
       return this.#reply(requestId, { type: 'busy' }, undefined);
     }
     const onReply = (outcome: ClientReply['outcome'], answeredBy: NodeId | undefined): void => {
@@ -333,8 +329,8 @@ export class AttachedPage {
   }
 
   async #execute({ id, action }: Frame<'command'>): Promise<void> {
-    if (this.#commandCount >= MAX_COMMANDS) {
-      this.#send({ type: 'command-refused', id, reason: `More than ${MAX_COMMANDS} commands are in progress.` });
+    if (this.#commandCount >= MAX_PAGE_COMMANDS) {
+      this.#send({ type: 'command-refused', id, reason: `More than ${MAX_PAGE_COMMANDS} commands are in progress.` });
       return;
     }
     this.#commandCount += 1;
@@ -385,7 +381,7 @@ export class AttachedPage {
   }
 
   get #maxUnreadBytes(): number {
-    return MAX_UNREAD_BYTES / Math.max(1, this.#pages.size);
+    return MAX_UNREAD_PAGE_BYTES / Math.max(1, this.#pages.size);
   }
 
   #send(frame: NodeFrame): void {
@@ -403,9 +399,6 @@ export class AttachedPage {
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
 }
-
-/** The most pages attached to one node, and the most that still have to prove the token. */
-export const MAX_PAGES = 64;
 
 interface PageAccess {
   /** Why the page may not attach. A page cannot read the response to a refused upgrade request, so it gets a frame. */

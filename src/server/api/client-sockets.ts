@@ -10,17 +10,16 @@ import { DATA_HEAP_BYTES } from '../system/memory-limits.ts';
 import { parseLinkMessage } from '../../host/link-message.ts';
 import { packr } from '../peers/frame.ts';
 import { estimateMessageBytes } from '../peers/peer-link.ts';
-
-/** The most pending requests of one connection. One more is answered with `busy`. */
-const MAX_PENDING_REQUESTS = 4_096;
-/** After this time a request gives its place to a new one. Some get no reply, such as those that a client repeats on another node. */
-const MAX_PENDING_MS = 60_000;
-/** A client with more unread bytes is not read from until it has read some. */
-const HIGH_WATER_BYTES = 1_048_576;
-/** A client with more unread bytes is disconnected. They are replies to its earlier requests. */
-const MAX_UNREAD_BYTES = 64 * 1_048_576;
+import {
+  CLIENT_HIGH_WATER_BYTES,
+  MAX_CLIENT_FRAME_BYTES,
+  MAX_CLIENT_FRAME_MESSAGES,
+  MAX_CLIENT_REQUEST_MS,
+  MAX_CLIENT_REQUESTS,
+  MAX_UNREAD_CLIENT_BYTES,
+} from '../config/limits.ts';
 /** If all clients together have more unread bytes, the next client above the high-water mark is disconnected. */
-const MAX_TOTAL_UNREAD_BYTES = Math.min(4 * MAX_UNREAD_BYTES, DATA_HEAP_BYTES / 4);
+const MAX_TOTAL_UNREAD_BYTES = Math.min(4 * MAX_UNREAD_CLIENT_BYTES, DATA_HEAP_BYTES / 4);
 
 /** WebSocket close code for an invalid frame (RFC 6455, 7.4.1). */
 const POLICY_VIOLATION = 1008;
@@ -56,7 +55,7 @@ export class ClientSockets {
     const pending = new Map<string, { readonly cancel: () => void; readonly sinceMs: number }>();
     const dropExpired = (): void => {
       for (const [requestId, { cancel, sinceMs }] of pending) {
-        if (pending.size < MAX_PENDING_REQUESTS || performance.now() - sinceMs < MAX_PENDING_MS) return;
+        if (pending.size < MAX_CLIENT_REQUESTS || performance.now() - sinceMs < MAX_CLIENT_REQUEST_MS) return;
         cancel();
         pending.delete(requestId);
       }
@@ -69,8 +68,8 @@ export class ClientSockets {
       const forget = (): void => void pending.delete(requestId);
       // A retry replaces the earlier attempt.
       forget();
-      if (pending.size >= MAX_PENDING_REQUESTS) dropExpired();
-      if (pending.size >= MAX_PENDING_REQUESTS) {
+      if (pending.size >= MAX_CLIENT_REQUESTS) dropExpired();
+      if (pending.size >= MAX_CLIENT_REQUESTS) {
         frames.add({ ...reply, outcome: { type: 'busy' } });
         return;
       }
@@ -86,7 +85,7 @@ export class ClientSockets {
       if ('problem' in messages) return socket.close(POLICY_VIOLATION, messages.problem);
       for (const message of messages) if (message.type !== 'client-reply') handle(message);
     };
-    const updateReading = readFrames(socket, onFrame, () => socket.bufferedAmount > HIGH_WATER_BYTES);
+    const updateReading = readFrames(socket, onFrame, () => socket.bufferedAmount > CLIENT_HIGH_WATER_BYTES);
     socket.on('error', () => socket.terminate());
     socket.on('close', () => {
       for (const { cancel } of pending.values()) cancel();
@@ -96,7 +95,10 @@ export class ClientSockets {
 
   #send(socket: WebSocket, frame: Buffer, updateReading: () => void): void {
     const unread = socket.bufferedAmount;
-    if (unread > MAX_UNREAD_BYTES || (unread > HIGH_WATER_BYTES && this.#totalUnreadBytes() > MAX_TOTAL_UNREAD_BYTES)) {
+    if (
+      unread > MAX_UNREAD_CLIENT_BYTES ||
+      (unread > CLIENT_HIGH_WATER_BYTES && this.#totalUnreadBytes() > MAX_TOTAL_UNREAD_BYTES)
+    ) {
       return socket.terminate();
     }
     socket.send(frame, updateReading);
@@ -109,10 +111,6 @@ export class ClientSockets {
     return bytes;
   }
 }
-
-/** The largest WebSocket frame of a client connection. Decoded, a frame can need 60 times as much memory. */
-export const MAX_CLIENT_FRAME_BYTES = 524_288;
-const MAX_FRAME_MESSAGES = 1_024;
 /**
  * A frame is sent when its estimated size reaches this. The estimate counts characters, which have up to three bytes, so this is
  * well below {@link MAX_CLIENT_FRAME_BYTES}. It counts 128 bytes for each message, so a frame has at most 512 of them.
@@ -131,7 +129,8 @@ export function decodeClientFrame(data: Uint8Array): readonly ClientMessage[] | 
     return { problem: 'it is not MessagePack' };
   }
   if (!Array.isArray(value)) return { problem: 'it is not a list' };
-  if (value.length > MAX_FRAME_MESSAGES) return { problem: `it has more than ${MAX_FRAME_MESSAGES} messages` };
+  if (value.length > MAX_CLIENT_FRAME_MESSAGES)
+    return { problem: `it has more than ${MAX_CLIENT_FRAME_MESSAGES} messages` };
   const messages: ClientMessage[] = [];
   for (const item of value) {
     const message = parseLinkMessage(item);

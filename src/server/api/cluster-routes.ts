@@ -27,10 +27,7 @@ import { SnapshotWriter } from '../../kv/store-snapshot.ts';
 import { encodeBackupStart } from '../disk/backup-file.ts';
 import type { AsyncClient } from '../node/async-client.ts';
 import { errorMessage } from '../../base/errors.ts';
-
-/** Limits of one response with log entries. The first entry always fits. */
-const MAX_LOG_ENTRIES = 1_000;
-const MAX_LOG_BYTES = 8_388_608;
+import { MAX_BACKUPS, MAX_LISTED_ENTRIES, MAX_LISTED_ENTRY_BYTES } from '../config/limits.ts';
 
 const role = v.picklist(['voter', 'learner'], 'must be voter or learner');
 const additionSchema = v.strictObject(
@@ -72,7 +69,7 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
   app.get<{ Querystring: { readonly from?: string; readonly limit?: string } }>('/log', async ({ query }, reply) => {
     await logReads.wait(reply.raw);
     const from = parseCount(query.from, node.status().firstIndex);
-    const limit = Math.min(parseCount(query.limit, MAX_LOG_ENTRIES), MAX_LOG_ENTRIES);
+    const limit = Math.min(parseCount(query.limit, MAX_LISTED_ENTRIES), MAX_LISTED_ENTRIES);
     const { log } = node.core;
     const first = Math.max(from, log.base.index + 1);
     const entries = log.slice(first, Math.min(first + limit - 1, log.lastIndex));
@@ -153,14 +150,14 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
   });
 }
 
-/** The first entries, up to {@link MAX_LOG_BYTES} of JSON. A buffer keeps an unread response out of the heap. */
+/** The first entries, up to {@link MAX_LISTED_ENTRY_BYTES} of JSON. A buffer keeps an unread response out of the heap. */
 function encodeEntries(entries: readonly Entry[]): Buffer {
   const parts: Buffer[] = [];
   let bytes = 0;
   for (const [at, entry] of entries.entries()) {
     const part = Buffer.from(`${at > 0 ? ',' : ''}${JSON.stringify(entry)}`);
     bytes += part.length;
-    if (at > 0 && bytes > MAX_LOG_BYTES) break;
+    if (at > 0 && bytes > MAX_LISTED_ENTRY_BYTES) break;
     parts.push(part);
   }
   return Buffer.concat([Buffer.from('{"entries":['), ...parts, Buffer.from(']}')]);
@@ -221,9 +218,6 @@ export function addSupervisionRoutes(app: FastifyInstance, supervision: Supervis
     },
   );
 }
-
-/** Each keeps the values of its moment in memory while clients change them. */
-const MAX_BACKUPS = 2;
 /** Beyond this use of the heap, a backup is encoded without waiting for its client. Encoded values are outside the heap. */
 const MAX_BACKUP_HEAP_SHARE = 0.5;
 const HEAP_CHECK_MS = 50;

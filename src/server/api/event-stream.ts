@@ -7,17 +7,12 @@ import { cacheForTurn, eventText } from '../../attach/event-feed.ts';
 import { Problem } from '../net/problem.ts';
 import type { ServedNode } from '../node/served-node.ts';
 import { TurnQueue } from '../net/throttle.ts';
-
-const MAX_STREAMS = 32;
-
-/** While more bytes wait for a slow client, new events are left out. */
-const MAX_WAITING_BYTES = 4_194_304;
-
-/** The limit for recent events. One event can contain two values of 64 KiB. */
-const MAX_RECENT_BYTES = 2 * MAX_WAITING_BYTES;
-
-/** All streams share this. With many streams, each gets less than the limits above. */
-const MAX_TOTAL_BYTES = 16_777_216;
+import {
+  MAX_EVENT_STREAMS,
+  MAX_RECENT_EVENT_BYTES,
+  MAX_TOTAL_EVENT_BYTES,
+  MAX_UNREAD_EVENT_BYTES,
+} from '../config/limits.ts';
 
 /** Interval of the empty lines that keep an idle connection open, milliseconds. */
 const KEEP_ALIVE_MS = 15_000;
@@ -39,8 +34,8 @@ export function addEventStream(app: FastifyInstance, node: ServedNode): void {
   // Without a HEAD route, because a HEAD request would stay open and never receive anything.
   app.get<{ Querystring: Query }>('/events', { exposeHeadRoute: false }, async ({ query, headers }, reply) => {
     if (query.recent !== undefined) await replays.wait(reply.raw);
-    if (streams.size >= MAX_STREAMS) {
-      throw new Problem('too-many-listeners', `${MAX_STREAMS} clients already read the event stream.`);
+    if (streams.size >= MAX_EVENT_STREAMS) {
+      throw new Problem('too-many-listeners', `${MAX_EVENT_STREAMS} clients already read the event stream.`);
     }
     const isSse = headers.accept?.includes('text/event-stream') === true;
     reply.hijack();
@@ -51,9 +46,9 @@ export function addEventStream(app: FastifyInstance, node: ServedNode): void {
     });
     const stream = new EventStream(raw, isSse, query);
     streams.add(stream);
-    const limitBytes = (most: number): number => Math.min(most, MAX_TOTAL_BYTES / streams.size);
-    if (query.recent !== undefined) stream.writeRecent(node.recentEvents(), limitBytes(MAX_RECENT_BYTES));
-    const unsubscribe = node.subscribe((events) => stream.write(events, limitBytes(MAX_WAITING_BYTES)));
+    const limitBytes = (most: number): number => Math.min(most, MAX_TOTAL_EVENT_BYTES / streams.size);
+    if (query.recent !== undefined) stream.writeRecent(node.recentEvents(), limitBytes(MAX_RECENT_EVENT_BYTES));
+    const unsubscribe = node.subscribe((events) => stream.write(events, limitBytes(MAX_UNREAD_EVENT_BYTES)));
     raw.on('close', () => {
       unsubscribe();
       streams.delete(stream);

@@ -8,6 +8,7 @@ import type { ConnectionLimiter } from '../net/listeners.ts';
 import type { PageHandler } from './page.ts';
 import { Problem, problemTypes, sendProblem, tooManyConnections } from '../net/problem.ts';
 import { hasVerifiedCertificate } from '../peers/handshake.ts';
+import { MAX_HEADERS, MAX_TARGET_BYTES } from '../config/limits.ts';
 
 /** Routes that need no token. */
 const publicRoutes: ReadonlySet<string> = new Set(['/health', '/ready', '/openapi.json']);
@@ -178,19 +179,10 @@ function parseHost(header: string | undefined): string | undefined {
   return (splitHostPort(header) ?? splitHostPort(`${header}:80`))?.host;
 }
 
-/** Each header takes memory, however short it is. Node.js silently drops those beyond its limit, so such a request is refused. */
-export const MAX_HEADERS = 100;
-
 export function checkHeaderCount({ rawHeaders }: IncomingMessage): Problem | undefined {
   if (rawHeaders.length <= 2 * MAX_HEADERS) return undefined;
   return new Problem('headers-too-large', `The request has more than ${MAX_HEADERS} headers.`);
 }
-
-/**
- * The router decodes a target before any check, which can take 30 times the memory of its text. The longest valid target is a listing
- * with two percent-encoded keys, of about 1,600 bytes.
- */
-export const MAX_TARGET_BYTES = 2_048;
 
 export function checkTargetLength({ url = '' }: IncomingMessage): Problem | undefined {
   if (url.length <= MAX_TARGET_BYTES) return undefined;

@@ -26,6 +26,7 @@ import { copyText } from '../node/text-size.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
 import { fits } from '../../base/utf8.ts';
 import { jsonFault } from '../../base/json-fault.ts';
+import { FORWARD_TIMEOUT_MS, MAX_FORWARDED_RESPONSE_BYTES, MAX_LISTED_KEYS } from '../config/limits.ts';
 
 interface KeyRoute {
   readonly Params: { readonly key: string };
@@ -33,9 +34,6 @@ interface KeyRoute {
 
 /** The pattern of the path of a key. */
 export const KEY_ROUTE = '/kv/:key';
-
-/** The most keys in a response. */
-export const MAX_LISTED_KEYS = 10_000;
 
 /** The header with the index of the entry that a request saw or wrote. */
 const INDEX_HEADER = 'whitewater-index';
@@ -371,9 +369,6 @@ function readOwnNumber(headers: v.InferOutput<typeof headersSchema>): OwnNumber 
 /** Marks a forwarded request. It is not forwarded again, so that it cannot go in a circle. */
 const FORWARDED_HEADER = 'whitewater-handed-on';
 
-const TIMEOUT_MS = 5_000;
-const MAX_RESPONSE_BYTES = 1_048_576;
-
 interface RemoteLeader {
   readonly id: NodeId;
   /** `host:port` each. */
@@ -404,9 +399,9 @@ export async function forwardToLeader(
   const client = new HttpClient({
     urls: addresses.map((address) => `${tls === undefined ? 'http' : 'https'}://${address}`),
     tls,
-    timeoutMs: TIMEOUT_MS,
+    timeoutMs: FORWARD_TIMEOUT_MS,
     keepAlive: false,
-    maxResponseBytes: MAX_RESPONSE_BYTES,
+    maxResponseBytes: MAX_FORWARDED_RESPONSE_BYTES,
   });
   try {
     const response = await client.send({

@@ -1,9 +1,8 @@
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../kv/command.ts';
 import { supervisionVerbs } from '../node/supervised-process.ts';
-import { MAX_ADDRESSES } from '../config/cluster-config.ts';
-import { MAX_LISTED_KEYS } from './kv-routes.ts';
 import { type ProblemType, problemTypes, problemUri } from '../net/problem.ts';
 import { countOf } from '../../base/text.ts';
+import { MAX_ADDRESSES, MAX_LISTED_KEYS } from '../config/limits.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -1,11 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { extname } from 'node:path';
-import { ATTACH_PATH } from '../../attach/attach-protocol.ts';
-import type { AttachableNode } from './attachable-cluster-node.ts';
-import { type AttachOptions, AttachServer, markServedPage } from './attached-page.ts';
 import { resetConnection, TurnQueue } from '../net/throttle.ts';
-import { builtPageFolder } from '../system/installation.ts';
+import { MAX_DOWNLOADS } from '../config/limits.ts';
 
 /** For pages that hold a token. */
 const protectiveHeaders: Readonly<Record<string, string>> = {
@@ -63,8 +60,6 @@ const PIECE_BYTES = 32_768;
 /** For all responses together, because a burst of downloads would otherwise delay heartbeats. */
 export const PIECES_PER_TURN = 8;
 const pieces = new TurnQueue();
-/** A download holds memory while its client does not read. Beyond this limit, the server ends the download that has been without progress for longest. */
-export const MAX_DOWNLOADS = 256;
 const downloads = new Set<ServerResponse>();
 
 function sendInPieces(body: Buffer, response: ServerResponse, address: string | undefined): void {
@@ -114,49 +109,4 @@ export function createFileServer(handlePage: PageHandler | undefined): Server {
     if (isRead && handlePage?.(request, response) === true) return;
     response.writeHead(404, { 'content-type': 'text/plain' }).end('There is no such page.\n');
   });
-}
-
-/** Serves the playground for one member of etcd, and lets pages attach to it while it runs. Pages need the token. */
-export class PageServer {
-  readonly node: AttachableNode;
-  readonly #options: Omit<AttachOptions, 'node'>;
-  readonly #server: Server;
-  #attachServer: AttachServer | undefined;
-
-  private constructor(node: AttachableNode, options: Omit<AttachOptions, 'node'>) {
-    this.node = node;
-    this.#options = options;
-    this.#server = createFileServer(createPageHandler(builtPageFolder, markServedPage));
-    this.#server.on('upgrade', (request, socket, head) => {
-      const isAttaching = request.url?.split('?')[0] === ATTACH_PATH;
-      if (isAttaching && this.#attachServer !== undefined) this.#attachServer.handleUpgrade(request, socket, head);
-      else socket.destroy();
-    });
-  }
-
-  /** Rejects if the port is not free. */
-  static async listen(port: number, node: AttachableNode, options: Omit<AttachOptions, 'node'>): Promise<PageServer> {
-    const server = new PageServer(node, options);
-    await new Promise<void>((resolve, reject) => {
-      server.#server.once('error', reject).listen(port, '127.0.0.1', resolve);
-    });
-    return server;
-  }
-
-  /** Lets pages attach. */
-  open(): void {
-    this.#attachServer ??= new AttachServer({ ...this.#options, node: this.node });
-  }
-
-  /** Ends the connections of all pages, as a node that stops does. */
-  shut(): void {
-    this.#attachServer?.close();
-    this.#attachServer = undefined;
-  }
-
-  close(): void {
-    this.shut();
-    this.#server.close();
-    this.#server.closeAllConnections();
-  }
 }

@@ -4,12 +4,10 @@ import * as v from 'valibot';
 import { configFields, wholeWithin } from '../../timeline/run/run-schema.ts';
 import { countOf } from '../../base/text.ts';
 import { closestWord } from '../../base/closest-word.ts';
+import { MAX_ADDRESSES, MAX_TEXT_LENGTH, MIN_TOKEN_LENGTH } from './limits.ts';
 
 /** A host name, an IPv4 address or an IPv6 address in brackets; then a port. */
 const ADDRESS = /^(?:[\w.-]{1,253}|\[[\da-fA-F:.]{2,45}\]):(\d{1,5})$/;
-
-/** The most addresses of one node. */
-export const MAX_ADDRESSES = 8;
 
 function isNodeAddress(value: unknown): value is string {
   if (typeof value !== 'string') return false;
@@ -183,11 +181,6 @@ const addressList = v.pipe(
 export const addressesSchema: v.GenericSchema<unknown, HostPorts> = v.lazy((input) =>
   Array.isArray(input) ? addressList : oneAddress,
 );
-
-/** The longest name, token, path or origin, in UTF-16 code units. */
-const MAX_TEXT_LENGTH = 1_024;
-/** Shorter tokens are easy to guess. */
-const MIN_TOKEN_LENGTH = 16;
 
 const notTooLong = v.maxLength<string, number, string>(
   MAX_TEXT_LENGTH,

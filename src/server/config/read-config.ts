@@ -21,11 +21,7 @@ import {
 } from './cluster-config.ts';
 import { byteCount, listed } from '../../base/text.ts';
 import { describeReadError } from '../system/system-errors.ts';
-
-/** The largest cluster.yml. */
-export const MAX_CONFIG_BYTES = 1_048_576;
-/** YAML aliases that may be resolved. Nested aliases can grow exponentially. */
-const MAX_ALIASES = 100;
+import { MAX_ALIASES, MAX_CONFIG_BYTES } from './limits.ts';
 
 /** `error` is a message with the position in the file. */
 export type ReadConfig = { readonly config: ClusterConfig } | { readonly error: string };

@@ -13,18 +13,10 @@ import type { HostPort } from '../config/cluster-config.ts';
 import { defaultHeaders, Problem, refuseUpgrade } from './problem.ts';
 import { ConnectionThrottle, parseThroughStream, resetConnection, tcpSocketOf } from './throttle.ts';
 import { TransientMap } from '../../base/transient-map.ts';
+import { KEEP_ALIVE_MS, LISTEN_BACKLOG, MAX_IDLE_CONNECTIONS, MAX_UNREAD_RESPONSE_BYTES } from '../config/limits.ts';
 
 /** TCP keep-alive finds connections whose other end is gone. */
 export const socketSettings = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };
-
-/**
- * How long an idle connection stays open, milliseconds. Common clients and proxies close theirs after 90 s or earlier. If the node closed
- * it first, a request that is on its way would fail, and the client could not tell whether it was executed.
- */
-export const KEEP_ALIVE_MS = 120_000;
-
-/** Connections that wait to be accepted. Beyond the 511 of Node.js, a client would try again only after seconds. */
-export const LISTEN_BACKLOG = 2_048;
 
 export interface Listeners {
   /** Stops listening. Open connections belong to the server and stay open. */
@@ -55,9 +47,6 @@ export async function openListeners(server: Server, addresses: readonly HostPort
   }
   return { close };
 }
-
-/** Idle connections that stay open when clients use all others. One of them may be from a peer. */
-export const MAX_IDLE_CONNECTIONS = 64;
 
 /**
  * Limits the connections of clients. A client takes a place with a request in progress or a WebSocket, once it has proved who it is.
@@ -329,9 +318,6 @@ export class DirectConnections {
     for (const [event, listener] of Object.entries(listeners)) socket.on(event, listener);
   }
 }
-
-/** The most bytes of responses that clients have not read yet, without small ones. */
-const MAX_UNREAD_BYTES = 64 * 1_048_576;
 /** All connections together have few enough small responses. */
 export const MIN_COUNTED_BYTES = 4_096;
 
@@ -346,7 +332,7 @@ export class UnreadResponses {
     this.#total += bytes;
     response.on('close', () => this.#remove(response));
     for (const oldest of this.#bytes.keys()) {
-      if (this.#total <= MAX_UNREAD_BYTES || oldest === response) return;
+      if (this.#total <= MAX_UNREAD_RESPONSE_BYTES || oldest === response) return;
       this.#remove(oldest);
       oldest.destroy();
     }

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { WebSocketServer } from 'ws';
 import { type ServerResponse, STATUS_CODES } from 'node:http';
+import { CLOSE_TIMEOUT_MS, MAX_MESSAGE_CHUNKS, MAX_MESSAGE_FRAGMENTS } from '../config/limits.ts';
 
 /** All errors of the API, by the last part of their `type` (RFC 9457). Clients depend on these names. */
 export const problemTypes = {
@@ -136,16 +137,13 @@ export const defaultHeaders = {
   'cache-control': 'no-store',
 } as const;
 
-/** A client that does not read a refusal, or does not confirm the end of its WebSocket, is disconnected after this time. */
-const CLOSE_TIMEOUT_MS = 1_000;
-
 /** The settings of all WebSocket servers. Each fragment and each chunk of a message costs memory, however small it is. */
 export const webSocketSettings = {
   noServer: true,
   perMessageDeflate: false,
   closeTimeout: CLOSE_TIMEOUT_MS,
-  maxFragments: 256,
-  maxBufferedChunks: 4_096,
+  maxFragments: MAX_MESSAGE_FRAGMENTS,
+  maxBufferedChunks: MAX_MESSAGE_CHUNKS,
 };
 
 /** Writes a whole HTTP response to a socket that has no `ServerResponse`, such as that of an upgrade request, and closes it. */

@@ -6,6 +6,7 @@ import type { WebSocket } from 'ws';
 import { MAX_SHORT_CHARACTERS } from '../../host/admission/request-windows.ts';
 import { Problem } from './problem.ts';
 import { isRecord } from '../../base/guards.ts';
+import { MAX_HOLD_CONNECTIONS, MAX_HOLD_MS } from '../config/limits.ts';
 
 // Node.js reads all connections that have data before it runs a timer. A burst on many of them would delay heartbeats, and cause an election.
 
@@ -210,9 +211,6 @@ export class ConnectionThrottle {
 
 /** Requests are held after new connections have waited this long, milliseconds. */
 const BACKLOG_MS = 100;
-/** They are held for at most this time and this many connections of strangers, so that a flood of connections cannot stop them. */
-const MAX_HOLD_MS = 300;
-export const MAX_HOLD_CONNECTIONS = 256;
 /** Shorter turns accept connections fast enough, milliseconds. */
 const SLOW_TURN_MS = 2;
 /**

@@ -3,8 +3,9 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import type { DiskId, NodeId } from '../../raft/types.ts';
-import { areNodeAddresses, isNodeName, MAX_ADDRESSES } from '../config/cluster-config.ts';
+import { areNodeAddresses, isNodeName } from '../config/cluster-config.ts';
 import { listed } from '../../base/text.ts';
+import { MAX_ADDRESSES } from '../config/limits.ts';
 
 /** Version of the peer protocol (docs/reference/peer-protocol.md). Nodes with different versions do not connect. */
 export const PEER_PROTOCOL = 3;

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { AttachableClusterNode } from '../../../src/server/api/attachable-cluster-node.ts';
-import { MAX_PAGES } from '../../../src/server/api/attached-page.ts';
 import { ATTACH_PATH, ATTACH_VERSION } from '../../../src/attach/attach-protocol.ts';
 import { fromJsonMessage } from '../../../src/host/link-message.ts';
 import { eventually } from '../../support/eventually.ts';
 import { AttachedNodes } from './attached-nodes.ts';
+import { MAX_PAGES } from '../../../src/server/config/limits.ts';
 
 let nodes: AttachedNodes;
 beforeEach(async () => {

@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterAll, expect, it, vi } from 'vitest';
-import { createPageHandler, MAX_DOWNLOADS, PIECES_PER_TURN } from '../../../src/server/api/page.ts';
+import { createPageHandler, PIECES_PER_TURN } from '../../../src/server/api/page.ts';
+import { MAX_DOWNLOADS } from '../../../src/server/config/limits.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'whitewater-page-'));
 const site = join(folder, 'site');

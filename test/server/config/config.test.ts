@@ -3,12 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ClusterConfig } from '../../../src/server/config/cluster-config.ts';
-import {
-  checkExposure,
-  MAX_CONFIG_BYTES,
-  parseConfig,
-  readConfigFile,
-} from '../../../src/server/config/read-config.ts';
+import { checkExposure, parseConfig, readConfigFile } from '../../../src/server/config/read-config.ts';
+import { MAX_CONFIG_BYTES } from '../../../src/server/config/limits.ts';
 
 const nodes = 'nodes:\n  n1: 127.0.0.1:4101\n  n2: 127.0.0.1:4102\n';
 

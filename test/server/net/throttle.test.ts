@@ -3,12 +3,12 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import {
   ConnectionThrottle,
   DECODED_TURN_BYTES,
-  MAX_HOLD_CONNECTIONS,
   MAX_SKIPPED_TURNS,
   MIN_TURN_STEPS,
   RequestScheduler,
   TurnQueue,
 } from '../../../src/server/net/throttle.ts';
+import { MAX_HOLD_CONNECTIONS } from '../../../src/server/config/limits.ts';
 
 const open = { destroyed: false };
 let nowMs = 0;

@@ -10,7 +10,7 @@ import {
   PEER_PROTOCOL,
   type PeerIdentity,
 } from '../../../src/server/peers/handshake.ts';
-import { MAX_ADDRESSES } from '../../../src/server/config/cluster-config.ts';
+import { MAX_ADDRESSES } from '../../../src/server/config/limits.ts';
 
 const node: Omit<PeerIdentity, 'id' | 'incarnation'> = {
   cluster: 'a cluster, ours',

@@ -1,0 +1,105 @@
+// The sizes, counts and times at which a node refuses, drops or holds something. The page on limits is generated from these comments.
+
+// Configuration
+
+/** The largest `cluster.yml` that a node reads. */
+export const MAX_CONFIG_BYTES = 1_048_576;
+/** The most YAML aliases in `cluster.yml`. */
+export const MAX_ALIASES = 100;
+/** The most addresses of one node. */
+export const MAX_ADDRESSES = 8;
+/** The most characters of a token, a secret or a path in `cluster.yml`. */
+export const MAX_TEXT_LENGTH = 1_024;
+/** The fewest characters of a token or a peer secret. */
+export const MIN_TOKEN_LENGTH = 16;
+
+// Connections
+
+/** The most connections that wait to be accepted; the client of a further one tries again after a second or more. */
+export const LISTEN_BACKLOG = 2_048;
+/** A node accepts this many fewer connections than it can open files, so that its database can always open one. */
+export const RESERVED_FILES = 256;
+/** The most idle connections that stay open while clients use all of `limits.connections`. */
+export const MAX_IDLE_CONNECTIONS = 64;
+/** A node closes a connection that is idle for this long, which is later than common clients and proxies do. */
+export const KEEP_ALIVE_MS = 120_000;
+/** A client that does not read a refusal, or does not confirm the end of its WebSocket, is disconnected after this time. */
+export const CLOSE_TIMEOUT_MS = 1_000;
+/** A busy node holds reads and writes for at most this long at a time, so that it can accept waiting connections. */
+export const MAX_HOLD_MS = 300;
+/** Held reads and writes go on after this many new connections without a request. */
+export const MAX_HOLD_CONNECTIONS = 256;
+/** A stopping node waits at most this long for reads and writes in progress. */
+export const MAX_DRAIN_MS = 1_000;
+
+// HTTP requests
+
+/** A request with more headers gets status 431. */
+export const MAX_HEADERS = 100;
+/** A request with a longer path and query gets status 413. */
+export const MAX_TARGET_BYTES = 2_048;
+/** A client with more unanswered requests on one connection is disconnected. */
+export const MAX_PIPELINED_REQUESTS = 16;
+/** If the unread responses of all clients exceed this size, the node ends the oldest ones. */
+export const MAX_UNREAD_RESPONSE_BYTES = 67_108_864;
+/** The most keys in a response of `GET /kv`. */
+export const MAX_LISTED_KEYS = 10_000;
+/** The most entries in a response of `GET /log`. */
+export const MAX_LISTED_ENTRIES = 1_000;
+/** The largest response of `GET /log`, unless its first entry is larger. */
+export const MAX_LISTED_ENTRY_BYTES = 8_388_608;
+/** The most backups that a node sends at once; a further request gets status 503. */
+export const MAX_BACKUPS = 2;
+/** Beyond this many downloads of the playground's files, the node ends the one that has stalled for longest. */
+export const MAX_DOWNLOADS = 256;
+/** A follower waits this long for the leader's answer to a forwarded membership change or leadership transfer. */
+export const FORWARD_TIMEOUT_MS = 5_000;
+/** The largest answer of the leader to a forwarded request. */
+export const MAX_FORWARDED_RESPONSE_BYTES = 1_048_576;
+
+// Event streams
+
+/** The most clients of `GET /events`; a further one gets status 503. */
+export const MAX_EVENT_STREAMS = 32;
+/** A stream leaves out new events while its client has more unread bytes. */
+export const MAX_UNREAD_EVENT_BYTES = 4_194_304;
+/** The most bytes of past events that `GET /events?recent` sends. */
+export const MAX_RECENT_EVENT_BYTES = 8_388_608;
+/** All streams together buffer at most this much, in equal shares. */
+export const MAX_TOTAL_EVENT_BYTES = 16_777_216;
+
+// WebSockets of clients
+
+/** A WebSocket of a client, page or peer is closed if one message has more fragments. */
+export const MAX_MESSAGE_FRAGMENTS = 256;
+/** A WebSocket of a client, page or peer is closed if one frame arrives in more pieces. */
+export const MAX_MESSAGE_CHUNKS = 4_096;
+/** The largest frame on `/client`. */
+export const MAX_CLIENT_FRAME_BYTES = 524_288;
+/** The most messages in a frame on `/client`. */
+export const MAX_CLIENT_FRAME_MESSAGES = 1_024;
+/** The most unanswered requests on one WebSocket of a client; a further one is answered with `busy`. */
+export const MAX_CLIENT_REQUESTS = 4_096;
+/** On a full WebSocket, a request that is unanswered for this long gives its place to a new one. */
+export const MAX_CLIENT_REQUEST_MS = 60_000;
+/** A node reads no further requests of a client that has more unread bytes. */
+export const CLIENT_HIGH_WATER_BYTES = 1_048_576;
+/** A client with more unread bytes is disconnected. */
+export const MAX_UNREAD_CLIENT_BYTES = 67_108_864;
+
+// Attached pages
+
+/** The most pages that are attached to one node, and the most that have yet to prove the token. */
+export const MAX_PAGES = 64;
+/** A page that has not attached after this time is disconnected. */
+export const ATTACH_TIMEOUT_MS = 5_000;
+/** The largest frame of a page that has not attached yet. */
+export const MAX_GREETING_BYTES = 4_096;
+/** The most bytes that a page sends before it has attached, including pings and unfinished frames. */
+export const MAX_UNATTACHED_BYTES = 8_192;
+/** All pages share this many unread bytes equally, and a page that exceeds its share is disconnected. */
+export const MAX_UNREAD_PAGE_BYTES = 67_108_864;
+/** The most unfinished commands of one page. */
+export const MAX_PAGE_COMMANDS = 64;
+/** The most unanswered reads and writes of one page; a further one is answered with `busy`. */
+export const MAX_PAGE_REQUESTS = 1_024;
