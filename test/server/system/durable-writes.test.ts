@@ -1,8 +1,9 @@
-import * as promises, { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import type * as promises from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { linkNewFile, makeFolder, replaceFile } from '../../../src/server/system/files.ts';
+import { linkNewFile, makeFolder, replaceFile } from '../../../src/server/system/durable-writes.ts';
 import { readSharedSecret } from '../../../src/server/system/shared-secret.ts';
 
 /** The syncs and renames, in order. They decide which files are complete after a power failure. */
