@@ -11,9 +11,9 @@ import { type ClusterConfig, formatHostPort } from './config/cluster-config.ts';
 import { buildConfig, checkExposure, readTlsFiles, type TlsCredentials } from './config/read-config.ts';
 import { KeyLister, LISTER_BUSY_MESSAGE } from './node/key-lister.ts';
 import { explainFailure } from './node/node-status.ts';
-import { copyText } from './node/text-size.ts';
 import { NodeServer } from './node-server.ts';
 import { errorMessage } from '../base/errors.ts';
+import { copyText } from './node/copy-text.ts';
 
 // Programs get only the declarations of this file, so its public signatures must not use types of other modules.
 

@@ -8,11 +8,12 @@ import { refusalSentence } from '../../timeline/describe/describe-membership.ts'
 import type { NodeStateReport, TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { ClusterNode } from '../node/cluster-node.ts';
-import { type ReplyListener, snapshotRefusalMessage, transferRefusalMessage } from '../node/pending-requests.ts';
+import type { ReplyListener } from '../node/pending-requests.ts';
 import type { Supervision, SupervisionVerb } from '../node/supervised-process.ts';
 import type { FaultLayer } from '../peers/fault-layer.ts';
 import type { OpenedLink } from '../peers/transport.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { snapshotRefusalMessage, transferRefusalMessage } from '../node/command-results.ts';
 
 /** The node does not carry out a command. */
 export class CommandRefusedError extends Error {}

@@ -12,7 +12,6 @@ import {
   nodeIdSchema,
 } from '../config/cluster-config.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
-import { snapshotRefusalMessage, transferRefusalMessage } from '../node/pending-requests.ts';
 import { type Supervision, supervisionVerbs } from '../node/supervised-process.ts';
 import { findRemoteLeader, forwardToLeader, parseJsonBody, readRequestOptions, redirectToLeader } from './kv-routes.ts';
 import { TurnQueue } from '../net/throttle.ts';
@@ -28,6 +27,7 @@ import { encodeBackupStart } from '../disk/backup-file.ts';
 import type { AsyncClient } from '../node/async-client.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { MAX_BACKUPS, MAX_LISTED_ENTRIES, MAX_LISTED_ENTRY_BYTES } from '../config/limits.ts';
+import { snapshotRefusalMessage, transferRefusalMessage } from '../node/command-results.ts';
 
 const role = v.picklist(['voter', 'learner'], 'must be voter or learner');
 const additionSchema = v.strictObject(

@@ -22,11 +22,11 @@ import type { NodeId } from '../../raft/types.ts';
 import { HttpClient, NoResponseError } from '../net/http-client.ts';
 import { KeyLister, LISTER_BUSY_MESSAGE } from '../node/key-lister.ts';
 import { explainFailure } from '../node/node-status.ts';
-import { copyText } from '../node/text-size.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
 import { fits } from '../../base/utf8.ts';
 import { jsonFault } from '../../base/json-fault.ts';
 import { FORWARD_TIMEOUT_MS, MAX_FORWARDED_RESPONSE_BYTES, MAX_LISTED_KEYS } from '../config/limits.ts';
+import { copyText } from '../node/copy-text.ts';
 
 interface KeyRoute {
   readonly Params: { readonly key: string };

@@ -1,28 +1,13 @@
 import type { ChainedBatch, ClassicLevel } from 'classic-level';
-import { Buffer } from 'node:buffer';
-import { randomInt } from 'node:crypto';
-import {
-  closeSync,
-  existsSync,
-  fdatasync,
-  fdatasyncSync,
-  fstatSync,
-  fsyncSync,
-  ftruncateSync,
-  openSync,
-  readSync,
-  statfsSync,
-  writeSync,
-} from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { platform } from 'node:os';
+import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { decodeRecord, encodeRecord } from '../../kv/record.ts';
 import { decodeHardState, entryKey, HARD_STATE_KEY } from '../../storage/codec.ts';
 import type { RecordOperation } from '../../storage/damage.ts';
 import type { RecordDatabase, WriteOptions } from '../../storage/level-storage.ts';
-import { crc32 } from '../../base/crc32.ts';
+import { decodeOperations, JournalError, type JournalRecord, readJournal } from './journal-format.ts';
+import { BATCH_BYTES, JournalFile } from './journal-file.ts';
 
 /** The names of the journal's files, in the folder of the database. LevelDB ignores them. */
 const FILES = ['journal-0', 'journal-1'] as const;
@@ -33,8 +18,6 @@ const FILES = ['journal-0', 'journal-1'] as const;
 const NUMBER_KEY = entryKey(0);
 /** No entry has this version. The journals of version 2 have no salt. Up to version 4 they list each compacted entry. */
 const NUMBER_VERSION = 5;
-/** The database gets the records of the journal in batches of about this size. */
-const BATCH_BYTES = 1_048_576;
 /** One batch deletes at most this many compacted entries. */
 const BATCH_DELETES = 10_000;
 /** The size of a full file. It is at most this share of the free space, but at least one batch. */
@@ -44,18 +27,8 @@ const MAX_FILE_SHARE = 1 / 256;
 const MAX_PENDING_BYTES = 32 * BATCH_BYTES;
 /** After it has got this many bytes, the database frees the space of deleted records. LevelDB alone keeps up to a gigabyte of them. */
 const COMPACT_AFTER_BYTES = 64 * 1_048_576;
-/** A file grows by this much more than it needs, or by this share of its size, so that most syncs write no metadata. */
-const GROWTH_BYTES = 65_536;
-const GROWTH_SHARE = 1 / 32;
 /** A file keeps its space unless a burst has made it this much larger than a full one. */
 const MAX_EXCESS_BYTES = 7 * BATCH_BYTES;
-
-/** Larger records are synced in another thread. */
-const MAX_BLOCKING_BYTES = 65_536;
-/** After so many syncs in succession that took longer, all are made in another thread for a while, milliseconds. */
-const SLOW_SYNC_MS = 20;
-const MAX_SLOW_SYNCS = 2;
-const CAUTION_MS = 10_000;
 
 const SYNCED = { sync: true };
 
@@ -347,222 +320,4 @@ function readNumber(value: Uint8Array | undefined): number {
   if (decoded.type === 'ok') return decoded.value;
   if (decoded.type === 'other-version') throw new DOMException(`Journal version ${decoded.version}`, 'VersionError');
   throw new JournalError('the number of its last journal record is damaged');
-}
-
-class JournalError extends Error {
-  readonly code = 'LEVEL_CORRUPTION';
-}
-
-class JournalFile {
-  readonly #folder: string;
-  readonly #name: string;
-  #descriptor: number | undefined;
-  /** The next record starts here. */
-  #offset = 0;
-  #size = 0;
-  #salt = 0;
-  /** The records in groups of about {@link BATCH_BYTES}. */
-  #batches: { readonly start: number; end: number; lastNumber: number }[] = [];
-  /** The last syncs that were slow. A single one may only mean that the processor was busy. */
-  #slowSyncs = 0;
-  /** Until then syncs do not block this thread. */
-  #cautionUntilMs = 0;
-
-  constructor(folder: string, name: string) {
-    this.#folder = folder;
-    this.#name = name;
-  }
-
-  /** The size of the records since {@link clear}. */
-  get usedBytes(): number {
-    return this.#offset;
-  }
-
-  /** Throws if a record is damaged. */
-  *readBatches(): Generator<readonly JournalRecord[]> {
-    for (const { start, end, lastNumber } of this.#batches) {
-      const bytes = Buffer.allocUnsafe(end - start);
-      const length = readSync(this.#open(), bytes, 0, bytes.length, start);
-      const records = splitRecords(bytes.subarray(0, length), this.#salt);
-      if (records.at(-1)?.number !== lastNumber) throw new JournalError('its journal has changed since it was written');
-      yield records;
-    }
-  }
-
-  /** Throws if the disk fails. The record is durable when it returns, or when its promise resolves. */
-  append(
-    number: number,
-    operations: readonly RecordOperation[],
-    syncsInBackground: boolean,
-  ): Promise<void> | undefined {
-    const descriptor = this.#open();
-    if (this.#offset === 0) {
-      this.#salt = randomInt(2 ** 32);
-      writeAll(descriptor, encodeFileHeader(this.#salt), 0);
-      this.#offset = FILE_HEADER_BYTES;
-    }
-    const record = encodeJournalRecord(number, operations, this.#salt);
-    const end = this.#offset + record.length;
-    const zeros = end > this.#size ? Math.max(GROWTH_BYTES, Math.ceil(end * GROWTH_SHARE)) : 0;
-    writeAll(descriptor, zeros === 0 ? record : Buffer.concat([record], record.length + zeros), this.#offset);
-    this.#size = Math.max(this.#size, end + zeros);
-    const batch = this.#batches.at(-1);
-    if (batch !== undefined && batch.end - batch.start < BATCH_BYTES) Object.assign(batch, { end, lastNumber: number });
-    else this.#batches.push({ start: this.#offset, end, lastNumber: number });
-    this.#offset = end;
-    const startedMs = performance.now();
-    const onSynced = (): void => {
-      const nowMs = performance.now();
-      this.#slowSyncs = nowMs - startedMs > SLOW_SYNC_MS ? this.#slowSyncs + 1 : 0;
-      if (this.#slowSyncs >= MAX_SLOW_SYNCS) this.#cautionUntilMs = nowMs + CAUTION_MS;
-    };
-    if (!syncsInBackground && record.length <= MAX_BLOCKING_BYTES && startedMs >= this.#cautionUntilMs) {
-      // A fast disk needs less time than a change of threads.
-      fdatasyncSync(descriptor);
-      onSynced();
-      return undefined;
-    }
-    return new Promise((resolve, reject) => {
-      fdatasync(descriptor, (error) => {
-        onSynced();
-        if (error === null) resolve();
-        else reject(error);
-      });
-    });
-  }
-
-  /** The database must have all records, because the next ones overwrite them. Frees the space of a file that is too large. */
-  clear(maxBytes: number): void {
-    this.#offset = 0;
-    this.#batches = [];
-    if (this.#size <= maxBytes) return;
-    ftruncateSync(this.#open());
-    this.#size = 0;
-  }
-
-  close(): void {
-    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
-    this.#descriptor = undefined;
-  }
-
-  /** An existing file keeps its space. The database has all of its records. */
-  #open(): number {
-    if (this.#descriptor !== undefined) return this.#descriptor;
-    const path = join(this.#folder, this.#name);
-    const isNew = !existsSync(path);
-    this.#descriptor = openSync(path, isNew ? 'wx+' : 'r+', 0o600);
-    this.#size = fstatSync(this.#descriptor).size;
-    if (isNew) syncFolderNow(this.#folder);
-    return this.#descriptor;
-  }
-}
-
-function writeAll(descriptor: number, bytes: Buffer, offset: number): void {
-  for (let at = 0; at < bytes.length;) at += writeSync(descriptor, bytes, at, bytes.length - at, offset + at);
-}
-
-/** Makes new files of the folder durable. */
-function syncFolderNow(folder: string): void {
-  // Windows cannot open a folder, and needs no sync.
-  if (platform() === 'win32') return;
-  const descriptor = openSync(folder, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-}
-
-// A file starts with a mark and a random salt, which changes each time the file is used again. The old content has values of clients,
-// which could look like the next record if the checksums were not salted. Files of earlier versions have neither mark nor salt.
-
-const SALT_MARK = 0xffff_ffff;
-const FILE_HEADER_BYTES = 8;
-
-function encodeFileHeader(salt: number): Buffer {
-  const header = Buffer.alloc(FILE_HEADER_BYTES);
-  header.writeUInt32BE(SALT_MARK, 0);
-  header.writeUInt32BE(salt, 4);
-  return header;
-}
-
-function checksumOf(record: Buffer, salt: number): number {
-  return (crc32(record.subarray(CHECKED_FROM)) ^ salt) >>> 0;
-}
-
-// A record: its length, the checksum of what follows, its number, and the operations. All numbers are big-endian. An operation: the
-// length of its key, the length of its value plus 1 (0: deletes the key), the key and the value.
-
-const CHECKED_FROM = 8;
-const HEADER_BYTES = 16;
-const OPERATION_BYTES = 6;
-
-interface JournalRecord {
-  readonly number: number;
-  readonly bytes: Buffer;
-}
-
-function encodeJournalRecord(number: number, operations: readonly RecordOperation[], salt: number): Buffer {
-  let length = HEADER_BYTES;
-  for (const operation of operations) {
-    length += OPERATION_BYTES + operation.key.length + (operation.type === 'put' ? operation.value.length : 0);
-  }
-  const record = Buffer.allocUnsafe(length);
-  record.writeUInt32BE(length, 0);
-  record.writeDoubleBE(number, CHECKED_FROM);
-  let at = HEADER_BYTES;
-  for (const operation of operations) {
-    const value = operation.type === 'put' ? operation.value : undefined;
-    record.writeUInt16BE(operation.key.length, at);
-    record.writeUInt32BE(value === undefined ? 0 : value.length + 1, at + 2);
-    at += OPERATION_BYTES;
-    at += record.write(operation.key, at, 'latin1');
-    if (value === undefined) continue;
-    record.set(value, at);
-    at += value.length;
-  }
-  record.writeUInt32BE(checksumOf(record, salt), 4);
-  return record;
-}
-
-async function readJournal(path: string): Promise<readonly JournalRecord[]> {
-  const bytes = await readFile(path).catch((error: unknown) => {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return Buffer.alloc(0);
-    throw error;
-  });
-  const isSalted = bytes.length >= FILE_HEADER_BYTES && bytes.readUInt32BE(0) === SALT_MARK;
-  return isSalted ? splitRecords(bytes.subarray(FILE_HEADER_BYTES), bytes.readUInt32BE(4)) : splitRecords(bytes, 0);
-}
-
-/**
- * Reads the records of a file up to the first one that is torn or left from earlier. A damaged record looks like a torn one. The durability
- * marker of the node tells that writes are missing.
- */
-function splitRecords(bytes: Buffer, salt: number): readonly JournalRecord[] {
-  const records: JournalRecord[] = [];
-  for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
-    const record = bytes.subarray(at, at + bytes.readUInt32BE(at));
-    if (record.length < HEADER_BYTES || record.length !== bytes.readUInt32BE(at)) break;
-    if (record.readUInt32BE(4) !== checksumOf(record, salt)) break;
-    const number = record.readDoubleBE(CHECKED_FROM);
-    const previous = records.at(-1);
-    if (previous !== undefined && number !== previous.number + 1) break;
-    records.push({ number, bytes: record });
-    at += record.length;
-  }
-  return records;
-}
-
-function decodeOperations(record: Buffer): readonly RecordOperation[] {
-  const operations: RecordOperation[] = [];
-  for (let at = HEADER_BYTES; at < record.length;) {
-    const keyEnd = at + OPERATION_BYTES + record.readUInt16BE(at);
-    const key = record.toString('latin1', at + OPERATION_BYTES, keyEnd);
-    const valueLength = record.readUInt32BE(at + 2);
-    at = keyEnd + Math.max(0, valueLength - 1);
-    operations.push(
-      valueLength === 0 ? { type: 'del', key } : { type: 'put', key, value: record.subarray(keyEnd, at) },
-    );
-  }
-  return operations;
 }

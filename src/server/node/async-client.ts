@@ -9,9 +9,9 @@ import type { NodeId } from '../../raft/types.ts';
 import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { ServedNode } from './served-node.ts';
 import { MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
-import { OWN_CLIENT_PREFIX } from './pending-requests.ts';
 import { countOperationCharacters, countResultCharacters } from './text-size.ts';
 import { TransientMap } from '../../base/transient-map.ts';
+import { OWN_CLIENT_PREFIX } from './own-clients.ts';
 
 /** Requests through the log have their size as their kind. */
 type RequestKind = RequestSize | 'read' | 'stale';

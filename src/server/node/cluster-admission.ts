@@ -12,9 +12,9 @@ import type { Identity } from '../../storage/codec.ts';
 import type { Admission } from '../peers/frame.ts';
 import type { PeerIdentity } from '../peers/handshake.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
-import type { NodeLogger } from './node-status.ts';
 import { listed } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
+import type { NodeLogger } from '../system/logger.ts';
 
 export interface AdmissionPorts {
   readonly disk: Pick<NodeDisk, 'identity' | 'setIdentity'>;
@@ -223,9 +223,4 @@ export class ClusterAdmission {
 function clusterIdOf(disks: Disks): string {
   const sorted = Object.entries(disks).sort(([one], [other]) => (one < other ? -1 : 1));
   return createHash('sha256').update(JSON.stringify(sorted)).digest('hex').slice(0, 32);
-}
-
-/** The identity of a cluster that was created before clusters had one. */
-export function legacyClusterId(cluster: string): string {
-  return createHash('sha256').update(`cluster ${cluster}`).digest('hex').slice(0, 32);
 }

@@ -1,4 +1,4 @@
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { DiskSpace } from '../../host/node-driver.ts';
@@ -11,47 +11,36 @@ import { describeNodes, type MembershipChange, type MembershipRefusal, nodesIn }
 import type { RaftNode } from '../../raft/raft-node.ts';
 import { defaultRules } from '../../raft/rules.ts';
 import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
-import { electionWarning, timingWarning } from '../../timeline/analysis/diagnosis.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { PeerTls } from '../peers/dialer.ts';
 import { FaultLayer } from '../peers/fault-layer.ts';
 import { isLoopback, isNodeName, parseHostPort } from '../config/cluster-config.ts';
 import { Transport } from '../peers/transport.ts';
-import { ClusterAdmission, legacyClusterId } from './cluster-admission.ts';
+import { ClusterAdmission } from './cluster-admission.ts';
 import { LeadershipHandover } from './leadership-handover.ts';
 import {
   DATA_HEAP_BYTES,
   MAX_PENDING_APPENDS,
   MAX_WAITING_CHARACTERS,
-  quotaWarning,
   withMemoryLimits,
 } from '../system/memory-limits.ts';
-import { NodeDisk, SpaceMonitor } from '../disk/node-disk.ts';
+import { NodeDisk } from '../disk/node-disk.ts';
 import { describeReplacement, PEER_DISKS, PeerDisks } from './peer-disks.ts';
-import {
-  type EventListener,
-  EventRing,
-  LagMonitor,
-  NodeCounter,
-  type NodeLogger,
-  type NodeStatus,
-  silentLogger,
-  statusOf,
-} from './node-status.ts';
-import {
-  clusterRequestId,
-  type CommandResult,
-  omitUnusedValue,
-  OWN_CLIENT_PREFIX,
-  PendingClientRequests,
-  type ReplyListener,
-  type SnapshotResult,
-  SnapshotWaiters,
-  type TransferResult,
-} from './pending-requests.ts';
+import { type NodeStatus, statusOf } from './node-status.ts';
+import { clusterRequestId, PendingClientRequests, type ReplyListener } from './pending-requests.ts';
 import { countEntryCharacters, countMessageCharacters } from './text-size.ts';
 import { monotonicNowUs, processTimers } from '../system/thread-timers.ts';
+import { type NodeLogger, silentLogger } from '../system/logger.ts';
+import { NodeCounter } from './node-counter.ts';
+import { type EventListener, EventRing } from './event-ring.ts';
+import { LagMonitor } from './lag-monitor.ts';
+import { SpaceMonitor } from '../disk/space-monitor.ts';
+import type { CommandResult, SnapshotResult, TransferResult } from './command-results.ts';
+import { SnapshotWaiters } from './snapshot-waiters.ts';
+import { omitUnusedValue, OWN_CLIENT_PREFIX } from './own-clients.ts';
+import { settingsWarnings } from './node-warnings.ts';
+import { nameLegacyCluster } from './unnamed-cluster.ts';
 
 /** How long a membership change waits until its new nodes are connected, and how often it checks, milliseconds. */
 const MAX_CONNECT_MS = 1_000;
@@ -682,28 +671,4 @@ export class ClusterNode {
 function hostOf(address: string): string {
   const host = parseHostPort(address)?.host ?? address;
   return isLoopback(host) ? 'localhost' : host;
-}
-
-function settingsWarnings(config: RunConfig, quotaBytes: number): readonly string[] {
-  const warnings = [
-    electionWarning(config),
-    timingWarning(config, config.network.latency, config.disk),
-    quotaWarning(config, quotaBytes),
-  ];
-  if ((config.leases?.durationMs ?? 0) >= config.client.deadlineMs) {
-    warnings.push('Writes fail after each failover, because leases.durationMs is not below client.deadlineMs.');
-  }
-  return warnings.filter((warning) => warning !== undefined);
-}
-
-/** Gives an identity to a cluster that an earlier version created. Its disks have no names. */
-async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId[]): Promise<void> {
-  const { identity, lastWrite } = disk;
-  if (identity.disk !== undefined || identity.clusterId !== undefined) return;
-  // Without a write the node has promised nothing, so its disk is as good as new.
-  if (lastWrite < 0) await disk.setIdentity({ ...identity, disk: randomUUID() });
-  else {
-    const created = { members, disks: {} };
-    await disk.setIdentity({ ...identity, clusterId: legacyClusterId(identity.cluster), created });
-  }
 }

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { NodeDriver } from '../../host/node-driver.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { NodeLogger } from './node-status.ts';
+import type { NodeLogger } from '../system/logger.ts';
 
 /** How long a leader waits for another leader, and how often it checks, milliseconds. */
 const MAX_HANDOVER_MS = 1_000;

@@ -4,9 +4,9 @@ import type { NodeId } from '../../raft/types.ts';
 import type { MembershipChange, MembershipRefusal } from '../../raft/membership-change.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
-import type { CommandResult, SnapshotResult, TransferResult } from './pending-requests.ts';
 import type { NodeStatus } from './node-status.ts';
 import { Problem, type ProblemType } from '../net/problem.ts';
+import type { CommandResult, SnapshotResult, TransferResult } from './command-results.ts';
 
 /** Throws a Problem of that type if the node has stopped. */
 export function requireRunning({ id, isStopped }: ServedNode, type: ProblemType = 'not-executed'): void {

@@ -1,5 +1,5 @@
-import type { NodeLogger } from '../node/node-status.ts';
 import { OTHER_CLUSTER } from './handshake.ts';
+import type { NodeLogger } from '../system/logger.ts';
 
 const INTERVAL_MS = 1_000;
 /** The number of reasons that are remembered. */

@@ -6,7 +6,6 @@ import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { DiskId, NodeId } from '../../raft/types.ts';
 import { numberOf } from '../../timeline/run/world.ts';
 import { respondAndClose, webSocketSettings } from '../net/problem.ts';
-import type { NodeLogger } from '../node/node-status.ts';
 import { checkAlternativeNames, Dialer, type PeerTls } from './dialer.ts';
 import { DelayedSends, type FaultLayer } from './fault-layer.ts';
 import {
@@ -32,6 +31,7 @@ import {
 import { closeSocket, type ConnectionEnds, PeerConnection, PING_MS } from './peer-connection.ts';
 import { type LinkStatus, PeerLink } from './peer-link.ts';
 import { RefusalLog } from './refusal-log.ts';
+import type { NodeLogger } from '../system/logger.ts';
 
 /** After this time without a leader, two machines with one name get the connection alternately, each for as long, milliseconds. */
 const ALTERNATION_MS = 2_000;

@@ -4,7 +4,7 @@ import { KvStateMachine } from '../../kv/state-machine.ts';
 import { readSnapshot } from '../../kv/store-snapshot.ts';
 import { emptyLogPlace, Log } from '../../raft/log.ts';
 import { type Configuration, type DiskId, isVoter, membersOf, type NodeId } from '../../raft/types.ts';
-import { copyText } from '../../server/node/text-size.ts';
+import { copyText } from '../../server/node/copy-text.ts';
 
 /** The content of a node's disk. */
 export interface SurvivingDisk {

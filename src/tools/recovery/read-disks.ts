@@ -4,15 +4,7 @@ import type { Recovered } from '../../host/ports.ts';
 import { readSnapshot } from '../../kv/store-snapshot.ts';
 import { configurationOf, type Snapshot } from '../../raft/types.ts';
 import type { Identity } from '../../storage/codec.ts';
-import {
-  DATABASE,
-  EARLIER_MARKER,
-  MARKER,
-  NodeDisk,
-  openLock,
-  readDiskOwner,
-  readRecords,
-} from '../../server/disk/node-disk.ts';
+import { NodeDisk } from '../../server/disk/node-disk.ts';
 import { recoverIntactPart } from '../../storage/recover.ts';
 import { toStorageError } from '../../storage/storage-failure.ts';
 import { isPresent } from '../../server/system/files.ts';
@@ -20,11 +12,13 @@ import { type DiskState, isInGap, PEER_DISKS, PeerDisks } from '../../server/nod
 import type { WriteGap } from '../../server/peers/handshake.ts';
 import { isNodeName } from '../../server/config/cluster-config.ts';
 import type { SurvivingDisk } from './compare-logs.ts';
-import { legacyClusterId } from '../../server/node/cluster-admission.ts';
 import { shown } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { describeReadError, isSystemError } from '../../server/system/system-errors.ts';
 import { describeLockHolder, findLockHolder } from '../../server/system/locks.ts';
+import { DATABASE, EARLIER_MARKER, MARKER } from '../../server/disk/node-folder.ts';
+import { openLock, readDiskOwner, readRecords } from '../../server/disk/offline-disk.ts';
+import { legacyClusterId } from '../../server/node/unnamed-cluster.ts';
 
 /** A disk that could be read. */
 export interface FoundDisk extends SurvivingDisk {

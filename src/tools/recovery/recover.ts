@@ -24,12 +24,13 @@ import type { StoreState } from '../../kv/state-machine.ts';
 import { SnapshotWriter } from '../../kv/store-snapshot.ts';
 import { MAX_INDEX_STEP } from '../../raft/message.ts';
 import type { Identity } from '../../storage/codec.ts';
-import { DATABASE, NodeDisk } from '../../server/disk/node-disk.ts';
+import { NodeDisk } from '../../server/disk/node-disk.ts';
 import { listed, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { describeFolderError, isMissingFile, isSystemError } from '../../server/system/system-errors.ts';
 import { describeLockHolder, findLockHolder, lockFolder } from '../../server/system/locks.ts';
 import { makeFolder, syncFile, syncFolder } from '../../server/system/durable-writes.ts';
+import { DATABASE } from '../../server/disk/node-folder.ts';
 
 /** Options of `whitewater recover`. */
 export interface RecoverFlags extends OutputOptions {

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DurabilityMarker } from '../../../src/server/disk/node-disk.ts';
+import { DurabilityMarker } from '../../../src/server/disk/durability-marker.ts';
 
 describe('A durability marker', () => {
   let folder = '';

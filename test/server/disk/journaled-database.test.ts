@@ -4,7 +4,7 @@ import { cp, mkdtemp, open, readdir, readFile, rm, stat, writeFile } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { openDirectoryStorage, readRecords } from '../../../src/server/disk/node-disk.ts';
+import { openDirectoryStorage } from '../../../src/server/disk/node-disk.ts';
 import { JournaledDatabase } from '../../../src/server/disk/journaled-database.ts';
 import { encodeRecord } from '../../../src/kv/record.ts';
 import { configurationOf } from '../../../src/raft/types.ts';
@@ -12,6 +12,7 @@ import { decodeEntry, entryKey, indexOfKey } from '../../../src/storage/codec.ts
 import { LevelStorage } from '../../../src/storage/level-storage.ts';
 import { eventually } from '../../support/eventually.ts';
 import { crc32 } from '../../../src/base/crc32.ts';
+import { readRecords } from '../../../src/server/disk/offline-disk.ts';
 
 let folder = '';
 beforeEach(async () => {

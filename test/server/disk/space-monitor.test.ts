@@ -1,8 +1,8 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { silentLogger } from '../../../src/server/node/node-status.ts';
-import { SpaceMonitor } from '../../../src/server/disk/node-disk.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ListeningNodes } from '../node/listening-nodes.ts';
+import { silentLogger } from '../../../src/server/system/logger.ts';
+import { SpaceMonitor } from '../../../src/server/disk/space-monitor.ts';
 
 const GIGABYTE = 2 ** 30;
 

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ClusterNode, ClusterNodeOptions } from '../../../src/server/node/cluster-node.ts';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
-import { silentLogger } from '../../../src/server/node/node-status.ts';
 import { StorageError } from '../../../src/host/ports.ts';
 import type { ClientReply } from '../../../src/kv/client-message.ts';
 import type { MembershipChange } from '../../../src/raft/membership-change.ts';
@@ -11,6 +10,7 @@ import type { NodeId } from '../../../src/raft/types.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ListeningNodes } from './listening-nodes.ts';
+import { silentLogger } from '../../../src/server/system/logger.ts';
 
 const three = ['n1', 'n2', 'n3'];
 const config = { ...defaultRunConfig, preVote: true, checkQuorum: true, leaderStickiness: true };

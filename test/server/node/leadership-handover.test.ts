@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LeadershipHandover } from '../../../src/server/node/leadership-handover.ts';
-import { silentLogger } from '../../../src/server/node/node-status.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { bytes, OneNode, refusal, success } from '../../raft/one-node.ts';
+import { silentLogger } from '../../../src/server/system/logger.ts';
 
 /** A leader whose follower n2 is up to date, while n3 receives a snapshot. */
 function createSendingLeader(): OneNode {

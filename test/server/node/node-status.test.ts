@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { EventRing, MAX_RECENT_EVENTS, LagMonitor, MAX_LAG_MS } from '../../../src/server/node/node-status.ts';
 import { configurationOf } from '../../../src/raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../../src/timeline/events/event.ts';
+import { EventRing, MAX_RECENT_EVENTS } from '../../../src/server/node/event-ring.ts';
+import { LagMonitor, MAX_LAG_MS } from '../../../src/server/node/lag-monitor.ts';
 
 const eventAt = (atUs: number): TimelineEvent => ({
   atUs,

@@ -3,10 +3,10 @@ import {
   clusterRequestId,
   MAX_PENDING_CLIENT_REQUESTS,
   PendingClientRequests,
-  SnapshotWaiters,
 } from '../../../src/server/node/pending-requests.ts';
 import { type ClientReply, MAX_REQUEST_ID_LENGTH } from '../../../src/kv/client-message.ts';
 import { TransientMap } from '../../../src/base/transient-map.ts';
+import { SnapshotWaiters } from '../../../src/server/node/snapshot-waiters.ts';
 
 const replyTo = (requestId: string): ClientReply => ({
   type: 'client-reply',

@@ -4,9 +4,9 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { PeerTls } from '../../../src/server/peers/dialer.ts';
 import { Transport, type TransportOptions } from '../../../src/server/peers/transport.ts';
-import { silentLogger } from '../../../src/server/node/node-status.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { identityOf } from './peer-identity.ts';
+import { silentLogger } from '../../../src/server/system/logger.ts';
 
 /** A transport that listens on a loopback port and records what it receives. */
 export interface ListeningTransport {

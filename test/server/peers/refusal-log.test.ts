@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { RefusalLog } from '../../../src/server/peers/refusal-log.ts';
-import { silentLogger } from '../../../src/server/node/node-status.ts';
+import { silentLogger } from '../../../src/server/system/logger.ts';
 
 afterEach(() => void vi.useRealTimers());
 

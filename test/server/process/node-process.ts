@@ -1,9 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { ClientRead, ClientReply, ClientRequest } from '../../../src/kv/client-message.ts';
-import type { CommandResult } from '../../../src/server/node/pending-requests.ts';
 import type { MembershipChange, MembershipRefusal } from '../../../src/raft/membership-change.ts';
 import { bundleProcess } from './process-bundle.ts';
 import type { Call, FromParent, NodeProcessOptions, ProcessStatus, ToParent } from './process-messages.ts';
+import type { CommandResult } from '../../../src/server/node/command-results.ts';
 
 /** How a process ended. */
 export interface ProcessEnd {

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterNode } from '../../../src/server/node/cluster-node.ts';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
-import { silentLogger } from '../../../src/server/node/node-status.ts';
 import type { ClientReply } from '../../../src/kv/client-message.ts';
 import { MAX_COUNT } from '../../../src/raft/message.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
@@ -12,6 +11,7 @@ import { eventually } from '../../support/eventually.ts';
 import { runInProcess } from '../../cli/run-in-process.ts';
 import { runWhitewater } from '../../cli/run-whitewater.ts';
 import { ListeningNodes } from '../../server/node/listening-nodes.ts';
+import { silentLogger } from '../../../src/server/system/logger.ts';
 
 const three = ['n1', 'n2', 'n3'];
 const config = { ...defaultRunConfig, preVote: true, checkQuorum: true, leaderStickiness: true };

@@ -1,0 +1,41 @@
+import { ClassicLevel } from 'classic-level';
+import type { Decoded } from '../../kv/record.ts';
+import { JournaledDatabase } from './journaled-database.ts';
+import { decodeIdentity, type Identity, IDENTITY_KEY } from '../../storage/codec.ts';
+import { LevelStorage } from '../../storage/level-storage.ts';
+import { toStorageError } from '../../storage/storage-failure.ts';
+
+/** Reads the owner of a disk. Undefined if the database has no record of it, or if LevelDB cannot open it. */
+export async function readDiskOwner(path: string): Promise<Decoded<Identity> | undefined> {
+  try {
+    const record = (await readRecords(path)).get(IDENTITY_KEY);
+    return record && decodeIdentity(record);
+  } catch {
+    return undefined;
+  }
+}
+
+/** All records of a copy of a disk, by key. If its journal is damaged, those before the damage. */
+export async function readRecords(path: string): Promise<ReadonlyMap<string, Uint8Array>> {
+  const database = new ClassicLevel<string, Uint8Array>(path, { valueEncoding: 'view', createIfMissing: false });
+  const storage = await LevelStorage.open(new JournaledDatabase(database, path, { isRescue: true }), {
+    cluster: '',
+    node: '',
+  });
+  try {
+    return await storage.readRecords();
+  } finally {
+    await storage.close();
+  }
+}
+
+/** Creates an empty database to take the lock of its file LOCK. Returns undefined if another process has that lock. */
+export async function openLock(path: string): Promise<{ close(): Promise<void> } | undefined> {
+  const database = new ClassicLevel(path);
+  try {
+    await database.open();
+  } catch (error) {
+    if (toStorageError('', 'open', error).reason === 'blocked') return undefined;
+  }
+  return database;
+}

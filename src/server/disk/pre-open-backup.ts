@@ -1,0 +1,76 @@
+import { randomUUID } from 'node:crypto';
+import { link, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { DATABASE } from './node-folder.ts';
+
+/** Prefixes of folders beside the database: the backup, and a database that a backup has replaced. */
+const BACKUP = 'as-found-';
+const REPLACED = 'as-opened-';
+
+/**
+ * A backup of the database's files for the time while LevelDB opens them. LevelDB deletes its log after reading it, with all that it
+ * could not read. If the node refuses the database, the backup restores the files for a later rescue. It consists of hard links,
+ * because LevelDB never changes existing files.
+ */
+export class PreOpenBackup {
+  readonly #folder: string;
+  readonly #id = randomUUID();
+  /** The number of files; undefined if the backup failed. */
+  #fileCount: number | undefined;
+
+  private constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** Never rejects. Without a backup, the database can still be opened. */
+  static async create(folder: string): Promise<PreOpenBackup> {
+    const backup = new PreOpenBackup(folder);
+    try {
+      await finishRestore(folder);
+      const names = await readdir(join(folder, DATABASE));
+      const path = join(folder, BACKUP + backup.#id);
+      await mkdir(path);
+      for (const name of names) await link(join(folder, DATABASE, name), join(path, name));
+      backup.#fileCount = names.length;
+    } catch {
+      await backup.delete();
+    }
+    return backup;
+  }
+
+  async delete(): Promise<void> {
+    await this.#remove(BACKUP + this.#id);
+  }
+
+  /** Also deletes what earlier starts may have left. */
+  async deleteAll(): Promise<void> {
+    const names = await readdir(this.#folder).catch(() => []);
+    for (const name of names) if (name.startsWith(BACKUP) || name.startsWith(REPLACED)) await this.#remove(name);
+  }
+
+  /** Call when the database is closed. Does nothing if the backup is not complete. */
+  async restore(): Promise<void> {
+    const backup = join(this.#folder, BACKUP + this.#id);
+    const names = await readdir(backup).catch(() => undefined);
+    if (names === undefined || names.length !== this.#fileCount) return this.delete();
+    try {
+      await rename(join(this.#folder, DATABASE), join(this.#folder, REPLACED + this.#id));
+      await rename(backup, join(this.#folder, DATABASE));
+      await this.#remove(REPLACED + this.#id);
+    } catch {
+      // The reason why the database was refused is more important.
+    }
+  }
+
+  async #remove(name: string): Promise<void> {
+    await rm(join(this.#folder, name), { recursive: true, force: true }).catch(() => undefined);
+  }
+}
+
+/** A crash between the two steps of {@link PreOpenBackup.restore} leaves the folder without a database. */
+async function finishRestore(folder: string): Promise<void> {
+  const names = await readdir(folder);
+  if (names.includes(DATABASE)) return;
+  const backup = names.find((name) => name.startsWith(BACKUP) && names.includes(name.replace(BACKUP, REPLACED)));
+  if (backup !== undefined) await rename(join(folder, backup), join(folder, DATABASE));
+}

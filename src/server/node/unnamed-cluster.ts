@@ -1,0 +1,20 @@
+import { createHash, randomUUID } from 'node:crypto';
+import type { NodeId } from '../../raft/types.ts';
+import type { NodeDisk } from '../disk/node-disk.ts';
+
+/** Gives an identity to a cluster that an earlier version created. Its disks have no names. */
+export async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId[]): Promise<void> {
+  const { identity, lastWrite } = disk;
+  if (identity.disk !== undefined || identity.clusterId !== undefined) return;
+  // Without a write the node has promised nothing, so its disk is as good as new.
+  if (lastWrite < 0) await disk.setIdentity({ ...identity, disk: randomUUID() });
+  else {
+    const created = { members, disks: {} };
+    await disk.setIdentity({ ...identity, clusterId: legacyClusterId(identity.cluster), created });
+  }
+}
+
+/** The identity of a cluster that was created before clusters had one. */
+export function legacyClusterId(cluster: string): string {
+  return createHash('sha256').update(`cluster ${cluster}`).digest('hex').slice(0, 32);
+}
