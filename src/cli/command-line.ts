@@ -7,7 +7,7 @@ import { addClusterCommand } from './commands/cluster-command.ts';
 import { addCompletionCommand } from './commands/completion-command.ts';
 import { addDumpCommand } from './commands/dump-command.ts';
 import { addExportCommand } from './commands/export-command.ts';
-import { addExportKeysCommand, addKvCommands } from './commands/kv-commands.ts';
+import { addKvCommands } from './commands/kv-commands.ts';
 import { addLabCommand } from './commands/lab-command.ts';
 import { addMaelstromCommand } from './commands/maelstrom-command.ts';
 import { addMemberCommands } from './commands/member-commands.ts';
@@ -16,12 +16,24 @@ import { addPlayCommand } from './commands/play-command.ts';
 import { addServeCommand } from './commands/serve-command.ts';
 import { addShellCommand } from './commands/shell-command.ts';
 import { addWatchCommand } from './commands/watch-command.ts';
+import { addStatusCommand } from './commands/status-command.ts';
+import { addTransferCommand } from './commands/transfer-command.ts';
+import { addSnapshotCommand } from './commands/snapshot-command.ts';
+import { addExportKeysCommand } from './commands/export-keys-command.ts';
 
 const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
   'Play with a simulated cluster:': [addPlayCommand],
   'Run nodes:': [addClusterCommand, addServeCommand],
   'Read and write keys:': [addKvCommands, addShellCommand],
-  'Inspect and manage a cluster:': [addMemberCommands, addWatchCommand, addAttachCommand, addDumpCommand],
+  'Inspect and manage a cluster:': [
+    addStatusCommand,
+    addMemberCommands,
+    addTransferCommand,
+    addSnapshotCommand,
+    addWatchCommand,
+    addAttachCommand,
+    addDumpCommand,
+  ],
   'Back up and recover:': [addBackupCommand, addRecoverCommands, addExportKeysCommand],
   'Test a system:': [addOpenCommand, addCheckCommand, addExportCommand, addLabCommand, addMaelstromCommand],
 };

@@ -1,5 +1,6 @@
 import { runCommandLine } from './command-line.ts';
-import { cleanForTerminal, dimText, type Terminal } from './terminal.ts';
+import type { Terminal } from './terminal.ts';
+import { cleanForTerminal, dimText } from './control-characters.ts';
 
 /** NO_COLOR turns colours off (https://no-color.org). */
 const hasColours = process.stdout.isTTY && (process.env['NO_COLOR'] ?? '') === '';

@@ -1,15 +1,15 @@
 import { setFlagsFromString } from 'node:v8';
-import { type DestinationStream, type Logger, pino } from 'pino';
 import { StorageError } from '../host/ports.ts';
 import type { NodeId } from '../raft/types.ts';
 import { formatHostPort } from '../server/config/cluster-config.ts';
 import { checkExposure, readConfigFile, readTlsFiles } from '../server/config/read-config.ts';
 import { describeReplacement } from '../server/node/peer-disks.ts';
 import { SupervisedProcess } from '../server/node/supervised-process.ts';
-import { EXIT, onStopSignal, reportError, type Terminal } from './terminal.ts';
+import { EXIT, reportError, type Terminal } from './terminal.ts';
 import { ListenError, NodeServer, type NodeServerOptions } from '../server/node-server.ts';
-import type { Writable } from 'node:stream';
 import { errorMessage } from '../base/errors.ts';
+import { onStopSignal } from './signals.ts';
+import { createNodeLogger, logLevels } from '../server/system/node-logger.ts';
 
 /** How long a node that has stopped waits until its log is read, milliseconds. */
 const LOG_TIMEOUT_MS = 1_000;
@@ -108,54 +108,4 @@ async function prepare(
     return { error: `WHITEWATER_LOG_LEVEL must be one of ${logLevels.join(', ')}, but is ${JSON.stringify(level)}.` };
   }
   return { config, id, joins: flags.join === true, ...tls, version, supervision, logger: createNodeLogger(id, level) };
-}
-
-const logLevels: readonly string[] = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
-
-/**
- * Logs JSON lines to stderr. Log calls must not pass values or tokens; the redaction removes them all the same. Any other `level`
- * means info.
- */
-export function createNodeLogger(
-  node: string,
-  level: string | undefined,
-  destination: DestinationStream = new LogOutput(process.stderr),
-): Logger {
-  return pino(
-    {
-      level: level !== undefined && logLevels.includes(level) ? level : 'info',
-      base: { node },
-      redact: {
-        paths: ['headers', '*.headers', 'body', '*.body', 'token', '*.token', 'value', '*.value'],
-        remove: true,
-      },
-    },
-    destination,
-  );
-}
-
-/** While more bytes wait for the reader of the log, new lines are left out. */
-const MAX_WAITING_BYTES = 1_048_576;
-
-/** Writes log lines to a stream. If its reader stops reading, the node continues: later lines are left out, and their number is logged. */
-class LogOutput implements DestinationStream {
-  readonly #stream: Writable;
-  #omitted = 0;
-
-  constructor(stream: Writable) {
-    this.#stream = stream;
-  }
-
-  write(line: string): void {
-    if (this.#stream.writableLength > MAX_WAITING_BYTES) {
-      this.#omitted += 1;
-      return;
-    }
-    if (this.#omitted > 0) {
-      const msg = `${this.#omitted} log lines are missing, because the log was not read in time.`;
-      this.#stream.write(`${JSON.stringify({ level: 40, time: Date.now(), msg })}\n`);
-      this.#omitted = 0;
-    }
-    this.#stream.write(line);
-  }
 }

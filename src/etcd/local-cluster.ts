@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import * as v from 'valibot';
 import type { NodeAddress, UnsupportedCommands } from '../attach/attach-protocol.ts';
 import { parseRaftLine } from '../postmortem/systems/etcd/etcd.ts';
 import type { MembershipChange } from '../raft/membership-change.ts';
@@ -15,20 +14,15 @@ import { defaultRun } from '../server/config/cluster-config.ts';
 import { readIfPresent } from '../server/system/files.ts';
 import { findFreePorts, Supervisor } from '../tools/supervisor/supervisor.ts';
 import { EtcdClient } from './etcd-client.ts';
-import {
-  changeMember,
-  type EtcdCluster,
-  EtcdNode,
-  impossibleActions,
-  PendingWrites,
-  retryWhileEarly,
-  transferLeadership,
-} from './etcd-node.ts';
+import { type EtcdCluster, EtcdNode } from './etcd-node.ts';
 import { MemberIds, MemberLog } from './member-log.ts';
 import { LinkFaults, PeerProxy } from './peer-proxy.ts';
 import { findLeader, NOT_OURS, WatchedMembers } from './watched-cluster.ts';
 import { makeFolder, replaceFile } from '../server/system/durable-writes.ts';
 import { PageServer } from './page-server.ts';
+import { PendingWrites } from './pending-writes.ts';
+import { changeMember, impossibleActions, retryWhileEarly, transferLeadership } from './member-actions.ts';
+import * as v from 'valibot';
 
 const NEVER_BACK = 'etcd never starts a removed member again. Add a new one with that name.';
 const NO_TLS = 'The members reach each other through proxies, so that links can be cut. So they use no TLS.';

@@ -6,19 +6,14 @@ import type { RunConfig } from '../timeline/run/run.ts';
 import { defaultRun } from '../server/config/cluster-config.ts';
 import { findFreePorts } from '../tools/supervisor/supervisor.ts';
 import { EtcdClient, type EtcdClientOptions, type EtcdDetails, type EtcdMember } from './etcd-client.ts';
-import {
-  changeMember,
-  type EtcdCluster,
-  EtcdNode,
-  impossibleActions,
-  PendingWrites,
-  transferLeadership,
-} from './etcd-node.ts';
+import { type EtcdCluster, EtcdNode } from './etcd-node.ts';
 import { MemberIds } from './member-log.ts';
 import type { AttachOptions } from '../server/api/attached-page.ts';
 import { numberOf } from '../timeline/run/world.ts';
 import { byteCount } from '../base/text.ts';
 import { PageServer } from './page-server.ts';
+import { PendingWrites } from './pending-writes.ts';
+import { changeMember, impossibleActions, transferLeadership } from './member-actions.ts';
 
 /** How often the members, their databases and alarms are looked up, milliseconds. */
 const REFRESH_MS = 3_000;

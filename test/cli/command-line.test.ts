@@ -5,9 +5,10 @@ import { createServer, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { cleanForTerminal, dimText, wrapText } from '../../src/cli/terminal.ts';
 import { runInProcess } from './run-in-process.ts';
 import { runWhitewater } from './run-whitewater.ts';
+import { wrapText } from '../../src/cli/help-text.ts';
+import { cleanForTerminal, dimText } from '../../src/cli/control-characters.ts';
 
 let folder = '';
 /** A web server that is not a node. */

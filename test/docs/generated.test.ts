@@ -1,11 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
-import ts from 'typescript';
 import { expect, it } from 'vitest';
 import type { Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/command-line.ts';
-import { wrapText } from '../../src/cli/terminal.ts';
 import { connectionHelp } from '../../src/cli/connection.ts';
 import type { ClusterFile } from '../../src/server/config/cluster-config.ts';
 import { environmentVariables, parseConfig } from '../../src/server/config/read-config.ts';
@@ -14,6 +12,8 @@ import { problemTypes } from '../../src/server/net/problem.ts';
 import { commandHelp } from '../../src/cluster/commands/help.ts';
 import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import { commandFile } from '../../src/server/system/installation.ts';
+import { wrapText } from '../../src/cli/help-text.ts';
+import ts from 'typescript';
 
 /**
  * The lists in docs/ that repeat what the code says. Each is written between `<!-- generated: NAME -->` and `<!-- end

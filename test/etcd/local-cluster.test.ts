@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { findEtcd } from '../../scripts/etcd.mjs';
 import { EtcdClient } from '../../src/etcd/etcd-client.ts';
-import { retryWhileEarly } from '../../src/etcd/etcd-node.ts';
 import { LocalEtcdCluster } from '../../src/etcd/local-cluster.ts';
 import { WatchedEtcdCluster } from '../../src/etcd/watched-cluster.ts';
 import { reservePorts } from '../support/free-ports.ts';
@@ -17,6 +16,7 @@ import type { Timeline } from '../../src/timeline/timeline.ts';
 import { eventually, eventuallyStatus } from '../support/eventually.ts';
 import { runWhitewater } from '../cli/run-whitewater.ts';
 import { attachTo } from './attach-to.ts';
+import { retryWhileEarly } from '../../src/etcd/member-actions.ts';
 
 const etcd = findEtcd();
 

@@ -6,19 +6,13 @@ import { createInterface } from 'node:readline';
 import { setInterval as every } from 'node:timers/promises';
 import { LocalTokens } from '../local-tokens.ts';
 import { WatchedEtcdCluster } from '../../etcd/watched-cluster.ts';
-import {
-  type AddCommand,
-  EXIT,
-  helpText,
-  onStopSignal,
-  parsePositiveInteger,
-  printResult,
-  reportError,
-  type Terminal,
-} from '../terminal.ts';
+import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../terminal.ts';
 import { CommandError, type ConnectionFlags, readAccess } from '../connection.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { describeReadError } from '../../server/system/system-errors.ts';
+import { onStopSignal } from '../signals.ts';
+import { helpText } from '../help-text.ts';
+import { parsePositiveInteger } from '../option-parsers.ts';
 
 interface AttachFlags extends Omit<ConnectionFlags, 'url' | 'tokenFile'> {
   readonly etcd: string;

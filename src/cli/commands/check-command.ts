@@ -20,22 +20,15 @@ import { explain, type Explanation, guessInitialValue } from '../../check/linear
 import type { HistoryOperation } from '../../check/linearizability/compiled-history.ts';
 import type { SearchLimits } from '../../check/linearizability/search.ts';
 import { readRecording, readText, type Recording } from '../recording.ts';
-import {
-  type AddCommand,
-  EXIT,
-  helpText,
-  type OutputOptions,
-  parsePositiveInteger,
-  printResult,
-  reportError,
-  type Terminal,
-} from '../terminal.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { invariantCatalog } from '../../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../check/invariants/invariant-checker.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { countOf, milliseconds, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { writePrivateFile } from '../../server/system/permissions.ts';
+import { helpText } from '../help-text.ts';
+import { parsePositiveInteger } from '../option-parsers.ts';
 
 interface CheckFlags {
   readonly model?: ModelName;

@@ -10,22 +10,15 @@ import { HttpClient } from '../../server/net/http-client.ts';
 import { LocalTokens } from '../local-tokens.ts';
 import { MAX_PORT } from '../../server/config/cluster-config.ts';
 import { Supervisor } from '../../tools/supervisor/supervisor.ts';
-import {
-  type AddCommand,
-  EXIT,
-  helpText,
-  onStopSignal,
-  type OutputOptions,
-  parsePositiveInteger,
-  printResult,
-  reportError,
-  type Terminal,
-} from '../terminal.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { type ClusterFlags, ClusterFolder, DEFAULT_PORT, MAX_LOCAL_NODES } from '../cluster-folder.ts';
 import { LocalEtcdCluster } from '../../etcd/local-cluster.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { describeFolderError } from '../../server/system/system-errors.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
+import { onStopSignal } from '../signals.ts';
+import { helpText } from '../help-text.ts';
+import { parsePositiveInteger } from '../option-parsers.ts';
 
 const help = `
 Node n1 listens on 127.0.0.1 at --port, n2 at the next port, and so on. Each node serves the HTTP API and the playground. In the

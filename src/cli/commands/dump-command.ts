@@ -1,12 +1,11 @@
 import { join } from 'node:path';
-import * as v from 'valibot';
 import type { NodeId } from '../../raft/types.ts';
 import { describe } from '../../timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { eventSchema } from '../../timeline/events/event-schema.ts';
 import { exportRealHtml } from '../../timeline/export/html.ts';
 import { type HttpClient, NoResponseError } from '../../server/net/http-client.ts';
-import { type AddCommand, escapeControls, EXIT, printResult, type Terminal } from '../terminal.ts';
+import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal.ts';
 import {
   addConnectionOptions,
   CommandError,
@@ -24,6 +23,8 @@ import { upgradeEvent } from '../../timeline/run/run-version-1.ts';
 import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
 import { restrictDataFolder, writePrivateFile } from '../../server/system/permissions.ts';
 import { makeFolder } from '../../server/system/durable-writes.ts';
+import { escapeControls } from '../control-characters.ts';
+import * as v from 'valibot';
 
 /** A node that sends no events for this long counts as frozen, milliseconds. */
 const EVENTS_IDLE_MS = 10_000;

@@ -4,18 +4,11 @@ import { type EventKind, eventKinds } from '../../timeline/describe/describe.ts'
 import { type FormatName, formatNames, formatOf, exportTimeline } from '../../timeline/export/formats.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { readRecording, readText } from '../recording.ts';
-import {
-  type AddCommand,
-  EXIT,
-  helpText,
-  type OutputOptions,
-  printResult,
-  reportError,
-  type Terminal,
-} from '../terminal.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { byteCount, listed, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { openPrivateFile } from '../../server/system/permissions.ts';
+import { helpText } from '../help-text.ts';
 
 /** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
 const MAX_EXPORTED_EVENTS = 1_000_000;

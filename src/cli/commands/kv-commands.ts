@@ -2,14 +2,7 @@ import { type Command, Option } from 'commander';
 import * as v from 'valibot';
 import { MAX_VALUE_BYTES } from '../../kv/command.ts';
 import { readModes } from '../../cluster/commands/arguments.ts';
-import {
-  type AddCommand,
-  escapeControls,
-  EXIT,
-  parsePositiveInteger,
-  printResult,
-  type Terminal,
-} from '../terminal.ts';
+import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal.ts';
 import type { HttpClient, HttpRequest, HttpResponse } from '../../server/net/http-client.ts';
 import {
   addConnectionOptions,
@@ -21,7 +14,8 @@ import {
   sendRequest,
   withClient,
 } from '../connection.ts';
-import { BackupReader } from '../../server/disk/backup-file.ts';
+import { parsePositiveInteger } from '../option-parsers.ts';
+import { escapeControls } from '../control-characters.ts';
 
 interface RequestFlags extends ConnectionFlags {
   /** Called with the log index at which the request was executed. */
@@ -181,61 +175,4 @@ export async function listKeys(
 function logIndexOf({ headers }: HttpResponse): number | undefined {
   const text = headers['whitewater-index'];
   return typeof text === 'string' && /^\d+$/.test(text) ? Number(text) : undefined;
-}
-
-/** etcd accepts at most 128 operations in a transaction, and requests of up to 1.5 MiB. A single value always fits. */
-const MAX_OPERATIONS = 128;
-const MAX_BYTES = 1_000_000;
-
-const help = `
-Each line is a transaction for the JSON gateway of etcd, with up to ${MAX_OPERATIONS} keys. All lines together have the keys of one moment, with every
-write that was acknowledged before the command started. docs/operating/outgrow.md shows how to send them.
-`;
-
-/** `whitewater export-keys`: prints all keys for etcd. */
-export const addExportKeysCommand: AddCommand = (program, terminal, exit) => {
-  const command = program.command('export-keys').description('Print all keys of a running cluster for etcd');
-  addConnectionOptions(command, 'always, see above.', help).action(async (flags: ConnectionFlags) => {
-    exit(await withClient(flags, terminal, (client) => exportKeys(client, terminal)));
-  });
-};
-
-async function exportKeys(client: HttpClient, terminal: Terminal): Promise<void> {
-  const reader = new BackupReader();
-  const onBody = async (body: AsyncIterable<Buffer>): Promise<void> => {
-    for await (const chunk of body) {
-      const problem = reader.add(chunk);
-      if (problem !== undefined) throw incomplete(problem);
-    }
-  };
-  await requireSuccess(client, { method: 'GET', path: '/backup', onBody });
-  const result = reader.finish();
-  if ('error' in result) throw incomplete(result.error);
-  const { keys, values } = result.store;
-  const pairs = keys.map((key, place) => [key, values[place] ?? ''] as const);
-  for (const line of transactionsFor(pairs)) terminal.out(`${line}\n`);
-}
-
-function incomplete(problem: string): CommandError {
-  return new CommandError(`No keys were exported, because ${problem}. Try again.`, EXIT.unavailable);
-}
-
-/** Yields the bodies of requests to `/v3/kv/txn` that put all keys. */
-function* transactionsFor(keys: Iterable<readonly [key: string, value: string]>): Generator<string, void, void> {
-  let operations: string[] = [];
-  let bytes = 0;
-  const take = (): string => {
-    const body = `{"success":[${operations.join(',')}]}`;
-    operations = [];
-    bytes = 0;
-    return body;
-  };
-  for (const [key, value] of keys) {
-    const [encodedKey, encodedValue] = [key, value].map((text) => Buffer.from(text).toString('base64'));
-    const operation = JSON.stringify({ request_put: { key: encodedKey, value: encodedValue } });
-    if (operations.length === MAX_OPERATIONS || (bytes > 0 && bytes + operation.length > MAX_BYTES)) yield take();
-    operations.push(operation);
-    bytes += operation.length;
-  }
-  if (operations.length > 0) yield take();
 }

@@ -11,15 +11,7 @@ import {
   settingsOf,
 } from '../../sim/lab/experiments.ts';
 import { csvOf, summarize, tableOf } from '../../sim/lab/summary.ts';
-import {
-  type AddCommand,
-  EXIT,
-  formatTable,
-  helpText,
-  onStopSignal,
-  parsePositiveInteger,
-  type Terminal,
-} from '../terminal.ts';
+import { type AddCommand, EXIT, type Terminal } from '../terminal.ts';
 import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -33,6 +25,10 @@ import { HttpClient } from '../../server/net/http-client.ts';
 import type { ClusterFile } from '../../server/config/cluster-config.ts';
 import { environmentVariables } from '../../server/config/read-config.ts';
 import { findFreePorts, Supervisor } from '../../tools/supervisor/supervisor.ts';
+import { onStopSignal } from '../signals.ts';
+import { helpText } from '../help-text.ts';
+import { parsePositiveInteger } from '../option-parsers.ts';
+import { formatTable } from '../../base/table.ts';
 
 /** How long the disk of a slow follower needs for a write, milliseconds. */
 const SLOW_SYNC_MS = 100;

@@ -1,7 +1,8 @@
 import { createInterface } from 'node:readline';
-import { type AddCommand, EXIT, helpText } from '../terminal.ts';
+import { type AddCommand, EXIT } from '../terminal.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { commandFile } from '../../server/system/installation.ts';
+import { helpText } from '../help-text.ts';
 
 function quoteForShell(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;

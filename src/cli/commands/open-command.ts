@@ -5,16 +5,7 @@ import { redact } from '../../postmortem/redact.ts';
 import { readEvidence } from '../../postmortem/report.ts';
 import { explain, type Explained } from '../../postmortem/explain.ts';
 import { traceOf } from '../../postmortem/trace.ts';
-import {
-  type AddCommand,
-  EXIT,
-  helpText,
-  onStopSignal,
-  type OutputOptions,
-  printResult,
-  reportError,
-  type Terminal,
-} from '../terminal.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -30,6 +21,8 @@ import { errorMessage } from '../../base/errors.ts';
 import { summaryOf } from '../../postmortem/summary.ts';
 import { describeEvidence, nameOfGroup } from '../../postmortem/describe-report.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
+import { onStopSignal } from '../signals.ts';
+import { helpText } from '../help-text.ts';
 
 const help = `
 Takes log files and data folders of the servers of one cluster, in any mix, also in gzip, tar and zip archives:

@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { BackupReader } from '../../server/disk/backup-file.ts';
 import type { HttpClient } from '../../server/net/http-client.ts';
 import { isPresent } from '../../server/system/files.ts';
-import { type AddCommand, EXIT, helpText, printResult, type Terminal, withDraft } from '../terminal.ts';
+import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal.ts';
 import { addConnectionOptions, CommandError, type ConnectionFlags, requireSuccess, withClient } from '../connection.ts';
 import { InvalidArgumentError } from 'commander';
 import type { NodeId } from '../../raft/types.ts';
@@ -14,6 +14,8 @@ import { byteCount, countOf, pluralize } from '../../base/text.ts';
 import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
 import { PRIVATE_FILE } from '../../server/system/permissions.ts';
 import { linkNewFile, makeFolder, syncFolder } from '../../server/system/durable-writes.ts';
+import { withDraft } from '../signals.ts';
+import { helpText } from '../help-text.ts';
 
 const help = `
 The backup has all keys at one moment, with every write that was acknowledged before the command started. Clients can go on writing.

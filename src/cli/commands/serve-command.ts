@@ -1,7 +1,8 @@
 import { Option } from 'commander';
 import { environmentVariables } from '../../server/config/read-config.ts';
 import type { ServeFlags } from '../serve.ts';
-import { type AddCommand, helpText } from '../terminal.ts';
+import type { AddCommand } from '../terminal.ts';
+import { helpText } from '../help-text.ts';
 
 const variables = Object.entries(environmentVariables)
   .map(([name, meaning]) => `  ${name.padEnd(22)} ${meaning}`)

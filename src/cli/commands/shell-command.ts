@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
-import * as v from 'valibot';
 import { ClusterError } from '../../cluster/cluster-control.ts';
 import { readHelp } from '../../cluster/commands/arguments.ts';
 import { type Command, findCommand, parseCommandLine } from '../../cluster/commands/parse.ts';
@@ -33,9 +32,11 @@ import {
   withMember,
 } from '../connection.ts';
 import { keyPath, listKeys, readKey, writeKey } from './kv-commands.ts';
-import { addMember, printStatus } from './member-commands.ts';
 import type { RemoteClusterClient } from '../remote-cluster-client.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
+import { printStatus } from './status-command.ts';
+import { addMember } from '../add-member.ts';
+import * as v from 'valibot';
 
 const help = `
 Commands are those of the playground, one per line:

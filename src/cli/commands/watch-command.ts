@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as v from 'valibot';
 import type { NodeId } from '../../raft/types.ts';
-import { type AddCommand, escapeControls, onStopSignal, type Terminal } from '../terminal.ts';
+import type { AddCommand, Terminal } from '../terminal.ts';
 import { type HttpClient, NoResponseError } from '../../server/net/http-client.ts';
 import { droppedSchema } from './dump-command.ts';
 import {
@@ -14,6 +14,8 @@ import {
   undefinedIfFailed,
   withClient,
 } from '../connection.ts';
+import { onStopSignal } from '../signals.ts';
+import { escapeControls } from '../control-characters.ts';
 
 interface WatchFlags extends ConnectionFlags {
   readonly all?: true;

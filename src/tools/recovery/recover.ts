@@ -7,7 +7,7 @@ import { readBackup } from '../../server/disk/backup-file.ts';
 import { ClusterFolder, LOCAL_CLUSTER } from '../../cli/cluster-folder.ts';
 import { CommandError } from '../../cli/connection.ts';
 import { isPresent } from '../../server/system/files.ts';
-import { EXIT, type OutputOptions, printResult, reportError, type Terminal, withDraft } from '../../cli/terminal.ts';
+import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../cli/terminal.ts';
 import { buildStore, type Choice, compareLogs, estimateLosses } from './compare-logs.ts';
 import {
   findNodeFolders,
@@ -31,6 +31,7 @@ import { describeFolderError, isMissingFile, isSystemError } from '../../server/
 import { describeLockHolder, findLockHolder, lockFolder } from '../../server/system/locks.ts';
 import { makeFolder, syncFile, syncFolder } from '../../server/system/durable-writes.ts';
 import { DATABASE } from '../../server/disk/node-folder.ts';
+import { withDraft } from '../../cli/signals.ts';
 
 /** Options of `whitewater recover`. */
 export interface RecoverFlags extends OutputOptions {

@@ -1,10 +1,10 @@
 import { MAX_TERM_STEP } from '../../raft/message.ts';
 import type { Identity } from '../../storage/codec.ts';
 import { entryRange } from '../../timeline/describe/words.ts';
-import { formatTable } from '../../cli/terminal.ts';
 import { type Choice, type ComparedDisk, type Comparison, type Loss, matchIndex } from './compare-logs.ts';
 import { type LeftOut, nameOf } from './read-disks.ts';
 import { listed, pluralize, shown } from '../../base/text.ts';
+import { formatTable } from '../../base/table.ts';
 
 /** The most keys that a sentence names. */
 const MAX_SHOWN_KEYS = 5;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createNodeLogger } from '../../../src/cli/serve.ts';
+import { createNodeLogger } from '../../../src/server/system/node-logger.ts';
 
 /** Returns the lines that the logger writes. */
 function captureLines(
