@@ -1,24 +1,22 @@
-import { type Change, KvStateMachine, type StoreOptions } from '../kv/state-machine.ts';
-import { readSnapshot, SnapshotWriter } from '../kv/store-snapshot.ts';
+import { KvStateMachine, type StoreOptions } from '../kv/state-machine.ts';
+import { readSnapshot } from '../kv/store-snapshot.ts';
 import { assertUnreachable, type DiskId, type Entry, type NodeId, type Snapshot } from '../raft/types.ts';
-import { type RaftConfig, type RaftTiming, SNAPSHOT_CHUNK_BYTES } from '../raft/config.ts';
+import type { RaftConfig } from '../raft/config.ts';
 import type { Effect, Input } from '../raft/inputs-and-effects.ts';
 import { RaftNode } from '../raft/raft-node.ts';
-import { defaultRules, type Rules, rulesOf } from '../raft/rules.ts';
+import { defaultRules, type Rules } from '../raft/rules.ts';
 import type { ActorId, EventBody, LinkMessage, ListedKeys } from '../timeline/events/event.ts';
-import type { RunConfig, SnapshotConfig } from '../timeline/run/run.ts';
+import type { SnapshotConfig } from '../timeline/run/run.ts';
 import { returnReply } from './link-message.ts';
-import { HeldMessages, WaitingWrites } from './write-queue.ts';
+import { WaitingWrites } from './write-queue.ts';
 import { type Persist, type Recovered, StorageError } from './ports.ts';
-import { type FullOutcome, ProposalTracker, ReadTracker } from './request-tracker.ts';
+import { type FullOutcome, ProposalTracker } from './proposal-tracker.ts';
 import { RequestWindows } from './admission/request-windows.ts';
 import { QuotaEnforcer } from './admission/quota.ts';
 import type { LogCommand } from '../kv/command.ts';
-import { ENTRY_OVERHEAD_BYTES } from '../raft/log.ts';
-import type { Timing } from '../timeline/run/action.ts';
-import { microseconds } from '../timeline/run/links.ts';
-import { nodeIds } from '../timeline/run/world.ts';
-import { commandBytes, heapBytes } from '../kv/sizes.ts';
+import { SnapshotMaker, type TakenSnapshot } from './snapshots/snapshot-maker.ts';
+import { ReadTracker } from './read-tracker.ts';
+import { HeldMessages } from './held-messages.ts';
 
 /** Called by the driver, in order, during its own methods. They must not call the driver. */
 export interface DriverPorts {
@@ -44,9 +42,6 @@ export interface DriverPorts {
 
 /** `low`: the log should shrink. `full`: a snapshot might not fit, and the node can do without one. */
 export type DiskSpace = 'enough' | 'low' | 'full';
-
-/** The state of the store after the entry at `index`. */
-export type TakenSnapshot = Pick<Snapshot, 'index' | 'data'>;
 
 export type Refusal = Extract<Effect, { readonly type: 'transfer-refused' | 'membership-refused' }>;
 
@@ -406,7 +401,7 @@ export class NodeDriver {
   }
 }
 
-/** Lists the fields, because a spread would give each command a hidden class of its own (docs/internals/performance.md). */
+/** Lists the fields, because a spread would give each command a hidden class of its own (CONTRIBUTING.md). */
 function withTime(command: LogCommand, atUs: number): LogCommand {
   const { client } = command;
   if (!('operation' in command)) return { type: 'open-session', client, atUs };
@@ -421,167 +416,3 @@ const MIN_FREED_BYTES = 1_048_576;
 
 /** On a real node, the objects of a log entry take about this much memory beside its texts. */
 const ENTRY_OBJECT_BYTES = 250;
-
-/** The time between two slices of a snapshot, microseconds. The node handles other input in between. */
-export const SLICE_US = 1_000;
-
-/**
- * Decides when a node takes a snapshot, and writes it: the content of the store is frozen at once and serialized in slices, so
- * that a large store does not stop the node. A small snapshot takes one slice.
- */
-export class SnapshotMaker {
-  readonly #config: SnapshotConfig | undefined;
-  readonly #extraBytes: number;
-  /** Entries and bytes applied since the last snapshot was started or restored. */
-  #bytes = 0;
-  #entries = 0;
-  #lastSnapshotBytes = 0;
-  /** The shares of the current snapshot that are encoded, and on the disk. */
-  #encodedShare = 0;
-  #stagedShare = 0;
-  #writing: { readonly writer: SnapshotWriter; readonly dueUs: number } | undefined;
-
-  /** Each entry counts `extraBytes` more towards `everyBytes`. */
-  constructor(config: SnapshotConfig | undefined, extraBytes = 0) {
-    this.#config = config;
-    this.#extraBytes = extraBytes;
-  }
-
-  /** The share of `everyBytes` that was applied. */
-  get #logShare(): number {
-    return (this.#bytes + this.#entries * this.#extraBytes) / (this.#config?.everyBytes ?? Infinity);
-  }
-
-  /** When the next slice is due; Infinity if there is none. */
-  get dueUs(): number {
-    return this.#writing?.dueUs ?? Infinity;
-  }
-
-  get isWriting(): boolean {
-    return this.#writing !== undefined;
-  }
-
-  /**
-   * True if the log grows faster than the current snapshot is written. A quarter of the bytes for the next snapshot are allowed at once, a
-   * quarter in step with the encoding, and half in step with the disk. So writes slow down instead of waiting for the whole snapshot.
-   */
-  get isBehind(): boolean {
-    return this.isWriting && this.#logShare >= (1 + this.#encodedShare) / 4 + this.#stagedShare / 2;
-  }
-
-  applied(entry: Entry, change: Change | undefined): void {
-    this.#entries += 1;
-    if ((this.#config?.everyBytes ?? this.#config?.minShare) !== undefined) this.#bytes += bytesOf(entry, change);
-  }
-
-  /** The store was replaced by a snapshot of that size: drops a snapshot of the old one. */
-  restored(bytes: number): void {
-    this.#lastSnapshotBytes = bytes;
-    this.#entries = 0;
-    this.#bytes = 0;
-    this.#writing = undefined;
-  }
-
-  /** True if enough was applied since the last snapshot and none is being written. */
-  get isDue(): boolean {
-    if (this.#config === undefined || this.#writing !== undefined) return false;
-    const { everyEntries = Infinity, minShare = 0 } = this.#config;
-    const isLongEnough = this.#entries >= everyEntries && this.#bytes >= minShare * this.#lastSnapshotBytes;
-    return isLongEnough || this.#logShare >= 1;
-  }
-
-  /** Starts a snapshot of the current store, in place of an unfinished one. */
-  begin(store: KvStateMachine, nowUs: number): void {
-    this.#entries = 0;
-    this.#bytes = 0;
-    this.#encodedShare = 0;
-    this.#stagedShare = 0;
-    this.#writing = { writer: new SnapshotWriter(store.freeze(), store.bytes), dueUs: nowUs };
-  }
-
-  /** Writes the next slice. Returns the snapshot after the last one. */
-  step(nowUs: number): TakenSnapshot | undefined {
-    if (this.#writing === undefined) return undefined;
-    const { writer } = this.#writing;
-    const data = writer.step();
-    if (data !== undefined) this.#lastSnapshotBytes = data.length;
-    this.#encodedShare = data === undefined ? writer.encodedShare : 1;
-    this.#writing = { writer, dueUs: data === undefined ? nowUs + SLICE_US : Infinity };
-    return data && { index: writer.lastApplied, data };
-  }
-
-  recordProgress(taken: TakenSnapshot, share: number): void {
-    if (this.#isCurrent(taken)) this.#stagedShare = share;
-  }
-
-  /** The next snapshot may begin. */
-  finish(taken: TakenSnapshot): void {
-    if (this.#isCurrent(taken)) this.#writing = undefined;
-  }
-
-  /** A snapshot from the leader can overtake one that is being staged. */
-  #isCurrent({ index }: TakenSnapshot): boolean {
-    return this.#writing?.dueUs === Infinity && this.#writing.writer.lastApplied === index;
-  }
-}
-
-/** The approximate memory of an entry. An append counts as its whole value, which each replay copies. */
-function bytesOf(entry: Entry, change: Change | undefined): number {
-  const bytes = entry.type === 'command' ? commandBytes(entry.command, heapBytes) : 0;
-  return ENTRY_OVERHEAD_BYTES + Math.max(bytes, change?.value?.length ?? 0);
-}
-
-export function storeOptionsOf({ sessions, sabotages }: RunConfig): StoreOptions {
-  return {
-    sessionExpiryUs: sessions === undefined ? undefined : microseconds(sessions.expiryMs),
-    rules: rulesOf(sabotages),
-  };
-}
-
-export function raftTimingOf({ electionTimeoutMs, heartbeatMs }: Timing): RaftTiming {
-  return {
-    electionTimeoutMinUs: microseconds(electionTimeoutMs.min),
-    electionTimeoutMaxUs: microseconds(electionTimeoutMs.max),
-    heartbeatUs: microseconds(heartbeatMs),
-  };
-}
-
-/** `disk` is the name of the node's disk. Undefined: its first disk. */
-export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId): RaftConfig {
-  const members = nodeIds(config.nodes);
-  return {
-    id,
-    // A node that was started later or has lost its disk knows no members until a leader contacts it.
-    members: members.includes(id) && disk === undefined ? members : [],
-    disk,
-    ...raftTimingOf(config),
-    maxEntriesPerAppend: config.maxEntriesPerAppend,
-    maxUncommittedEntries: config.maxUncommittedEntries,
-    preVote: config.preVote ?? false,
-    checkQuorum: config.checkQuorum ?? false,
-    leaderStickiness: config.leaderStickiness ?? false,
-    keepsMajority: true,
-    ...flowConfigOf(config),
-    keepEntries: config.snapshot?.keepEntries ?? 0,
-    ...(config.snapshot?.keepBytes !== undefined && { keepBytes: config.snapshot.keepBytes, sizeOf: commandBytes }),
-    snapshotChunkBytes: config.snapshot?.chunkBytes ?? SNAPSHOT_CHUNK_BYTES,
-    ...(config.leases !== undefined && {
-      lease: { durationUs: microseconds(config.leases.durationMs), driftPpm: config.leases.driftPpm },
-    }),
-    observe: true,
-  };
-}
-
-/** The flow control options that the run sets. The core has defaults for the others. */
-function flowConfigOf(config: RunConfig): Partial<RaftConfig> {
-  const { pipelining, probeSilent, eagerCommit, maxInflightMessages } = config;
-  const { maxInflightBytes, maxBytesPerAppend, maxUncommittedBytes } = config;
-  const inBytes = { maxInflightBytes, maxBytesPerAppend, maxUncommittedBytes };
-  const measures = Object.values(inBytes).some((limit) => limit !== undefined);
-  const all = { pipelining, probeSilent, eagerCommit, maxInflightMessages, ...inBytes };
-  return {
-    ...Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)),
-    // Entries are measured only if there is a limit in bytes.
-    ...(measures && { sizeOf: commandBytes }),
-  };
-}

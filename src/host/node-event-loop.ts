@@ -1,18 +1,12 @@
 import type { DiskId, Disks, NodeId } from '../raft/types.ts';
 import { type ActorId, type EventBody, type LinkMessage, summarizeMessage } from '../timeline/events/event.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
-import {
-  type DiskSpace,
-  type DriverInput,
-  NodeDriver,
-  raftConfigOf,
-  type Refusal,
-  storeOptionsOf,
-  type TakenSnapshot,
-} from './node-driver.ts';
+import { type DiskSpace, type DriverInput, NodeDriver, type Refusal } from './node-driver.ts';
 import type { NodeStorage, Persist, Recovered, StorageError } from './ports.ts';
 import { listFirstKeys } from './state-report.ts';
 import { errorMessage } from '../base/errors.ts';
+import type { TakenSnapshot } from './snapshots/snapshot-maker.ts';
+import { raftConfigOf, storeOptionsOf } from './node-config.ts';
 
 /** At this many inputs a turn starts at once instead of waiting for more, so that memory stays bounded. */
 export const MAX_TURN_INPUTS = 4_096;

@@ -95,7 +95,7 @@ export class Sessions {
     return atUs !== undefined && this.#oldest !== undefined && this.#isExpired(this.#oldest, atUs, evicts);
   }
 
-  /** The leader asks this and writes the answer into the log, so that logs of earlier versions give the same store as before. */
+  /** The leader asks this and writes the answer into the log, so that a log without the answer always gives the same store. */
   shouldEvict(atUs: number): boolean {
     return this.bytes > MAX_UNUSED_BYTES && this.hasExpired(atUs, true);
   }
@@ -124,7 +124,7 @@ export class Sessions {
     const session = this.#sessions.get(key);
     if (session !== undefined) return this.#touch(this.#thaw(session), index);
     if (opened !== undefined || this.#forgotten.has(client)) return undefined;
-    // Logs of simulations and of earlier versions contain no times. They must give the same store as before.
+    // Commands have no time in runs without `writesTime`, and in some stored logs. Such a log must always give the same store.
     if (atUs === undefined) this.#dropOldest();
     return this.#touch(this.#add(new Session(client, undefined, this.#memory)), index);
   }

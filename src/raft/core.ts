@@ -28,7 +28,7 @@ const TOKENS_PER_START = 2 ** 20;
 
 /**
  * The state of a node, and the operations that keep its parts consistent: term and vote, log and durability, configuration
- * and peers. The protocol (`election.ts`, `replication.ts`, ...) consists of functions over it.
+ * and peers. The protocol (`election.ts`, `leader.ts`, ...) consists of functions over it.
  */
 export class RaftCore {
   config: RaftConfig;

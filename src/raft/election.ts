@@ -2,7 +2,7 @@ import type { RaftCore } from './core.ts';
 import { extendLeaseWait, remainingLeaseUs, startLeaseWait } from './lease.ts';
 import type { PreVote, PreVoteReply, RequestVote, RequestVoteReply, TimeoutNow } from './message.ts';
 import { countVotes, quorumIndex } from './quorum.ts';
-import { becomeLeader } from './replication.ts';
+import { becomeLeader } from './leader.ts';
 import type { RuleId } from './rule-catalog.ts';
 import type { Peer } from './state.ts';
 import { advanceTerm, becomeFollower, hasRecentLeaderContact, refuseWaitingReads } from './step-down.ts';

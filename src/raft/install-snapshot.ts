@@ -1,4 +1,3 @@
-import { followLeader } from './replication.ts';
 import { MAX_SNAPSHOT_BYTES } from './config.ts';
 import type { RaftCore } from './core.ts';
 import type { SnapshotRefusal } from './event.ts';
@@ -6,6 +5,7 @@ import type { InstallSnapshot, InstallSnapshotReply } from './message.ts';
 import { echoRound } from './reads.ts';
 import type { ReceivedSnapshot } from './state.ts';
 import type { NodeId, Snapshot } from './types.ts';
+import { followLeader } from './follower.ts';
 
 /** A follower receives a chunk of the leader's snapshot (§7; Figure 13, InstallSnapshot RPC, receiver implementation). */
 export function handleInstallSnapshot(core: RaftCore, from: NodeId, message: InstallSnapshot): void {

@@ -7,7 +7,7 @@ import {
   planMembershipChange,
   silentVoters,
 } from './membership-change.ts';
-import { requestHeartbeat } from './replication.ts';
+import { requestHeartbeat } from './leader.ts';
 import type { RuleId } from './rule-catalog.ts';
 import type { Rules } from './rules.ts';
 import { type Configuration, membersOf } from './types.ts';

@@ -2,7 +2,7 @@ import type { RaftCore } from './core.ts';
 import type { ProposalLimit } from './inputs-and-effects.ts';
 import type { Command } from './types.ts';
 
-/** Appends a client's command to the leader's log (§5.3). `replication.ts` sends and commits it. */
+/** Appends a client's command to the leader's log (§5.3). `leader.ts` sends it, and `commit.ts` commits it. */
 export function handleProposal(core: RaftCore, proposalId: number, command: Command): void {
   const { leader, log, role, term, transfer } = core;
   if (role !== 'leader' || transfer !== undefined) {

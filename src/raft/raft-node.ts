@@ -1,11 +1,4 @@
-import {
-  advanceCommit,
-  handleAppendEntries,
-  handleAppendEntriesReply,
-  handleInstallSnapshotReply,
-  requestHeartbeat,
-  sendAppends,
-} from './replication.ts';
+import { handleAppendEntriesReply, requestHeartbeat, sendAppends } from './leader.ts';
 import type { Persisted, RaftConfig } from './config.ts';
 import { RaftCore } from './core.ts';
 import type { Effect, Input } from './inputs-and-effects.ts';
@@ -37,6 +30,9 @@ import type { LeaseState, Progress, ReceivedSnapshot, Transfer } from './state.t
 import { becomeFollower, checkQuorum, handlePartialMessage } from './step-down.ts';
 import { checkTransfer, handleTransferLeadership, transferAfterRemoval } from './transfer.ts';
 import { assertUnreachable, type Configuration, type DiskId, type NodeId, type Role, type Snapshot } from './types.ts';
+import { handleAppendEntries } from './follower.ts';
+import { advanceCommit } from './commit.ts';
+import { handleInstallSnapshotReply } from './snapshot-sender.ts';
 
 /**
  * One Raft node as a pure, deterministic state machine. It has no clock, timer, randomness or I/O of its own. The host calls

@@ -1,4 +1,3 @@
-import { actorRank } from '../host/simulated/inbox.ts';
 import { ClientHost } from '../host/simulated/client-host.ts';
 import { NodeHost } from '../host/simulated/node-host.ts';
 import { type Envelope, StorageError } from '../host/ports.ts';
@@ -10,6 +9,7 @@ import type { ActorId, TimelineEvent } from '../timeline/events/event.ts';
 import { loadClients } from '../timeline/run/load.ts';
 import type { Run, RunConfig } from '../timeline/run/run.ts';
 import { changeWorld, initialWorld, withKnownNodes, type World } from '../timeline/run/world.ts';
+import { actorRank } from '../host/simulated/actor.ts';
 
 export interface SimulatorOptions {
   readonly seed: number;

@@ -1,6 +1,6 @@
 import { StorageError } from '../host/ports.ts';
-import { fullMessage } from '../host/write-queue.ts';
 import type { NodeId } from '../raft/types.ts';
+import { fullMessage } from '../host/simulated/disk-faults.ts';
 
 /** The operation that failed. */
 export type DiskTask = 'open' | 'read' | 'write' | 'close' | 'delete';

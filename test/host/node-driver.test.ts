@@ -1,15 +1,7 @@
 import { expect, it, vi } from 'vitest';
-import {
-  type DriverOptions,
-  type DriverPorts,
-  NodeDriver,
-  raftConfigOf,
-  type TakenSnapshot,
-} from '../../src/host/node-driver.ts';
+import { type DriverOptions, type DriverPorts, NodeDriver } from '../../src/host/node-driver.ts';
 import { MAX_KEYS } from '../../src/host/admission/quota.ts';
-import { StorageError } from '../../src/host/ports.ts';
-import type { Persist } from '../../src/host/ports.ts';
-import { MAX_DEFERRED_READS, READ_CHARACTERS_PER_TURN } from '../../src/host/request-tracker.ts';
+import { type Persist, StorageError } from '../../src/host/ports.ts';
 import { MAX_RESULT_BYTES } from '../../src/host/admission/request-windows.ts';
 import type { ClientRequest } from '../../src/kv/client-message.ts';
 import type { KvCommand, Operation } from '../../src/kv/command.ts';
@@ -19,6 +11,9 @@ import { KvStateMachine } from '../../src/kv/state-machine.ts';
 import { decodeEntry, encodeEntry } from '../../src/storage/codec.ts';
 import type { ActorId, LinkMessage } from '../../src/timeline/events/event.ts';
 import { defaultRunConfig } from '../../src/timeline/run/run.ts';
+import type { TakenSnapshot } from '../../src/host/snapshots/snapshot-maker.ts';
+import { raftConfigOf } from '../../src/host/node-config.ts';
+import { MAX_DEFERRED_READS, READ_CHARACTERS_PER_TURN } from '../../src/host/read-tracker.ts';
 
 const nothing = { term: 0, votedFor: undefined, entries: [], atUs: -1 } as const;
 

@@ -1,18 +1,18 @@
 import { expect, it, vi } from 'vitest';
-import { SLICE_US } from '../../src/host/node-driver.ts';
 import {
   APPLY_TURN_US,
   type EventLoopOptions,
   MAX_APPLIED_PER_STEP,
   NodeEventLoop,
 } from '../../src/host/node-event-loop.ts';
-import { READ_CHARACTERS_PER_TURN } from '../../src/host/request-tracker.ts';
 import { MAX_REPORT_KEYS } from '../../src/host/state-report.ts';
 import { SnapshotWriter } from '../../src/kv/store-snapshot.ts';
 import { MAX_SNAPSHOT_BYTES } from '../../src/raft/config.ts';
 import { configurationOf } from '../../src/raft/types.ts';
 import type { EventBody } from '../../src/timeline/events/event.ts';
 import { defaultRunConfig } from '../../src/timeline/run/run.ts';
+import { SLICE_US } from '../../src/host/snapshots/snapshot-maker.ts';
+import { READ_CHARACTERS_PER_TURN } from '../../src/host/read-tracker.ts';
 
 const members = ['n1', 'n2', 'n3'];
 

@@ -6,7 +6,6 @@ import { RecordedCluster } from '../support/recorded-cluster.ts';
 import type { Violation } from '../../src/check/invariants/invariant-catalog.ts';
 import type { Action, DiskDamage } from '../../src/timeline/run/action.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
-import { UnsyncedWriteCache } from '../../src/host/write-queue.ts';
 import type { StorageWrite } from '../../src/host/ports.ts';
 import { InvariantChecker } from '../../src/check/invariants/invariant-checker.ts';
 import { MAX_UNSYNCED } from '../../src/timeline/run/run-schema.ts';
@@ -14,6 +13,7 @@ import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts'
 import { MemoryJournal } from '../support/memory-journal.ts';
 import { openPage } from '../support/simulated-page.ts';
 import { anyRun, withLies } from '../support/random-run.ts';
+import { UnsyncedWriteCache } from '../../src/host/simulated/disk-faults.ts';
 
 describe('A disk that fails a write', () => {
   it('crashes its node once, before everything else at that moment', async () => {

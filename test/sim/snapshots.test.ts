@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { SLICE_US } from '../../src/host/node-driver.ts';
 import { SLICE_UNITS } from '../../src/kv/store-snapshot.ts';
 import { configurationOf } from '../../src/raft/types.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
@@ -10,6 +9,7 @@ import type { EventBody, TimelineEvent } from '../../src/timeline/events/event.t
 import { fold, initialView } from '../../src/timeline/view/fold.ts';
 import { lastIndexOf, type NodeView, type View } from '../../src/timeline/view/view.ts';
 import { defaultRunConfig, type SnapshotConfig } from '../../src/timeline/run/run.ts';
+import { SLICE_US } from '../../src/host/snapshots/snapshot-maker.ts';
 
 /** A cluster of three with a leader, and its events so far. */
 class Play {

@@ -1,5 +1,5 @@
-import { actorRank } from '../../host/simulated/inbox.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
+import { actorRank } from '../../host/simulated/actor.ts';
 
 /** The most events that wait. Beyond it, the oldest are taken early. */
 export const MAX_WAITING_EVENTS = 100_000;

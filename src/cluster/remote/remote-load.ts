@@ -1,7 +1,7 @@
-import { LoadGenerator } from '../../host/simulated/client-host.ts';
 import type { ActorId } from '../../timeline/events/event.ts';
 import { type Load, loadClients } from '../../timeline/run/load.ts';
 import type { RemoteClerk } from './remote-clerk.ts';
+import { LoadGenerator } from '../../host/simulated/load-generator.ts';
 
 /** How often the clients look whether a request is due, milliseconds. */
 const LOAD_TICK_MS = 5;

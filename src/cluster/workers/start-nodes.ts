@@ -1,9 +1,9 @@
 import type { Report, StartOptions } from '../../../workers/protocol.ts';
-import { actorRank } from '../../host/simulated/inbox.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { openDatabase } from './node-database.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { actorRank } from '../../host/simulated/actor.ts';
 
 /** A node that has started but does not take part yet. */
 export interface StartedNode {

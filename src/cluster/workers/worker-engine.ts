@@ -1,5 +1,4 @@
 import { emptyReport, endReport, type Grant, type Report } from '../../../workers/protocol.ts';
-import { actorRank } from '../../host/simulated/inbox.ts';
 import { ClientHost } from '../../host/simulated/client-host.ts';
 import type { OutboxPorts } from '../../host/simulated/outbox.ts';
 import type { Envelope } from '../../host/ports.ts';
@@ -15,6 +14,7 @@ import { isDiskAction, performOnDatabase, readLastWrite } from './node-database.
 import type { NodeWorkerHandle } from './node-worker-handle.ts';
 import { askWorkers, type StartedNode, startNodes } from './start-nodes.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { actorRank } from '../../host/simulated/actor.ts';
 
 export interface WorkerEngineOptions {
   readonly seed: number;

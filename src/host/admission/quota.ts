@@ -2,7 +2,7 @@ import type { KvCommand, LogCommand } from '../../kv/command.ts';
 import { SESSIONS_SOFT_LIMIT_BYTES } from '../../kv/sessions.ts';
 import type { KvStateMachine } from '../../kv/state-machine.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
-import type { FullOutcome } from '../request-tracker.ts';
+import type { FullOutcome } from '../proposal-tracker.ts';
 import { commandBytes } from '../../kv/sizes.ts';
 
 /** A leader refuses further keys. A Map of V8 can overflow with twice as many, and each snapshot lists all of them in one step. */

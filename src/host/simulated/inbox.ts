@@ -1,29 +1,7 @@
 import type { Envelope } from '../ports.ts';
-import type { Action, MessageChange } from '../../timeline/run/action.ts';
+import type { MessageChange } from '../../timeline/run/action.ts';
 import { changeMessage } from '../../timeline/run/links.ts';
-import type { ActorId } from '../../timeline/events/event.ts';
-
-/**
- * A node or client in virtual time. It handles its messages and timers in order and has no clock of its own. Before the caller
- * calls `advance(untilUs)`, it must pass every envelope that is due before `untilUs` to `receive`.
- */
-export interface Actor {
-  readonly id: ActorId;
-  /** The moment of the next message, write or timer, microseconds; Infinity if there is none. */
-  nextDueUs(): number;
-  receive(envelope: Envelope): void;
-  /** Applies an action. The actor has handled everything before `atUs` and nothing at `atUs`. */
-  act(atUs: number, action: Action): void;
-  /** Handles everything that is due before `untilUs`, in order. Returns a promise if the disk takes real time. */
-  advance(untilUs: number): void | Promise<void>;
-}
-
-/** Orders the actors of one moment: `cluster`, then nodes by number, then clients by number. */
-export function actorRank(id: ActorId): number {
-  if (id === 'cluster') return -1;
-  const number = Number(id.slice(1));
-  return id.startsWith('n') ? number : 1_000_000 + number;
-}
+import { actorRank } from './actor.ts';
 
 /** The most messages that wait for a paused or slow node. Beyond it the oldest are dropped. */
 export const MAX_BACKLOG = 1_000;
@@ -100,40 +78,4 @@ function precedes(one: Envelope, other: Envelope): boolean {
   if (one.dueUs !== other.dueUs) return one.dueUs < other.dueUs;
   if (one.from !== other.from) return actorRank(one.from) < actorRank(other.from);
   return one.sequence < other.sequence;
-}
-
-/** The messages at a slow node, which handles one after the other. At most {@link MAX_BACKLOG} wait; the oldest are dropped. */
-export class HandlingQueue {
-  #current: { readonly envelope: Envelope; readonly dueUs: number } | undefined;
-  readonly #waiting: Envelope[] = [];
-
-  /** When the current message is handled, microseconds; Infinity if there is none. */
-  get dueUs(): number {
-    return this.#current?.dueUs ?? Infinity;
-  }
-
-  get isEmpty(): boolean {
-    return this.#current === undefined;
-  }
-
-  /** Returns how many messages were dropped to make room: 0 or 1. */
-  add(nowUs: number, envelope: Envelope, drawDelayUs: () => number): number {
-    if (this.#current === undefined) {
-      this.#current = { envelope, dueUs: nowUs + drawDelayUs() };
-      return 0;
-    }
-    this.#waiting.push(envelope);
-    if (this.#waiting.length <= MAX_BACKLOG) return 0;
-    this.#waiting.shift();
-    return 1;
-  }
-
-  /** Returns the current message if it is handled by `nowUs`, and starts the next one. */
-  takeDone(nowUs: number, drawDelayUs: () => number): Envelope | undefined {
-    if (this.#current === undefined || this.#current.dueUs > nowUs) return undefined;
-    const { envelope } = this.#current;
-    const next = this.#waiting.shift();
-    this.#current = next && { envelope: next, dueUs: nowUs + drawDelayUs() };
-    return envelope;
-  }
 }

@@ -17,11 +17,14 @@ import {
   type World,
 } from '../../timeline/run/world.ts';
 import { linkKey } from '../../timeline/run/links.ts';
-import { type Actor, HandlingQueue, Inbox } from './inbox.ts';
-import { injectedWriteError, UnsyncedWriteCache } from '../write-queue.ts';
-import { NodeDriver, raftConfigOf, raftTimingOf, storeOptionsOf } from '../node-driver.ts';
+import { Inbox } from './inbox.ts';
+import { NodeDriver } from '../node-driver.ts';
 import { drawDelayUs, Outbox } from './outbox.ts';
 import type { Envelope, NodeStorage, Persist, Recovered } from '../ports.ts';
+import { raftConfigOf, raftTimingOf, storeOptionsOf } from '../node-config.ts';
+import { HandlingQueue } from './handling-queue.ts';
+import type { Actor } from './actor.ts';
+import { injectedWriteError, UnsyncedWriteCache } from './disk-faults.ts';
 
 export interface NodeHostOptions {
   readonly id: NodeId;

@@ -1,5 +1,4 @@
 import { RealTimeClerk, type RealTimeClerkOptions } from '../../attach/real-time-clerk.ts';
-import { MAX_WAITING_READS } from '../../host/request-tracker.ts';
 import { classifyOperation, MAX_SHORT_CHARACTERS, type RequestSize } from '../../host/admission/request-windows.ts';
 import { DEFAULT_MAX_IN_FLIGHT } from '../../kv/clerk.ts';
 import type { OwnNumber } from '../../kv/clerk-request.ts';
@@ -12,6 +11,7 @@ import { MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
 import { countOperationCharacters, countResultCharacters } from './text-size.ts';
 import { TransientMap } from '../../base/transient-map.ts';
 import { OWN_CLIENT_PREFIX } from './own-clients.ts';
+import { MAX_WAITING_READS } from '../../host/read-tracker.ts';
 
 /** Requests through the log have their size as their kind. */
 type RequestKind = RequestSize | 'read' | 'stale';

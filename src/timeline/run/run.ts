@@ -137,5 +137,5 @@ export const defaultRunConfig: RunConfig = {
   client: { attemptTimeoutMs: 400, deadlineMs: 4_000, retryDelayMs: 60 },
 };
 
-/** The configuration of new clusters. Runs of earlier versions rely on {@link defaultRunConfig}. */
+/** The configuration of new clusters. It differs from {@link defaultRunConfig}, which must not change, because saved runs of versions 1 and 2 rely on it. */
 export const newClusterConfig: RunConfig = { ...defaultRunConfig, orderedLinks: true };

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EventMerge, MAX_WAITING_EVENTS } from '../../../src/cluster/remote/event-merge.ts';
-import { actorRank } from '../../../src/host/simulated/inbox.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { ClockOffset } from '../../../src/cluster/remote/clock-offset.ts';
+import { actorRank } from '../../../src/host/simulated/actor.ts';
 
 const timer = (actor: string, atUs: number): TimelineEvent => ({
   atUs,

@@ -2,11 +2,11 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AsyncClient, localClient, MAX_KEPT_CHARACTERS } from '../../../src/server/node/async-client.ts';
 import { buildConfig } from '../../../src/server/config/read-config.ts';
 import { MAX_WAITING_CHARACTERS } from '../../../src/server/system/memory-limits.ts';
-import { MAX_WAITING_READS } from '../../../src/host/request-tracker.ts';
 import type { ClientRead, ClientRequest } from '../../../src/kv/client-message.ts';
 import { SESSION_WINDOW } from '../../../src/kv/limits.ts';
 import { KvStateMachine } from '../../../src/kv/state-machine.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
+import { MAX_WAITING_READS } from '../../../src/host/read-tracker.ts';
 
 /** Timeouts that never expire during a test. */
 const patient = {

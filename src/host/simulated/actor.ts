@@ -1,0 +1,25 @@
+import type { Envelope } from '../ports.ts';
+import type { ActorId } from '../../timeline/events/event.ts';
+import type { Action } from '../../timeline/run/action.ts';
+
+/**
+ * A node or client in virtual time. It handles its messages and timers in order and has no clock of its own. Before the caller
+ * calls `advance(untilUs)`, it must pass every envelope that is due before `untilUs` to `receive`.
+ */
+export interface Actor {
+  readonly id: ActorId;
+  /** The moment of the next message, write or timer, microseconds; Infinity if there is none. */
+  nextDueUs(): number;
+  receive(envelope: Envelope): void;
+  /** Applies an action. The actor has handled everything before `atUs` and nothing at `atUs`. */
+  act(atUs: number, action: Action): void;
+  /** Handles everything that is due before `untilUs`, in order. Returns a promise if the disk takes real time. */
+  advance(untilUs: number): void | Promise<void>;
+}
+
+/** Orders the actors of one moment: `cluster`, then nodes by number, then clients by number. */
+export function actorRank(id: ActorId): number {
+  if (id === 'cluster') return -1;
+  const number = Number(id.slice(1));
+  return id.startsWith('n') ? number : 1_000_000 + number;
+}

@@ -1,0 +1,123 @@
+import type { RaftCore } from './core.ts';
+import type { AppendEntries, AppendEntriesReply, InstallSnapshot } from './message.ts';
+import { echoRound, onLeaderContact } from './reads.ts';
+import { advanceTerm, becomeFollower } from './step-down.ts';
+import type { Entry, NodeId } from './types.ts';
+
+/** A follower accepts or refuses entries (§5.3; Figure 2, AppendEntries RPC, receiver implementation). */
+export function handleAppendEntries(core: RaftCore, from: NodeId, message: AppendEntries): void {
+  const { log, rules } = core;
+  if (rules.compareTerms(message.term, core.term) === 'stale') {
+    // A node whose term is ahead could never rejoin if the leader did not learn that term.
+    if (rules.repliesToStaleTerm()) refuse(core, from, message, 'stale-term');
+    return;
+  }
+  if (!followLeader(core, from, message)) return;
+  // Compacted entries are committed, so they are the same in every leader's log (§5.4, §7).
+  const match =
+    message.prevLogIndex < log.base.index
+      ? 'log-matches'
+      : rules.matchesPrevLog(message.prevLogTerm, log.termAt(message.prevLogIndex));
+  if (match === 'log-matches') accept(core, from, message);
+  else refuse(core, from, message, match);
+}
+
+/** Handles contact from the leader of the current or a higher term. Returns false if the node had to halt. */
+export function followLeader(core: RaftCore, from: NodeId, message: AppendEntries | InstallSnapshot): boolean {
+  if (core.rules.compareTerms(message.term, core.term) === 'higher') advanceTerm(core, message.term, from);
+  const { leader, role, term } = core;
+  if (role === 'leader') {
+    core.halt(`It leads term ${term}, but ${from} sends entries as the leader of that term (§5.2).`);
+    return false;
+  }
+  if (role !== 'follower') {
+    becomeFollower(core, from, 'leader-of-term');
+  } else if (leader === undefined) {
+    core.leader = from;
+    if (core.observe) core.emit({ type: 'leader-known', leader: from, term });
+  } else if (leader !== from) {
+    core.halt(`Term ${term} has two leaders: ${leader} and ${from} (§5.2).`);
+    return false;
+  }
+  core.removedAt = undefined;
+  core.leaderContactUs = core.nowUs;
+  core.resetElectionTimer();
+  onLeaderContact(core, from, message.leaseUs);
+  return true;
+}
+
+function accept(core: RaftCore, from: NodeId, message: AppendEntries): void {
+  const { entries, prevLogIndex } = message;
+  const matchIndex = prevLogIndex + entries.length;
+  if (core.observe) {
+    core.emit({ type: 'append-accepted', from, matchIndex, entries: entries.length, rule: 'log-matches' });
+  }
+  const known = prevLogIndex === core.log.lastIndex ? 0 : removeConflicts(core, from, entries);
+  if (core.halted !== undefined) return;
+  if (known < entries.length) core.append(known === 0 ? entries : entries.slice(known), from);
+  const commitIndex = core.rules.followerCommitIndex(message.leaderCommit, matchIndex, core.log.lastIndex);
+  core.commitTo(commitIndex, 'commit-from-leader');
+  const reply: AppendEntriesReply = {
+    type: 'append-entries-reply',
+    term: core.term,
+    success: true,
+    matchIndex,
+    prevLogIndex,
+    conflictIndex: 0,
+    conflictTerm: undefined,
+  };
+  core.acknowledge(from, echoRound(message, reply), matchIndex);
+}
+
+/**
+ * Removes the log from the first entry that conflicts with the leader's. Returns how many of the entries the log already
+ * holds. A late message with fewer entries than the log must not remove any that match.
+ */
+function removeConflicts(core: RaftCore, from: NodeId, entries: readonly Entry[]): number {
+  const { log, rules } = core;
+  let known = 0;
+  for (const { index, term } of entries) {
+    // Compacted entries are committed, so they match.
+    if (index >= log.base.index) {
+      const ownTerm = log.termAt(index);
+      if (ownTerm === undefined) break;
+      if (rules.conflicts(ownTerm, term)) {
+        core.truncateFrom(index, from);
+        break;
+      }
+    }
+    known++;
+  }
+  return known;
+}
+
+/**
+ * Refuses the entries and tells the leader where to continue: after the end of a log that is too short, or at the first
+ * entry of the conflicting term, so that the leader skips the whole term (§5.3).
+ */
+function refuse(
+  core: RaftCore,
+  from: NodeId,
+  message: AppendEntries,
+  rule: 'stale-term' | 'log-too-short' | 'log-conflict',
+): void {
+  const { log } = core;
+  const { prevLogIndex, prevLogTerm } = message;
+  const conflictTerm = rule === 'log-conflict' ? (log.termAt(prevLogIndex) ?? 0) : undefined;
+  const ownEnd = rule === 'log-too-short' ? log.lastIndex + 1 : 0;
+  const conflictIndex = conflictTerm === undefined ? ownEnd : log.firstIndexFrom(conflictTerm);
+  if (core.observe) {
+    const conflict = { prevLogIndex, prevLogTerm, conflictIndex, conflictTerm };
+    core.emit({ type: 'append-refused', from, term: message.term, ...conflict, rule });
+  }
+  const reply: AppendEntriesReply = {
+    type: 'append-entries-reply',
+    term: core.term,
+    success: false,
+    matchIndex: 0,
+    prevLogIndex,
+    conflictIndex,
+    conflictTerm,
+  };
+  core.sendAfterVote(from, echoRound(message, reply));
+}

@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { KvStateMachine } from '../../src/kv/state-machine.ts';
+import { MAX_WAITING_READS, ReadTracker } from '../../src/host/read-tracker.ts';
+
+it(`accepts ${MAX_WAITING_READS} waiting reads, answers further ones with busy, and ignores repeated ones`, () => {
+  const store = new KvStateMachine();
+  const replies: string[] = [];
+  const reads = new ReadTracker({
+    store: () => store,
+    mayAnswer: (index, lastApplied) => index <= lastApplied,
+    emit: () => undefined,
+    reply: (_nowUs, client, requestId, { type }) => replies.push(`${client} ${requestId} ${type}`),
+  });
+  const read = (requestId: string) =>
+    reads.take(0, 'c1', { type: 'client-read', requestId, key: 'x', mode: 'read-index', notBefore: 0 });
+  for (let number = 1; number <= MAX_WAITING_READS; number++) {
+    expect(read(`r${number}`)).toMatchObject({ type: 'read' });
+  }
+  expect(read('r7')).toBeUndefined();
+  expect(replies).toEqual([]);
+  expect(read('one too many')).toBeUndefined();
+  expect(replies).toEqual(['c1 one too many busy']);
+  reads.ready({ type: 'read-ready', readId: 1, index: 1, via: 'read-index' });
+  expect(read('still too many')).toBeUndefined();
+  expect(replies).toHaveLength(2);
+});
