@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { ClusterNode } from '../src/server/node/cluster-node.ts';
 import { NodeDisk } from '../src/server/disk/node-disk.ts';
 import { SocketClient } from '../test/support/socket-client.ts';
-import { defaultRun } from '../src/server/config/cluster-config.ts';
 import type { Operation } from '../src/kv/command.ts';
 import { AUTHORIZED, type BenchCluster, findLeader, TOKEN, withCluster } from './adapter-cluster.ts';
 import { benchBesideEtcd } from './adapter-etcd.ts';
@@ -12,6 +11,7 @@ import { benchFailover } from './adapter-failover.ts';
 import { benchSnapshot } from './adapter-snapshot.ts';
 import { LeanHttp, type LoadResult, measureLoad, type RequestSender } from './adapter-load.ts';
 import type { Report } from './report.ts';
+import { defaultRun } from '../src/host/real-node-config.ts';
 
 const readNumber = (name: string, fallback: number): number => Number(process.env[name] ?? fallback);
 

@@ -10,7 +10,6 @@ import type { RunConfig } from '../timeline/run/run.ts';
 import { nextNode, nodeIds, numberOf } from '../timeline/run/world.ts';
 import { outgoingLinks } from '../server/api/attachable-cluster-node.ts';
 import type { AttachOptions } from '../server/api/attached-page.ts';
-import { defaultRun } from '../server/config/cluster-config.ts';
 import { readIfPresent } from '../server/system/files.ts';
 import { findFreePorts, Supervisor } from '../tools/supervisor/supervisor.ts';
 import { EtcdClient } from './etcd-client.ts';
@@ -23,6 +22,7 @@ import { PageServer } from './page-server.ts';
 import { PendingWrites } from './pending-writes.ts';
 import { changeMember, impossibleActions, retryWhileEarly, transferLeadership } from './member-actions.ts';
 import * as v from 'valibot';
+import { defaultRun } from '../host/real-node-config.ts';
 
 const NEVER_BACK = 'etcd never starts a removed member again. Add a new one with that name.';
 const NO_TLS = 'The members reach each other through proxies, so that links can be cut. So they use no TLS.';

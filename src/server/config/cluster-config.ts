@@ -90,31 +90,6 @@ export const defaultLimits: ServerLimits = {
   waiting: 10_000,
 };
 
-export const defaultRun: Omit<RunConfig, 'nodes'> & Required<Pick<RunConfig, 'snapshot'>> = {
-  // Real networks and disks have their own latency.
-  network: { latency: { meanMs: 0, spreadMs: 0 }, loss: 0, duplication: 0 },
-  disk: { meanMs: 0, spreadMs: 0 },
-  electionTimeoutMs: { min: 300, max: 500 },
-  heartbeatMs: 60,
-  maxEntriesPerAppend: 512,
-  maxUncommittedEntries: 20_000,
-  preVote: true,
-  checkQuorum: true,
-  leaderStickiness: true,
-  pipelining: true,
-  eagerCommit: true,
-  probeSilent: false,
-  forwarding: true,
-  reads: 'follower',
-  maxBytesPerAppend: 65_536,
-  maxInflightMessages: 256,
-  maxInflightBytes: 8_388_608,
-  maxUncommittedBytes: 67_108_864,
-  // Snapshots write at most half as many bytes as the log (thesis 5.1.2). The log is in memory, so `everyBytes` limits it.
-  snapshot: { everyEntries: 10_000, minShare: 2, everyBytes: 134_217_728, keepEntries: 5_000 },
-  client: { attemptTimeoutMs: 1_000, deadlineMs: 5_000, retryDelayMs: 20 },
-};
-
 export const MAX_PORT = 65_535;
 
 /** Parses `host:port` or `[::1]:port`, and spells the host as clients send it. Returns undefined if the text is invalid. */

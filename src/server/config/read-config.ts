@@ -11,7 +11,6 @@ import {
   type ClusterFile,
   clusterSchema,
   defaultLimits,
-  defaultRun,
   didYouMean,
   fieldsAt,
   formatHostPort,
@@ -22,6 +21,7 @@ import {
 import { byteCount, listed } from '../../base/text.ts';
 import { describeReadError } from '../system/system-errors.ts';
 import { MAX_ALIASES, MAX_CONFIG_BYTES } from './limits.ts';
+import { defaultRun } from '../../host/real-node-config.ts';
 
 /** `error` is a message with the position in the file. */
 export type ReadConfig = { readonly config: ClusterConfig } | { readonly error: string };

@@ -19,12 +19,7 @@ import { isLoopback, isNodeName, parseHostPort } from '../config/cluster-config.
 import { Transport } from '../peers/transport.ts';
 import { ClusterAdmission } from './cluster-admission.ts';
 import { LeadershipHandover } from './leadership-handover.ts';
-import {
-  DATA_HEAP_BYTES,
-  MAX_PENDING_APPENDS,
-  MAX_WAITING_CHARACTERS,
-  withMemoryLimits,
-} from '../system/memory-limits.ts';
+import { DATA_HEAP_BYTES, MAX_PENDING_APPENDS, MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
 import { NodeDisk } from '../disk/node-disk.ts';
 import { describeReplacement, PEER_DISKS, PeerDisks } from './peer-disks.ts';
 import { type NodeStatus, statusOf } from './node-status.ts';
@@ -41,6 +36,7 @@ import { SnapshotWaiters } from './snapshot-waiters.ts';
 import { omitUnusedValue, OWN_CLIENT_PREFIX } from './own-clients.ts';
 import { settingsWarnings } from './node-warnings.ts';
 import { nameLegacyCluster } from './unnamed-cluster.ts';
+import { withMemoryLimits } from '../../host/real-node-config.ts';
 
 /** How long a membership change waits until its new nodes are connected, and how often it checks, milliseconds. */
 const MAX_CONNECT_MS = 1_000;

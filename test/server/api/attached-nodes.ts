@@ -7,9 +7,9 @@ import type { FrameSource } from '../../../src/cluster/run/clock.ts';
 import { ATTACH_PATH } from '../../../src/attach/attach-protocol.ts';
 import { RemoteCluster, type RemoteClusterOptions } from '../../../src/cluster/remote/remote-cluster.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
-import { defaultRun } from '../../../src/server/config/cluster-config.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { ListeningNodes } from '../node/listening-nodes.ts';
+import { defaultRun } from '../../../src/host/real-node-config.ts';
 
 const timerFrames: FrameSource = (callback) => {
   const timer = setInterval(() => callback(performance.now()), 10);

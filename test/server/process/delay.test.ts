@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { defaultRun } from '../../../src/server/config/cluster-config.ts';
 import { eventually } from '../../support/eventually.ts';
 import { NetworkNamespaces, whyNoNamespaces } from './network-namespaces.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
 import { RelayProcess } from './relay-process.ts';
+import { defaultRun } from '../../../src/host/real-node-config.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 /** The namespace of the relay. It has no node. */

@@ -1,7 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defaultRun } from '../../../src/server/config/cluster-config.ts';
 import type { ClientReply } from '../../../src/kv/client-message.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
@@ -9,6 +8,7 @@ import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { NodeProcess, type ProcessEnd } from './node-process.ts';
 import type { NodeProcessOptions, ProcessStatus } from './process-messages.ts';
+import { defaultRun } from '../../../src/host/real-node-config.ts';
 
 /** The default configuration of a cluster of processes. */
 export const processConfig: RunConfig = {

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
-import { computeDataHeapBytes, containerWarning, withMemoryLimits } from '../../../src/server/system/memory-limits.ts';
+import { computeDataHeapBytes, containerWarning } from '../../../src/server/system/memory-limits.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { byteCount } from '../../../src/base/text.ts';
+import { withMemoryLimits } from '../../../src/host/real-node-config.ts';
 
 const GIGABYTE = 2 ** 30;
 
