@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { findFreePorts } from '../src/tools/supervisor/supervisor.ts';
+import { findFreePorts } from '../src/server/net/free-ports.ts';
 
 const readySchema = v.object({ leader: v.string() });
 const factSchema = v.object({

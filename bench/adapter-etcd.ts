@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { findEtcd } from '../scripts/etcd.mjs';
-import { findFreePorts } from '../src/tools/supervisor/supervisor.ts';
 import { AUTHORIZED, type BenchCluster, findLeader, stop, withCluster } from './adapter-cluster.ts';
 import { LeanHttp, measureLoad, type RequestSender } from './adapter-load.ts';
 import { LeanGrpc } from './lean-grpc.ts';
 import { median, type Report } from './report.ts';
+import { findFreePorts } from '../src/server/net/free-ports.ts';
 
 const VALUE = 'v'.repeat(256);
 /** Both systems take turns this often, because other processes use the machine too. */

@@ -41,7 +41,8 @@ async function measureBusyCluster(
     { nodes, speed },
   );
   await page.evaluate((writesPerSecond) => {
-    // The rate holds in virtual time, so that a slow page does not get more writes. Earlier versions have no steady load.
+    // The rate holds in virtual time, so that a slow page does not get more writes.
+    // The script sends them itself, so that `--against` also measures commits without a steady load.
     let firstUs: number | undefined;
     let sent = 0;
     whitewater.subscribe((update) => {

@@ -2,7 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { type AddCommand, EXIT, type Terminal } from './terminal.ts';
 import { addCheckCommand } from './commands/check-command.ts';
 import { addAttachCommand } from './commands/attach-command.ts';
-import { addBackupCommand, addRecoverCommands } from './commands/recovery-commands.ts';
+import { addRecoverCommands } from './commands/recovery-commands.ts';
 import { addClusterCommand } from './commands/cluster-command.ts';
 import { addCompletionCommand } from './commands/completion-command.ts';
 import { addDumpCommand } from './commands/dump-command.ts';
@@ -20,6 +20,7 @@ import { addStatusCommand } from './commands/status-command.ts';
 import { addTransferCommand } from './commands/transfer-command.ts';
 import { addSnapshotCommand } from './commands/snapshot-command.ts';
 import { addExportKeysCommand } from './commands/export-keys-command.ts';
+import { addBackupCommand } from './commands/backup-command.ts';
 
 const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
   'Play with a simulated cluster:': [addPlayCommand],

@@ -6,7 +6,7 @@ import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from
 import { findLocalNodes, findLocalToken } from './local-tokens.ts';
 import type { TlsCredentials } from '../server/config/read-config.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
-import { DEFAULT_PORT } from './cluster-folder.ts';
+import { DEFAULT_PORT } from '../tools/supervisor/cluster-folder.ts';
 import { errorMessage } from '../base/errors.ts';
 import { describeReadError } from '../server/system/system-errors.ts';
 import { helpText } from './help-text.ts';
@@ -264,15 +264,9 @@ export function parseBody<Output>(schema: v.GenericSchema<unknown, Output>, body
 export const membersSchema = v.object({
   term: v.number(),
   leader: v.nullable(v.string()),
+  // `address` is the first of `addresses`, or empty if none is known.
   members: v.array(
-    v.pipe(
-      v.object({ node: v.string(), role: v.string(), address: v.string(), addresses: v.optional(v.array(v.string())) }),
-      // Nodes of earlier versions send only `address`. It is empty if unknown.
-      v.transform(({ addresses, ...member }) => ({
-        ...member,
-        addresses: addresses ?? (member.address === '' ? [] : [member.address]),
-      })),
-    ),
+    v.object({ node: v.string(), role: v.string(), address: v.string(), addresses: v.array(v.string()) }),
   ),
 });
 

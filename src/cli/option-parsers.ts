@@ -6,3 +6,14 @@ export function parsePositiveInteger(text: string): number {
   if (/^\d+$/.test(text) && Number.isSafeInteger(number) && number > 0) return number;
   throw new InvalidArgumentError('It must be a whole number above 0.');
 }
+
+/** Returns a parser for a range of timeouts in milliseconds, such as 150-300, that ends at `maxMs` at most. */
+export function parseTimeoutRange(maxMs: number): (text: string) => { readonly min: number; readonly max: number } {
+  return (text) => {
+    const match = /^(\d+)-(\d+)$/.exec(text);
+    // No timer is shorter than a millisecond.
+    const [min, max] = [Math.max(1, Number(match?.[1])), Number(match?.[2])];
+    if (min <= max && max <= maxMs) return { min, max };
+    throw new InvalidArgumentError('It must be a range such as 150-300.');
+  };
+}

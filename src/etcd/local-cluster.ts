@@ -11,7 +11,6 @@ import { nextNode, nodeIds, numberOf } from '../timeline/run/world.ts';
 import { outgoingLinks } from '../server/api/attachable-cluster-node.ts';
 import type { AttachOptions } from '../server/api/attached-page.ts';
 import { readIfPresent } from '../server/system/files.ts';
-import { findFreePorts, Supervisor } from '../tools/supervisor/supervisor.ts';
 import { EtcdClient } from './etcd-client.ts';
 import { type EtcdCluster, EtcdNode } from './etcd-node.ts';
 import { MemberIds, MemberLog } from './member-log.ts';
@@ -21,8 +20,10 @@ import { makeFolder, replaceFile } from '../server/system/durable-writes.ts';
 import { PageServer } from './page-server.ts';
 import { PendingWrites } from './pending-writes.ts';
 import { changeMember, impossibleActions, retryWhileEarly, transferLeadership } from './member-actions.ts';
-import * as v from 'valibot';
 import { defaultRun } from '../host/real-node-config.ts';
+import type { MemberProcesses, MemberProcessOptions } from './member-processes.ts';
+import { findFreePorts } from '../server/net/free-ports.ts';
+import * as v from 'valibot';
 
 const NEVER_BACK = 'etcd never starts a removed member again. Add a new one with that name.';
 const NO_TLS = 'The members reach each other through proxies, so that links can be cut. So they use no TLS.';
@@ -58,6 +59,7 @@ function portsFrom(node: NodeId, first: number, isMember: boolean): SavedMember 
 export interface LocalEtcdOptions {
   /** The program. */
   readonly etcd: string;
+  readonly supervise: (options: MemberProcessOptions) => MemberProcesses;
   readonly folder: string;
   /** The number of members of a new cluster. */
   readonly nodes: number;
@@ -81,7 +83,7 @@ export class LocalEtcdCluster implements EtcdCluster {
   readonly #options: LocalEtcdOptions;
   readonly #saved: SavedCluster;
   readonly #faults = new LinkFaults();
-  readonly #supervisor: Supervisor;
+  readonly #supervisor: MemberProcesses;
   readonly #pages = new Map<NodeId, PageServer>();
   readonly #nodes = new Map<NodeId, EtcdNode>();
   readonly #proxies = new Map<NodeId, PeerProxy>();
@@ -117,7 +119,7 @@ export class LocalEtcdCluster implements EtcdCluster {
       // etcd tells only after 7 s that it could not finish a write.
       client: { attemptTimeoutMs: 400, deadlineMs: 8_000, retryDelayMs: 50 },
     };
-    this.#supervisor = new Supervisor({
+    this.#supervisor = options.supervise({
       argsOf: (node, joins) => this.#argsOf(node, joins),
       program: {
         path: options.etcd,

@@ -3,7 +3,6 @@ import { parseRaftLine } from '../postmortem/systems/etcd/etcd.ts';
 import { configurationOf, type NodeId } from '../raft/types.ts';
 import type { Action } from '../timeline/run/action.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
-import { findFreePorts } from '../tools/supervisor/supervisor.ts';
 import { EtcdClient, type EtcdClientOptions, type EtcdDetails, type EtcdMember } from './etcd-client.ts';
 import { type EtcdCluster, EtcdNode } from './etcd-node.ts';
 import { MemberIds } from './member-log.ts';
@@ -14,6 +13,7 @@ import { PageServer } from './page-server.ts';
 import { PendingWrites } from './pending-writes.ts';
 import { changeMember, impossibleActions, transferLeadership } from './member-actions.ts';
 import { defaultRun } from '../host/real-node-config.ts';
+import { findFreePorts } from '../server/net/free-ports.ts';
 
 /** How often the members, their databases and alarms are looked up, milliseconds. */
 const REFRESH_MS = 3_000;

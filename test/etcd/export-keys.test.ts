@@ -8,6 +8,7 @@ import { findOnPath } from '../../scripts/apt.mjs';
 import { findEtcd } from '../../scripts/etcd.mjs';
 import { EtcdClient } from '../../src/etcd/etcd-client.ts';
 import { LocalEtcdCluster } from '../../src/etcd/local-cluster.ts';
+import { Supervisor } from '../../src/tools/supervisor/supervisor.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { program, startCluster } from '../cli/run-whitewater.ts';
 
@@ -21,7 +22,14 @@ it('copies all keys to etcd with the commands in docs/operating/outgrow.md', asy
   const timing = { electionTimeoutMs: 1_000, heartbeatMs: 100 };
   const common = { port, defaultPort: port, token: undefined, onEnded: () => undefined };
   const [target, source] = await Promise.all([
-    LocalEtcdCluster.start({ etcd, folder, nodes: 1, ...timing, ...common }),
+    LocalEtcdCluster.start({
+      etcd,
+      supervise: (options) => new Supervisor(options),
+      folder,
+      nodes: 1,
+      ...timing,
+      ...common,
+    }),
     startCluster(1),
   ]);
   try {

@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { findEtcd } from '../../scripts/etcd.mjs';
 import { EtcdClient } from '../../src/etcd/etcd-client.ts';
 import { LocalEtcdCluster } from '../../src/etcd/local-cluster.ts';
+import { Supervisor } from '../../src/tools/supervisor/supervisor.ts';
 import { WatchedEtcdCluster } from '../../src/etcd/watched-cluster.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { ClusterError, type ClusterStatus } from '../../src/cluster/cluster-control.ts';
@@ -36,6 +37,7 @@ describe('A cluster of etcd on this machine', () => {
     const port = await reservePorts(4);
     cluster = await LocalEtcdCluster.start({
       etcd,
+      supervise: (options) => new Supervisor(options),
       folder,
       nodes: 3,
       port,

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
-import { findFreePorts } from '../../src/tools/supervisor/supervisor.ts';
+import { findFreePorts } from '../../src/server/net/free-ports.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 

@@ -1,4 +1,13 @@
-import { findFreePorts, listen, RESERVATIONS } from '../../src/tools/supervisor/supervisor.ts';
+import { randomInt } from 'node:crypto';
+import { createServer, type Server } from 'node:net';
+import { arePortsFree } from '../../src/server/net/free-ports.ts';
+
+/** Below the ports of `findFreePorts`, so that a program under test takes no reserved port. */
+const FIRST_PORT = 12_000;
+const LAST_PORT = 22_000;
+
+/** A test reserves a port by listening at the same port of this address. */
+const RESERVATIONS = '127.7.7.7';
 
 /**
  * Returns the first of `count` consecutive free ports, and reserves them until this process ends. Otherwise a test that runs at the same
@@ -6,9 +15,20 @@ import { findFreePorts, listen, RESERVATIONS } from '../../src/tools/supervisor/
  */
 export async function reservePorts(count: number): Promise<number> {
   for (;;) {
-    const first = await findFreePorts(count);
+    const first = randomInt(FIRST_PORT, LAST_PORT - count);
     const reserved = await Promise.all(Array.from({ length: count }, (_, at) => listen(first + at, RESERVATIONS)));
     for (const server of reserved) server?.unref();
-    if (!reserved.includes(undefined)) return first;
+    if (!reserved.includes(undefined) && (await arePortsFree(first, count))) return first;
+    for (const server of reserved) server?.close();
   }
+}
+
+/** Returns undefined if the port is taken. */
+export function listen(port: number, address: string): Promise<Server | undefined> {
+  return new Promise((resolve) => {
+    const server = createServer();
+    // Some systems have only the first loopback address.
+    server.once('error', (error) => resolve('code' in error && error.code === 'EADDRNOTAVAIL' ? server : undefined));
+    server.listen(port, address, () => resolve(server));
+  });
 }

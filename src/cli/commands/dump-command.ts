@@ -207,7 +207,7 @@ function escapeLine(text: string): string {
   return escapeControls(text.replaceAll('\\', '\\\\'));
 }
 
-/** Nodes of earlier versions send events with other names. */
+/** Also reads the events of timeline version 1, which have other names. */
 const sentEventSchema = v.pipe(v.unknown(), v.transform(upgradeEvent), eventSchema);
 
 /** A line of an event stream that counts the events that were left out before the next line. */

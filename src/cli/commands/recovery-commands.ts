@@ -1,97 +1,9 @@
-import { randomBytes } from 'node:crypto';
-import { open, rm } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
-import { BackupReader } from '../../server/disk/backup-file.ts';
-import type { HttpClient } from '../../server/net/http-client.ts';
-import { isPresent } from '../../server/system/files.ts';
-import { type AddCommand, EXIT, printResult, type Terminal } from '../terminal.ts';
-import { addConnectionOptions, CommandError, type ConnectionFlags, requireSuccess, withClient } from '../connection.ts';
+import type { AddCommand } from '../terminal.ts';
 import { InvalidArgumentError } from 'commander';
 import type { NodeId } from '../../raft/types.ts';
-import type { RecoverFlags, RestoreFlags } from '../../tools/recovery/recover.ts';
+import type { RecoverFlags, RestoreFlags } from '../recover.ts';
 import { isNodeName } from '../../server/config/cluster-config.ts';
-import { byteCount, countOf, pluralize } from '../../base/text.ts';
-import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
-import { PRIVATE_FILE } from '../../server/system/permissions.ts';
-import { linkNewFile, makeFolder, syncFolder } from '../../server/system/durable-writes.ts';
-import { withDraft } from '../signals.ts';
 import { helpText } from '../help-text.ts';
-
-const help = `
-The backup has all keys at one moment, with every write that was acknowledged before the command started. Clients can go on writing.
-The file gets its name when it is complete and checked. whitewater restore creates a new cluster from it.
-`;
-const json =
-  '{"file":"…","node":"n1","index":7,"term":2,"keys":3,"bytes":512}, with the last log index that it contains.';
-
-/** `whitewater backup`: saves all keys of a running cluster. */
-export const addBackupCommand: AddCommand = (program, terminal, exit) => {
-  const command = program.command('backup <file>').description('Save all keys of a running cluster to a new file');
-  addConnectionOptions(command, json, help).action(async (file: string, flags: ConnectionFlags) => {
-    exit(await withClient(flags, terminal, (client) => backUp(client, file, flags, terminal)));
-  });
-};
-
-async function backUp(client: HttpClient, file: string, flags: ConnectionFlags, terminal: Terminal): Promise<void> {
-  const exists = new CommandError(`${file} exists already. Choose a new name.`, EXIT.invalid);
-  // Another run may be writing a backup with the same name.
-  const draft = `${file}.${randomBytes(4).toString('hex')}.incomplete`;
-  try {
-    if (await isPresent(file)) throw exists;
-    await makeFolder(dirname(resolve(file)));
-    const save = (): Promise<Download> => download(client, draft, terminal);
-    const { header, keyCount, bytes } = await withDraft(terminal, draft, 'Interrupted. No backup was saved.', save);
-    await linkNewFile(draft, file).catch((error: unknown) => {
-      throw isSystemError(error, 'EEXIST') ? exists : error;
-    });
-    await syncFolder(dirname(resolve(file)));
-    const { node, index, term } = header;
-    const size = `${pluralize(keyCount, 'key')}, ${byteCount(bytes)}`;
-    const message = `Saved ${size}: the state of ${node} at index ${index}, term ${term}.\n`;
-    printResult(terminal, flags, { file, node, index, term, keys: keyCount, bytes }, message);
-  } catch (error) {
-    if (!isSystemError(error)) throw error;
-    throw new CommandError(describeFolderError(dirname(resolve(file)), error), EXIT.invalid);
-  } finally {
-    terminal.progress('');
-    await rm(draft, { force: true });
-  }
-}
-
-interface Download {
-  readonly header: NonNullable<BackupReader['header']>;
-  readonly keyCount: number;
-  readonly bytes: number;
-}
-
-/** Writes a backup to a file that only its owner can read, and checks it. */
-async function download(client: HttpClient, path: string, terminal: Terminal): Promise<Download> {
-  const reader = new BackupReader({ shouldKeepKeys: false });
-  let bytes = 0;
-  const file = await open(path, 'wx', PRIVATE_FILE);
-  try {
-    const onBody = async (body: AsyncIterable<Buffer>): Promise<void> => {
-      for await (const chunk of body) {
-        const problem = reader.add(chunk);
-        if (problem !== undefined) throw incomplete(problem);
-        await file.writeFile(chunk);
-        bytes += chunk.length;
-        terminal.progress(`${countOf(reader.keyCount)} of ${pluralize(reader.keyTotal, 'key')} …`);
-      }
-    };
-    await requireSuccess(client, { method: 'GET', path: '/backup', onBody });
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  const result = reader.finish();
-  if ('error' in result) throw incomplete(result.error);
-  return { header: result.header, keyCount: reader.keyCount, bytes };
-}
-
-function incomplete(problem: string): CommandError {
-  return new CommandError(`No backup was saved, because ${problem}. Try again.`, EXIT.unavailable);
-}
 
 const recoverHelp = `
 Use this if half of the voters or more have lost their disks for good, or if the term is so large that no leader can be elected. If
@@ -132,7 +44,7 @@ export const addRecoverCommands: AddCommand = (program, terminal, exit) => {
     .addHelpText('after', helpText(restoreHelp))
     .action(async (file: string, flags: RestoreFlags) => {
       // Other commands start faster without the modules of a node's disk.
-      const { restore } = await import('../../tools/recovery/recover.ts');
+      const { restore } = await import('../recover.ts');
       exit(await restore(file, flags, terminal));
     });
   program
@@ -144,7 +56,7 @@ export const addRecoverCommands: AddCommand = (program, terminal, exit) => {
     .option('--json', 'print JSON')
     .addHelpText('after', helpText(recoverHelp))
     .action(async (folders: readonly string[], flags: RecoverFlags) => {
-      const { recover } = await import('../../tools/recovery/recover.ts');
+      const { recover } = await import('../recover.ts');
       exit(await recover(folders, flags, terminal));
     });
 };

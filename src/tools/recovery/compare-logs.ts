@@ -10,7 +10,7 @@ import { copyText } from '../../server/node/copy-text.ts';
 export interface SurvivingDisk {
   readonly folder: string;
   readonly node: NodeId;
-  /** The name of the disk. Undefined for a node's first disk in clusters of earlier versions. */
+  /** The name of the disk. Undefined if its owner record has none, as in the format of commit a315414. */
   readonly disk: DiskId | undefined;
   /** The members with which the cluster was created. Undefined if the disk does not name them. */
   readonly firstMembers: Configuration | undefined;

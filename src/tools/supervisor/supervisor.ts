@@ -9,8 +9,6 @@ import {
   type Supervision,
   type SupervisionVerb,
 } from '../../server/node/supervised-process.ts';
-import { randomInt } from 'node:crypto';
-import { createServer, type Server } from 'node:net';
 import { errorMessage } from '../../base/errors.ts';
 
 /** Otherwise glibc keeps freed memory for each thread of a node, and keeps the large buffers of earlier snapshots. */
@@ -310,40 +308,4 @@ function signalAfterExit(child: ChildProcess, signal: 'KILL' | 'CONT'): void {
 function send(child: ChildProcess, message: ParentMessage): void {
   // Errors are ignored, because the process may be ending.
   if (child.connected) child.send(message, () => undefined);
-}
-
-/** Below the ephemeral ports, so that no outgoing connection takes a port before the caller listens on it. */
-const FIRST_PORT = 12_000;
-const LAST_PORT = 32_000;
-
-/** A process that needs a port later reserves it by listening at the same port of this address. */
-export const RESERVATIONS = '127.7.7.7';
-
-/** Returns the first of `count` consecutive free ports. It is random, because other processes look for ports at the same time. */
-export async function findFreePorts(count: number): Promise<number> {
-  for (let attempt = 0; attempt < 50; attempt++) {
-    const first = randomInt(FIRST_PORT, LAST_PORT - count);
-    const ports = Array.from({ length: count }, (_, at) => first + at);
-    const tried = await Promise.all(ports.flatMap((port) => [listen(port, '127.0.0.1'), listen(port, RESERVATIONS)]));
-    const servers = tried.filter((server) => server !== undefined);
-    await Promise.all(servers.map(close));
-    if (servers.length === tried.length) return first;
-  }
-  throw new Error(`There are no ${count} free ports in a row.`);
-}
-
-/** Returns undefined if the port is taken. */
-export function listen(port: number, address: string): Promise<Server | undefined> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    // Some systems have only the first loopback address.
-    server.once('error', (error) => resolve('code' in error && error.code === 'EADDRNOTAVAIL' ? server : undefined));
-    server.listen(port, address, () => resolve(server));
-  });
-}
-
-function close(server: Server): Promise<void> {
-  return new Promise((resolve) => {
-    server.close(() => resolve());
-  });
 }

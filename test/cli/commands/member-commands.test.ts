@@ -22,8 +22,8 @@ async function replaceMember(...polls: readonly Poll[]): Promise<string> {
   const address = await startServer(({ url }, response) => {
     const [role, connected] = polls[at] ?? [];
     const members = [
-      { node: 'n1', role: 'voter', address },
-      { node: 'n2', role, address: '' },
+      { node: 'n1', role: 'voter', address, addresses: [address] },
+      { node: 'n2', role, address: '', addresses: [] },
     ];
     if (url !== '/status') return void response.end(JSON.stringify({ term: 1, leader: 'n1', members }));
     at += 1;
@@ -56,11 +56,16 @@ const emptyLog = { commitIndex: 0, lastApplied: 0, firstIndex: 1, lastIndex: 0, 
 describe('A change of the members through a follower that lags', () => {
   it.each([
     ['add', []],
-    ['replace', [{ node: 'n2', role: 'voter', address: '' }]],
+    ['replace', [{ node: 'n2', role: 'voter', address: '', addresses: [] }]],
   ])('ends when the leader reports the result: member %s', async (verb, outdated) => {
     const describeMembers = (...others: readonly object[]): string =>
-      JSON.stringify({ term: 1, leader: 'n1', members: [{ node: 'n1', role: 'voter', address: leader }, ...others] });
-    const withRole = (role: string): string => describeMembers({ node: 'n2', role, address: '127.0.0.1:1' });
+      JSON.stringify({
+        term: 1,
+        leader: 'n1',
+        members: [{ node: 'n1', role: 'voter', address: leader, addresses: [leader] }, ...others],
+      });
+    const withRole = (role: string): string =>
+      describeMembers({ node: 'n2', role, address: '127.0.0.1:1', addresses: ['127.0.0.1:1'] });
     const roles = ['joining', 'voter'];
     const leader: string = await startServer(({ url }, response) => {
       const status = { id: 'n1', role: 'leader', term: 1, ...emptyLog, peers: [{ id: 'n2', connected: true }] };
@@ -82,7 +87,7 @@ describe('whitewater status with several addresses', () => {
   ])('warns only if the nodes belong to different clusters: a and %s', async (other, warning) => {
     const startNode = async (id: string, clusterId: string): Promise<string> => {
       const address: string = await startServer((_request, response) => {
-        const members = [{ node: id, role: 'voter', address }];
+        const members = [{ node: id, role: 'voter', address, addresses: [address] }];
         response.end(
           JSON.stringify({ id, clusterId, role: 'leader', term: 1, leader: id, ...emptyLog, peers: [], members }),
         );

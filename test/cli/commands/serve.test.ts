@@ -7,9 +7,8 @@ import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
-import { listen } from '../../../src/tools/supervisor/supervisor.ts';
 import { eventually } from '../../support/eventually.ts';
-import { reservePorts } from '../../support/free-ports.ts';
+import { listen, reservePorts } from '../../support/free-ports.ts';
 import { isRunning, program, RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';
 
 describe('whitewater serve', () => {

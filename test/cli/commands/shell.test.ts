@@ -13,7 +13,7 @@ const node = createServer((request, response) => {
     write = response;
     return;
   }
-  const members = [{ node: 'n1', role: 'voter', address: '127.0.0.1:9' }];
+  const members = [{ node: 'n1', role: 'voter', address: '127.0.0.1:9', addresses: ['127.0.0.1:9'] }];
   response.end(JSON.stringify({ term: 1, leader: 'n1', members }));
 });
 

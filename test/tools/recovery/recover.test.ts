@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { LOCAL_CLUSTER } from '../../../src/cli/cluster-folder.ts';
+import { LOCAL_CLUSTER } from '../../../src/tools/supervisor/cluster-folder.ts';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { MAX_COUNT } from '../../../src/raft/message.ts';
 import { eventually } from '../../support/eventually.ts';

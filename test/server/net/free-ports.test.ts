@@ -1,8 +1,8 @@
 import type * as crypto from 'node:crypto';
 import { randomInt } from 'node:crypto';
-import { expect, it, vi } from 'vitest';
-import { findFreePorts } from '../../../src/tools/supervisor/supervisor.ts';
-import { reservePorts } from '../../support/free-ports.ts';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { listen, reservePorts } from '../../support/free-ports.ts';
+import { findFreePorts } from '../../../src/server/net/free-ports.ts';
 
 // Test files share loaded modules. This file must load the module again, so that it uses the mock.
 vi.hoisted(() => vi.resetModules());
@@ -12,11 +12,12 @@ vi.mock('node:crypto', async (importOriginal) => {
   return { ...original, randomInt: vi.fn<(min: number, max: number) => number>(original.randomInt) };
 });
 
-it('takes no ports that another process has reserved for later', async () => {
-  const reserved = await reservePorts(2);
-  const free = await findFreePorts(3);
+it('skips a row of ports if one of them is in use', async () => {
+  const [used, free] = [await reservePorts(3), await reservePorts(3)];
+  const server = await listen(used + 1, '127.0.0.1');
+  onTestFinished(() => void server?.close());
   vi.mocked(randomInt as (min: number, max: number) => number)
-    .mockReturnValueOnce(reserved - 1)
+    .mockReturnValueOnce(used)
     .mockReturnValueOnce(free);
   expect(await findFreePorts(3)).toBe(free);
 });

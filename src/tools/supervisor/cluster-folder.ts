@@ -3,16 +3,16 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { stringify } from 'yaml';
-import type { NodeId } from '../raft/types.ts';
-import { leasesToSee } from '../timeline/run/run.ts';
-import { nodeIds, numberOf } from '../timeline/run/world.ts';
-import { MAX_PORT } from '../server/config/cluster-config.ts';
-import { parseConfig } from '../server/config/read-config.ts';
-import { readIfPresent } from '../server/system/files.ts';
-import { describeFolderError } from '../server/system/system-errors.ts';
-import { describeLockHolder, findLockHolder } from '../server/system/locks.ts';
-import { restrictDataFolder } from '../server/system/permissions.ts';
-import { makeFolder, replaceFile } from '../server/system/durable-writes.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { leasesToSee } from '../../timeline/run/run.ts';
+import { nodeIds, numberOf } from '../../timeline/run/world.ts';
+import { MAX_PORT } from '../../server/config/cluster-config.ts';
+import { parseConfig } from '../../server/config/read-config.ts';
+import { readIfPresent } from '../../server/system/files.ts';
+import { describeFolderError } from '../../server/system/system-errors.ts';
+import { describeLockHolder, findLockHolder } from '../../server/system/locks.ts';
+import { restrictDataFolder } from '../../server/system/permissions.ts';
+import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
 
 /** The first line of a cluster.yml that `whitewater cluster` may overwrite. */
 const CONFIG_HEADER = '# Written by whitewater cluster, each time that it starts.\n';
@@ -35,19 +35,6 @@ export interface ClusterSettings {
   readonly faults: boolean;
   readonly electionTimeout: { readonly min: number; readonly max: number } | undefined;
   readonly leases?: boolean | undefined;
-}
-
-/** The options of `whitewater cluster`. */
-export interface ClusterFlags {
-  readonly engine?: 'whitewater' | 'etcd';
-  readonly etcd?: string;
-  readonly nodes?: number;
-  readonly port?: number;
-  readonly data?: string;
-  readonly faults?: true;
-  readonly json?: true;
-  readonly electionTimeout?: ClusterSettings['electionTimeout'];
-  readonly leases?: true;
 }
 
 interface SavedCluster {
@@ -238,7 +225,7 @@ async function readCluster(path: string, count: number): Promise<SavedCluster | 
   }
   const read = parseConfig(text, configPath, {});
   if ('error' in read) return read;
-  // Folders of earlier versions have no secrets.
+  // A cluster.yml that commit a315414 wrote has no secrets.
   const fresh = newSecrets();
   const { members: first, nodes: known, token = fresh.token, peerSecret = fresh.peerSecret } = read.config;
   const secrets = { token, peerSecret };

@@ -1,0 +1,14 @@
+import type { ClusterSettings } from '../tools/supervisor/cluster-folder.ts';
+
+/** The options of `whitewater cluster`. */
+export interface ClusterFlags {
+  readonly engine?: 'whitewater' | 'etcd';
+  readonly etcd?: string;
+  readonly nodes?: number;
+  readonly port?: number;
+  readonly data?: string;
+  readonly faults?: true;
+  readonly json?: true;
+  readonly electionTimeout?: ClusterSettings['electionTimeout'];
+  readonly leases?: true;
+}

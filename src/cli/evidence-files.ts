@@ -1,0 +1,69 @@
+import { closeSync, openSync, readSync } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
+import { errorMessage } from '../base/errors.ts';
+import type { EvidenceFile } from '../postmortem/evidence.ts';
+import { unpack } from '../postmortem/unpack.ts';
+
+/** A file as it was found. It can grow afterwards. */
+interface FoundFile {
+  readonly path: string;
+  /** Its name in the report, with the name of the given folder first. */
+  readonly name: string;
+  readonly sizeBytes: number;
+  readonly changedMs: number;
+}
+
+/** Finds the files at the paths and below them. Rejects if a path does not exist. */
+export async function findFiles(paths: readonly string[]): Promise<readonly FoundFile[]> {
+  const files: FoundFile[] = [];
+  const collect = async (path: string, name: string): Promise<void> => {
+    const found = await stat(path);
+    if (found.isDirectory()) {
+      const entries = await readdir(path);
+      for (const entry of entries.sort()) await collect(join(path, entry), `${name}/${entry}`);
+    } else if (found.isFile()) files.push({ path, name, sizeBytes: found.size, changedMs: found.mtimeMs });
+  };
+  for (const path of paths) await collect(resolve(path), basename(resolve(path)));
+  return files;
+}
+
+/** Unpacks archives. `onUnread` is told which files are left out, or read only in part. */
+export async function openFiles(
+  found: readonly FoundFile[],
+  onUnread: (message: string) => void,
+): Promise<readonly EvidenceFile[]> {
+  const files: EvidenceFile[] = [];
+  for (const file of found) {
+    try {
+      files.push(...(await unpack(fileOnDisk(file), onUnread)));
+    } catch (error) {
+      onUnread(`${file.name} is left out: it cannot be read (${errorMessage(error)}).`);
+    }
+  }
+  return files;
+}
+
+function fileOnDisk({ path, name, sizeBytes }: FoundFile): EvidenceFile {
+  return {
+    path: name,
+    sizeBytes,
+    read: (from = 0, to = sizeBytes, buffer) => {
+      const size = Math.max(0, Math.min(to, sizeBytes) - from);
+      // A Buffer finds newlines twice as fast as a Uint8Array.
+      const bytes = buffer === undefined ? new Uint8Array(size) : Buffer.from(buffer.buffer, 0, size);
+      const file = openSync(path, 'r');
+      try {
+        let length = 0;
+        while (length < bytes.length) {
+          const read = readSync(file, bytes, length, bytes.length - length, from + length);
+          if (read === 0) break;
+          length += read;
+        }
+        return bytes.subarray(0, length);
+      } finally {
+        closeSync(file);
+      }
+    },
+  };
+}
