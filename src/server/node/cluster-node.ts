@@ -1,21 +1,18 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { DiskSpace } from '../../host/node-driver.ts';
 import { type NodeEnvelope, NodeEventLoop, type NodeFailure } from '../../host/node-event-loop.ts';
 import type { StorageWrite } from '../../host/ports.ts';
 import type { ClientRead, ClientRequest } from '../../kv/client-message.ts';
 import type { KvStateMachine } from '../../kv/state-machine.ts';
-import { MAX_TERM_STEP } from '../../raft/message.ts';
-import { describeNodes, type MembershipChange, type MembershipRefusal, nodesIn } from '../../raft/membership-change.ts';
+import type { MembershipChange, MembershipRefusal } from '../../raft/membership-change.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
-import { defaultRules } from '../../raft/rules.ts';
-import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
+import { membersOf, type NodeId } from '../../raft/types.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { PeerTls } from '../peers/dialer.ts';
 import { FaultLayer } from '../peers/fault-layer.ts';
-import { isLoopback, isNodeName, parseHostPort } from '../config/cluster-config.ts';
+import { isNodeName } from '../config/cluster-config.ts';
 import { Transport } from '../peers/transport.ts';
 import { ClusterAdmission } from './cluster-admission.ts';
 import { LeadershipHandover } from './leadership-handover.ts';
@@ -34,16 +31,11 @@ import { SpaceMonitor } from '../disk/space-monitor.ts';
 import type { CommandResult, SnapshotResult, TransferResult } from './command-results.ts';
 import { SnapshotWaiters } from './snapshot-waiters.ts';
 import { omitUnusedValue, OWN_CLIENT_PREFIX } from './own-clients.ts';
-import { settingsWarnings } from './node-warnings.ts';
+import { NodeWarnings } from './node-warnings.ts';
 import { nameLegacyCluster } from './unnamed-cluster.ts';
 import { withMemoryLimits } from '../../host/real-node-config.ts';
-
-/** How long a membership change waits until its new nodes are connected, and how often it checks, milliseconds. */
-const MAX_CONNECT_MS = 1_000;
-const CONNECT_POLL_MS = 5;
-
-/** A node warns after this many slow writes in succession. */
-const SLOW_WRITES_BEFORE_WARNING = 5;
+import { MembershipCommands } from './membership-commands.ts';
+import { countLocalMembers, SpacePolicy } from './space-policy.ts';
 
 /** The name of this node's own clients in its events. */
 const LOCAL_CLIENT: ActorId = 'c1';
@@ -94,6 +86,9 @@ export class ClusterNode {
   readonly #disk: NodeDisk;
   readonly #peerDisks: PeerDisks;
   readonly #space: SpaceMonitor;
+  readonly #spacePolicy: SpacePolicy;
+  readonly #warnings: NodeWarnings;
+  readonly #commands: MembershipCommands;
   readonly #admission: ClusterAdmission;
   readonly #handover: LeadershipHandover;
   readonly #eventLoop: NodeEventLoop;
@@ -103,8 +98,6 @@ export class ClusterNode {
   readonly #clientRequests = new PendingClientRequests();
   readonly #snapshotWaiters = new SnapshotWaiters();
   readonly #failureListeners = new Set<(failure: NodeFailure) => void>();
-  /** Members that were added while they were not connected, and have connected since. The configuration does not name their disks yet. */
-  readonly #unnamedMembers = new Set<NodeId>();
   readonly #ownAddresses: readonly string[];
   /** The voters of a new cluster. */
   readonly #members: readonly NodeId[];
@@ -112,9 +105,6 @@ export class ClusterNode {
   #requestCharacters = 0;
   /** The leader that got the forwarded requests. Undefined after its connection was replaced. */
   #askedLeader: NodeId | undefined;
-  #slowWrites = 0;
-  /** The snapshots that the node has installed since it last appended entries. */
-  #installedSnapshots = 0;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
   #isClosed = false;
@@ -125,7 +115,8 @@ export class ClusterNode {
     this.cluster = cluster;
     this.config = withMemoryLimits(options.config, DATA_HEAP_BYTES);
     this.#logger = options.logger ?? silentLogger;
-    for (const warning of settingsWarnings(options.config, this.config.quotaBytes)) this.#logger.warn({}, warning);
+    this.#warnings = new NodeWarnings(id, options.config, this.#logger);
+    this.#warnings.checkSettings(this.config.quotaBytes);
     this.#disk = disk;
     this.#peerDisks = peerDisks;
     this.#ownAddresses = addresses.get(id) ?? [];
@@ -182,9 +173,11 @@ export class ClusterNode {
         this.#eventLoop.push({ type: 'received', from, disk: sender, message }, messageId);
       },
     });
+    this.#commands = new MembershipCommands(id, this.transport, () => this.#eventLoop);
     this.#admission = this.#createAdmission();
     this.#handover = this.#createHandover();
     this.#space = this.#watchSpace(options.folder);
+    this.#spacePolicy = new SpacePolicy(id, this.#space, this.transport, () => this.core.configuration);
     const { created } = disk.identity;
     this.#eventLoop = new NodeEventLoop({
       id,
@@ -199,8 +192,8 @@ export class ClusterNode {
         stageSnapshot: (snapshot, onProgress) =>
           this.#space.reserveFor(snapshot.data.length, disk.stageSnapshot(snapshot, onProgress)),
       },
-      isDiskFull: () => this.#isDiskFull(),
-      diskSpace: () => this.#readDiskSpace(),
+      isDiskFull: () => this.#spacePolicy.isDiskFull(),
+      diskSpace: () => this.#spacePolicy.readDiskSpace(),
       maxPendingAppends: MAX_PENDING_APPENDS,
       startedMs: this.startedMs,
       ...processTimers,
@@ -209,7 +202,7 @@ export class ClusterNode {
       flush: () => this.transport.flush(),
       onIdle: () => {
         this.#requestCharacters = 0;
-        if (this.#unnamedMembers.size > 0) this.#nameMembers();
+        this.#commands.nameMembers();
         this.#events.publish();
         this.#askForRetriesIfLost();
         this.#clientRequests.deliver();
@@ -220,14 +213,9 @@ export class ClusterNode {
   }
 
   #start(): void {
-    const { id } = this;
     this.#disk.forgetRecoveredLog();
     void this.#space.check();
-    const { term } = this.#disk.recovered;
-    if (term > MAX_TERM_STEP) {
-      const problem = `${id} is in term ${term}, which no cluster reaches by elections.`;
-      this.#logger.error({ term }, `${problem} If no leader is elected, stop all nodes and use whitewater recover.`);
-    }
+    this.#warnings.checkTerm(this.#disk.recovered.term);
     this.transport.start();
     void this.#admission.start();
   }
@@ -251,7 +239,7 @@ export class ClusterNode {
         if (created !== undefined) this.#eventLoop.push({ type: 'create-cluster', configuration: created });
         this.transport.reviewPeers();
       },
-      onFirstDisk: (member) => this.#unnamedMembers.add(member),
+      onFirstDisk: (member) => this.#commands.addUnnamedMember(member),
     });
   }
 
@@ -272,19 +260,14 @@ export class ClusterNode {
       quotaBytes: this.config.quotaBytes,
       storeBytes: () => this.store.bytes,
       logAndSnapshotBytes: () => this.#eventLoop.driver.logAndSnapshotBytes,
-      countLocalNodes: () => {
-        const ownHosts = this.#ownAddresses.map(hostOf);
-        const members = membersOf(this.core.configuration);
-        const isLocal = (address: string): boolean => ownHosts.includes(hostOf(address));
-        return this.peers().filter(({ id, addresses }) => members.includes(id) && addresses.some(isLocal)).length;
-      },
+      countLocalNodes: () => countLocalMembers(this.#ownAddresses, this.peers(), this.core.configuration),
       logger: this.#logger,
       onFolderMissing: () => {
         const message = `${this.id} stopped, because its data in ${folder} was deleted or moved.`;
         this.#stop({ reason: 'failed', message });
       },
       onChecked: () => {
-        this.#handover.checkSpace(this.#space.isDiskLow && !this.#isDiskFull());
+        this.#handover.checkSpace(this.#space.isDiskLow && !this.#spacePolicy.isDiskFull());
         this.#handover.checkSnapshot();
       },
     });
@@ -439,41 +422,12 @@ export class ClusterNode {
     return this.#events.recent();
   }
 
-  async changeMembership(change: MembershipChange): Promise<CommandResult<MembershipRefusal>> {
-    if (nodesIn(change).length > MAX_MEMBERS) {
-      return { type: 'refused', reason: 'not-understood', leader: this.core.leader };
-    }
-    const find = (node: NodeId): ReturnType<Transport['findNode']> =>
-      node === this.id ? { diskId: this.core.disk } : this.transport.findNode(node);
-    // A node that leaves may run in another cluster by now, or not at all.
-    const isLeaving = change.type === 'remove' || change.type === 'demote';
-    if (this.core.role === 'leader' && !isLeaving) {
-      const others = nodesIn(change).filter((node) => node !== this.id);
-      const isForeign = await Promise.all(others.map((node) => this.transport.contact(node)));
-      if (isForeign.includes(true)) return { type: 'refused', reason: 'other-cluster', leader: this.id };
-      const absent = await this.#waitForNewNodes(change);
-      // The leader names the disk of a learner when it connects. An unnamed voter could pass for one that has lost its disk.
-      const votesAtOnce = change.type === 'set-voters' || (change.type === 'add-voter' && change.force === true);
-      if (votesAtOnce && absent.length > 0) return { type: 'refused', reason: 'not-connected', leader: this.id };
-    }
-    // The names of disks enter the log, so they come from handshakes only, never from the caller.
-    const { disks: _disks, ...wanted } = change;
-    const described = describeNodes(wanted, find);
-    const refusal = await this.#eventLoop.command({ type: 'change-membership', change: described });
-    if (refusal?.type !== 'membership-refused') return { type: 'accepted' };
-    const { reason, missing } = refusal;
-    return { type: 'refused', reason, leader: this.core.leader, ...(missing && { missing }) };
+  changeMembership(change: MembershipChange): Promise<CommandResult<MembershipRefusal>> {
+    return this.#commands.changeMembership(change);
   }
 
-  async transfer(to: NodeId): Promise<TransferResult> {
-    const isReady = this.transport.findNode(to) !== undefined && this.core.progress(to)?.state !== 'snapshot';
-    const isOtherVoter = to !== this.id && this.core.configuration.voters.includes(to);
-    if (this.core.role === 'leader' && isOtherVoter && !isReady) {
-      return { type: 'refused', reason: 'target-not-ready', leader: this.id };
-    }
-    const refusal = await this.#eventLoop.command({ type: 'transfer-leadership', to });
-    if (refusal?.type !== 'transfer-refused') return { type: 'accepted' };
-    return { type: 'refused', reason: refusal.reason, leader: this.core.leader };
+  transfer(to: NodeId): Promise<TransferResult> {
+    return this.#commands.transfer(to);
   }
 
   /** Makes the election timer expire now. */
@@ -520,19 +474,6 @@ export class ClusterNode {
     this.#clientRequests.askForRetries(leader);
   }
 
-  /** Only one change of the configuration can be pending, so this waits until the member's addition is committed. */
-  #nameMembers(): void {
-    const { role, term, log, commitIndex, configurationIndex, configuration } = this.core;
-    if (role !== 'leader' || commitIndex < configurationIndex || log.termAt(commitIndex) !== term) return;
-    for (const node of this.#unnamedMembers) {
-      this.#unnamedMembers.delete(node);
-      if (!membersOf(configuration).includes(node) || configuration.disks?.[node] !== undefined) continue;
-      // It rejects if this node stops first. Then the next leader names the disk.
-      void this.changeMembership({ type: 'replace', node }).catch(() => undefined);
-      return;
-    }
-  }
-
   /** Members connect to members. A node that is not a member connects to every node it knows. */
   #shouldDial(peer: NodeId): boolean {
     const known = membersOf(this.core.configuration);
@@ -563,31 +504,14 @@ export class ClusterNode {
     if (missingMs > 0) await delay(missingMs);
     const durationMs = performance.now() - startedMs;
     this.#counter.countWrite(write.entries.length, durationMs);
-    this.#warnOfSlowWrites(durationMs);
-  }
-
-  /** A leader works with a slow disk, but an election needs two writes in succession within one election timeout. */
-  #warnOfSlowWrites(durationMs: number): void {
-    const limitMs = this.config.electionTimeoutMs.min / 2;
-    this.#slowWrites = durationMs > limitMs ? this.#slowWrites + 1 : 0;
-    if (this.#slowWrites !== SLOW_WRITES_BEFORE_WARNING) return;
-    const problem = `The last ${SLOW_WRITES_BEFORE_WARNING} writes to the disk of ${this.id} each took more than ${limitMs} ms`;
-    this.#logger.warn({}, `${problem}, so elections can fail. Use a faster disk, or raise electionTimeoutMs.`);
-  }
-
-  #warnOfRepeatedSnapshots(): void {
-    this.#installedSnapshots += 1;
-    if (this.#installedSnapshots < 2) return;
-    const problem = `${this.id} has needed ${this.#installedSnapshots} snapshots in succession, because the leader compacts its log during each transfer.`;
-    this.#logger.warn({}, `${problem} Write less until it has caught up.`);
+    this.#warnings.checkWrite(durationMs);
   }
 
   #emit(atUs: number, event: EventBody): void {
     this.#counter.countEvent(event);
     this.#events.add({ atUs, actor: this.id, event });
     this.#snapshotWaiters.handleEvent(event);
-    if (event.type === 'entries-appended') this.#installedSnapshots = 0;
-    if (event.type === 'snapshot-installed') this.#warnOfRepeatedSnapshots();
+    this.#warnings.checkEvent(event);
     if (event.type === 'configuration-changed') this.#admission.review();
     if (event.type === 'removed' || (event.type === 'became-follower' && event.rule === 'removed-leader')) {
       // A demoted leader is still a member, so it gets no warning.
@@ -596,36 +520,6 @@ export class ClusterNode {
     if (event.type === 'became-leader') {
       this.#logger.info({ term: event.term }, `${this.id} became leader in term ${event.term}.`);
     }
-  }
-
-  /** A new node has often just been started, and will announce its address. Returns the new nodes that have not connected in time. */
-  async #waitForNewNodes(change: MembershipChange): Promise<readonly NodeId[]> {
-    const members = membersOf(this.core.configuration);
-    const findAbsent = (): readonly NodeId[] =>
-      nodesIn(change).filter((id) => !members.includes(id) && this.transport.findNode(id) === undefined);
-    const untilMs = performance.now() + MAX_CONNECT_MS;
-    while (findAbsent().length > 0 && performance.now() < untilMs) await delay(CONNECT_POLL_MS);
-    return findAbsent();
-  }
-
-  /** A node stops when its disk is full. So the leader refuses writes while no majority has space for them. */
-  #isDiskFull(): boolean {
-    // Asked for every write.
-    if (!this.#space.isDiskLow && !this.transport.hasLowDisk()) return false;
-    const { configuration } = this.core;
-    const low = membersOf(configuration).filter((id) =>
-      id === this.id ? this.#space.isDiskLow : this.transport.hasLowDisk(id),
-    );
-    // Such as a node whose disk has filled up already.
-    const absent = membersOf(configuration).filter((id) => id !== this.id && this.transport.findNode(id) === undefined);
-    return low.length > 0 && !defaultRules.hasAnsweringMajority(configuration, [...low, ...absent]);
-  }
-
-  #readDiskSpace(): DiskSpace {
-    if (!this.#space.isDiskLow) return 'enough';
-    if (this.#space.hasRoomForSnapshot) return 'low';
-    // While the others accept writes, a log without snapshots would fill the memory.
-    return this.#isDiskFull() ? 'full' : 'enough';
   }
 
   /** With an older copy of its disk it could help to elect a leader that lacks acknowledged writes. */
@@ -661,10 +555,4 @@ export class ClusterNode {
       if (this.#failure === undefined) throw error;
     }
   }
-}
-
-/** All loopback addresses are one host. */
-function hostOf(address: string): string {
-  const host = parseHostPort(address)?.host ?? address;
-  return isLoopback(host) ? 'localhost' : host;
 }

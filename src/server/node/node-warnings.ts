@@ -1,8 +1,60 @@
 import { quotaWarning } from '../system/memory-limits.ts';
 import { electionWarning, timingWarning } from '../../timeline/analysis/diagnosis.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
+import { MAX_TERM_STEP } from '../../raft/message.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { EventBody } from '../../timeline/events/event.ts';
+import type { NodeLogger } from '../system/logger.ts';
 
-export function settingsWarnings(config: RunConfig, quotaBytes: number): readonly string[] {
+/** A node warns after this many slow writes in succession. */
+const SLOW_WRITES_BEFORE_WARNING = 5;
+
+/** Logs the settings and conditions under which a node works badly, each with advice. */
+export class NodeWarnings {
+  readonly #id: NodeId;
+  readonly #config: RunConfig;
+  readonly #logger: NodeLogger;
+  #slowWrites = 0;
+  /** The snapshots that the node has installed since it last appended entries. */
+  #installedSnapshots = 0;
+
+  constructor(id: NodeId, config: RunConfig, logger: NodeLogger) {
+    this.#id = id;
+    this.#config = config;
+    this.#logger = logger;
+  }
+
+  /** `quotaBytes` is the quota that fits into the node's memory. */
+  checkSettings(quotaBytes: number): void {
+    for (const warning of settingsWarnings(this.#config, quotaBytes)) this.#logger.warn({}, warning);
+  }
+
+  checkTerm(term: number): void {
+    if (term <= MAX_TERM_STEP) return;
+    const problem = `${this.#id} is in term ${term}, which no cluster reaches by elections.`;
+    this.#logger.error({ term }, `${problem} If no leader is elected, stop all nodes and use whitewater recover.`);
+  }
+
+  /** A leader works with a slow disk, but an election needs two writes in succession within one election timeout. */
+  checkWrite(durationMs: number): void {
+    const limitMs = this.#config.electionTimeoutMs.min / 2;
+    this.#slowWrites = durationMs > limitMs ? this.#slowWrites + 1 : 0;
+    if (this.#slowWrites !== SLOW_WRITES_BEFORE_WARNING) return;
+    const problem = `The last ${SLOW_WRITES_BEFORE_WARNING} writes to the disk of ${this.#id} each took more than ${limitMs} ms`;
+    this.#logger.warn({}, `${problem}, so elections can fail. Use a faster disk, or raise electionTimeoutMs.`);
+  }
+
+  checkEvent({ type }: EventBody): void {
+    if (type === 'entries-appended') this.#installedSnapshots = 0;
+    if (type !== 'snapshot-installed') return;
+    this.#installedSnapshots += 1;
+    if (this.#installedSnapshots < 2) return;
+    const problem = `${this.#id} has needed ${this.#installedSnapshots} snapshots in succession, because the leader compacts its log during each transfer.`;
+    this.#logger.warn({}, `${problem} Write less until it has caught up.`);
+  }
+}
+
+function settingsWarnings(config: RunConfig, quotaBytes: number): readonly string[] {
   const warnings = [
     electionWarning(config),
     timingWarning(config, config.network.latency, config.disk),
