@@ -1,4 +1,4 @@
-import { createServer, IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -25,21 +25,18 @@ import {
   discardUnusedQuery,
   isChunked,
   logFailure,
-  passesGuards,
   resolveTarget,
   toProblem,
 } from './guards.ts';
-import { addKvRoutes, createPutHandlers, hasValueBody, KEY_ROUTE, valueTooLong } from './kv-routes.ts';
+import { addKvRoutes, hasValueBody, valueTooLong } from './kv-routes.ts';
 import {
   ConnectionLimiter,
-  DirectConnections,
   type Listeners,
   MIN_COUNTED_BYTES,
   openListeners,
   OpenResponses,
   readBody,
   socketSettings,
-  stopReading,
   UnreadResponses,
 } from '../net/listeners.ts';
 import { buildOpenApi } from './openapi.ts';
@@ -63,6 +60,7 @@ import {
   MAX_PIPELINED_REQUESTS,
   MAX_TARGET_BYTES,
 } from '../config/limits.ts';
+import { declineUpgrade, offersOtherProtocol } from '../net/upgrade-offers.ts';
 
 /**
  * Handles an upgrade request to a valid host. It checks the credentials itself, and then calls `takePlace`. That returns a problem if
@@ -75,24 +73,25 @@ export type UpgradeHandler = (
   takePlace: () => Problem | undefined,
 ) => void;
 
-interface ApiServerOptions {
-  readonly node: ServedNode;
+interface HttpOptions {
   readonly config: ClusterConfig;
   readonly tls: TlsCredentials | undefined;
-  /** The version in the OpenAPI description. */
-  readonly version: string;
   /** Receives no keys, values or tokens. */
   readonly logger: FastifyBaseLogger;
-  readonly supervision: Supervision | undefined;
-  readonly handlePage: PageHandler | undefined;
   /** By path, such as /peer. */
   readonly upgrades: Readonly<Record<string, UpgradeHandler>>;
 }
 
+interface ApiServerOptions extends HttpOptions {
+  readonly node: ServedNode;
+  /** The version in the OpenAPI description. */
+  readonly version: string;
+  readonly supervision: Supervision | undefined;
+  readonly handlePage: PageHandler | undefined;
+}
+
 interface ApiServerParts {
   readonly app: FastifyInstance;
-  /** Undefined with TLS. */
-  readonly direct: DirectConnections | undefined;
   readonly client: AsyncClient;
   readonly routes: readonly string[];
   readonly listeners: Listeners;
@@ -102,16 +101,14 @@ interface ApiServerParts {
 /** The server of a node: the HTTP API, the files of the playground, and the WebSockets of peers, clients and playgrounds. */
 export class ApiServer {
   readonly #app: FastifyInstance;
-  readonly #direct: DirectConnections | undefined;
   readonly #client: AsyncClient;
   readonly #listeners: Listeners;
   readonly #limiter: ConnectionLimiter;
   /** Such as `GET /kv/:key`. */
   readonly routes: readonly string[];
 
-  private constructor({ app, direct, client, routes, listeners, limiter }: ApiServerParts) {
+  private constructor({ app, client, routes, listeners, limiter }: ApiServerParts) {
     this.#app = app;
-    this.#direct = direct;
     this.#client = client;
     this.routes = routes;
     this.#listeners = listeners;
@@ -132,8 +129,7 @@ export class ApiServer {
     // Requests in progress would wait until their deadline.
     node.onFailure(() => client.close());
     const limiter = new ConnectionLimiter(config.limits.connections);
-    let handlePut: DirectHandler = () => false;
-    const app = createApp(options, limiter, (request, response) => handlePut(request, response));
+    const app = createApp(options, limiter);
     app.server.on('connection', () => scheduler.countConnection());
     const routes: string[] = [];
     app.addHook('onRoute', ({ method, url }) => {
@@ -145,22 +141,7 @@ export class ApiServer {
     addBackupRoute(app, node, client, config);
     addEventStream(app, node);
     addSupervisionRoutes(app, options.supervision);
-    const observe = addMetrics(app, node, client);
-    const handlers = createPutHandlers({
-      node,
-      client,
-      scheduler,
-      maxBodyBytes: config.limits.bodyBytes,
-      admit: (request) => passesGuards(request, config) && limiter.takeSocket(request),
-      release: (request) => limiter.release(request),
-      onFailure: (error) => logFailure(options.logger, error, KEY_ROUTE),
-      onAnswered: (status, durationMs) => observe(KEY_ROUTE, 'PUT', status, durationMs),
-    });
-    handlePut = handlers.handle;
-    const direct =
-      options.tls === undefined
-        ? new DirectConnections(app.server, config.limits.requestMs, handlers.handleWhole)
-        : undefined;
+    addMetrics(app, node, client);
     const openApi = JSON.stringify(buildOpenApi(options.version));
     app.get('/openapi.json', (_request, reply) => reply.type('application/json').send(openApi));
     const [first, ...others] = addresses;
@@ -169,7 +150,7 @@ export class ApiServer {
       await app.close();
       throw error;
     });
-    return new ApiServer({ app, direct, client, routes, listeners, limiter });
+    return new ApiServer({ app, client, routes, listeners, limiter });
   }
 
   /** The first address at which it listens. */
@@ -194,7 +175,6 @@ export class ApiServer {
   /** Stops accepting requests, waits for those in progress, and frees the port. */
   async close(): Promise<void> {
     this.#client.close();
-    this.#direct?.close();
     this.#listeners.close();
     this.#limiter.close();
     await this.#app.close();
@@ -204,7 +184,7 @@ export class ApiServer {
 const hasPostQuantumGroup = process.versions.openssl.localeCompare('3.5', 'en', { numeric: true }) >= 0;
 
 const tlsProtocol = {
-  // TLS 1.2 can renegotiate, which would escape the limit of a handshake's size.
+  // With TLS 1.2, a client could repeat its handshake on an open connection.
   minVersion: 'TLSv1.3',
   // The client chooses the key exchange, so only the common and fast ones are on offer.
   ecdhCurve: `${hasPostQuantumGroup ? 'X25519MLKEM768:' : ''}X25519:P-256`,
@@ -212,32 +192,11 @@ const tlsProtocol = {
 
 const headerFields = Object.entries(defaultHeaders);
 
-/** Ignores an offer to upgrade to HTTP/2 or TLS, which some clients send with ordinary requests (RFC 9110, 7.8). */
-class IncomingRequest extends IncomingMessage {
-  declare asksForUpgrade: boolean;
-
-  get upgrade(): boolean {
-    // A CONNECT request has no such header.
-    return this.asksForUpgrade && /^(?:websocket)?$/i.test(this.headers.upgrade ?? '');
-  }
-
-  set upgrade(asks: boolean) {
-    this.asksForUpgrade = asks;
-  }
-}
-
-/** Answers a request, or returns false to leave it to the routes. */
-type DirectHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
-
-function createApp(
-  options: ApiServerOptions,
-  limiter: ConnectionLimiter,
-  answerDirectly: DirectHandler,
-): FastifyInstance {
+/** Creates the server of Node.js, plain or with TLS. `handler` gets the requests that are no WebSockets. */
+function createHttpServer(options: HttpOptions, limiter: ConnectionLimiter, handler: RequestListener): Server {
   const { tls, logger } = options;
   const { requestMs } = options.config.limits;
   const settings = {
-    IncomingMessage: IncomingRequest,
     headersTimeout: requestMs,
     requestTimeout: requestMs,
     keepAliveTimeout: KEEP_ALIVE_MS,
@@ -253,6 +212,72 @@ function createApp(
     handshakeTimeout: requestMs,
     ...tlsProtocol,
   } as const;
+  const responses = new OpenResponses();
+  const onRequest = screenRequests(options.config, responses, handler);
+  const server =
+    tls === undefined
+      ? createServer(settings, onRequest)
+      : createSecureServer({ ...settings, ...tls, ...tlsSettings }, onRequest);
+  server.maxHeadersCount = MAX_HEADERS + 1;
+  limiter.watch(server);
+  // Without a listener, Node.js answers requests with an unknown Expect header itself, without the headers above.
+  server.on('checkExpectation', onRequest);
+  server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+    const upgrade = (): void => {
+      try {
+        if (socket.destroyed) return;
+        if (offersOtherProtocol(request)) declineUpgrade(server, request, socket, head);
+        else handleUpgrade(request, socket, head, options, limiter);
+      } catch (error) {
+        // Unlike the error of a route, it would end the process.
+        logFailure(logger, error, undefined);
+        socket.destroy();
+      }
+    };
+    if (responses.count(socket) === 0) return upgrade();
+    // Node.js has removed its own listener.
+    socket.on('error', () => socket.destroy());
+    // The answer would be mixed with the responses in progress.
+    if (!responses.allowBriefWait(request.socket, upgrade)) socket.destroy();
+  });
+  return server;
+}
+
+/** Refuses what must not reach the router, and passes on the requests of a connection one at a time. */
+function screenRequests(config: ClusterConfig, responses: OpenResponses, handler: RequestListener): RequestListener {
+  return (request, response) => {
+    const { socket } = request;
+    // Node.js parses the rest of a read even if the connection has ended.
+    if (socket.destroyed) return;
+    const isWaiting = response.socket === null;
+    // Node.js keeps an object for each chunk of a waiting request, however small the chunk is.
+    const canWait = (): boolean =>
+      (!isChunked(request) && checkCaller(request, config) === undefined) || responses.allowBriefWait(socket);
+    if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !canWait())) return void socket.destroy();
+    const previous = responses.add(socket, response);
+    const answer = (): void => {
+      const invalid = checkHeaderCount(request) ?? resolveTarget(request) ?? checkTargetLength(request);
+      if (invalid !== undefined) {
+        response.setHeader('connection', 'close');
+        return respondWithProblem(response, invalid);
+      }
+      discardUnusedQuery(request, config);
+      discardUnusedBody(request, response, config);
+      // No route reads it, but Fastify would parse it and refuse a malformed one.
+      request.headers['content-type'] = undefined;
+      for (const [name, value] of headerFields) response.setHeader(name, value);
+      handler(request, response);
+    };
+    // A response that waits behind another one gets no `close` event if the connection ends, so it must not take a place yet.
+    if (isWaiting && previous !== undefined)
+      previous.once('close', () => setImmediate(() => socket.destroyed || answer()));
+    else answer();
+  };
+}
+
+/** Creates the Fastify app, without routes. */
+function createApp(options: HttpOptions, limiter: ConnectionLimiter): FastifyInstance {
+  const { logger } = options;
   const app = fastify({
     loggerInstance: logger,
     logController: new LogController({ disableRequestLogging: true }),
@@ -262,63 +287,7 @@ function createApp(
     routerOptions: { maxParamLength: MAX_TARGET_BYTES },
     forceCloseConnections: true,
     requestIdHeader: false,
-    serverFactory: (handler): Server => {
-      const responses = new OpenResponses();
-      const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
-        const { socket } = request;
-        const isWaiting = response.socket === null;
-        // Node.js keeps an object for each chunk of a waiting request, however small the chunk is.
-        const canWait = (): boolean =>
-          (!isChunked(request) && checkCaller(request, options.config) === undefined) ||
-          responses.allowBriefWait(socket);
-        if (responses.count(socket) >= MAX_PIPELINED_REQUESTS || (isWaiting && !canWait())) return stopReading(socket);
-        responses.add(socket, response);
-        const answer = (): void => {
-          const invalid = checkHeaderCount(request) ?? resolveTarget(request) ?? checkTargetLength(request);
-          if (invalid !== undefined) {
-            response.setHeader('connection', 'close');
-            return respondWithProblem(response, invalid);
-          }
-          // Node.js drops what follows such a request in the same read.
-          if (request.headers.upgrade !== undefined) response.setHeader('connection', 'close');
-          if (answerDirectly(request, response)) return;
-          discardUnusedQuery(request, options.config);
-          discardUnusedBody(request, response, options.config);
-          // No route reads it, but Fastify would parse it and refuse a malformed one.
-          request.headers['content-type'] = undefined;
-          for (const [name, value] of headerFields) response.setHeader(name, value);
-          handler(request, response);
-        };
-        // A response that waits behind another one gets no `close` event if the connection ends, so it must not take a place yet.
-        if (isWaiting) response.once('socket', () => setImmediate(() => socket.destroyed || answer()));
-        else answer();
-      };
-      const server =
-        tls === undefined
-          ? createServer(settings, onRequest)
-          : createSecureServer({ ...settings, ...tls, ...tlsSettings }, onRequest);
-      server.maxHeadersCount = MAX_HEADERS + 1;
-      limiter.watch(server);
-      // Without a listener, Node.js answers requests with an unknown Expect header itself, without the headers above.
-      server.on('checkExpectation', onRequest);
-      server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-        const upgrade = (): void => {
-          try {
-            if (!socket.destroyed) handleUpgrade(request, socket, head, options, limiter);
-          } catch (error) {
-            // Unlike the error of a route, it would end the process.
-            logFailure(logger, error, undefined);
-            socket.destroy();
-          }
-        };
-        if (responses.count(socket) === 0) return upgrade();
-        // Node.js has removed its own listener.
-        socket.on('error', () => socket.destroy());
-        // The answer would be mixed with the responses in progress.
-        if (!responses.allowBriefWait(request.socket, upgrade)) socket.destroy();
-      });
-      return server;
-    },
+    serverFactory: (handler) => createHttpServer(options, limiter, handler),
     clientErrorHandler: refuseMalformed,
     frameworkErrors: (error, _request, reply) => {
       sendProblem(reply, toProblem(error));
@@ -360,7 +329,7 @@ function handleUpgrade(
   request: IncomingMessage,
   socket: Duplex,
   head: Buffer,
-  { upgrades, config }: ApiServerOptions,
+  { upgrades, config }: HttpOptions,
   limiter: ConnectionLimiter,
 ): void {
   const path = request.url?.split('?')[0] ?? '';
@@ -382,11 +351,8 @@ function handleUpgrade(
 /** Seconds, from a local read to a request that reaches its deadline. */
 const buckets = [0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
-/** Adds a request to the metrics. `route` is the pattern of its path. */
-type ObserveRequest = (route: string, method: string, status: number, durationMs: number) => void;
-
-/** `GET /metrics`: metrics of the node and its process, for Prometheus. Returns a function for requests that do not use the routes. */
-function addMetrics(app: FastifyInstance, node: ServedNode, client: AsyncClient): ObserveRequest {
+/** `GET /metrics`: metrics of the node and its process, for Prometheus. */
+function addMetrics(app: FastifyInstance, node: ServedNode, client: AsyncClient): void {
   const registry = new Registry();
   registry.setDefaultLabels({ node: node.id });
   collectDefaultMetrics({ register: registry });
@@ -437,12 +403,12 @@ function addMetrics(app: FastifyInstance, node: ServedNode, client: AsyncClient)
     },
   });
   app.addHook('onClose', () => registry.clear());
-  const observe: ObserveRequest = (route, method, status, durationMs) =>
-    duration.observe({ route, method, status }, durationMs / 1_000);
-  app.addHook('onResponse', (request, reply, done) => {
-    observe(request.routeOptions.url ?? 'none', request.method, reply.statusCode, reply.elapsedTime);
+  app.addHook('onResponse', ({ routeOptions, method }, reply, done) => {
+    duration.observe(
+      { route: routeOptions.url ?? 'none', method, status: reply.statusCode },
+      reply.elapsedTime / 1_000,
+    );
     done();
   });
   app.get('/metrics', async (_request, reply) => reply.type(registry.contentType).send(await registry.metrics()));
-  return observe;
 }

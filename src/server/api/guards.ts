@@ -23,18 +23,20 @@ export function addGuards(
   limiter: ConnectionLimiter,
   handlePage: PageHandler | undefined,
 ): void {
-  app.addHook('onRequest', async (request, reply) => {
+  const admit = (request: FastifyRequest, reply: FastifyReply): Problem | undefined => {
     const forbidden = checkHost(request.raw, rules) ?? checkOrigin(request.raw, rules);
-    if (forbidden !== undefined) throw forbidden;
+    if (forbidden !== undefined) return forbidden;
     allowOrigin(request, reply);
     // Browsers send preflight requests (OPTIONS) without a token.
-    if (request.method === 'OPTIONS' || request.is404 || publicRoutes.has(request.routeOptions.url ?? '')) return;
+    const isPublic = request.method === 'OPTIONS' || request.is404 || publicRoutes.has(request.routeOptions.url ?? '');
+    if (isPublic) return undefined;
     const unauthorized = checkCaller(request.raw, rules);
-    if (unauthorized !== undefined) throw unauthorized;
-    if (limiter.take(request.raw, reply.raw)) return;
+    if (unauthorized !== undefined) return unauthorized;
+    if (limiter.take(request.raw, reply.raw)) return undefined;
     reply.header('connection', 'close');
-    throw tooManyConnections(rules.limits.connections);
-  });
+    return tooManyConnections(rules.limits.connections);
+  };
+  app.addHook('onRequest', (request, reply, done) => done(admit(request, reply)));
   app.options('/*', (_request, reply) => reply.code(204).send());
   app.setNotFoundHandler((request, reply) => {
     const isRead = request.method === 'GET' || request.method === 'HEAD';
@@ -60,13 +62,7 @@ export function logFailure(log: FastifyBaseLogger, error: unknown, route: string
 }
 
 /** The part of a request that tells who sent it. */
-export type Caller = Pick<IncomingMessage, 'headers' | 'socket'>;
-
-/** Returns true if the request passes all guards, and needs no CORS headers. */
-export function passesGuards(request: Caller, rules: AccessRules): boolean {
-  const isAllowed = request.headers.origin === undefined && checkHost(request, rules) === undefined;
-  return isAllowed && checkCaller(request, rules) === undefined;
-}
+type Caller = Pick<IncomingMessage, 'headers' | 'socket'>;
 
 /** Adds the CORS headers. {@link checkOrigin} has already rejected forbidden origins. */
 function allowOrigin({ headers, method }: FastifyRequest, reply: FastifyReply): void {
@@ -179,11 +175,16 @@ function parseHost(header: string | undefined): string | undefined {
   return (splitHostPort(header) ?? splitHostPort(`${header}:80`))?.host;
 }
 
+/** Node.js silently drops the headers beyond its limit, so such a request is refused. */
 export function checkHeaderCount({ rawHeaders }: IncomingMessage): Problem | undefined {
   if (rawHeaders.length <= 2 * MAX_HEADERS) return undefined;
   return new Problem('headers-too-large', `The request has more than ${MAX_HEADERS} headers.`);
 }
 
+/**
+ * The router decodes a target before any check, which can take 30 times the memory of its text. The longest valid target is a listing
+ * with two percent-encoded keys, of about 1,600 bytes.
+ */
 export function checkTargetLength({ url = '' }: IncomingMessage): Problem | undefined {
   if (url.length <= MAX_TARGET_BYTES) return undefined;
   const limits = `The path and the query may have at most ${MAX_TARGET_BYTES} bytes, and a key at most ${MAX_KEY_BYTES} bytes.`;

@@ -1,21 +1,13 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 import * as v from 'valibot';
 import type { OwnNumber } from '../../kv/clerk-request.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
-import {
-  type ClientReadMode,
-  MAX_KEY_BYTES,
-  MAX_VALUE_BYTES,
-  type Operation,
-  type OperationResult,
-} from '../../kv/command.ts';
+import { type ClientReadMode, MAX_VALUE_BYTES, type Operation, type OperationResult } from '../../kv/command.ts';
 import { checkOperation, MAX_CLIENT_BYTES } from '../../kv/limits.ts';
 import { faultOf } from '../../timeline/run/run-schema.ts';
 import type { AsyncClient } from '../node/async-client.ts';
-import { type Caller, toProblem } from './guards.ts';
-import { formatResponse, readBody, type WholeRequestHandler } from '../net/listeners.ts';
-import { defaultHeaders, Problem, PROBLEM_TYPE, respondWithProblem } from '../net/problem.ts';
+import { Problem } from '../net/problem.ts';
 import { requireMember, type ServedNode } from '../node/served-node.ts';
 import type { RequestScheduler } from '../net/throttle.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -33,7 +25,7 @@ interface KeyRoute {
 }
 
 /** The pattern of the path of a key. */
-export const KEY_ROUTE = '/kv/:key';
+const KEY_ROUTE = '/kv/:key';
 
 /** The header with the index of the entry that a request saw or wrote. */
 const INDEX_HEADER = 'whitewater-index';
@@ -69,13 +61,15 @@ export function addKvRoutes(
   client: AsyncClient,
   scheduler: RequestScheduler,
 ): void {
+  // A handler that returns its reply makes Fastify watch the end of the response, which is slow. These return the body instead.
   /** Returns undefined if it redirected the request to the leader. */
   const execute = async (
     request: FastifyRequest,
     reply: FastifyReply,
     createOperation: (options: RequestOptions) => Operation,
   ): Promise<Result | undefined> => {
-    await scheduler.waitToStart(request.socket, request.body instanceof Uint8Array ? request.body.length : 0);
+    const turn = scheduler.waitToStart(request.socket, request.body instanceof Uint8Array ? request.body.length : 0);
+    if (turn !== undefined) await turn;
     requireMember(node);
     const options = readRequestOptions(request.headers);
     const operation = createOperation(options);
@@ -87,7 +81,7 @@ export function addKvRoutes(
       return undefined;
     }
     const ownNumber = operation.type === 'get' ? undefined : options.ownNumber;
-    const result = resultOf(await client.submit({ ...operation, key: copyText(operation.key) }, ownNumber), node);
+    const result = resultOf(await client.submit(operation, ownNumber), node);
     reply.header(INDEX_HEADER, result.index);
     return result;
   };
@@ -95,9 +89,8 @@ export function addKvRoutes(
     request: FastifyRequest,
     reply: FastifyReply,
     createOperation: () => Operation,
-  ): Promise<FastifyReply> => {
-    const result = await execute(request, reply, createOperation);
-    return result === undefined ? reply : reply.code(204).send();
+  ): Promise<void> => {
+    if ((await execute(request, reply, createOperation)) !== undefined) reply.code(204).send();
   };
 
   const lister = new KeyLister(node);
@@ -118,33 +111,36 @@ export function addKvRoutes(
     return { keys: keys.slice(0, limit), more: keys.length > limit };
   });
   app.get<KeyRoute>(KEY_ROUTE, async (request, reply) => {
-    const { key } = request.params;
-    const result = await execute(request, reply, ({ mode, notBefore }) => ({
-      type: 'get',
-      key,
-      notBefore,
-      ...(mode && { mode }),
-    }));
+    const key = keyOf(request);
+    const result = await execute(request, reply, ({ mode, notBefore }) =>
+      mode === undefined ? { type: 'get', key, notBefore } : { type: 'get', key, notBefore, mode },
+    );
     if (result === undefined) return reply;
     reply.header('whitewater-via', result.via);
     if (result.value === undefined) throw new Problem('no-such-key', 'The key is absent.', { index: result.index });
-    return reply.type('text/plain; charset=utf-8').send(result.value);
+    reply.type('text/plain; charset=utf-8');
+    return result.value;
   });
   app.put<KeyRoute>(KEY_ROUTE, (request, reply) =>
-    write(request, reply, () => ({ type: 'set', key: request.params.key, value: parseTextBody(request.body) })),
+    write(request, reply, () => ({ type: 'set', key: keyOf(request), value: parseTextBody(request.body) })),
   );
   app.delete<KeyRoute>(KEY_ROUTE, (request, reply) =>
-    write(request, reply, () => ({ type: 'delete', key: request.params.key })),
+    write(request, reply, () => ({ type: 'delete', key: keyOf(request) })),
   );
   app.post<KeyRoute>('/kv/:key/append', (request, reply) =>
-    write(request, reply, () => ({ type: 'append', key: request.params.key, value: parseTextBody(request.body) })),
+    write(request, reply, () => ({ type: 'append', key: keyOf(request), value: parseTextBody(request.body) })),
   );
   app.post<KeyRoute>('/kv/:key/compare-and-set', (request, reply) =>
     write(request, reply, () => {
       const { expected, value } = parseJsonBody(request.body, compareAndSetSchema);
-      return { type: 'compare-and-set', key: request.params.key, expected: expected ?? undefined, value };
+      return { type: 'compare-and-set', key: keyOf(request), expected: expected ?? undefined, value };
     }),
   );
+}
+
+/** Returns a copy, because a part of the URL would keep all of it in memory. */
+function keyOf({ params }: FastifyRequest<KeyRoute>): string {
+  return copyText(params.key);
 }
 
 /** Returns true if the route takes the whole body as a value. */
@@ -156,93 +152,6 @@ export function hasValueBody({ routeOptions: { url } }: FastifyRequest): boolean
 export function valueTooLong(sizeBytes: number): Problem {
   const size = Number.isNaN(sizeBytes) ? 'too long' : `${sizeBytes} bytes long`;
   return new Problem('too-large', `The value is ${size}; a value may have at most ${MAX_VALUE_BYTES} bytes.`);
-}
-
-/** The path of a key that needs no decoding. */
-const PLAIN_PATH = new RegExp(`^/kv/([\\w.~-]{1,${MAX_KEY_BYTES}})$`);
-
-const defaultHeaderList = Object.entries(defaultHeaders).flat();
-
-interface PutHandlerOptions {
-  readonly node: ServedNode;
-  readonly client: AsyncClient;
-  readonly scheduler: RequestScheduler;
-  /** Longer bodies are left to the routes. */
-  readonly maxBodyBytes: number;
-  /** Returns false if the routes have to refuse the request, or to answer it with more headers. Otherwise the request takes a place. */
-  readonly admit: (request: Caller) => boolean;
-  /** Frees the place of an answered request. */
-  readonly release: (request: Pick<Caller, 'socket'>) => void;
-  /** Gets unexpected errors. */
-  readonly onFailure: (error: unknown) => void;
-  readonly onAnswered: (status: number, durationMs: number) => void;
-}
-
-interface PutHandlers {
-  /** Returns false if it leaves the request to the routes. */
-  readonly handle: (request: IncomingMessage, response: ServerResponse) => boolean;
-  readonly handleWhole: WholeRequestHandler;
-}
-
-/**
- * Returns handlers for the most frequent request, `PUT /kv/{key}` with a plain key and a short body. The routes and their framework
- * take longer for such a request than for the write itself.
- */
-export function createPutHandlers(options: PutHandlerOptions): PutHandlers {
-  const { node, client, scheduler, admit, release, onFailure, onAnswered } = options;
-  const maxBytes = Math.min(options.maxBodyBytes, MAX_VALUE_BYTES);
-  /** Returns the index of the write, or why it failed. */
-  const put = async (socket: Caller['socket'], key: string, body: Uint8Array): Promise<number | Problem> => {
-    const startedMs = performance.now();
-    let answer: number | Problem;
-    try {
-      const turn = scheduler.waitToStart(socket, body.length);
-      if (turn !== undefined) await turn;
-      answer = resultOf(
-        await client.submit({ type: 'set', key: copyText(key), value: parseTextBody(body) }),
-        node,
-      ).index;
-    } catch (error) {
-      if (!(error instanceof Problem)) onFailure(error);
-      answer = error instanceof Problem ? error : toProblem({ code: '' });
-    }
-    onAnswered(typeof answer === 'number' ? 204 : answer.status, performance.now() - startedMs);
-    return answer;
-  };
-  /** Returns the key if no route is needed, and takes a place for the request. */
-  const take = (request: Caller & Pick<IncomingMessage, 'method' | 'url'>): string | undefined => {
-    const { method, url = '', headers } = request;
-    const key = method === 'PUT' ? PLAIN_PATH.exec(url)?.[1] : undefined;
-    const isShort = Number(headers['content-length']) <= maxBytes;
-    if (key === undefined || !isShort || hasOptions(headers)) return undefined;
-    if (node.isStopped || node.exclusion !== undefined) return undefined;
-    return admit(request) ? key : undefined;
-  };
-  return {
-    handle: (request, response) => {
-      const key = take(request);
-      if (key === undefined) return false;
-      response.on('close', () => release(request));
-      readBody(request, maxBytes, (body) => {
-        if (body === undefined) return void response.destroy();
-        void put(request.socket, key, body).then((answer) => {
-          if (typeof answer !== 'number') return respondWithProblem(response, answer);
-          response.writeHead(204, [...defaultHeaderList, INDEX_HEADER, String(answer)]).end();
-        });
-      });
-      return true;
-    },
-    handleWhole: (request) => {
-      const key = take(request);
-      if (key === undefined) return undefined;
-      return put(request.socket, key, request.body).then((answer) => {
-        release(request);
-        return typeof answer === 'number'
-          ? formatResponse(204, { [INDEX_HEADER]: String(answer) })
-          : formatResponse(answer.status, { 'content-type': PROBLEM_TYPE }, answer.body);
-      });
-    },
-  };
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { extname } from 'node:path';
-import { resetConnection, TurnQueue } from '../net/throttle.ts';
+import { resetConnection } from '../net/tcp-sockets.ts';
+import { TurnQueue } from '../net/throttle.ts';
 import { MAX_DOWNLOADS } from '../config/limits.ts';
 
 /** For pages that hold a token. */

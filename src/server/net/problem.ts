@@ -85,7 +85,7 @@ export function problemUri(type: ProblemType): string {
 
 const CONTENT_TYPE = 'application/problem+json';
 /** The content type of problems in responses that no framework completes. */
-export const PROBLEM_TYPE = `${CONTENT_TYPE}; charset=utf-8`;
+const PROBLEM_TYPE = `${CONTENT_TYPE}; charset=utf-8`;
 
 export function sendProblem(reply: FastifyReply, problem: Problem): FastifyReply {
   return reply.code(problem.status).type(CONTENT_TYPE).send(problem.body);

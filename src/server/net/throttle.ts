@@ -1,25 +1,18 @@
 import type { ServerResponse } from 'node:http';
-import type { Server, Socket } from 'node:net';
-import { Duplex } from 'node:stream';
-import { Server as SecureServer, type TLSSocket } from 'node:tls';
+import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { MAX_SHORT_CHARACTERS } from '../../host/admission/request-windows.ts';
 import { Problem } from './problem.ts';
-import { isRecord } from '../../base/guards.ts';
 import { MAX_HOLD_CONNECTIONS, MAX_HOLD_MS } from '../config/limits.ts';
-
-// Node.js reads all connections that have data before it runs a timer. A burst on many of them would delay heartbeats, and cause an election.
 
 /** Work that takes this long uses up a turn, whatever it reports. */
 const TURN_MS = 5;
-/** The most turns that a queue skips in succession. With many more, new connections could displace one before its turn. */
-export const MAX_SKIPPED_TURNS = 16;
-/** A queue skips turns for at most this long, because skipping gains nothing if other work makes the turns slow. */
-const MAX_SKIPPED_MS = 10;
 
 /**
  * Spreads costly work over turns of the event loop, so that the node works in between. A connection has at most one place in a queue.
  * Groups, such as the addresses of clients, take turns.
+ *
+ * Node.js reads all connections that have data before it runs a timer. A burst on many of them would delay heartbeats, and cause an election.
  */
 export class TurnQueue {
   readonly #waiting = new Map<string | undefined, (() => number)[]>();
@@ -27,15 +20,6 @@ export class TurnQueue {
   #used = 0;
   #usedMs = 0;
   #isNextTurnPlanned = false;
-  #shouldSkipTurn = false;
-  #skippedTurns = 0;
-  #skippingSinceMs = 0;
-  readonly #maxRestMs: number;
-
-  /** After a very long turn, the queue rests for as long as the turn took, up to `maxRestMs`. That leaves time for the node's own work. */
-  constructor(maxRestMs = 0) {
-    this.#maxRestMs = maxRestMs;
-  }
 
   /** Does the work now, or in a later turn if this one is used up. The work returns the part of a turn that it has used. */
   run(work: () => number, group?: string): void {
@@ -46,16 +30,6 @@ export class TurnQueue {
   /** Lets running work continue after all other work. */
   defer(work: () => number, group?: string): void {
     if (this.#waiting.get(group)?.push(work) === undefined) this.#waiting.set(group, [work]);
-  }
-
-  /** Does no work in this turn of the event loop, so that it ends soon. */
-  skipTurn(): void {
-    const nowMs = performance.now();
-    if (this.#skippedTurns === 0) this.#skippingSinceMs = nowMs;
-    if (this.#skippedTurns >= MAX_SKIPPED_TURNS || nowMs - this.#skippingSinceMs >= MAX_SKIPPED_MS) return;
-    this.#shouldSkipTurn = true;
-    this.#used = 1;
-    this.#planNextTurn();
   }
 
   /** Gives a request a turn of its own. Rejects with a Problem if the client has gone by then. */
@@ -89,15 +63,7 @@ export class TurnQueue {
   }
 
   #startTurn(): void {
-    if (this.#shouldSkipTurn) {
-      this.#shouldSkipTurn = false;
-      this.#skippedTurns += 1;
-      return void setImmediate(() => this.#startTurn());
-    }
-    this.#skippedTurns = 0;
-    const restMs = Math.min(this.#usedMs, this.#maxRestMs);
     this.#usedMs = 0;
-    if (restMs > 4 * TURN_MS) return void setTimeout(() => this.#startTurn(), restMs);
     this.#used = 0;
     this.#isNextTurnPlanned = false;
     this.#runWaiting();
@@ -144,69 +110,6 @@ export function readFrames(
     update();
   });
   return update;
-}
-
-/** The data of unauthenticated connections that one turn parses has about this size. Even a short request takes time. */
-const PARSED_TURN_BYTES = 16_384;
-const READ_OVERHEAD_BYTES = 512;
-/** They take turns with slices of this size, so that `/health` and the first requests of clients do not wait behind long reads. */
-const SLICE_BYTES = 2_048;
-/** After a very long turn, they wait at most this long, milliseconds. */
-const MAX_REST_MS = 100;
-
-/** Gives unauthenticated connections only a part of each turn, whichever protocol they speak. */
-export class ConnectionThrottle {
-  readonly #reads = new TurnQueue(MAX_REST_MS);
-  /** The TCP sockets of connections that have proved who they are. */
-  readonly #lifted = new WeakSet<Socket>();
-
-  watch(server: Server): void {
-    server.on('connection', (socket: Socket) => this.#throttleReads(socket));
-    if (!(server instanceof SecureServer)) return;
-    // Node.js accepts one connection per turn. Behind a flood of handshakes, a peer would wait in the backlog, where addresses take no turns.
-    server.on('connection', () => this.#reads.skipTurn());
-    decryptThroughStream(server);
-  }
-
-  /** The connection has proved who it is. */
-  lift(socket: Socket): void {
-    this.#lifted.add(socket);
-  }
-
-  #throttleReads(socket: Socket): void {
-    const address = socket.remoteAddress;
-    const push = socket.push.bind(socket);
-    const read = socket._read.bind(socket);
-    /** The rest of one read. */
-    let waiting: Buffer | undefined;
-    let hasEnded = false;
-    const pushSlice = (): number => {
-      if (waiting === undefined || socket.destroyed) return 0;
-      const slice = this.#lifted.has(socket) ? waiting : waiting.subarray(0, SLICE_BYTES);
-      waiting = slice.length < waiting.length ? waiting.subarray(slice.length) : undefined;
-      if (waiting !== undefined) this.#reads.defer(pushSlice, address);
-      push(slice);
-      if (hasEnded && waiting === undefined) push(null);
-      // Otherwise hundreds of new clients would wait for seconds, behind turns that the first ones make slow.
-      if (this.#lifted.has(socket)) return pushSlice();
-      return (Math.min(slice.length, SLICE_BYTES) + READ_OVERHEAD_BYTES) / PARSED_TURN_BYTES;
-    };
-    // After false, the socket reads nothing until the stream asks for more with `_read`.
-    socket.push = (data: Buffer | null): boolean => {
-      if (waiting === undefined && (data === null || this.#lifted.has(socket))) return push(data);
-      if (data === null) hasEnded = true;
-      else if (waiting !== undefined) waiting = Buffer.concat([waiting, data]);
-      else {
-        waiting = data;
-        this.#reads.run(pushSlice, address);
-      }
-      return false;
-    };
-    socket._read = (size): void => {
-      if (waiting === undefined) read(size);
-    };
-    parseThroughStream(socket);
-  }
 }
 
 /** Requests are held after new connections have waited this long, milliseconds. */
@@ -312,88 +215,4 @@ export class RequestScheduler {
     this.#firstRequestsSince = 0;
     for (const start of held ?? []) start();
   }
-}
-
-/** The HTTP parser of Node.js reads past the stream of its socket, until that gets a `data` listener. */
-export function parseThroughStream(socket: Socket): void {
-  const listener = (): void => undefined;
-  socket.on('data', listener).off('data', listener);
-}
-
-/**
- * The most bytes that a client may send in its TLS handshake. That is enough for a chain of four certificates. Node.js verifies all
- * signatures of a chain in one step, even if no known authority has signed it.
- */
-export const MAX_HANDSHAKE_BYTES = 12_288;
-
-/** The encrypted data of a TCP socket. Given the socket itself, TLS would read past its stream. */
-class EncryptedStream extends Duplex {
-  readonly socket: Socket;
-  handshakeBytes: number | undefined = 0;
-
-  constructor(socket: Socket) {
-    super({ allowHalfOpen: false });
-    this.socket = socket;
-    socket.on('data', (data: Buffer) => {
-      if (this.handshakeBytes !== undefined) this.handshakeBytes += data.length;
-      if ((this.handshakeBytes ?? 0) > MAX_HANDSHAKE_BYTES) this.destroy();
-      else if (!this.push(data)) socket.pause();
-    });
-    socket.on('end', () => this.push(null));
-    socket.on('error', () => this.destroy());
-    // After a regular end, the reader still gets what has arrived.
-    socket.on('close', () => socket.readableEnded || this.destroy());
-  }
-
-  override _read(): void {
-    this.socket.resume();
-  }
-
-  override _write(data: Buffer, _encoding: string, done: () => void): void {
-    // A failed write closes the socket.
-    this.socket.write(data, () => done());
-  }
-
-  override _final(done: () => void): void {
-    this.socket.end(() => done());
-  }
-
-  override _destroy(_error: unknown, done: () => void): void {
-    this.socket.destroy();
-    done();
-  }
-}
-
-const tcpSockets = new WeakMap<Socket, Socket>();
-
-/** Returns the TCP socket below a TLS socket of a throttled server, or the socket itself. */
-export function tcpSocketOf(socket: Socket): Socket {
-  return tcpSockets.get(socket) ?? socket;
-}
-
-/** Ends a connection and drops its unsent data, which the system would keep after a regular close. */
-export function resetConnection(socket: Socket): void {
-  const tcpSocket = tcpSocketOf(socket);
-  if (tcpSocket.writable) tcpSocket.resetAndDestroy();
-  else tcpSocket.destroy();
-}
-
-function decryptThroughStream(server: SecureServer): void {
-  // The first listener is that of Node.js, which starts the handshake.
-  const [decrypt, ...others] = server.listeners('connection');
-  server.removeAllListeners('connection').on('connection', (socket: Socket) => {
-    for (const listener of others) Reflect.apply(listener, server, [socket]);
-    if (decrypt !== undefined) Reflect.apply(decrypt, server, [new EncryptedStream(socket)]);
-  });
-  server.prependListener('secureConnection', (socket: TLSSocket) => {
-    // Node.js has no public way from a TLS socket to its stream.
-    const stream = ['_handle', '_parentWrap', 'stream'].reduce<unknown>(
-      (owner, name) => (isRecord(owner) ? owner[name] : undefined),
-      socket,
-    );
-    if (!(stream instanceof EncryptedStream)) return void socket.destroy();
-    stream.handshakeBytes = undefined;
-    tcpSockets.set(socket, stream.socket);
-    Object.defineProperty(socket, 'remoteAddress', { value: stream.socket.remoteAddress });
-  });
 }

@@ -95,7 +95,7 @@ describe('/kv/{key}', () => {
     expect(await parseProblem(await fetch(`${node.url}/kv/`))).toMatchObject({ status: 400 });
   });
 
-  it('answers writes of plain keys, which skip the routes, like those of percent-encoded keys', async () => {
+  it('answers writes of plain keys like those of percent-encoded keys', async () => {
     const answerTo = async (path: string, body: BodyInit): Promise<object> => {
       const response = await fetch(`${node.url}/kv/${path}`, { method: 'PUT', body });
       const { date: _date, 'whitewater-index': _index, ...headers } = Object.fromEntries(response.headers);

@@ -1,4 +1,3 @@
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { request } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
@@ -286,18 +285,16 @@ describe('A node', () => {
   });
 
   it.each(['Host: 127.0.0.1\r\n', ''])(
-    'parses no requests beyond the 17th of a pipeline, with the headers %j',
+    'disconnects a client with 30 unanswered requests, with the headers %j',
     async (headers) => {
       const node = await startServer();
-      const onParsed = vi.fn();
-      subscribe('http.server.request.start', onParsed);
+      let received = '';
       const socket = connect(node.port, '127.0.0.1')
         .on('error', () => undefined)
-        .resume();
+        .on('data', (data: Buffer) => void (received += data.toString()));
       socket.write(`GET /health HTTP/1.1\r\n${headers}\r\n`.repeat(30));
       await new Promise((resolve) => socket.on('close', resolve));
-      unsubscribe('http.server.request.start', onParsed);
-      expect(onParsed.mock.calls.length).toBe(17);
+      expect(received.split('HTTP/1.1').length).toBeLessThan(17);
       expect((await fetch(`${node.url}/health`)).status).toBe(200);
       await node.close();
     },

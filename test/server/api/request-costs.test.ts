@@ -1,4 +1,3 @@
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Duplex, PassThrough, Writable } from 'node:stream';
@@ -51,29 +50,6 @@ describe('A node', () => {
     const response = await send(formatHead(line, 'Content-Type: a/b', CHUNKED));
     expect(response).toContain(`HTTP/1.1 ${status}`);
     expect(response).not.toContain('keep-alive');
-  });
-
-  it('parses the long requests of several strangers in different turns, and answers a short one before them', async () => {
-    const sockets = Array.from({ length: 13 }, () => connect(node.port, '127.0.0.1'));
-    const ask = (isLong: (at: number) => boolean): Promise<unknown> => {
-      for (const [at, socket] of sockets.entries()) {
-        socket.write(isLong(at) ? formatHead('HEAD /ready', `X: ${'x'.repeat(15_000)}`) : formatHead('HEAD /health'));
-      }
-      return Promise.all(sockets.map((socket) => once(socket, 'data')));
-    };
-    // The first round opens the connections, so that the other requests arrive together.
-    await ask(() => false);
-    const steps: string[] = [];
-    const onRequest = (message: unknown): void => {
-      steps.push((message as { request: { url: string } }).request.url);
-      setImmediate(() => steps.push('turn'));
-    };
-    subscribe('http.server.request.start', onRequest);
-    await ask((at) => at < 12);
-    unsubscribe('http.server.request.start', onRequest);
-    for (const socket of sockets) socket.destroy();
-    expect(steps.indexOf('turn')).toBeLessThan(steps.lastIndexOf('/ready'));
-    expect(steps.indexOf('/health')).toBeLessThan(steps.lastIndexOf('/ready'));
   });
 
   it.each([
@@ -198,22 +174,6 @@ describe('TurnQueue', () => {
     for (const group of 'aaaab') queue.run(() => order.push(group), group);
     vi.runAllTimers();
     expect(order.join('')).toBe('aabaa');
-  });
-
-  it('rests for as long as slow work took', () => {
-    vi.useFakeTimers({ toFake: ['setImmediate', 'setTimeout'] });
-    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-    const queue = new TurnQueue(100);
-    const next = vi.fn(() => 0);
-    queue.run(() => {
-      clock.mockReturnValue(60);
-      return 0;
-    });
-    queue.run(next);
-    vi.advanceTimersByTime(59);
-    expect(next).not.toHaveBeenCalled();
-    vi.advanceTimersByTime(1);
-    expect(next).toHaveBeenCalled();
   });
 });
 

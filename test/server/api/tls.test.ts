@@ -3,11 +3,11 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { Agent, request, type RequestOptions } from 'node:https';
-import { type AddressInfo, connect as connectTcp, type Socket } from 'node:net';
+import { connect as connectTcp, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { connect, createServer } from 'node:tls';
+import { connect } from 'node:tls';
 import { pino } from 'pino';
 import { generate, type SelfsignedOptions } from 'selfsigned';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -15,9 +15,7 @@ import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/server/net/http-client.ts';
 import { buildConfig } from '../../../src/server/config/read-config.ts';
 import { RaftStore } from '../../../src/server/raft-store.ts';
-import { ConnectionThrottle, MAX_HANDSHAKE_BYTES, tcpSocketOf } from '../../../src/server/net/throttle.ts';
 import { NodeServer } from '../../../src/server/node-server.ts';
-import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { SocketClient } from '../../support/socket-client.ts';
 import { type RunningServer, startServer } from './running-server.ts';
@@ -227,15 +225,15 @@ describe('A node with TLS and no token', () => {
     expect(silent.destroyed).toBe(true);
   });
 
-  it('ends a handshake that exceeds its limit, and accepts a long body right after a short one', async () => {
-    const chainOf = (bytes: number): string => `${own.cert}\n`.repeat(bytes / new X509Certificate(own.cert).raw.length);
-    const client = { key: own.key, ca: own.cert, agent: false } as const;
-    await expect(requestStatus({ ...client, cert: chainOf(MAX_HANDSHAKE_BYTES + 1_000) })).rejects.toThrow();
-    const socket = connect({ port: node.port, host: '127.0.0.1', ...client, cert: chainOf(8_000) });
-    const head = 'PUT /kv/long HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 60000\r\n\r\n';
-    socket.write(head + 'x'.repeat(60_000));
-    expect(await text(socket)).toContain('HTTP/1.1 204');
-  });
+  it.each(['Connection: close', 'Connection: Upgrade\r\nUpgrade: h2c'])(
+    'accepts a long body with %j',
+    async (fields) => {
+      const socket = connect({ port: node.port, host: '127.0.0.1', ...own, ca: own.cert });
+      const head = `PUT /kv/long HTTP/1.1\r\nHost: localhost\r\n${fields}\r\nContent-Length: 60000\r\n\r\n`;
+      socket.write(head + 'x'.repeat(60_000));
+      expect(await text(socket)).toContain('HTTP/1.1 204');
+    },
+  );
 
   it('trusts pages of its own addresses only if they use HTTPS', async () => {
     const ask = (site: string): Promise<number> =>
@@ -291,16 +289,17 @@ describe('A TLS connection whose response has arrived, but has not finished in t
   async function sendSecond(second: string, client: Partial<Pem>, shouldFinish: boolean): Promise<string> {
     const delayFinish = (message: unknown): void => {
       unsubscribe('http.server.request.start', delayFinish);
-      const tcp = tcpSocketOf((message as { socket: Socket }).socket);
-      const write = tcp.write.bind(tcp);
-      vi.spyOn(tcp, 'write').mockImplementationOnce((data, done: unknown) => {
-        if (shouldFinish) tcp.once('data', done as () => void);
-        return write(data);
+      const { socket: served } = message as { socket: Socket };
+      const write = served.write.bind(served);
+      vi.spyOn(served, 'write').mockImplementationOnce((data, encoding, done) => {
+        const { bytesRead } = served;
+        const finishAfterRead = (): void =>
+          void (served.bytesRead > bytesRead ? done?.() : setImmediate(finishAfterRead));
+        if (shouldFinish) finishAfterRead();
+        return write(data, encoding);
       });
     };
     const socket = connect({ port: node.port, host: '127.0.0.1', ca: own.cert, ...client });
-    // The next write of the node must be the response, not its session tickets.
-    await new Promise((resolve) => socket.once('session', () => setImmediate(resolve)));
     subscribe('http.server.request.start', delayFinish);
     socket.write(formatHead('HEAD /health', 'Connection: keep-alive'));
     await once(socket, 'data');
@@ -342,41 +341,4 @@ it('Nodes with TLS and both secrets ask for no certificates, and still form a cl
   expect(await requestStatus({ ...own, ca: own.cert }, `https://127.0.0.1:${port}`)).toBe(401);
   await Promise.all(stores.map((store) => store.close()));
   await rm(folder, { recursive: true });
-});
-
-it('A throttled server answers a burst of TLS handshakes over several turns of the event loop', async () => {
-  const addresses: unknown[] = [];
-  const server = createServer(own, (socket) => addresses.push(socket.on('error', () => undefined).remoteAddress));
-  new ConnectionThrottle().watch(server);
-  const steps: string[] = [];
-  server.on('keylog', (line: Buffer) => {
-    if (!line.includes('SERVER_HANDSHAKE')) return;
-    steps.push('answer');
-    setImmediate(() => steps.push('turn'));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const sockets = [];
-  for (let count = 0; count < 40; count++) {
-    sockets.push(connectTcp((server.address() as AddressInfo).port, '127.0.0.1'));
-    await once(server, 'connection');
-  }
-  const secured = sockets.map((socket) => connect({ socket, host: '127.0.0.1', ca: own.cert }));
-  await eventually('all handshakes are complete', () => (addresses.length === 40 ? true : undefined));
-  for (const socket of secured) socket.destroy();
-  server.close();
-  expect(steps.slice(0, 30)).toContain('turn');
-  expect(new Set(addresses)).toEqual(new Set(['127.0.0.1']));
-});
-
-it('A throttled server keeps the data of a TLS client that has closed, until it is read', async () => {
-  const server = createServer(own);
-  new ConnectionThrottle().watch(server);
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const closed = new Promise((resolve) => server.on('connection', (socket: Socket) => socket.on('close', resolve)));
-  const secured = new Promise<Socket>((resolve) => server.on('secureConnection', resolve));
-  const client = connect({ port: (server.address() as AddressInfo).port, host: '127.0.0.1', ca: own.cert });
-  client.end('x'.repeat(25_000)).resume();
-  await closed;
-  expect(await text(await secured)).toHaveLength(25_000);
-  server.close();
 });

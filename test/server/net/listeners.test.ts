@@ -6,7 +6,7 @@ import { type AddressInfo, connect, Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { ConnectionLimiter, parseWholeRequest } from '../../../src/server/net/listeners.ts';
+import { ConnectionLimiter } from '../../../src/server/net/listeners.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createCertificates } from '../peers/certificates.ts';
 import { dialAsPeer, identityOf } from '../peers/peer-identity.ts';
@@ -133,11 +133,10 @@ describe('A connection', () => {
   const get = 'GET /kv/x HTTP/1.1\r\nHost: localhost\r\n\r\n';
   const statusesOf = (text: string): readonly string[] => text.match(/(?<=HTTP\/1\.1 )\d+/g) ?? [];
 
-  it('gets the responses of all requests in order, whichever server answers them', async () => {
+  it('gets the responses of all requests in order', async () => {
     const node = await startServer();
     const { socket, received } = sendText(node.port, '');
     const expected: string[] = [];
-    // The HTTP server of Node.js gets the connection with the first GET.
     for (const [text, ...statuses] of [
       [`${put}one`, '204'],
       [`${put}two`, '204'],
@@ -164,26 +163,6 @@ describe('A connection', () => {
     await eventually('all responses', () => (statusesOf(received()).length === 3 ? true : undefined));
     expect(statusesOf(received())).toEqual(['204', '204', '200']);
     await node.close();
-  });
-});
-
-it.each([
-  ['a second request', 'PUT / HTTP/1.1\r\nhost: x\r\ncontent-length: 0\r\n\r\n'.repeat(2)],
-  ['an incomplete body', 'PUT / HTTP/1.1\r\nhost: x\r\ncontent-length: 2\r\n\r\na'],
-  ['two lengths', 'PUT / HTTP/1.1\r\nhost: x\r\ncontent-length: 1\r\ncontent-length: 1\r\n\r\na'],
-  ['an encoding', 'PUT / HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\ncontent-length: 1\r\n\r\na'],
-  ['a line break in a header', 'PUT / HTTP/1.1\r\nhost: x\naccept: y\r\ncontent-length: 0\r\n\r\n'],
-  ['a folded header', 'PUT / HTTP/1.1\r\nhost: x\r\n accept: y\r\ncontent-length: 0\r\n\r\n'],
-  ['a space before the colon', 'PUT / HTTP/1.1\r\nhost : x\r\ncontent-length: 0\r\n\r\n'],
-  ['no host', 'PUT / HTTP/1.1\r\ncontent-length: 0\r\n\r\n'],
-  ['another version', 'PUT / HTTP/1.0\r\nhost: x\r\ncontent-length: 0\r\n\r\n'],
-])('a request with %s is left to the HTTP server of Node.js', (_, text) => {
-  const socket = new Socket();
-  expect(parseWholeRequest(Buffer.from(text), socket)).toBeUndefined();
-  const plain = 'PUT / HTTP/1.1\r\nHost: x\r\ncontent-length: 1\r\n\r\na';
-  expect(parseWholeRequest(Buffer.from(plain), socket)).toMatchObject({
-    headers: { host: 'x' },
-    body: Buffer.from('a'),
   });
 });
 
@@ -281,6 +260,26 @@ describe('ConnectionLimiter', () => {
     sendText(port, '');
     await once(socket, 'close');
     expect(reset.mock.contexts).toEqual([socket]);
+  });
+
+  it('closes the TLS connection of a stranger, but not one with a request in progress', async () => {
+    const { n1 } = await createCertificates();
+    const server = createSecureServer({ cert: n1.cert, key: n1.key }, (request, response) => {
+      if (request.url === '/') limiter.take(request, response);
+      else response.end(Buffer.alloc(100_000));
+    });
+    const { limiter, port } = await listenWithLimit(server, 1);
+    const ask = async (text: string): Promise<Socket> => {
+      const socket = connectSecurely({ port, host: '127.0.0.1', rejectUnauthorized: false });
+      openConnections.push(socket.on('error', () => undefined));
+      socket.write(text);
+      return ((await once(server, 'request')) as [IncomingMessage])[0].socket;
+    };
+    const client = await ask(REQUEST);
+    const stranger = await ask(REQUEST.replace('/', '/long'));
+    sendText(port, '');
+    await new Promise((resolve) => stranger.on('close', resolve));
+    expect(client.destroyed).toBe(false);
   });
 
   it('refuses requests beyond the limit of concurrent ones', async () => {

@@ -1,13 +1,5 @@
-import { createServer, Socket } from 'node:net';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import {
-  ConnectionThrottle,
-  DECODED_TURN_BYTES,
-  MAX_SKIPPED_TURNS,
-  MIN_TURN_STEPS,
-  RequestScheduler,
-  TurnQueue,
-} from '../../../src/server/net/throttle.ts';
+import { DECODED_TURN_BYTES, MIN_TURN_STEPS, RequestScheduler } from '../../../src/server/net/throttle.ts';
 import { MAX_HOLD_CONNECTIONS } from '../../../src/server/config/limits.ts';
 
 const open = { destroyed: false };
@@ -116,48 +108,4 @@ it('requests wait until all new clients are accepted, also if they are many', as
 it('a flood of connections holds requests only for a limited time and number of connections', async () => {
   expect(await countHeld([100, 100, 100, 100, 1])).toEqual([0, 1, 2, 0, 0, 0]);
   expect(Math.max(...(await countHeld([100, ...Array<number>(600).fill(0)])))).toBe(MAX_HOLD_CONNECTIONS - 1);
-});
-
-it.each([
-  { turns: 3, turnMs: 0, skipped: 3 },
-  { turns: 100, turnMs: 0, skipped: MAX_SKIPPED_TURNS },
-  { turns: 100, turnMs: 5, skipped: 2 },
-])('a queue that is asked to skip $turns turns of $turnMs ms skips $skipped', async ({ turns, turnMs, skipped }) => {
-  const queue = new TurnQueue();
-  let turn = 0;
-  const doneIn = new Promise<number>((resolve) =>
-    queue.defer(() => {
-      resolve(turn);
-      return 0;
-    }),
-  );
-  for (; turn < 200; turn++) {
-    if (turn < turns) queue.skipTurn();
-    nowMs += turnMs;
-    await new Promise(setImmediate);
-  }
-  expect(await doneIn).toBe(skipped);
-});
-
-it.each([
-  { isClient: true, isWhole: true },
-  { isClient: false, isWhole: false },
-])('one turn reads all of 100 new connections if they prove who they are: $isClient', ({ isClient, isWhole }) => {
-  const throttle = new ConnectionThrottle();
-  const server = createServer();
-  throttle.watch(server);
-  let readBytes = 0;
-  const connect = (): void => {
-    const socket = new Socket();
-    socket.push = (data: Buffer): boolean => {
-      readBytes += data.length;
-      if (isClient) throttle.lift(socket);
-      return true;
-    };
-    server.emit('connection', socket);
-    socket.push(Buffer.alloc(5_000));
-    socket.destroy();
-  };
-  for (let count = 0; count < 100; count++) connect();
-  expect(readBytes === 100 * 5_000).toBe(isWhole);
 });
