@@ -1,9 +1,11 @@
 import type { Server } from 'node:http';
 import { ATTACH_PATH } from '../attach/attach-protocol.ts';
 import type { AttachableNode } from '../server/api/attachable-cluster-node.ts';
-import { type AttachOptions, AttachServer, markServedPage } from '../server/api/attached-page.ts';
-import { createFileServer, createPageHandler } from '../server/api/page.ts';
+import type { AttachOptions } from '../server/api/attached-page.ts';
+import { createPageHandler, markServedPage } from '../server/api/page.ts';
 import { builtPageFolder } from '../server/system/installation.ts';
+import { AttachServer } from '../server/api/attach-server.ts';
+import { createFileServer } from '../server/api/file-server.ts';
 
 /** Serves the playground for one member of etcd, and lets pages attach to it while it runs. Pages need the token. */
 export class PageServer {

@@ -1,29 +1,25 @@
-import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkServerIdentity, createSecureContext } from 'node:tls';
-import { isDeepStrictEqual } from 'node:util';
 import type { FastifyBaseLogger } from 'fastify';
 import { ATTACH_PATH } from '../attach/attach-protocol.ts';
 import type { NodeId } from '../raft/types.ts';
 import { AttachableClusterNode } from './api/attachable-cluster-node.ts';
-import { AttachServer, markServedPage } from './api/attached-page.ts';
 import { type ClusterConfig, formatHostPort, type HostPort, requestsCertificates } from './config/cluster-config.ts';
-import { parseCertificates, readTlsFiles, type TlsCredentials } from './config/read-config.ts';
+import type { TlsCredentials } from './config/read-config.ts';
 import { ApiServer } from './api/api-server.ts';
 import { checkCaller, checkOrigin } from './api/guards.ts';
-import { createPageHandler } from './api/page.ts';
+import { createPageHandler, markServedPage } from './api/page.ts';
 import { refuseUpgrade } from './net/problem.ts';
 import { ClusterNode } from './node/cluster-node.ts';
 import type { Supervision } from './node/supervised-process.ts';
 import { PEER_PATH } from './peers/handshake.ts';
 import { ClientSockets } from './api/client-sockets.ts';
-import { checkAlternativeNames } from './peers/dialer.ts';
-import { errorMessage } from '../base/errors.ts';
 import { builtPageFolder } from './system/installation.ts';
 import { restrictDataFolder } from './system/permissions.ts';
 import { readSharedSecret } from './system/shared-secret.ts';
 import { MAX_DRAIN_MS, RESERVED_FILES } from './config/limits.ts';
+import { AttachServer } from './api/attach-server.ts';
+import { CertificateRenewal } from './certificate-renewal.ts';
 
 export interface NodeServerOptions {
   readonly config: ClusterConfig;
@@ -41,19 +37,14 @@ export interface NodeServerOptions {
 /** The name of the file in the data folder with the secret that the nodes of a machine share. */
 const PEER_SECRET = 'peer-secret';
 
-/** How often a node looks for new certificates, milliseconds. */
-const CERTIFICATE_CHECK_MS = 10_000;
-
 /** A node with its HTTP API, page and WebSockets on one port. */
 export class NodeServer {
   readonly node: ClusterNode;
   readonly api: ApiServer;
-  readonly #options: NodeServerOptions;
   readonly #clientSockets: ClientSockets;
   readonly #attachServer: AttachServer;
-  readonly #certificateTimer: NodeJS.Timeout | undefined;
-  /** Why the files of the certificates could not be used at the last attempt. */
-  #certificateProblem: string | undefined;
+  /** Undefined without TLS. */
+  readonly #renewal: CertificateRenewal | undefined;
 
   private constructor(
     options: NodeServerOptions,
@@ -64,17 +55,15 @@ export class NodeServer {
   ) {
     this.node = node;
     this.api = api;
-    this.#options = options;
     this.#clientSockets = clientSockets;
     this.#attachServer = attachServer;
-    if (options.tls === undefined) return;
-    const { config, id, logger } = options;
+    const { config, id, tls, logger } = options;
+    if (tls === undefined) return;
     if (requestsCertificates(config)) {
       const risk = `${id} asks callers for certificates, and a stranger's certificate can keep it busy for seconds.`;
       logger.warn({}, `${risk} Protect its port with a firewall, or set both token and peerSecret.`);
     }
-    this.#reportCertificateProblem(findCertificateProblem(options.tls), false);
-    this.#certificateTimer = setInterval(() => void this.reloadCertificates(), CERTIFICATE_CHECK_MS).unref();
+    this.#renewal = new CertificateRenewal({ config, id, tls, logger, onRenewed: () => api.setCertificates(tls) });
   }
 
   /** Rejects with a StorageError if the disk cannot be used, and with a {@link ListenError} if the port cannot. */
@@ -134,32 +123,12 @@ export class NodeServer {
 
   /** Uses the files of the certificates for new connections if they have changed. Called regularly. */
   async reloadCertificates(): Promise<void> {
-    const { config, id, tls, logger } = this.#options;
-    if (config.tls === undefined || tls === undefined) return;
-    const read = await readTlsFiles(config.tls, id);
-    const isChanged = 'error' in read || !isDeepStrictEqual(read.tls, tls);
-    const problem =
-      'error' in read ? read.error : (findCertificateProblem(read.tls) ?? findNewRefusal(tls, read.tls, config, id));
-    if ('tls' in read && isChanged && problem === undefined) {
-      Object.assign(tls, read.tls);
-      this.api.setCertificates(tls);
-      logger.info(`${id} uses its new certificates.`);
-    }
-    this.#reportCertificateProblem(problem, isChanged);
-  }
-
-  /** Logs each problem once. `isChanged`: it is about new files, which the node does not use. */
-  #reportCertificateProblem(problem: string | undefined, isChanged: boolean): void {
-    const { id, logger } = this.#options;
-    if (problem !== undefined && problem !== this.#certificateProblem) {
-      logger.warn(isChanged ? `${id} keeps its old certificates: ${problem}` : `Others refuse ${id}: ${problem}`);
-    }
-    this.#certificateProblem = problem;
+    await this.#renewal?.reload();
   }
 
   /** Transfers leadership if the node has it, then stops. Rejects if the last write fails, but still frees the port. */
   async close(): Promise<void> {
-    clearInterval(this.#certificateTimer);
+    this.#renewal?.close();
     try {
       await this.api.drain(`${this.node.id} is stopping.`, MAX_DRAIN_MS);
       await this.node.close();
@@ -181,65 +150,6 @@ async function fitConnections(config: ClusterConfig, logger: FastifyBaseLogger):
     `The node accepts only ${connections} connections, because it can open only ${maxFiles} files. Raise that with ulimit -n.`,
   );
   return { ...config, limits: { ...config.limits, connections } };
-}
-
-/** OpenSSL refuses some valid files, such as those of a short key. */
-function findCertificateProblem(tls: TlsCredentials): string | undefined {
-  try {
-    createSecureContext(tls);
-    const { validFrom, validTo } = new X509Certificate(tls.cert);
-    const [startMs, endMs] = [Date.parse(validFrom), Date.parse(validTo)];
-    if (startMs > Date.now()) return `its certificate is not valid before ${new Date(startMs).toISOString()}.`;
-    return endMs < Date.now() ? `its certificate expired on ${new Date(endMs).toISOString()}.` : undefined;
-  } catch (error) {
-    return `${errorMessage(error)}.`;
-  }
-}
-
-/**
- * Why peers would refuse the renewed certificate. A check that the current one fails too does not count, because peers may then have
- * another `ca`, or reach the node under another name.
- */
-function findNewRefusal(
-  current: TlsCredentials,
-  renewed: TlsCredentials,
-  config: ClusterConfig,
-  id: NodeId,
-): string | undefined {
-  const hosts = config.nodes.get(id)?.addresses.map(({ host }) => host) ?? [];
-  const hasHostName = ({ cert }: TlsCredentials, host: string): boolean => {
-    // Peers accept the common name only together with the peer secret.
-    const check = config.peerSecret === undefined ? checkAlternativeNames : checkServerIdentity;
-    return check(host, new X509Certificate(cert).toLegacyObject()) === undefined;
-  };
-  const lostHost = hosts.find((host) => hasHostName(current, host) && !hasHostName(renewed, host));
-  if (lostHost !== undefined) return `the new certificate does not name ${lostHost} as a subjectAltName.`;
-  const purposes = requestsCertificates(config) ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
-  const lost = purposes.find((purpose) => isValidFor(current, purpose) && !isValidFor(renewed, purpose));
-  if (lost !== undefined) return `the extended key usage of the new certificate lacks ${lost}.`;
-  if (isSignedByCa(current) && !isSignedByCa(renewed)) {
-    return 'no authority in tls.ca has signed the certificate. Add its CA to tls.ca on all nodes, or its intermediate certificates to tls.cert.';
-  }
-  return undefined;
-}
-
-/** RFC 5280, 4.2.1.12. */
-const purposeIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
-
-function isValidFor({ cert }: TlsCredentials, purpose: keyof typeof purposeIds): boolean {
-  return new X509Certificate(cert).toLegacyObject().ext_key_usage?.includes(purposeIds[purpose]) ?? true;
-}
-
-/** Follows the intermediate certificates in `cert`, in any order. */
-function isSignedByCa({ cert, ca }: TlsCredentials): boolean {
-  const [authorities, intermediates] = [parseCertificates(ca), parseCertificates(cert)];
-  const chain = new Set(intermediates.slice(0, 1));
-  for (const link of chain) {
-    const isIssuer = (other: X509Certificate): boolean => link.checkIssued(other) && link.verify(other.publicKey);
-    if (authorities.some((authority) => authority.raw.equals(link.raw) || isIssuer(authority))) return true;
-    for (const issuer of intermediates.filter(isIssuer)) chain.add(issuer);
-  }
-  return false;
 }
 
 /** Nodes on one machine share a secret in their data folder, unless the configuration has one or they have certificates. */

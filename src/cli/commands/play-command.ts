@@ -1,11 +1,12 @@
 import { once } from 'node:events';
-import { createFileServer, createPageHandler } from '../../server/api/page.ts';
+import { createPageHandler } from '../../server/api/page.ts';
 import { openBrowser } from '../open-browser.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
 import { onStopSignal } from '../signals.ts';
 import { helpText } from '../help-text.ts';
+import { createFileServer } from '../../server/api/file-server.ts';
 
 /** The port of `npm start`. It is fixed, because a browser keeps the cluster and the saved runs for each port. */
 const DEFAULT_PORT = 5173;

@@ -4,30 +4,16 @@ import type { MembershipChange } from '../../raft/membership-change.ts';
 import { type Entry, membersOf, type NodeId } from '../../raft/types.ts';
 import { refusalSentence } from '../../timeline/describe/describe-membership.ts';
 import { faultOf } from '../../timeline/run/run-schema.ts';
-import {
-  addressesSchema,
-  type ClusterConfig,
-  formatHostPort,
-  isNodeName,
-  nodeIdSchema,
-} from '../config/cluster-config.ts';
+import { addressesSchema, formatHostPort, nodeIdSchema } from '../config/cluster-config.ts';
 import type { TlsCredentials } from '../config/read-config.ts';
-import { type Supervision, supervisionVerbs } from '../node/supervised-process.ts';
-import { findRemoteLeader, forwardToLeader, parseJsonBody, readRequestOptions, redirectToLeader } from './kv-routes.ts';
-import { TurnQueue } from '../net/throttle.ts';
 import { Problem } from '../net/problem.ts';
 import { requireMember, requireRunning, type ServedNode } from '../node/served-node.ts';
-import { once } from 'node:events';
-import { PassThrough, type Writable } from 'node:stream';
-import { getHeapStatistics } from 'node:v8';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { FrozenState } from '../../kv/state-machine.ts';
-import { SnapshotWriter } from '../../kv/store-snapshot.ts';
-import { encodeBackupStart } from '../disk/backup-file.ts';
-import type { AsyncClient } from '../node/async-client.ts';
-import { errorMessage } from '../../base/errors.ts';
-import { MAX_BACKUPS, MAX_LISTED_ENTRIES, MAX_LISTED_ENTRY_BYTES } from '../config/limits.ts';
+import { MAX_LISTED_ENTRIES, MAX_LISTED_ENTRY_BYTES } from '../config/limits.ts';
 import { snapshotRefusalMessage, transferRefusalMessage } from '../node/command-results.ts';
+import { TurnQueue } from '../net/turn-queue.ts';
+import { parseJsonBody } from './request-body.ts';
+import { parseNodeId, readRequestOptions } from './request-options.ts';
+import { findRemoteLeader, forwardToLeader, redirectToLeader } from './leader-proxy.ts';
 
 const role = v.picklist(['voter', 'learner'], 'must be voter or learner');
 const additionSchema = v.strictObject(
@@ -186,95 +172,4 @@ function parseCount(text: string | undefined, defaultCount: number): number {
   if (text === undefined) return defaultCount;
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new Problem('bad-request', 'from and limit must be whole numbers.');
-}
-
-function parseNodeId(text: string): NodeId {
-  if (isNodeName(text)) return text;
-  throw new Problem('bad-request', `${JSON.stringify(text)} is not the name of a node. Example: n1`);
-}
-
-const verbSchema = v.picklist(supervisionVerbs);
-
-/** Routes that control the processes of `whitewater cluster`. */
-export function addSupervisionRoutes(app: FastifyInstance, supervision: Supervision | undefined): void {
-  const requireSupervision = (): Supervision => {
-    if (supervision !== undefined) return supervision;
-    throw new Problem('no-supervisor', 'This node was not started by whitewater cluster.');
-  };
-  app.get('/processes', () => ({ processes: requireSupervision().states() }));
-  app.post<{ Params: { readonly node: string; readonly verb: string } }>(
-    '/processes/:node/:verb',
-    async ({ params }) => {
-      const supervisor = requireSupervision();
-      const verb = v.safeParse(verbSchema, params.verb);
-      if (!verb.success) throw new Problem('bad-request', `The verb must be one of ${supervisionVerbs.join(', ')}.`);
-      const node = parseNodeId(params.node);
-      try {
-        await supervisor[verb.output](node);
-      } catch (error) {
-        throw new Problem('supervisor-refused', errorMessage(error));
-      }
-      return { processes: supervisor.states() };
-    },
-  );
-}
-/** Beyond this use of the heap, a backup is encoded without waiting for its client. Encoded values are outside the heap. */
-const MAX_BACKUP_HEAP_SHARE = 0.5;
-const HEAP_CHECK_MS = 50;
-
-/** `GET /backup`: the whole store at one moment, with all writes that were acknowledged before the request. */
-export function addBackupRoute(
-  app: FastifyInstance,
-  node: ServedNode,
-  client: AsyncClient,
-  { cluster, limits }: Pick<ClusterConfig, 'cluster' | 'limits'>,
-): void {
-  let running = 0;
-  app.get('/backup', { exposeHeadRoute: false }, async (_request, reply) => {
-    requireMember(node);
-    if (running >= MAX_BACKUPS) throw new Problem('too-many-backups', `${node.id} already sends ${running} backups.`);
-    running += 1;
-    reply.raw.on('close', () => {
-      running -= 1;
-    });
-    // After a linearizable read, this node has applied every write that was acknowledged before it (thesis 6.4).
-    const read = await client.submit({ type: 'get', key: 'any', mode: 'follower' });
-    if (read.type !== 'committed') throw new Problem('not-executed', read.reason);
-    const { clusterId = '' } = node.status();
-    const store = node.store.freeze();
-    const index = store.lastApplied;
-    const term = node.core.log.termAt(index) ?? 0;
-    const start = encodeBackupStart({ cluster, clusterId, node: node.id, index, term, createdMs: Date.now() });
-    const output = new PassThrough();
-    // A client that stops reading would block all later backups. The timeout of its socket would take twice as long.
-    const stallTimer = setTimeout(() => reply.raw.destroy(), limits.requestMs).unref();
-    reply.raw.on('close', () => clearTimeout(stallTimer));
-    // Without the pause, the listener would start the stream before the response reads it.
-    output.pause().on('data', () => stallTimer.refresh());
-    output.write(start);
-    writeBackup(output, store).catch((cause: unknown) => output.destroy(new Error('The backup failed.', { cause })));
-    return reply
-      .type('application/octet-stream')
-      .header('whitewater-index', index)
-      .header('whitewater-keys', store.keys.length)
-      .send(output);
-  });
-}
-
-/** Encodes one slice at a time when the client has room for it, and lets the node work in between. */
-export async function writeBackup(output: Writable, store: FrozenState, readHeap = getHeapStatistics): Promise<void> {
-  const writer = new SnapshotWriter(store);
-  let isHeapLow = false;
-  while (!output.destroyed) {
-    const { used_heap_size: usedBytes, heap_size_limit: maxBytes } = readHeap();
-    isHeapLow ||= usedBytes > maxBytes * MAX_BACKUP_HEAP_SHARE;
-    if (output.writableNeedDrain && !isHeapLow) {
-      await once(output, 'drain', { signal: AbortSignal.timeout(HEAP_CHECK_MS) }).catch(() => undefined);
-      continue;
-    }
-    const last = writer.step();
-    if (last !== undefined) return void output.end(last);
-    output.write(writer.takePart());
-    await nextTurn();
-  }
 }

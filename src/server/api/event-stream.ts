@@ -6,13 +6,13 @@ import { isNoise } from '../../timeline/analysis/step.ts';
 import { cacheForTurn, eventText } from '../../attach/event-feed.ts';
 import { Problem } from '../net/problem.ts';
 import type { ServedNode } from '../node/served-node.ts';
-import { TurnQueue } from '../net/throttle.ts';
 import {
   MAX_EVENT_STREAMS,
   MAX_RECENT_EVENT_BYTES,
   MAX_TOTAL_EVENT_BYTES,
   MAX_UNREAD_EVENT_BYTES,
 } from '../config/limits.ts';
+import { TurnQueue } from '../net/turn-queue.ts';
 
 /** Interval of the empty lines that keep an idle connection open, milliseconds. */
 const KEEP_ALIVE_MS = 15_000;

@@ -1,4 +1,4 @@
-import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../kv/command.ts';
+import { MAX_KEY_BYTES, MAX_VALUE_BYTES, READ_MODES } from '../../kv/command.ts';
 import { supervisionVerbs } from '../node/supervised-process.ts';
 import { type ProblemType, problemTypes, problemUri } from '../net/problem.ts';
 import { countOf } from '../../base/text.ts';
@@ -31,7 +31,7 @@ const routeHeader = header(
 const readHeaders = [
   header(
     'Whitewater-Read',
-    { enum: ['log', 'read-index', 'lease', 'follower', 'stale'] },
+    { enum: READ_MODES },
     'Read consistency. Default: the setting of the cluster, which is linearizable.',
   ),
   header('Whitewater-Not-Before', { type: 'integer', minimum: 0 }, 'The answer includes all writes up to this index.'),

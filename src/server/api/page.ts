@@ -1,9 +1,10 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname } from 'node:path';
 import { resetConnection } from '../net/tcp-sockets.ts';
-import { TurnQueue } from '../net/throttle.ts';
 import { MAX_DOWNLOADS } from '../config/limits.ts';
+import { TurnQueue } from '../net/turn-queue.ts';
+import { SERVED_PAGE_MARK } from '../../attach/served-page-mark.ts';
 
 /** For pages that hold a token. */
 const protectiveHeaders: Readonly<Record<string, string>> = {
@@ -103,11 +104,7 @@ function readSharedFile(path: string): Buffer | undefined {
   }
 }
 
-/** Creates a server that answers with the files of the playground, and with 404 otherwise. */
-export function createFileServer(handlePage: PageHandler | undefined): Server {
-  return createServer((request, response) => {
-    const isRead = request.method === 'GET' || request.method === 'HEAD';
-    if (isRead && handlePage?.(request, response) === true) return;
-    response.writeHead(404, { 'content-type': 'text/plain' }).end('There is no such page.\n');
-  });
+/** Marks the playground's page as served by a node, so that it attaches to that node. */
+export function markServedPage(html: string): string {
+  return html.replace('<head>', `<head><meta name="${SERVED_PAGE_MARK}" content="">`);
 }

@@ -1,9 +1,8 @@
 import type { FastifyReply } from 'fastify';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { WebSocketServer } from 'ws';
 import { type ServerResponse, STATUS_CODES } from 'node:http';
-import { CLOSE_TIMEOUT_MS, MAX_MESSAGE_CHUNKS, MAX_MESSAGE_FRAGMENTS } from '../config/limits.ts';
+import { CLOSE_TIMEOUT_MS } from '../config/limits.ts';
 
 /** All errors of the API, by the last part of their `type` (RFC 9457). Clients depend on these names. */
 export const problemTypes = {
@@ -102,11 +101,6 @@ export function refuseUpgrade(socket: Duplex, problem: Problem): void {
   respondAndClose(socket, problem.status, CONTENT_TYPE, problem.body);
 }
 
-/** Answers upgrade requests that break the WebSocket protocol as other invalid requests. */
-export function refuseMalformedUpgrades(server: WebSocketServer): void {
-  server.on('wsClientError', (error, socket) => refuseUpgrade(socket, new Problem('bad-request', `${error.message}.`)));
-}
-
 /** Answers data that Node.js cannot parse as HTTP, or that comes too slowly, and closes the connection. */
 export function refuseMalformed(error: Error & { readonly code?: string }, socket: Socket): void {
   if (!socket.writable || error.code === 'ECONNRESET') {
@@ -137,15 +131,6 @@ export const defaultHeaders = {
   'cache-control': 'no-store',
 } as const;
 
-/** The settings of all WebSocket servers. Each fragment and each chunk of a message costs memory, however small it is. */
-export const webSocketSettings = {
-  noServer: true,
-  perMessageDeflate: false,
-  closeTimeout: CLOSE_TIMEOUT_MS,
-  maxFragments: MAX_MESSAGE_FRAGMENTS,
-  maxBufferedChunks: MAX_MESSAGE_CHUNKS,
-};
-
 /** Writes a whole HTTP response to a socket that has no `ServerResponse`, such as that of an upgrade request, and closes it. */
 export function respondAndClose(
   socket: Duplex,
@@ -166,4 +151,8 @@ export function respondAndClose(
   const timer = setTimeout(() => socket.destroy(), CLOSE_TIMEOUT_MS).unref();
   socket.on('close', () => clearTimeout(timer));
   socket.end(`${head.join('\r\n')}\r\n\r\n${body}`, () => socket.destroy());
+}
+
+export function connectionClosed(): Problem {
+  return new Problem('not-executed', 'The connection was closed.');
 }

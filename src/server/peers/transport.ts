@@ -5,7 +5,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { DiskId, NodeId } from '../../raft/types.ts';
 import { numberOf } from '../../timeline/run/world.ts';
-import { respondAndClose, webSocketSettings } from '../net/problem.ts';
+import { respondAndClose } from '../net/problem.ts';
 import { checkAlternativeNames, Dialer, type PeerTls } from './dialer.ts';
 import { DelayedSends, type FaultLayer } from './fault-layer.ts';
 import {
@@ -32,6 +32,7 @@ import { closeSocket, type ConnectionEnds, PeerConnection, PING_MS } from './pee
 import { type LinkStatus, PeerLink } from './peer-link.ts';
 import { RefusalLog } from './refusal-log.ts';
 import type { NodeLogger } from '../system/logger.ts';
+import { webSocketSettings } from '../net/web-sockets.ts';
 
 /** After this time without a leader, two machines with one name get the connection alternately, each for as long, milliseconds. */
 const ALTERNATION_MS = 2_000;

@@ -2,12 +2,12 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { markServedPage } from '../../../src/server/api/attached-page.ts';
 import { ATTACH_PATH, ATTACH_VERSION, MAX_PAGE_FRAME_BYTES, proveToken } from '../../../src/attach/attach-protocol.ts';
 import { SERVED_PAGE_MARK } from '../../../src/attach/served-page-mark.ts';
 import { eventually } from '../../support/eventually.ts';
 import { AttachedNodes, type AttachedNodesOptions } from './attached-nodes.ts';
 import { MAX_PAGES } from '../../../src/server/config/limits.ts';
+import { markServedPage } from '../../../src/server/api/page.ts';
 
 const hello = { type: 'hello', protocol: 'whitewater-attach', version: ATTACH_VERSION, nonce: 'of the page' };
 const text = (frame: unknown): string => JSON.stringify(frame);

@@ -1,6 +1,5 @@
 import { WebSocket } from 'ws';
 import { AttachableClusterNode } from '../../../src/server/api/attachable-cluster-node.ts';
-import { AttachServer } from '../../../src/server/api/attached-page.ts';
 import type { ClusterNodeOptions } from '../../../src/server/node/cluster-node.ts';
 import type { SupervisedNode, Supervision } from '../../../src/server/node/supervised-process.ts';
 import type { FrameSource } from '../../../src/cluster/run/clock.ts';
@@ -10,6 +9,7 @@ import type { NodeId } from '../../../src/raft/types.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { ListeningNodes } from '../node/listening-nodes.ts';
 import { defaultRun } from '../../../src/host/real-node-config.ts';
+import { AttachServer } from '../../../src/server/api/attach-server.ts';
 
 const timerFrames: FrameSource = (callback) => {
   const timer = setInterval(() => callback(performance.now()), 10);

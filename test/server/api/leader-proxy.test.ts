@@ -1,9 +1,9 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findRemoteLeader, forwardToLeader } from '../../../src/server/api/kv-routes.ts';
 import type { ServedNode } from '../../../src/server/node/served-node.ts';
 import { eventually } from '../../support/eventually.ts';
 import { patient, type RunningServer, startServers } from './running-server.ts';
+import { findRemoteLeader, forwardToLeader } from '../../../src/server/api/leader-proxy.ts';
 
 const token = 'the-token-of-this-test';
 const bearer = { authorization: `Bearer ${token}` };

@@ -6,10 +6,10 @@ import { describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { AttachableClusterNode } from '../../../src/server/api/attachable-cluster-node.ts';
 import { packr } from '../../../src/server/peers/frame.ts';
-import { ClientFrames, decodeClientFrame } from '../../../src/server/api/client-sockets.ts';
 import type { ClientReply } from '../../../src/kv/client-message.ts';
 import { eventually } from '../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
+import { ClientFrames, decodeClientFrame } from '../../../src/server/api/client-frames.ts';
 
 /** Starts a leader that cannot commit, because the second voter does not exist. Without check quorum it does not step down. */
 async function startStuckServer(more: string): Promise<RunningServer> {

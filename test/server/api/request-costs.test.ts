@@ -7,12 +7,13 @@ import { pack } from 'msgpackr';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/server/net/http-client.ts';
-import { writeBackup } from '../../../src/server/api/cluster-routes.ts';
-import { ConnectionLimiter, readBody } from '../../../src/server/net/listeners.ts';
 import { respondAndClose } from '../../../src/server/net/problem.ts';
-import { TurnQueue } from '../../../src/server/net/throttle.ts';
 import { KeyLister } from '../../../src/server/node/key-lister.ts';
 import { type RunningServer, startServer } from './running-server.ts';
+import { ConnectionLimiter } from '../../../src/server/net/connection-limiter.ts';
+import { readBody } from '../../../src/server/net/read-body.ts';
+import { TurnQueue } from '../../../src/server/net/turn-queue.ts';
+import { writeBackup } from '../../../src/server/api/backup-route.ts';
 
 const token = 't'.repeat(24);
 const headers = { authorization: `Bearer ${token}` };

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { DECODED_TURN_BYTES, MIN_TURN_STEPS, RequestScheduler } from '../../../src/server/net/throttle.ts';
+import { DECODED_TURN_BYTES, MIN_TURN_STEPS, RequestScheduler } from '../../../src/server/net/request-scheduler.ts';
 import { MAX_HOLD_CONNECTIONS } from '../../../src/server/config/limits.ts';
 
 const open = { destroyed: false };

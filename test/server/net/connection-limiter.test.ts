@@ -6,12 +6,12 @@ import { type AddressInfo, connect, Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { ConnectionLimiter } from '../../../src/server/net/listeners.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createCertificates } from '../peers/certificates.ts';
 import { dialAsPeer, identityOf } from '../peers/peer-identity.ts';
 import { startServer } from '../api/running-server.ts';
 import { MAX_IDLE_CONNECTIONS } from '../../../src/server/config/limits.ts';
+import { ConnectionLimiter } from '../../../src/server/net/connection-limiter.ts';
 
 const openConnections: { destroy(): void }[] = [];
 afterEach(() => {

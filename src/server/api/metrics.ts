@@ -1,0 +1,69 @@
+import type { FastifyInstance } from 'fastify';
+import { collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import type { AsyncClient } from '../node/async-client.ts';
+import type { ServedNode } from '../node/served-node.ts';
+
+/** Seconds, from a local read to a request that reaches its deadline. */
+const buckets = [0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
+
+/** `GET /metrics`: metrics of the node and its process, for Prometheus. */
+export function addMetrics(app: FastifyInstance, node: ServedNode, client: AsyncClient): void {
+  const registry = new Registry();
+  registry.setDefaultLabels({ node: node.id });
+  collectDefaultMetrics({ register: registry });
+  const registers = [registry];
+  const duration = new Histogram({
+    name: 'whitewater_http_request_duration_seconds',
+    help: 'Duration of HTTP requests.',
+    labelNames: ['route', 'method', 'status'] as const,
+    buckets,
+    registers,
+  });
+  const gauges: readonly (readonly [name: string, help: string, read: () => number])[] = [
+    ['term', 'Current term.', () => node.status().term],
+    ['is_leader', '1 if the node is the leader.', () => Number(node.status().role === 'leader')],
+    ['has_leader', '1 if the node knows a leader.', () => Number(node.status().leader !== undefined)],
+    ['commit_index', 'Commit index.', () => node.status().commitIndex],
+    ['last_applied', 'Index of the last applied entry.', () => node.status().lastApplied],
+    ['last_index', 'Index of the last log entry.', () => node.status().lastIndex],
+    ['first_index', 'Index of the first log entry since the last snapshot.', () => node.status().firstIndex],
+    ['keys', 'Keys in the store.', () => node.status().keys],
+    ['sessions', 'Client sessions in the store.', () => node.status().sessions],
+    ['store_bytes', 'Approximate memory of the store.', () => node.status().storeBytes],
+    ['quota_bytes', 'Beyond this size of the store the leader refuses writes.', () => node.status().quotaBytes],
+    ['free_disk_bytes', 'Free space on the disk of the node.', () => node.status().freeDiskBytes ?? Number.NaN],
+    ['elections', 'Elections that the node started since its start.', () => node.status().counts.elections],
+    ['elections_won', 'Elections that the node won since its start.', () => node.status().counts.electionsWon],
+    ['disk_writes', 'Synced disk writes since the start.', () => node.status().counts.writes],
+    ['messages_sent', 'Messages to peers since the start.', () => node.status().counts.messagesSent],
+    ['messages_lost', 'Messages to peers that this node dropped.', () => node.status().counts.messagesLost],
+    ['waiting_requests', 'Client requests in progress.', () => client.pendingCount],
+  ];
+  for (const [name, help, read] of gauges) {
+    const gauge: Gauge = new Gauge({
+      name: `whitewater_${name}`,
+      help,
+      registers,
+      collect: (): void => gauge.set(read()),
+    });
+  }
+  const connected: Gauge<'peer'> = new Gauge({
+    name: 'whitewater_peer_connected',
+    help: '1 if the node is connected to the peer.',
+    labelNames: ['peer'] as const,
+    registers,
+    collect: (): void => {
+      connected.reset();
+      for (const peer of node.status().peers) connected.set({ peer: peer.id }, Number(peer.connected));
+    },
+  });
+  app.addHook('onClose', () => registry.clear());
+  app.addHook('onResponse', ({ routeOptions, method }, reply, done) => {
+    duration.observe(
+      { route: routeOptions.url ?? 'none', method, status: reply.statusCode },
+      reply.elapsedTime / 1_000,
+    );
+    done();
+  });
+  app.get('/metrics', async (_request, reply) => reply.type(registry.contentType).send(await registry.metrics()));
+}
