@@ -4,13 +4,13 @@ import type { Command } from 'commander';
 import type { TokenSource } from '../attach/token-source.ts';
 import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from '../server/net/http-client.ts';
 import { findLocalNodes, findLocalToken } from './local-tokens.ts';
-import type { TlsCredentials } from '../server/config/read-config.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
 import { DEFAULT_PORT } from '../tools/supervisor/cluster-folder.ts';
 import { errorMessage } from '../base/errors.ts';
 import { describeReadError } from '../server/system/system-errors.ts';
 import { helpText } from './help-text.ts';
 import * as v from 'valibot';
+import type { TlsCredentials } from '../server/config/tls-files.ts';
 
 /** Options of every command that sends requests to a cluster. */
 export interface ConnectionFlags {

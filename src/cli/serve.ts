@@ -1,8 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { StorageError } from '../host/ports.ts';
 import type { NodeId } from '../raft/types.ts';
-import { formatHostPort } from '../server/config/cluster-config.ts';
-import { checkExposure, readConfigFile, readTlsFiles } from '../server/config/read-config.ts';
+import { checkExposure, readConfigFile } from '../server/config/read-config.ts';
 import { describeReplacement } from '../server/node/peer-disks.ts';
 import { SupervisedProcess } from '../server/node/supervised-process.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
@@ -10,6 +9,8 @@ import { ListenError, NodeServer, type NodeServerOptions } from '../server/node-
 import { errorMessage } from '../base/errors.ts';
 import { onStopSignal } from './signals.ts';
 import { createNodeLogger, logLevels } from '../server/system/node-logger.ts';
+import { readTlsFiles } from '../server/config/tls-files.ts';
+import { formatHostPort } from '../server/config/addresses.ts';
 
 /** How long a node that has stopped waits until its log is read, milliseconds. */
 const LOG_TIMEOUT_MS = 1_000;

@@ -5,8 +5,8 @@ import type { FastifyBaseLogger } from 'fastify';
 import { errorMessage } from '../base/errors.ts';
 import type { NodeId } from '../raft/types.ts';
 import { type ClusterConfig, requestsCertificates } from './config/cluster-config.ts';
-import { parseCertificates, readTlsFiles, type TlsCredentials } from './config/read-config.ts';
 import { checkAlternativeNames } from './peers/dialer.ts';
+import { parseCertificates, readTlsFiles, type TlsCredentials } from './config/tls-files.ts';
 
 /** How often a node looks for new certificates, milliseconds. */
 const CERTIFICATE_CHECK_MS = 10_000;

@@ -4,8 +4,7 @@ import type { FastifyBaseLogger } from 'fastify';
 import { ATTACH_PATH } from '../attach/attach-protocol.ts';
 import type { NodeId } from '../raft/types.ts';
 import { AttachableClusterNode } from './api/attachable-cluster-node.ts';
-import { type ClusterConfig, formatHostPort, type HostPort, requestsCertificates } from './config/cluster-config.ts';
-import type { TlsCredentials } from './config/read-config.ts';
+import { type ClusterConfig, requestsCertificates } from './config/cluster-config.ts';
 import { ApiServer } from './api/api-server.ts';
 import { checkCaller, checkOrigin } from './api/guards.ts';
 import { createPageHandler, markServedPage } from './api/page.ts';
@@ -20,6 +19,8 @@ import { readSharedSecret } from './system/shared-secret.ts';
 import { MAX_DRAIN_MS, RESERVED_FILES } from './config/limits.ts';
 import { AttachServer } from './api/attach-server.ts';
 import { CertificateRenewal } from './certificate-renewal.ts';
+import type { TlsCredentials } from './config/tls-files.ts';
+import { formatHostPort, type HostPort } from './config/addresses.ts';
 
 export interface NodeServerOptions {
   readonly config: ClusterConfig;

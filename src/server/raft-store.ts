@@ -7,13 +7,15 @@ import { checkOperation } from '../kv/limits.ts';
 import type { MembershipRefusal } from '../raft/membership-change.ts';
 import { type AsyncClient, localClient } from './node/async-client.ts';
 import { HttpClient, type HttpRequest, NoResponseError } from './net/http-client.ts';
-import { type ClusterConfig, formatHostPort } from './config/cluster-config.ts';
-import { buildConfig, checkExposure, readTlsFiles, type TlsCredentials } from './config/read-config.ts';
+import type { ClusterConfig } from './config/cluster-config.ts';
+import { buildConfig, checkExposure } from './config/read-config.ts';
 import { KeyLister, LISTER_BUSY_MESSAGE } from './node/key-lister.ts';
 import { explainFailure } from './node/node-status.ts';
 import { NodeServer } from './node-server.ts';
 import { errorMessage } from '../base/errors.ts';
 import { copyText } from './node/copy-text.ts';
+import { readTlsFiles, type TlsCredentials } from './config/tls-files.ts';
+import { formatHostPort } from './config/addresses.ts';
 
 // Programs get only the declarations of this file, so its public signatures must not use types of other modules.
 

@@ -2,10 +2,10 @@ import { WebSocket } from 'ws';
 import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../src/kv/client-message.ts';
 import type { ClientReadMode, Operation } from '../../src/kv/command.ts';
 import type { NodeId } from '../../src/raft/types.ts';
-import type { TlsCredentials } from '../../src/server/config/read-config.ts';
 import { AsyncClient } from '../../src/server/node/async-client.ts';
 import { MAX_CLIENT_FRAME_BYTES } from '../../src/server/config/limits.ts';
 import { ClientFrames, type ClientMessage, decodeClientFrame } from '../../src/server/api/client-frames.ts';
+import type { TlsCredentials } from '../../src/server/config/tls-files.ts';
 
 const HANDSHAKE_TIMEOUT_MS = 1_500;
 /** A connection is closed after {@link MAX_UNANSWERED_PINGS} pings without an answer. */

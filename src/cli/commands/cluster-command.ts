@@ -1,5 +1,4 @@
 import { InvalidArgumentError, Option } from 'commander';
-import { MAX_PORT } from '../../server/config/cluster-config.ts';
 import type { AddCommand } from '../terminal.ts';
 import { DEFAULT_PORT, MAX_LOCAL_NODES } from '../../tools/supervisor/cluster-folder.ts';
 import { helpText } from '../help-text.ts';
@@ -7,6 +6,7 @@ import { parsePositiveInteger, parseTimeoutRange } from '../option-parsers.ts';
 import type { ClusterFlags } from '../cluster-flags.ts';
 import { runCluster } from '../run-cluster.ts';
 import { runEtcdCluster } from '../run-etcd-cluster.ts';
+import { MAX_PORT } from '../../server/config/addresses.ts';
 
 const MAX_TIMEOUT_MS = 999_999;
 

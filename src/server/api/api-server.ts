@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Server as SecureServer } from 'node:tls';
 import type { FastifyInstance } from 'fastify';
 import { type AsyncClient, localClient } from '../node/async-client.ts';
-import type { TlsCredentials } from '../config/read-config.ts';
 import type { Supervision } from '../node/supervised-process.ts';
 import { addClusterRoutes } from './cluster-routes.ts';
 import { addEventStream } from './event-stream.ts';
@@ -20,6 +19,7 @@ import { addMetrics } from './metrics.ts';
 import { createApp, type HttpOptions, tlsProtocol } from './http-server.ts';
 import { addBackupRoute } from './backup-route.ts';
 import { addSupervisionRoutes } from './supervision-routes.ts';
+import type { TlsCredentials } from '../config/tls-files.ts';
 
 interface ApiServerOptions extends HttpOptions {
   readonly node: ServedNode;

@@ -18,7 +18,6 @@ import type { ClientReply } from '../../kv/client-message.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
-import { matchesToken } from '../config/read-config.ts';
 import type { Supervision } from '../node/supervised-process.ts';
 import type { OpenedLink } from '../peers/transport.ts';
 import { type AttachableNode, CommandRefusedError, outgoingLinks } from './attachable-cluster-node.ts';
@@ -32,6 +31,7 @@ import {
   MAX_UNREAD_PAGE_BYTES,
 } from '../config/limits.ts';
 import { POLICY_VIOLATION, readFrames } from '../net/web-sockets.ts';
+import { matchesToken } from '../config/token.ts';
 /** The shortest time between two state reports that a page requests. */
 const REPORT_INTERVAL_MS = 250;
 /** The parts of a page's share beyond which it gets no events, and that a state report may use. */

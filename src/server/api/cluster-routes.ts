@@ -4,8 +4,7 @@ import type { MembershipChange } from '../../raft/membership-change.ts';
 import { type Entry, membersOf, type NodeId } from '../../raft/types.ts';
 import { refusalSentence } from '../../timeline/describe/describe-membership.ts';
 import { faultOf } from '../../timeline/run/run-schema.ts';
-import { addressesSchema, formatHostPort, nodeIdSchema } from '../config/cluster-config.ts';
-import type { TlsCredentials } from '../config/read-config.ts';
+import { addressesSchema, nodeIdSchema } from '../config/cluster-config.ts';
 import { Problem } from '../net/problem.ts';
 import { requireMember, requireRunning, type ServedNode } from '../node/served-node.ts';
 import { MAX_LISTED_ENTRIES, MAX_LISTED_ENTRY_BYTES } from '../config/limits.ts';
@@ -14,6 +13,8 @@ import { TurnQueue } from '../net/turn-queue.ts';
 import { parseJsonBody } from './request-body.ts';
 import { parseNodeId, readRequestOptions } from './request-options.ts';
 import { findRemoteLeader, forwardToLeader, redirectToLeader } from './leader-proxy.ts';
+import type { TlsCredentials } from '../config/tls-files.ts';
+import { formatHostPort } from '../config/addresses.ts';
 
 const role = v.picklist(['voter', 'learner'], 'must be voter or learner');
 const additionSchema = v.strictObject(

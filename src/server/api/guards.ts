@@ -2,13 +2,14 @@ import type { FastifyBaseLogger, FastifyError, FastifyInstance, FastifyReply, Fa
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import { MAX_KEY_BYTES } from '../../kv/command.ts';
-import { type ClusterConfig, isLoopback, splitHostPort } from '../config/cluster-config.ts';
-import { matchesToken } from '../config/read-config.ts';
+import type { ClusterConfig } from '../config/cluster-config.ts';
 import type { PageHandler } from './page.ts';
 import { Problem, problemTypes, sendProblem, tooManyConnections } from '../net/problem.ts';
 import { hasVerifiedCertificate } from '../peers/handshake.ts';
 import { MAX_HEADERS, MAX_TARGET_BYTES } from '../config/limits.ts';
 import type { ConnectionLimiter } from '../net/connection-limiter.ts';
+import { matchesToken } from '../config/token.ts';
+import { isLoopback, splitHostPort } from '../config/addresses.ts';
 
 /** Routes that need no token. */
 const publicRoutes: ReadonlySet<string> = new Set(['/health', '/ready', '/openapi.json']);

@@ -19,7 +19,6 @@ import {
 import { addBodyParser } from './request-body.ts';
 import { type ClusterConfig, requestsCertificates } from '../config/cluster-config.ts';
 import { KEEP_ALIVE_MS, MAX_HEADERS, MAX_PIPELINED_REQUESTS, MAX_TARGET_BYTES } from '../config/limits.ts';
-import type { TlsCredentials } from '../config/read-config.ts';
 import type { ConnectionLimiter } from '../net/connection-limiter.ts';
 import { socketSettings } from '../net/listeners.ts';
 import { OpenResponses } from '../net/open-responses.ts';
@@ -35,6 +34,7 @@ import {
 import { MIN_COUNTED_BYTES, UnreadResponses } from '../net/unread-responses.ts';
 import { declineUpgrade, offersOtherProtocol } from '../net/upgrade-offers.ts';
 import { PEER_PATH } from '../peers/handshake.ts';
+import type { TlsCredentials } from '../config/tls-files.ts';
 
 /**
  * Handles an upgrade request to a valid host. It checks the credentials itself, and then calls `takePlace`. That returns a problem if

@@ -1,10 +1,10 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { NodeId } from '../../raft/types.ts';
 import { FORWARD_TIMEOUT_MS, MAX_FORWARDED_RESPONSE_BYTES } from '../config/limits.ts';
-import type { TlsCredentials } from '../config/read-config.ts';
 import { HttpClient, NoResponseError } from '../net/http-client.ts';
 import { Problem } from '../net/problem.ts';
 import type { ServedNode } from '../node/served-node.ts';
+import type { TlsCredentials } from '../config/tls-files.ts';
 
 /** Marks a forwarded request. It is not forwarded again, so that it cannot go in a circle. */
 const FORWARDED_HEADER = 'whitewater-handed-on';

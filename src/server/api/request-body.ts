@@ -11,12 +11,12 @@ import { readBody } from '../net/read-body.ts';
 export const KEY_ROUTE = '/kv/:key';
 
 /** Returns true if the route takes the whole body as a value. */
-export function hasValueBody({ routeOptions: { url } }: FastifyRequest): boolean {
+function hasValueBody({ routeOptions: { url } }: FastifyRequest): boolean {
   return url === KEY_ROUTE || url === `${KEY_ROUTE}/append`;
 }
 
 /** `sizeBytes` is NaN if the request does not declare its length. */
-export function valueTooLong(sizeBytes: number): Problem {
+function valueTooLong(sizeBytes: number): Problem {
   const size = Number.isNaN(sizeBytes) ? 'too long' : `${sizeBytes} bytes long`;
   return new Problem('too-large', `The value is ${size}; a value may have at most ${MAX_VALUE_BYTES} bytes.`);
 }

@@ -2,9 +2,9 @@ import { Agent as HttpAgent, type ClientRequest, type IncomingHttpHeaders, reque
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
 import { tokenFor, type TokenSource } from '../../attach/token-source.ts';
-import type { TlsCredentials } from '../config/read-config.ts';
 import { problemUri } from './problem.ts';
 import { lookupHost } from './host-resolver.ts';
+import type { TlsCredentials } from '../config/tls-files.ts';
 
 export interface HttpClientOptions {
   /** Node URLs such as http://127.0.0.1:4101, at least one. They are tried in turn. */

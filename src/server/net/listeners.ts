@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { Server as SecureServer } from 'node:tls';
-import type { HostPort } from '../config/cluster-config.ts';
 import { LISTEN_BACKLOG } from '../config/limits.ts';
+import type { HostPort } from '../config/addresses.ts';
 
 /** TCP keep-alive finds connections whose other end is gone. */
 export const socketSettings = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };

@@ -1,9 +1,9 @@
 import type { DiskSpace } from '../../host/node-driver.ts';
 import { defaultRules } from '../../raft/rules.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
-import { isLoopback, parseHostPort } from '../config/cluster-config.ts';
 import type { SpaceMonitor } from '../disk/space-monitor.ts';
 import type { Transport } from '../peers/transport.ts';
+import { isLoopback, parseHostPort } from '../config/addresses.ts';
 
 /** Decides from the free space of all members whether the cluster accepts writes, and whether this node takes snapshots. */
 export class SpacePolicy {

@@ -5,9 +5,10 @@ import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import { configurationOf, type DiskId, type Disks, isConfiguration, isDiskId, type NodeId } from '../../raft/types.ts';
 import { expandEntry, flattenEntry } from '../../storage/codec.ts';
 import type { LinkMessage } from '../../timeline/events/event.ts';
-import { areNodeAddresses, isNodeName } from '../config/cluster-config.ts';
+import { isNodeName } from '../config/cluster-config.ts';
 import { countOf } from '../../base/text.ts';
 import { isRecord } from '../../base/guards.ts';
+import { areNodeAddresses } from '../config/addresses.ts';
 
 /** The WebSocket library closes a connection that sends a longer frame, before reading it. */
 export const MAX_FRAME_BYTES = 16 * 1_048_576;

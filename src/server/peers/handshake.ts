@@ -3,9 +3,10 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import type { DiskId, NodeId } from '../../raft/types.ts';
-import { areNodeAddresses, isNodeName } from '../config/cluster-config.ts';
+import { isNodeName } from '../config/cluster-config.ts';
 import { listed } from '../../base/text.ts';
 import { MAX_ADDRESSES } from '../config/limits.ts';
+import { areNodeAddresses } from '../config/addresses.ts';
 
 /** Version of the peer protocol (docs/reference/peer-protocol.md). Nodes with different versions do not connect. */
 export const PEER_PROTOCOL = 3;

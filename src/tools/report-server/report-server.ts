@@ -4,8 +4,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { REPORT_PAGE_MARK } from '../../attach/served-page-mark.ts';
 import type { Explained } from '../../postmortem/explain.ts';
 import { createPageHandler } from '../../server/api/page.ts';
-import { matchesToken } from '../../server/config/read-config.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
+import { matchesToken } from '../../server/config/token.ts';
 
 /** How long a request for a newer report waits. The page then asks again. */
 const WAIT_MS = 20_000;

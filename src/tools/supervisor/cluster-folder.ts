@@ -6,13 +6,13 @@ import { stringify } from 'yaml';
 import type { NodeId } from '../../raft/types.ts';
 import { leasesToSee } from '../../timeline/run/run.ts';
 import { nodeIds, numberOf } from '../../timeline/run/world.ts';
-import { MAX_PORT } from '../../server/config/cluster-config.ts';
 import { parseConfig } from '../../server/config/read-config.ts';
 import { readIfPresent } from '../../server/system/files.ts';
 import { describeFolderError } from '../../server/system/system-errors.ts';
 import { describeLockHolder, findLockHolder } from '../../server/system/locks.ts';
 import { restrictDataFolder } from '../../server/system/permissions.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
+import { MAX_PORT } from '../../server/config/addresses.ts';
 
 /** The first line of a cluster.yml that `whitewater cluster` may overwrite. */
 const CONFIG_HEADER = '# Written by whitewater cluster, each time that it starts.\n';

@@ -2,10 +2,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
-import { parseConfig, type TlsCredentials } from '../../../src/server/config/read-config.ts';
+import { parseConfig } from '../../../src/server/config/read-config.ts';
 import { NodeServer } from '../../../src/server/node-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
+import type { TlsCredentials } from '../../../src/server/config/tls-files.ts';
 
 /** A node in this process with its HTTP API. */
 export interface RunningServer {

@@ -8,11 +8,12 @@ import { join } from 'node:path';
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { SocketClient } from '../../support/socket-client.ts';
-import { parseConfig, type TlsCredentials } from '../../../src/server/config/read-config.ts';
+import { parseConfig } from '../../../src/server/config/read-config.ts';
 import { NodeServer } from '../../../src/server/node-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { createCertificates } from '../peers/certificates.ts';
+import type { TlsCredentials } from '../../../src/server/config/tls-files.ts';
 
 let folder: string;
 const servers: NodeServer[] = [];

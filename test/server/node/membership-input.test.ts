@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { parseHostPort } from '../../../src/server/config/cluster-config.ts';
 import type { MembershipChange } from '../../../src/raft/membership-change.ts';
 import { MAX_MEMBERS } from '../../../src/raft/types.ts';
 import { type RunningServer, startServer } from '../api/running-server.ts';
+import { parseHostPort } from '../../../src/server/config/addresses.ts';
 
 let running: RunningServer;
 beforeAll(async () => {
