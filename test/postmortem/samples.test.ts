@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, type TestContext } from 'vitest';
 import { InvariantChecker } from '../../src/check/invariants/invariant-checker.ts';
 import { readTrace } from '../../src/check/traces/read-content.ts';
 import { compareClocks } from '../../src/postmortem/clocks.ts';
@@ -17,24 +18,46 @@ import { scaled } from '../support/scale.ts';
 import { summaryOf } from '../../src/postmortem/summary.ts';
 import { describeEvidence } from '../../src/postmortem/describe-report.ts';
 
-/** Files that real servers have written, beside the repository where they are at hand. */
-const folder = fileURLToPath(new URL('../../../shared/evidence/', import.meta.url));
-const isHere = existsSync(folder);
-const absent = isHere ? '' : ` (skipped: there is no ${folder})`;
+/** One sample of each system. The tests on them never skip. */
+const fixtures = fileURLToPath(new URL('../fixtures/', import.meta.url));
+const ownSamples = [
+  'c-raft/failover-0.22.1',
+  'etcd/leader-killed-3.5.30',
+  'hashicorp/raft-1.1.2-kill-leader',
+  'nats/2.10.27-kill-leader',
+  'ovsdb/failover-3.5.0',
+  'pysyncobj/failover-0.3.11',
+  'rabbitmq/4.0.5-kill-leader',
+];
 
-/** The folders of the systems whose readers are ready. */
-const tested = ['etcd', 'hashicorp', 'c-raft', 'ovsdb', 'nats', 'rabbitmq', 'pysyncobj'];
-const samples = tested.flatMap((system) =>
-  isHere ? readdirSync(`${folder}${system}/samples`).map((name) => `${system}/samples/${name}`) : [],
+/** Samples of more versions and faults can lie beside the repository. */
+const collection = fileURLToPath(new URL('../../../shared/evidence/', import.meta.url));
+const hasCollection = existsSync(collection);
+const furtherSamples = (hasCollection ? ownSamples.map(dirname) : []).flatMap((system) =>
+  readdirSync(join(collection, system, 'samples')).map((name) => `${system}/${name}`),
 );
+const samples = [...new Set([...ownSamples, ...furtherSamples])];
+
+let currentTest: TestContext;
+beforeEach((context) => {
+  currentTest = context;
+});
+
+/** Skips the test if it needs a sample that is not in this clone. */
+function folderOf(sample: string): string {
+  if (ownSamples.includes(sample)) return join(fixtures, sample);
+  currentTest.skip(!hasCollection, `${sample} is not in the repository.`);
+  return join(collection, dirname(sample), 'samples', basename(sample));
+}
 
 function filesOf(sample: string, only = /./): readonly EvidenceFile[] {
-  return readdirSync(folder + sample, { withFileTypes: true, recursive: true }).flatMap((entry) => {
-    const path = `${entry.parentPath}/${entry.name}`.slice(folder.length);
+  const folder = folderOf(sample);
+  return readdirSync(folder, { withFileTypes: true, recursive: true }).flatMap((entry) => {
     if (!entry.isFile() || !only.test(entry.name) || /^(?:expected|summary)\.json$/.test(entry.name)) return [];
-    const bytes = readFileSync(folder + path);
+    const path = join(entry.parentPath, entry.name);
+    const bytes = readFileSync(path);
     const isGzip = path.endsWith('.gz');
-    const name = path.replace(/\.gz$/, '').split('/').slice(2).join('/');
+    const name = relative(dirname(folder), path).replace(/\.gz$/, '').replaceAll(sep, '/');
     // The open segments of canonical/raft are 8 MB of zeros after a few entries.
     const end = /\/open-\d+$/.test(name) ? 2 ** 16 : undefined;
     return [memoryFile(name, isGzip ? gunzipSync(bytes).subarray(0, end) : bytes)];
@@ -44,8 +67,8 @@ function filesOf(sample: string, only = /./): readonly EvidenceFile[] {
 /** Samples of clusters that broke an invariant. */
 const broken = new Map([
   // The logs are of three clusters, each with a member of the same ID.
-  ['etcd/samples/journald', 'n1 moves from term 2 to term 0.'],
-  ['pysyncobj/samples/same-term-diverged-0.3.14', 'n1 and n3 hold different entries with index 4 and term 1.'],
+  ['etcd/journald', 'n1 moves from term 2 to term 0.'],
+  ['pysyncobj/same-term-diverged-0.3.14', 'n1 and n3 hold different entries with index 4 and term 1.'],
 ]);
 
 interface TraceLine {
@@ -57,29 +80,26 @@ interface TraceLine {
 
 const tracesOf = (report: Report | undefined): readonly string[] => report?.groups.map(traceOf).filter(Boolean) ?? [];
 
-describe.skipIf(!isHere)(`What real servers left behind${absent}`, () => {
+describe('What real servers left behind', () => {
   it.each(samples)('%s is read as it was', (sample) => {
     const evidence = readEvidence(filesOf(sample));
-    const expected: unknown = JSON.parse(readFileSync(`${folder}${sample}/summary.json`, 'utf8'));
+    const expected: unknown = JSON.parse(readFileSync(join(folderOf(sample), 'summary.json'), 'utf8'));
     expect(evidence && summaryOf(evidence)).toEqual(expected);
   });
 
   it.each([
-    ['etcd/samples/leader-killed-3.5.30', ['process ended', 'was paused', 'log ends']],
-    ['etcd/samples/slow-disk-3.5.30', ['too slow', 'log ends']],
-    ['etcd/samples/removed-and-readded-3.4.23-text', ['handed its leadership over', 'told to stop', 'log ends']],
-    [
-      'hashicorp/samples/consul-1.8.7-kill-leader',
-      ['process ended', 'paused or overloaded for about 6.5 s', 'log ends'],
-    ],
+    ['etcd/leader-killed-3.5.30', ['process ended', 'was paused', 'log ends']],
+    ['etcd/slow-disk-3.5.30', ['too slow', 'log ends']],
+    ['etcd/removed-and-readded-3.4.23-text', ['handed its leadership over', 'told to stop', 'log ends']],
+    ['hashicorp/consul-1.8.7-kill-leader', ['process ended', 'paused or overloaded for about 6.5 s', 'log ends']],
   ])('%s tells why each leadership ended', (sample, reasons) => {
     const ends = readEvidence(filesOf(sample))?.groups[0]?.ends ?? [];
     expect(ends.map((end) => end?.reason)).toEqual(reasons.map((reason): unknown => expect.stringContaining(reason)));
   });
 
   it.each([
-    ['etcd/samples/uncommitted-tail-3.5.30', 'n2'],
-    ['hashicorp/samples/raft-1.1.2-kill-leader', 'n3'],
+    ['etcd/uncommitted-tail-3.5.30', 'n2'],
+    ['hashicorp/raft-1.1.2-kill-leader', 'n3'],
   ])('%s is drawn with its killed leader %s stopped before the next one is elected', (sample, killed) => {
     const [trace = ''] = tracesOf(readEvidence(filesOf(sample)));
     const lines = trace.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as TraceLine]));
@@ -90,7 +110,7 @@ describe.skipIf(!isHere)(`What real servers left behind${absent}`, () => {
   });
 
   it('names a member of etcd that lost its data and came back with another ID', () => {
-    const report = readEvidence(filesOf('etcd/samples/removed-and-readded-3.4.23-text'));
+    const report = readEvidence(filesOf('etcd/removed-and-readded-3.4.23-text'));
     const text = report && describeEvidence(report);
     expect(text).toMatch(
       /^n2 has two identities, 4fdba5ba6f00a64a \(seen: \S+:18\) and 72cd021a2979a701 \(seen: \S+:118\)\.$/m,
@@ -143,7 +163,7 @@ describe.skipIf(!isHere)(`What real servers left behind${absent}`, () => {
 
   it('does not say that a log of NATS ends with a leadership whose end it does not tell', () => {
     // Without `-D`, only the log of a new leader of a stream has a line about it.
-    const files = withLines('nats/samples/2.15.1-stepdown-remove-peer', (line) => (line.includes('[DBG]') ? '' : line));
+    const files = withLines('nats/2.15.1-stepdown-remove-peer', (line) => (line.includes('[DBG]') ? '' : line));
     const stream = readEvidence(files)?.groups.find(({ group }) => group === 'APP > KV');
     expect(stream?.elections.map(({ label }, place) => [label, stream.ends[place]?.reason])).toEqual([
       ['n1', undefined],
@@ -152,14 +172,14 @@ describe.skipIf(!isHere)(`What real servers left behind${absent}`, () => {
   });
 
   it('says that the snapshot of a member of NATS is missing if its log is empty', () => {
-    const files = filesOf('nats/samples/2.15.1-stepdown-remove-peer');
+    const files = filesOf('nats/2.15.1-stepdown-remove-peer');
     const report = readEvidence(files.filter(({ path }) => !/\/n2\/.*\/_meta_\/snapshots\//.test(path)));
     const text = report && describeEvidence(report);
     expect(text).toMatch(/^Not fully read: \S+\/_meta_\/\S+: the entries up to 11 are missing beside it\.$/m);
   });
 
   it('reads whom the nodes of RabbitMQ voted for', () => {
-    const [queue] = readEvidence(filesOf('rabbitmq/samples/4.0.5-kill-leader'))?.groups ?? [];
+    const [queue] = readEvidence(filesOf('rabbitmq/4.0.5-kill-leader'))?.groups ?? [];
     const votes = queue?.events.flatMap(({ member, change: { term, vote } }) =>
       vote === undefined ? [] : `${term}: ${member} for ${vote}`,
     );
@@ -167,12 +187,12 @@ describe.skipIf(!isHere)(`What real servers left behind${absent}`, () => {
   });
 
   it('does not repeat that RabbitMQ calls a dead leader new in the next term', () => {
-    const [queue] = readEvidence(filesOf('rabbitmq/samples/3.10.8-uncommitted-tail'))?.groups ?? [];
+    const [queue] = readEvidence(filesOf('rabbitmq/3.10.8-uncommitted-tail'))?.groups ?? [];
     expect(queue?.elections.map(({ term, label }) => `${term}: ${label}`)).toEqual(['1: r1', '2: r2']);
   });
 
   it('warns of a start that would replace the log of a queue by an empty one', () => {
-    const files = filesOf('rabbitmq/samples/4.0.5-kill-leader').map((file) =>
+    const files = filesOf('rabbitmq/4.0.5-kill-leader').map((file) =>
       // As if the node had been killed before it saved the list of its queues.
       file.path.endsWith('/r3@localhost/names.dets') ? memoryFile(file.path, file.read().slice().fill(0)) : file,
     );
@@ -183,7 +203,7 @@ describe.skipIf(!isHere)(`What real servers left behind${absent}`, () => {
   });
 
   it('tells servers and clusters of OVSDB apart whose IDs begin alike', () => {
-    const files = ['ovsdb/samples/failover-3.5.0', 'ovsdb/samples/ovn-northbound-3.1.0'].flatMap((sample) =>
+    const files = ['ovsdb/failover-3.5.0', 'ovsdb/ovn-northbound-3.1.0'].flatMap((sample) =>
       filesOf(sample, /\.db$/).map((file) => {
         const text = new TextDecoder().decode(file.read()).replaceAll(/\b[\da-f]{4}(?=[\da-f]{4}-)/g, 'abcd');
         const signed = text.replaceAll(/^OVSDB CLUSTER .*\n(.*\n)/gm, (_, record: string) => {
@@ -201,21 +221,21 @@ describe.skipIf(!isHere)(`What real servers left behind${absent}`, () => {
   });
 
   it('says which servers of OVSDB have left the cluster', () => {
-    const report = readEvidence(filesOf('ovsdb/samples/members-3.5.0'));
+    const report = readEvidence(filesOf('ovsdb/members-3.5.0'));
     const text = report === undefined ? '' : describeEvidence(report);
     expect(text.match(/Do not start n\d with these files: it has left the cluster/g)).toHaveLength(2);
   });
 
   it('compares the contents of entries where PySyncObj has used a term twice', () => {
-    const report = readEvidence(filesOf('pysyncobj/samples/same-term-diverged-0.3.14'));
+    const report = readEvidence(filesOf('pysyncobj/same-term-diverged-0.3.14'));
     const text = report && describeEvidence(report);
     expect(text).toContain('Its own entries 4 to 5 (change lost1 and change lost2) had been committed, too,');
   });
 
   it.each([
-    ['nats/samples/2.10.27-kill-leader', '/n3/jetstream/$SYS/_js_/S-R3F-nDT0yICx/msgs/1.blk'],
-    ['rabbitmq/samples/4.0.5-kill-leader', '/r3/r3@localhost/00000001.wal'],
-    ['pysyncobj/samples/failover-0.3.11', '/n3/journal'],
+    ['nats/2.10.27-kill-leader', '/n3/jetstream/$SYS/_js_/S-R3F-nDT0yICx/msgs/1.blk'],
+    ['rabbitmq/4.0.5-kill-leader', '/r3/r3@localhost/00000001.wal'],
+    ['pysyncobj/failover-0.3.11', '/n3/journal'],
   ])('%s loses only the last entry if %s is cut off', (sample, name) => {
     const lastIndexes = (report: Report | undefined): readonly (number | undefined)[] =>
       report?.groups.flatMap(({ members }) => members.map(({ disk }) => disk?.lastIndex)) ?? [];
@@ -237,28 +257,28 @@ describe.skipIf(!isHere)(`What real servers left behind${absent}`, () => {
   });
 
   it('can be drawn if a log is there twice', () => {
-    const logs = filesOf('etcd/samples/leader-killed-3.5.30').filter(({ path }) => path.endsWith('.log'));
+    const logs = filesOf('etcd/leader-killed-3.5.30').filter(({ path }) => path.endsWith('.log'));
     const trace = (files: readonly EvidenceFile[]): readonly string[] => tracesOf(readEvidence(files));
     const copies = logs.map(({ path, read }) => memoryFile(`archive/${path}`, read()));
     expect(trace([...logs, ...copies])).toEqual(trace(logs));
   });
 
   it('names the members of etcd by the data folder of one of them', () => {
-    const files = filesOf('etcd/samples/leader-killed-3.5.30').filter(({ path }) => path.includes('/n3/'));
+    const files = filesOf('etcd/leader-killed-3.5.30').filter(({ path }) => path.includes('/n3/'));
     const report = readEvidence(files.map(({ path, read }) => memoryFile(path.replace('/n3/', '/host/'), read())));
     expect(report && summaryOf(report)).toMatchObject({ recoverFrom: ['n3'], leaders: { 2: ['n1'], 3: ['n3'] } });
   });
 
   it('says up to where a backup of etcd goes', () => {
-    const backup = filesOf('etcd/samples/leader-killed-3.5.30').find(({ path }) => path.endsWith('/n1/member/snap/db'));
+    const backup = filesOf('etcd/leader-killed-3.5.30').find(({ path }) => path.endsWith('/n1/member/snap/db'));
     const report = readEvidence(backup === undefined ? [] : [memoryFile('backup.db', backup.read())]);
     expect(report && describeEvidence(report)).toContain('its log ends at entry 24 of term 4.');
   });
 
   it.each([
-    ['etcd/samples/leader-killed-3.5.30', 'etcd/samples/inflated-term-3.5.30'],
-    ['ovsdb/samples/failover-3.5.0', 'ovsdb/samples/ovn-northbound-3.1.0'],
-    ['c-raft/samples/dqlite-1.11.1', 'c-raft/samples/failover-0.22.1'],
+    ['etcd/leader-killed-3.5.30', 'etcd/inflated-term-3.5.30'],
+    ['ovsdb/failover-3.5.0', 'ovsdb/ovn-northbound-3.1.0'],
+    ['c-raft/dqlite-1.11.1', 'c-raft/failover-0.22.1'],
   ])('separates the disks of two clusters (%s and %s)', (...both) => {
     const disksOf = (sample: string): readonly EvidenceFile[] =>
       filesOf(sample).filter(({ path }) => !path.endsWith('.log'));
@@ -271,19 +291,18 @@ describe.skipIf(!isHere)(`What real servers left behind${absent}`, () => {
     expect(report?.groups.map(({ members }) => members.map(({ disk }) => disk?.lastIndex))).toEqual(alone);
   });
 
-  it.each([
-    'hashicorp/samples/raft-1.5.0-snapshot-install',
-    'ovsdb/samples/failover-3.5.0',
-    'c-raft/samples/failover-0.22.1',
-  ])('names the members of %s by their servers if all data folders have one name', (sample) => {
-    const disks = filesOf(sample).filter(({ path }) => !path.endsWith('.log'));
-    const files = disks.map(({ path, read }) => memoryFile(path.replace(/\/(n\d)\//, '/$1/data/'), read()));
-    const labels = readEvidence(files)?.groups[0]?.members.map(({ label }) => label);
-    expect(labels).toEqual(['n1', 'n2', 'n3']);
-  });
+  it.each(['hashicorp/raft-1.5.0-snapshot-install', 'ovsdb/failover-3.5.0', 'c-raft/failover-0.22.1'])(
+    'names the members of %s by their servers if all data folders have one name',
+    (sample) => {
+      const disks = filesOf(sample).filter(({ path }) => !path.endsWith('.log'));
+      const files = disks.map(({ path, read }) => memoryFile(path.replace(/\/(n\d)\//, '/$1/data/'), read()));
+      const labels = readEvidence(files)?.groups[0]?.members.map(({ label }) => label);
+      expect(labels).toEqual(['n1', 'n2', 'n3']);
+    },
+  );
 
   it('tells by how much a clock is wrong', () => {
-    const events = readEvidence(filesOf('etcd/samples/clock-off-3.5.30'))?.groups[0]?.events ?? [];
+    const events = readEvidence(filesOf('etcd/clock-off-3.5.30'))?.groups[0]?.events ?? [];
     const [difference, ...others] = compareClocks(events);
     expect(others).toEqual([]);
     expect(difference?.member).toBe('n3');
