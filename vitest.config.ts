@@ -3,19 +3,48 @@ import { availableParallelism } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
 /** The main paths through the playground: `npm test` runs these of test/e2e, `npm run test:all` runs all. */
-const mainPaths = ['attach', 'determinism', 'first-visit', 'reload', 'starts-everywhere', 'storage', 'tour'];
+export const mainBrowserTests = ['attach', 'determinism', 'first-visit', 'reload', 'tour'].map(
+  (name) => `test/e2e/${name}.test.ts`,
+);
 
-/** Tests with many processes, networks and clocks: only `npm run test:all` runs them. */
-const slowTests = [
-  'test/server/process/{clocks,delay,failed-sync,full-disk,lab,leases,lost-disks,membership,partitions,two-networks}.test.ts',
+/**
+ * Only `npm run test:all` runs these files. They are slow, for example with many processes, and test no main path. A single test of that
+ * kind in another file has the tag `slow`.
+ */
+export const slowTests = [
+  'test/cli/commands/cluster-data.test.ts',
+  'test/cli/commands/permissions.test.ts',
+  'test/cli/commands/serve.test.ts',
+  'test/etcd/local-cluster.test.ts',
+  'test/scripts/start.test.ts',
+  'test/server/api/limits.test.ts',
+  'test/server/api/malformed-requests.test.ts',
+  'test/server/api/remote-cluster.test.ts',
+  'test/server/process/bad-disks.test.ts',
+  'test/server/process/clocks.test.ts',
+  'test/server/process/delay.test.ts',
+  'test/server/process/failed-sync.test.ts',
+  'test/server/process/full-disk.test.ts',
+  'test/server/process/lab.test.ts',
+  'test/server/process/leases.test.ts',
+  'test/server/process/lost-disks.test.ts',
+  'test/server/process/membership.test.ts',
+  'test/server/process/partitions.test.ts',
+  'test/server/process/restarts.test.ts',
+  'test/server/process/two-networks.test.ts',
+  'test/sim/sabotage.test.ts',
+  'test/tools/maelstrom/maelstrom.test.ts',
+  'test/tools/recovery/new-cluster.test.ts',
+  'test/tools/recovery/random-logs.test.ts',
   'test/tools/recovery/recover.test.ts',
+  'test/tools/recovery/small-heap.test.ts',
 ];
 
 /** A real browser on the built site: run `npm run build` first. */
-const inBrowser = (name: string, files: readonly string[]): TestProjectInlineConfiguration => ({
+const inBrowser = (name: string, include: string[]): TestProjectInlineConfiguration => ({
   test: {
     name,
-    include: files.map((file) => `test/e2e/${file}.test.ts`),
+    include,
     globalSetup: ['test/e2e/serve-dist.ts'],
     testTimeout: 600_000,
     hookTimeout: 600_000,
@@ -30,6 +59,7 @@ export default defineConfig({
     testTimeout: 600_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 180_000 } },
+    tags: [{ name: 'slow', description: 'Only `npm run test:all` runs it.' }],
     projects: [
       {
         plugins: [react()],
@@ -43,9 +73,9 @@ export default defineConfig({
           isolate: false,
         },
       },
-      { extends: true, test: { name: 'slow', include: slowTests, isolate: false } },
-      { extends: true, ...inBrowser('e2e-main', mainPaths) },
-      { extends: true, ...inBrowser('e2e', ['*']) },
+      { extends: true, test: { name: 'slow', include: slowTests, setupFiles: ['test/setup.ts'], isolate: false } },
+      { extends: true, ...inBrowser('e2e-main', mainBrowserTests) },
+      { extends: true, ...inBrowser('e2e', ['test/e2e/*.test.ts']) },
     ],
   },
 });

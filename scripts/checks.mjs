@@ -6,7 +6,7 @@ import { runInstalled } from './run-program.mjs';
 
 const folders = ['src', 'workers', 'test', 'bench'].filter((folder) => existsSync(root + folder));
 
-/** The slowest checks come first, because two run at a time. */
+/** The slowest checks come first, because several can run at a time. */
 const checks = [
   { name: 'types', program: '@typescript/native/bin/tsc', args: ['-b'] },
   { name: 'lint', program: 'oxlint/bin/oxlint', args: [] },
@@ -26,9 +26,10 @@ const checks = [
 /**
  * Runs all checks and prints a line for each, with the output of the tool if it fails.
  *
+ * @param {{ atOnce?: number, print?: (text: string) => void }} [options] `atOnce` checks run at the same time
  * @returns {Promise<{ passed: number, failed: number }>}
  */
-export async function runChecks() {
+export async function runChecks({ atOnce = 2, print = console.log } = {}) {
   const waiting = [...checks];
   let passed = 0;
   const runWaiting = async () => {
@@ -37,20 +38,20 @@ export async function runChecks() {
       const { ok, output } = await runInstalled(check.program, check.args, { capture: true });
       if (ok) passed += 1;
       const seconds = ((Date.now() - startedMs) / 1000).toFixed(1);
-      console.log(`${check.name.padEnd(10)} ${ok ? 'passed' : 'FAILED'}  ${seconds} s`);
-      if (!ok) console.log(output.trimEnd());
+      print(`${check.name.padEnd(10)} ${ok ? 'passed' : 'FAILED'}  ${seconds} s`);
+      if (!ok) print(output.trimEnd());
     }
   };
   const pendingAudit = findAdvisories();
-  await Promise.all(Array.from({ length: Math.min(2, availableParallelism()) }, runWaiting));
+  await Promise.all(Array.from({ length: Math.min(atOnce, availableParallelism()) }, runWaiting));
   const failed = checks.length - passed;
   const audit = await pendingAudit;
   if (!audit.answered) {
-    console.log('advisories skipped: the registry does not answer.');
+    print('advisories skipped: the registry does not answer.');
     return { passed, failed };
   }
-  console.log(`advisories ${audit.advisories.length === 0 ? 'passed' : 'FAILED'}`);
+  print(`advisories ${audit.advisories.length === 0 ? 'passed' : 'FAILED'}`);
   if (audit.advisories.length === 0) return { passed: passed + 1, failed };
-  console.log(audit.advisories.join('\n'));
+  print(audit.advisories.join('\n'));
   return { passed, failed: failed + 1 };
 }

@@ -3,7 +3,7 @@ import './node-version.mjs';
 import { writeFile } from 'node:fs/promises';
 import { chromium } from 'playwright-core';
 import { preview } from 'vite';
-import { ensureChromium } from './chromium.mjs';
+import { ensureChromium, NO_BROWSER } from './chromium.mjs';
 import { ensureInstalled } from './install.mjs';
 import { drawFailover } from './picture-failover.mjs';
 import { drawPreview } from './picture-preview.mjs';
@@ -18,7 +18,9 @@ if (!ok) throw new Error(output);
 const site = await preview({ root, logLevel: 'error', preview: { host: '127.0.0.1', port: 0 } });
 // Letters that are fitted to the pixels of one screen look wrong when the picture is scaled.
 const args = ['--no-sandbox', '--disable-lcd-text', '--font-render-hinting=none'];
-const browser = await chromium.launch({ executablePath: await ensureChromium(), args });
+const executablePath = await ensureChromium();
+if (executablePath === undefined) throw new Error(NO_BROWSER);
+const browser = await chromium.launch({ executablePath, args });
 try {
   for (const [file, draw] of Object.entries(pictures)) {
     const page = await browser.newPage();

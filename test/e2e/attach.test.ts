@@ -56,41 +56,45 @@ describe('A cluster of processes', () => {
     expect(consoleErrors.filter((text) => !text.includes('WebSocket connection to'))).toEqual([]);
   });
 
-  it('can be attached to from another playground, whose own cluster pauses until it detaches', async () => {
-    const { page, consoleErrors, pageErrors } = await openPlayground();
-    await page.waitForFunction(() => whitewater.status().then(({ leader }) => leader !== undefined));
-    const workers = page.workers().length;
-    await page.evaluate(() => whitewater.set('mine', '1'));
-    await page.getByRole('link', { name: 'Inspect' }).click();
-    const form = page.getByRole('region', { name: 'Attach to a real cluster' });
-    await form.getByLabel('Address of any node').fill('127.0.0.1:1');
-    await form.getByRole('button', { name: 'Attach' }).click();
-    await form.getByText('No node of a cluster can be reached at ws://127.0.0.1:1').waitFor();
-    await form.getByLabel('Address of any node').fill(urls[0] ?? '');
-    await form.getByRole('button', { name: 'Attach' }).click();
-    await form.getByText('This cluster requires a token.').waitFor();
-    await form.getByLabel('Token, if the cluster needs one').fill(token);
-    await form.getByRole('button', { name: 'Attach' }).click();
-    await page.getByText('Real cluster at 127.0.0.1').waitFor();
-    const now = await waitForStatus(page, 'all nodes follow one leader', agreesOnLeader);
-    expect(now.nodes).toHaveLength(3);
-    expect(page.workers()).toHaveLength(workers);
-    await page.getByRole('button', { name: 'Faults' }).click();
-    expect(await page.getByRole('menuitem', { name: /^Network/ }).getAttribute('aria-disabled')).toBeNull();
-    await page.getByRole('menuitem', { name: /^Disks/ }).press('Enter');
-    await page.getByText('The disks, clocks and speeds of real machines cannot be changed from here.').waitFor();
-    await page.keyboard.press('Escape');
-    await runCommand(page, 'pause');
-    await page.getByText('view paused; the cluster keeps running').waitFor();
-    await page.getByRole('button', { name: 'Back to my cluster' }).click();
-    const own = await waitForStatus(
-      page,
-      'the page shows its own cluster',
-      ({ clock, nodes }) => clock.real === undefined && nodes.length === 5 && clock.playing,
-    );
-    expect(own.nodes.some(({ store }) => store['mine'] === '1')).toBe(true);
-    expect(page.workers()).toHaveLength(workers);
-    expect(pageErrors).toEqual([]);
-    expect(consoleErrors.filter((text) => !text.includes('WebSocket connection to'))).toEqual([]);
-  });
+  it(
+    'can be attached to from another playground, whose own cluster pauses until it detaches',
+    { tags: 'slow' },
+    async () => {
+      const { page, consoleErrors, pageErrors } = await openPlayground();
+      await page.waitForFunction(() => whitewater.status().then(({ leader }) => leader !== undefined));
+      const workers = page.workers().length;
+      await page.evaluate(() => whitewater.set('mine', '1'));
+      await page.getByRole('link', { name: 'Inspect' }).click();
+      const form = page.getByRole('region', { name: 'Attach to a real cluster' });
+      await form.getByLabel('Address of any node').fill('127.0.0.1:1');
+      await form.getByRole('button', { name: 'Attach' }).click();
+      await form.getByText('No node of a cluster can be reached at ws://127.0.0.1:1').waitFor();
+      await form.getByLabel('Address of any node').fill(urls[0] ?? '');
+      await form.getByRole('button', { name: 'Attach' }).click();
+      await form.getByText('This cluster requires a token.').waitFor();
+      await form.getByLabel('Token, if the cluster needs one').fill(token);
+      await form.getByRole('button', { name: 'Attach' }).click();
+      await page.getByText('Real cluster at 127.0.0.1').waitFor();
+      const now = await waitForStatus(page, 'all nodes follow one leader', agreesOnLeader);
+      expect(now.nodes).toHaveLength(3);
+      expect(page.workers()).toHaveLength(workers);
+      await page.getByRole('button', { name: 'Faults' }).click();
+      expect(await page.getByRole('menuitem', { name: /^Network/ }).getAttribute('aria-disabled')).toBeNull();
+      await page.getByRole('menuitem', { name: /^Disks/ }).press('Enter');
+      await page.getByText('The disks, clocks and speeds of real machines cannot be changed from here.').waitFor();
+      await page.keyboard.press('Escape');
+      await runCommand(page, 'pause');
+      await page.getByText('view paused; the cluster keeps running').waitFor();
+      await page.getByRole('button', { name: 'Back to my cluster' }).click();
+      const own = await waitForStatus(
+        page,
+        'the page shows its own cluster',
+        ({ clock, nodes }) => clock.real === undefined && nodes.length === 5 && clock.playing,
+      );
+      expect(own.nodes.some(({ store }) => store['mine'] === '1')).toBe(true);
+      expect(page.workers()).toHaveLength(workers);
+      expect(pageErrors).toEqual([]);
+      expect(consoleErrors.filter((text) => !text.includes('WebSocket connection to'))).toEqual([]);
+    },
+  );
 });

@@ -1,6 +1,6 @@
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeEach, inject } from 'vitest';
-import { findChromium } from '../../scripts/chromium.mjs';
+import { findChromium, NO_BROWSER } from '../../scripts/chromium.mjs';
 
 const args = [
   '--no-sandbox',
@@ -41,9 +41,7 @@ let launched: Promise<Browser> | undefined;
 /** Starts the browser for the first page of a test file. */
 function launchBrowser(): Promise<Browser> {
   const executablePath = findChromium();
-  if (executablePath === undefined) {
-    throw new Error('The end-to-end tests need Chromium: install it, or set CHROMIUM to its path.');
-  }
+  if (executablePath === undefined) throw new Error(NO_BROWSER);
   launched ??= chromium.launch({ executablePath, args, headless: true });
   return launched;
 }

@@ -53,7 +53,7 @@ describe('A reload of the page', () => {
     expect(toPlainData(playRun(run))).toEqual(toPlainData(await getEvents(page)));
   });
 
-  it('says that it is a power failure, and leaves the clock paused or running', async () => {
+  it('says that it is a power failure, and leaves the clock paused or running', { tags: 'slow' }, async () => {
     const { page } = await openPlayground();
     await stopClock(page);
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
@@ -68,7 +68,7 @@ describe('A reload of the page', () => {
     }
   });
 
-  it('restores the cluster of this tab, because a second tab has its own', async () => {
+  it('restores the cluster of this tab, because a second tab has its own', { tags: 'slow' }, async () => {
     const { page, context } = await openPlayground();
     await stopClock(page);
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
@@ -84,7 +84,7 @@ describe('A reload of the page', () => {
     );
   });
 
-  it('keeps the actions that can be undone, with Ctrl-Z and with the scripting API', async () => {
+  it('keeps the actions that can be undone, with Ctrl-Z and with the scripting API', { tags: 'slow' }, async () => {
     const { page } = await openPlayground();
     await stopClock(page);
     await page.evaluate(async () => {

@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { invariantNames } from '../../src/check/invariants/invariant-catalog.ts';
 import { playRun, Simulator } from '../../src/sim/simulator.ts';
 import { fold, initialView } from '../../src/timeline/view/fold.ts';
-import type { Run } from '../../src/timeline/run/run.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../src/timeline/run/run.ts';
+import type { Action } from '../../src/timeline/run/action.ts';
 import { stateOfView, stateOfHost } from '../support/node-states.ts';
 import { anyRun } from '../support/random-run.ts';
 import { watchOver } from '../support/watched.ts';
@@ -19,6 +20,29 @@ function watch(run: Run, look: (simulator: Simulator) => void): void {
   }
   simulator.advance(run.untilUs);
 }
+
+const write = (requestId: string): Action => ({
+  type: 'request',
+  client: 'c1',
+  requestId,
+  operation: { type: 'set', key: 'x', value: requestId },
+});
+
+/** An isolated leader appends an entry that the next leader overwrites. Few random runs do that. */
+const truncatingRun: Run = {
+  format: 'whitewater-run',
+  version: RUN_VERSION,
+  seed: 1,
+  config: { ...defaultRunConfig, nodes: 3 },
+  actions: [
+    { atUs: 50_000, action: { type: 'time-out-now', node: 'n1' } },
+    { atUs: 500_000, action: write('r1') },
+    { atUs: 1_000_000, action: { type: 'isolate', node: 'n1' } },
+    { atUs: 1_000_000, action: write('r2') },
+    { atUs: 3_000_000, action: { type: 'heal', links: undefined } },
+  ],
+  untilUs: 4_000_000,
+};
 
 describe('Random runs with kills, cuts, loss, duplication, reordering, pauses, slow disks and power failures', () => {
   it('violate no invariant, and check each of them', () => {
@@ -39,7 +63,7 @@ describe('Random runs with kills, cuts, loss, duplication, reordering, pauses, s
         look({ takeEvents: () => events });
         for (const name of invariantNames) checkCount.set(name, (checkCount.get(name) ?? 0) + watch.checkCount(name));
       }),
-      { numRuns: scaled(1_000) },
+      { numRuns: scaled(1_000), examples: [[truncatingRun]] },
     );
     for (const [kind, count] of seen) expect(count, kind).toBeGreaterThan(enough(5));
     for (const [name, count] of checkCount) expect(count, name).toBeGreaterThan(enough(400));

@@ -11,9 +11,8 @@ export function scaled(fullCount: number): number {
 
 /**
  * Returns the number of cases of a kind that a random test must exceed to have tested that kind. If it plays only a
- * fraction, one case is enough, and none of a kind that is too rare to be expected in each run.
+ * fraction, one case is enough. The seeds are fixed, so a kind that is missing is missing in each run.
  */
 export function enough(fullCount: number): number {
-  if (scale >= 1) return fullCount;
-  return fullCount * scale < 10 ? -1 : 0;
+  return scale >= 1 ? fullCount : 0;
 }

@@ -282,7 +282,7 @@ describe('A history file', () => {
     expect(faultOf('é'.repeat(MAX_HISTORY_BYTES / 2 + 1))).toContain('history is too large');
   });
 
-  it('is rejected if it has more operations than the limit', () => {
+  it('is rejected if it has more operations than the limit', { tags: 'slow' }, () => {
     const line = (process: number): string => `${process}\t:invoke\t:write\t1\n`;
     const most = Array.from({ length: MAX_HISTORY_OPERATIONS }, (_, process) => line(process)).join('');
     expect(sound(most).operations).toHaveLength(MAX_HISTORY_OPERATIONS);

@@ -17,7 +17,6 @@ import type { ExportFilter } from '../../../src/timeline/export/excerpt.ts';
 import { exportTimeline, type FormatName } from '../../../src/timeline/export/formats.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
-import { enough } from '../../support/scale.ts';
 
 function read(text: string): Trace {
   const result = readTrace(text);
@@ -105,19 +104,23 @@ describe('A Raft trace', () => {
     expect(new Set(appended)).toEqual(new Set(['n1', 'n2']));
   });
 
-  it('of a correct run with faults violates no invariant, also if it begins later and has only some nodes', () => {
-    // The format cannot express that a node has another disk, on which it may vote again.
-    const ofDisks = new Set(['empty-disk', 'swap-disks', 'restore-copy', 'damage-disk', 'set-disk']);
-    for (let seed = 1; seed <= 12; seed += 1) {
-      const { actions, ...rest } = drawRun(seed);
-      const drawn = { ...rest, actions: actions.filter(({ action }) => !ofDisks.has(action.type)) };
-      const played = timelineOf(drawn.config, playRun(drawn));
-      for (const filter of [{}, { fromUs: drawn.untilUs / 2, actors: ['n1', 'n3'] }]) {
-        const written = write('raft', played, filter);
-        expect(firstViolation(read(written)), `seed ${seed}, ${JSON.stringify(filter)}`).toBeUndefined();
+  it(
+    'of a correct run with faults violates no invariant, also if it begins later and has only some nodes',
+    { tags: 'slow' },
+    () => {
+      // The format cannot express that a node has another disk, on which it may vote again.
+      const ofDisks = new Set(['empty-disk', 'swap-disks', 'restore-copy', 'damage-disk', 'set-disk']);
+      for (let seed = 1; seed <= 12; seed += 1) {
+        const { actions, ...rest } = drawRun(seed);
+        const drawn = { ...rest, actions: actions.filter(({ action }) => !ofDisks.has(action.type)) };
+        const played = timelineOf(drawn.config, playRun(drawn));
+        for (const filter of [{}, { fromUs: drawn.untilUs / 2, actors: ['n1', 'n3'] }]) {
+          const written = write('raft', played, filter);
+          expect(firstViolation(read(written)), `seed ${seed}, ${JSON.stringify(filter)}`).toBeUndefined();
+        }
       }
-    }
-  });
+    },
+  );
 
   it('names its nodes as it likes, and can be joined from the files of several nodes', () => {
     const trace = read(
@@ -217,29 +220,30 @@ describe('docs/reference/trace-format.md', () => {
   it.for([
     ['go', 'trace.go', 'go', ['version'], ['run']],
     ['python', 'trace.py', 'python3', ['--version'], []],
-  ] as const)('has a program in %s that prints a trace', async ([language, file, program, version, args], { skip }) => {
-    if (language === 'go' && enough(1) < 1) {
-      skip('Go compiles for long, so only `npm run test:all` runs this example.');
-    }
-    const runProgram = promisify(execFile);
-    const folder = await mkdtemp(join(tmpdir(), 'whitewater-trace-'));
-    try {
-      await writeFile(join(folder, file), await exampleIn(language));
-      const isInstalled = await runProgram(program, version).then(
-        () => true,
-        () => false,
-      );
-      if (!isInstalled) skip(`${program} is not installed, so the example in ${language} is not run.`);
-      const { stdout } = await runProgram(program, [...args, file], { cwd: folder });
-      const trace = read(stdout);
-      expect(firstViolation(trace)).toBeUndefined();
-      const { view } = timelineOf(trace.config, trace.events);
-      expect(view.nodes['n1']).toMatchObject({ role: 'leader', term: 1, commitIndex: 1 });
-      expect(view.messages.size).toBe(0);
-    } finally {
-      await rm(folder, { recursive: true });
-    }
-  });
+  ] as const)(
+    'has a program in %s that prints a trace',
+    { tags: 'slow' },
+    async ([language, file, program, version, args], { skip }) => {
+      const runProgram = promisify(execFile);
+      const folder = await mkdtemp(join(tmpdir(), 'whitewater-trace-'));
+      try {
+        await writeFile(join(folder, file), await exampleIn(language));
+        const isInstalled = await runProgram(program, version).then(
+          () => true,
+          () => false,
+        );
+        if (!isInstalled) skip(`${program} is not installed, so the example in ${language} is not run.`);
+        const { stdout } = await runProgram(program, [...args, file], { cwd: folder });
+        const trace = read(stdout);
+        expect(firstViolation(trace)).toBeUndefined();
+        const { view } = timelineOf(trace.config, trace.events);
+        expect(view.nodes['n1']).toMatchObject({ role: 'leader', term: 1, commitIndex: 1 });
+        expect(view.messages.size).toBe(0);
+      } finally {
+        await rm(folder, { recursive: true });
+      }
+    },
+  );
 });
 
 describe('A ShiViz log', () => {

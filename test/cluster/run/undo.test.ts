@@ -87,7 +87,7 @@ describe('Undo', () => {
 });
 
 describe('A run', () => {
-  it('refuses actions above its limit', async () => {
+  it('refuses actions above its limit', { tags: 'slow' }, async () => {
     const cluster = createSimulatedCluster();
     const { config, ...run } = await cluster.run();
     const actions = Array.from({ length: MAX_ACTIONS - 1 }, (_, count) => ({

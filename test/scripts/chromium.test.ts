@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { listBrowserPaths } from '../../scripts/chromium.mjs';
+
+it('looks for Chrome and Edge among the applications of macOS, also those of the user', () => {
+  expect(listBrowserPaths('darwin', { HOME: '/Users/ada' })).toEqual(
+    expect.arrayContaining([
+      '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
+      '/Users/ada/Applications/Microsoft Edge.app/Contents/MacOS/Microsoft Edge',
+    ]),
+  );
+});
+
+it('looks for Chrome and Edge in the program folders of Windows', () => {
+  const env = { 'PROGRAMFILES(X86)': 'C:\\Program Files (x86)', LOCALAPPDATA: 'C:\\Users\\ada\\AppData\\Local' };
+  expect(listBrowserPaths('win32', env)).toEqual(
+    expect.arrayContaining([
+      'C:\\Program Files (x86)\\Microsoft\\Edge\\Application\\msedge.exe',
+      'C:\\Users\\ada\\AppData\\Local\\Google\\Chrome\\Application\\chrome.exe',
+    ]),
+  );
+});
