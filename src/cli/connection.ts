@@ -268,6 +268,8 @@ export const membersSchema = v.object({
   members: v.array(
     v.object({ node: v.string(), role: v.string(), address: v.string(), addresses: v.array(v.string()) }),
   ),
+  // Only `--json` shows it.
+  configuration: v.optional(v.unknown()),
 });
 
 export type Members = v.InferOutput<typeof membersSchema>;

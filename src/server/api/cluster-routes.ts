@@ -15,6 +15,7 @@ import { parseNodeId, readRequestOptions } from './request-options.ts';
 import { findRemoteLeader, forwardToLeader, redirectToLeader } from './leader-proxy.ts';
 import type { TlsCredentials } from '../config/tls-files.ts';
 import { formatHostPort } from '../config/addresses.ts';
+import { aliasConfiguration, aliasEntry, aliasStatus } from './field-aliases.ts';
 
 const role = v.picklist(['voter', 'learner'], 'must be voter or learner');
 const additionSchema = v.strictObject(
@@ -35,7 +36,7 @@ const forceSchema = v.object({
 
 /** Routes that report the state of the node and its cluster, and change the cluster. */
 export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: TlsCredentials | undefined): void {
-  app.get('/status', () => node.status());
+  app.get('/status', () => aliasStatus(node.status()));
   app.get('/members', () => {
     requireMember(node);
     return describeMembers(node);
@@ -142,7 +143,7 @@ function encodeEntries(entries: readonly Entry[]): Buffer {
   const parts: Buffer[] = [];
   let bytes = 0;
   for (const [at, entry] of entries.entries()) {
-    const part = Buffer.from(`${at > 0 ? ',' : ''}${JSON.stringify(entry)}`);
+    const part = Buffer.from(`${at > 0 ? ',' : ''}${JSON.stringify(aliasEntry(entry))}`);
     bytes += part.length;
     if (at > 0 && bytes > MAX_LISTED_ENTRY_BYTES) break;
     parts.push(part);
@@ -166,7 +167,7 @@ function describeMembers(node: ServedNode): Readonly<Record<string, unknown>> {
     const memberRole = voters.includes(id) ? 'voter' : learners.includes(id) ? learnerRole : 'leaving';
     return { node: id, role: memberRole, address: addresses[0] ?? '', addresses };
   });
-  return { term, leader: leader ?? null, members, configuration };
+  return { term, leader: leader ?? null, members, configuration: aliasConfiguration(configuration) };
 }
 
 function parseCount(text: string | undefined, defaultCount: number): number {

@@ -2,7 +2,7 @@ import { MAX_KEY_BYTES, MAX_VALUE_BYTES, READ_MODES } from '../../kv/command.ts'
 import { supervisionVerbs } from '../node/supervised-process.ts';
 import { type ProblemType, problemTypes, problemUri } from '../net/problem.ts';
 import { countOf } from '../../base/text.ts';
-import { MAX_ADDRESSES, MAX_LISTED_KEYS } from '../config/limits.ts';
+import { MAX_ADDRESSES, MAX_LISTED_ENTRIES, MAX_LISTED_KEYS } from '../config/limits.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -11,6 +11,21 @@ const object = { type: 'object' };
 const positive = { type: 'integer', minimum: 1 };
 const node = { type: 'string', pattern: '^n[1-9][0-9]{0,5}$' };
 const role = { enum: ['voter', 'learner'] };
+
+const alias = (name: string, schema: Json): Json => ({ ...schema, description: `The same as ${name}.` });
+const objectWith = (properties: Json): Json => ({ ...object, properties });
+
+const autoLeave = { type: 'boolean', description: 'Whether the leader leaves the joint configuration by itself.' };
+const configuration = objectWith({ autoLeave, leavesByItself: alias('autoLeave', autoLeave) });
+const pendingRequests = { type: 'integer', description: 'Requests of local clients that wait for a reply.' };
+const nodeStatus = objectWith({
+  configuration,
+  pendingRequests,
+  questions: alias('pendingRequests', pendingRequests),
+  failure: objectWith({ reason: text, message: text, sentence: alias('message', text) }),
+});
+const reason = { ...text, description: 'With words: the rule that explains the event.' };
+const event = objectWith({ reason, why: alias('reason', reason) });
 
 const inPath = (name: string, schema: Json, description?: string): Json => ({
   name,
@@ -137,9 +152,9 @@ const paths: Readonly<Record<string, Readonly<Record<string, Json>>>> = {
       'mismatch',
     ),
   },
-  '/status': { get: query('State of this node and its peers', json(object), general) },
+  '/status': { get: query('State of this node and its peers', json(nodeStatus), general) },
   '/members': {
-    get: query('Members of the cluster, as this node knows them', json(object), general),
+    get: query('Members of the cluster, as this node knows them', json(objectWith({ configuration })), general),
     post: change(
       'Add a node. It announces its address, unless address is given before it connects',
       body({ node, role, address }, 'node'),
@@ -183,8 +198,8 @@ const paths: Readonly<Record<string, Readonly<Record<string, Json>>>> = {
   },
   '/log': {
     get: query(
-      'Log entries of this node, at most 1,000',
-      json(object),
+      `Log entries of this node, at most ${countOf(MAX_LISTED_ENTRIES)}`,
+      json(objectWith({ entries: { type: 'array', items: objectWith({ configuration }) } })),
       general,
       inQuery('from', { type: 'integer' }, 'The first index. Default: the start of the log.'),
       inQuery('limit', { type: 'integer' }, 'The number of entries.'),
@@ -193,7 +208,7 @@ const paths: Readonly<Record<string, Readonly<Record<string, Json>>>> = {
   '/events': {
     get: query(
       'Events of this node as they happen, as lines of JSON or as server-sent events',
-      { 'application/x-ndjson': { schema: object }, 'text/event-stream': { schema: text } },
+      { 'application/x-ndjson': { schema: event }, 'text/event-stream': { schema: text } },
       [...general, 'too-many-listeners'],
       inQuery('quiet', text, 'Omit heartbeats and timers.'),
       inQuery('recent', text, 'Start with recent events.'),
