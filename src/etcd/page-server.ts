@@ -5,7 +5,7 @@ import type { AttachOptions } from '../server/api/attached-page.ts';
 import { createPageHandler, markServedPage } from '../server/api/page.ts';
 import { builtPageFolder } from '../server/system/installation.ts';
 import { AttachServer } from '../server/api/attach-server.ts';
-import { createFileServer } from '../server/api/file-server.ts';
+import { closeServer, createFileServer, listenLocally } from '../server/api/file-server.ts';
 
 /** Serves the playground for one member of etcd, and lets pages attach to it while it runs. Pages need the token. */
 export class PageServer {
@@ -28,9 +28,7 @@ export class PageServer {
   /** Rejects if the port is not free. */
   static async listen(port: number, node: AttachableNode, options: Omit<AttachOptions, 'node'>): Promise<PageServer> {
     const server = new PageServer(node, options);
-    await new Promise<void>((resolve, reject) => {
-      server.#server.once('error', reject).listen(port, '127.0.0.1', resolve);
-    });
+    await listenLocally(server.#server, port);
     return server;
   }
 
@@ -47,7 +45,6 @@ export class PageServer {
 
   close(): void {
     this.shut();
-    this.#server.close();
-    this.#server.closeAllConnections();
+    closeServer(this.#server);
   }
 }

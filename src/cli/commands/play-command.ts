@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createPageHandler } from '../../server/api/page.ts';
 import { openBrowser } from '../open-browser.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
@@ -6,7 +5,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
 import { onStopSignal } from '../signals.ts';
 import { helpText } from '../help-text.ts';
-import { createFileServer } from '../../server/api/file-server.ts';
+import { closeServer, createFileServer, listenLocally } from '../../server/api/file-server.ts';
 
 /** The port of `npm start`. It is fixed, because a browser keeps the cluster and the saved runs for each port. */
 const DEFAULT_PORT = 5173;
@@ -51,7 +50,7 @@ async function servePlayground(options: PlayOptions, terminal: Terminal): Promis
   }
   const server = createFileServer(handlePage);
   try {
-    await once(server.listen(port, '127.0.0.1'), 'listening');
+    await listenLocally(server, port);
   } catch (error) {
     return refuse(describeListenError(error, port));
   }
@@ -61,7 +60,7 @@ async function servePlayground(options: PlayOptions, terminal: Terminal): Promis
   terminal.note('Press Ctrl-C to stop.\n');
   if (options.open && process.stdout.isTTY) openBrowser(page);
   await stopped;
-  server.close().closeAllConnections();
+  closeServer(server);
   return EXIT.ok;
 }
 

@@ -104,7 +104,7 @@ function readSharedFile(path: string): Buffer | undefined {
   }
 }
 
-/** Marks the playground's page as served by a node, so that it attaches to that node. */
-export function markServedPage(html: string): string {
-  return html.replace('<head>', `<head><meta name="${SERVED_PAGE_MARK}" content="">`);
+/** Adds a mark to index.html that tells the page who serves it. With the default, it attaches to the node that serves it. */
+export function markServedPage(html: string, mark: string = SERVED_PAGE_MARK): string {
+  return html.replace('<head>', `<head><meta name="${mark}" content="">`);
 }

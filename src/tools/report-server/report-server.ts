@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { REPORT_PAGE_MARK } from '../../attach/served-page-mark.ts';
 import type { Explained } from '../../postmortem/explain.ts';
-import { createPageHandler } from '../../server/api/page.ts';
+import { closeServer, createFileServer, listenLocally } from '../../server/api/file-server.ts';
+import { createPageHandler, markServedPage } from '../../server/api/page.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
 import { matchesToken } from '../../server/config/token.ts';
 
@@ -12,38 +12,25 @@ const WAIT_MS = 20_000;
 
 /** Serves the playground to this machine, with a report that can be replaced. */
 export class ReportServer {
-  /** The address of the page, with a token that the reports need. */
-  readonly page: string;
-  readonly #server: Server;
+  readonly #token = randomBytes(16).toString('hex');
+  readonly #server = createFileServer(
+    (request, response) => this.#handleReport(request, response),
+    createPageHandler(builtPageFolder, (html) => markServedPage(html, REPORT_PAGE_MARK)),
+  );
   readonly #waiting = new Set<() => void>();
   #version = 0;
   #report = '';
-
-  private constructor(server: Server, page: string) {
-    this.#server = server;
-    this.page = page;
-  }
+  #port = 0;
 
   static async listen(): Promise<ReportServer> {
-    const token = randomBytes(16).toString('hex');
-    const handlePage = createPageHandler(builtPageFolder, (html) =>
-      html.replace('<head>', `<head><meta name="${REPORT_PAGE_MARK}" content="">`),
-    );
-    const server = createServer().listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const address = server.address();
-    const port = typeof address === 'object' ? address?.port : undefined;
-    const reports = new ReportServer(server, `http://127.0.0.1:${port}/#token=${token}`);
-    server.on('request', (request: IncomingMessage, response: ServerResponse) => {
-      // The URL parser would throw for some paths, and end the command.
-      const [path, query] = (request.url ?? '').split('?');
-      if (path !== '/report') {
-        if (handlePage?.(request, response) !== true) response.writeHead(404).end();
-      } else if (matchesToken(request.headers.authorization, `Bearer ${token}`)) {
-        reports.#answer(Number(new URLSearchParams(query).get('after')), response);
-      } else response.writeHead(401).end();
-    });
+    const reports = new ReportServer();
+    reports.#port = await listenLocally(reports.#server, 0);
     return reports;
+  }
+
+  /** The address of the page, with a token that the reports need. */
+  get page(): string {
+    return `http://127.0.0.1:${this.#port}/#token=${this.#token}`;
   }
 
   /** Replaces the report, and sends it to the pages that wait. They draw the Raft group with this name first. */
@@ -54,8 +41,17 @@ export class ReportServer {
   }
 
   close(): void {
-    this.#server.close();
-    this.#server.closeAllConnections();
+    closeServer(this.#server);
+  }
+
+  #handleReport({ url = '', headers }: IncomingMessage, response: ServerResponse): boolean {
+    // The URL parser would throw for some paths, and end the command.
+    const [path, query] = url.split('?');
+    if (path !== '/report') return false;
+    if (matchesToken(headers.authorization, `Bearer ${this.#token}`)) {
+      this.#answer(Number(new URLSearchParams(query).get('after')), response);
+    } else response.writeHead(401).end();
+    return true;
   }
 
   #answer(after: number, response: ServerResponse): void {
