@@ -5,19 +5,34 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { findEtcd } from '../scripts/etcd.mjs';
 import { AUTHORIZED, type BenchCluster, findLeader, stop, withCluster } from './adapter-cluster.ts';
-import { LeanHttp, measureLoad, type RequestSender } from './adapter-load.ts';
+import { isRead, measureLoad, type RequestSender } from './adapter-load.ts';
 import { LeanGrpc } from './lean-grpc.ts';
+import { type FetchHeaders, LeanHttp, recordFetchHeaders } from './lean-http.ts';
 import { median, type Report } from './report.ts';
 import { findFreePorts } from '../src/server/net/free-ports.ts';
 
 const VALUE = 'v'.repeat(256);
 /** Both systems take turns this often, because other processes use the machine too. */
 const ROUNDS = 5;
-const CLIENTS = [64, 1];
+const CLIENTS = 64;
+
+interface Load {
+  readonly title: string;
+  readonly clients: number;
+  readonly hasReads: boolean;
+}
+
+const LOADS: readonly Load[] = [
+  { title: `durable writes, ${CLIENTS} clients`, clients: CLIENTS, hasReads: false },
+  { title: 'durable writes, 1 client', clients: 1, hasReads: false },
+  { title: `90 % reads, ${CLIENTS} clients`, clients: CLIENTS, hasReads: true },
+];
 
 /** The writes before memory is compared, and their keys. */
 const MEMORY_WRITES = Number(process.env['ADAPTER_WRITES'] ?? 300_000);
 const MEMORY_KEYS = 10_000;
+/** The writes before the rates are compared, if memory is not. */
+const WARM_UP_WRITES = Math.min(MEMORY_WRITES, 100_000);
 
 /** 92 MB of values, and how long small writes are measured afterwards, milliseconds. */
 const LARGE_WRITES = 1_400;
@@ -38,28 +53,32 @@ interface Contestant {
 
 interface Connection {
   readonly put: (key: string, value: string) => Promise<void>;
+  readonly get: (key: string) => Promise<void>;
   readonly close: () => void;
 }
 
-/** Compares with three members of etcd on this machine, in the same run and under the same load. */
-export async function benchBesideEtcd(report: Report, seconds: number): Promise<void> {
+/** Compares with three members of etcd on this machine, in the same run and under the same load. `hasOnlyRates` leaves out memory and large values. */
+export async function benchBesideEtcd(report: Report, seconds: number, hasOnlyRates: boolean): Promise<void> {
   const etcd = await startEtcd();
   if (etcd === undefined) {
     console.error('  etcd is not installed, so there is no comparison with a local etcd.');
     return;
   }
   try {
+    const headers = await recordFetchHeaders(AUTHORIZED);
     await withCluster(3, async (cluster) => {
       const pair = [
         contestantOf('Whitewater', cluster, 'whitewater_term', async () => {
           const url = cluster.urls.get(await findLeader(cluster)) ?? '';
-          return () => connectHttp(url);
+          return () => connectHttp(url, headers);
         }),
         contestantOf('etcd', etcd, 'etcd_server_leader_changes_seen_total', () => findEtcdLeader(etcd)),
       ] as const;
       // First, so that the rates are those of servers that have run for a while. V8 still compiles code after 50,000 writes.
-      await compareMemory(report, pair);
-      for (const clients of CLIENTS) await compareWrites(report, pair, clients, seconds);
+      if (hasOnlyRates) for (const one of pair) await writeAll(one, WARM_UP_WRITES);
+      else await compareMemory(report, pair);
+      for (const load of LOADS) await compareRates(report, pair, load, seconds);
+      if (hasOnlyRates) return;
       for (const one of pair) await measureLargeValues(report, one, one.name === 'etcd' ? etcd : undefined);
     });
   } finally {
@@ -68,10 +87,10 @@ export async function benchBesideEtcd(report: Report, seconds: number): Promise<
 }
 
 /** Ours over HTTP, and etcd over gRPC, in turn. */
-async function compareWrites(
+async function compareRates(
   report: Report,
   pair: readonly [Contestant, Contestant],
-  clients: number,
+  { title, clients, hasReads }: Load,
   seconds: number,
 ): Promise<void> {
   const rates = new Map(pair.map(({ name }) => [name, [] as number[]]));
@@ -79,11 +98,11 @@ async function compareWrites(
     for (const one of pair) {
       const connect = await one.connectToLeader();
       const connections = Array.from({ length: clients }, connect);
-      const senders = connections.map(
-        ({ put }, at): RequestSender =>
-          (count) =>
-            put(`key-${at}-${count % 100}`, VALUE),
-      );
+      const senders = connections.map(({ put, get }, at): RequestSender => (count) => {
+        // Each read finds the value of the write before it.
+        const key = `key-${at}-${(hasReads ? Math.floor(count / 10) : count) % 100}`;
+        return hasReads && isRead(count) ? get(key) : put(key, VALUE);
+      });
       const { perSecond } = await measureLoad(senders, seconds);
       for (const connection of connections) connection.close();
       rates.get(one.name)?.push(perSecond);
@@ -91,7 +110,6 @@ async function compareWrites(
   }
   const [ours, theirs] = pair.map(({ name }) => median(rates.get(name) ?? []));
   if (ours === undefined || theirs === undefined) return;
-  const title = `durable writes, ${clients} clients`;
   report(`${title}, Whitewater over HTTP, median of ${ROUNDS}`, Math.round(ours), 'a second');
   report(`${title}, etcd over gRPC, median of ${ROUNDS}`, Math.round(theirs), 'a second');
   report(`${title}, Whitewater / etcd`, Number((ours / theirs).toFixed(2)), 'times');
@@ -105,7 +123,7 @@ async function writeAll({ connectToLeader }: Contestant, writes: number): Promis
     while (written < writes) await put(`key-${written++ % MEMORY_KEYS}`, VALUE);
     close();
   };
-  await Promise.all(Array.from({ length: CLIENTS[0] ?? 1 }, write));
+  await Promise.all(Array.from({ length: CLIENTS }, write));
 }
 
 async function compareMemory(report: Report, pair: readonly [Contestant, Contestant]): Promise<void> {
@@ -130,10 +148,11 @@ async function measureLargeValues(report: Report, one: Contestant, etcd: BenchCl
   const countElections = async (): Promise<number> =>
     Math.max(...(await readMetrics()).map((metrics) => metrics.get(electionMetric) ?? 0));
   const before = await countElections();
+  const headers = await recordFetchHeaders();
   let [written, longestMs] = [0, 0];
   const write = async (): Promise<void> => {
     // The values do not fit into the window of our gRPC client.
-    const { put, close } = etcd === undefined ? connect() : connectGateway(etcd);
+    const { put, close } = etcd === undefined ? connect() : connectGateway(etcd, headers);
     const measure = async (key: string, value: string): Promise<void> => {
       const startedMs = performance.now();
       await put(key, value);
@@ -168,21 +187,25 @@ function contestantOf(
   return { name, connectToLeader, readMetrics, electionMetric };
 }
 
-function connectHttp(url: string): Connection {
-  const http = new LeanHttp(url, AUTHORIZED);
+function connectHttp(url: string, headers: FetchHeaders): Connection {
+  const http = new LeanHttp(url, headers);
   return {
     put: async (key, value) => {
       const status = await http.send('PUT', `/kv/${key}`, value);
       if (status !== 204) throw new Error(`A write ended with status ${status}.`);
+    },
+    get: async (key) => {
+      const status = await http.send('GET', `/kv/${key}`);
+      if (status !== 200) throw new Error(`A read ended with status ${status}.`);
     },
     close: () => http.close(),
   };
 }
 
 /** Connects to etcd's gateway for JSON. */
-function connectGateway({ urls }: BenchCluster): Connection {
+function connectGateway({ urls }: BenchCluster, headers: FetchHeaders): Omit<Connection, 'get'> {
   const [url = ''] = urls.values();
-  const http = new LeanHttp(url);
+  const http = new LeanHttp(url, headers);
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
   return {
     put: async (key, value) => {
@@ -205,7 +228,7 @@ async function findEtcdLeader({ urls }: BenchCluster): Promise<() => Connection>
       if (header.member_id !== leader) continue;
       return () => {
         const grpc = new LeanGrpc(url);
-        return { put: (key, value) => grpc.put(key, value), close: () => grpc.close() };
+        return { put: (key, value) => grpc.put(key, value), get: (key) => grpc.get(key), close: () => grpc.close() };
       };
     }
     await new Promise((resolve) => setTimeout(resolve, 100));

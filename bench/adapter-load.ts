@@ -1,5 +1,3 @@
-import { connect, type Socket } from 'node:net';
-
 /** Sends one request and waits for the reply. `round` counts the requests. */
 export type RequestSender = (round: number) => Promise<void>;
 
@@ -29,49 +27,7 @@ export async function measureLoad(senders: readonly RequestSender[], seconds: nu
   return { perSecond: times.length / seconds, p50: at(0.5), p99: at(0.99) };
 }
 
-/**
- * A minimal HTTP/1.1 client with one persistent connection, so that the benchmark measures the server and not the client.
- * It understands only replies with a content-length or without a body.
- */
-export class LeanHttp {
-  readonly #socket: Socket;
-  /** The header lines of every request. */
-  readonly #headers: string;
-  #received = '';
-  #settle: ((status: number) => void) | undefined;
-  #fail: ((error: Error) => void) | undefined;
-
-  constructor(url: string, headers: Readonly<Record<string, string>> = {}) {
-    const { hostname, port } = new URL(url);
-    const lines = Object.entries({ host: `${hostname}:${port}`, ...headers });
-    this.#headers = lines.map(([name, value]) => `${name}: ${value}\r\n`).join('');
-    this.#socket = connect(Number(port), hostname).setNoDelay(true);
-    this.#socket.setEncoding('latin1').on('data', (text) => this.#receive(String(text)));
-    this.#socket.on('error', (error) => this.#fail?.(error));
-  }
-
-  /** Resolves to the status of the reply. */
-  send(method: string, path: string, body = ''): Promise<number> {
-    return new Promise((resolve, reject) => {
-      this.#settle = resolve;
-      this.#fail = reject;
-      const length = Buffer.byteLength(body);
-      this.#socket.write(`${method} ${path} HTTP/1.1\r\n${this.#headers}content-length: ${length}\r\n\r\n${body}`);
-    });
-  }
-
-  close(): void {
-    this.#socket.destroy();
-  }
-
-  #receive(text: string): void {
-    this.#received += text;
-    const headEnd = this.#received.indexOf('\r\n\r\n');
-    if (headEnd < 0) return;
-    const head = this.#received.slice(0, headEnd);
-    const length = Number(/content-length: *(\d+)/i.exec(head)?.[1] ?? 0);
-    if (this.#received.length < headEnd + 4 + length) return;
-    this.#received = '';
-    this.#settle?.(Number(head.slice(9, 12)));
-  }
+/** Nine of ten requests are reads. The first one is a write. */
+export function isRead(round: number): boolean {
+  return round % 10 !== 0;
 }

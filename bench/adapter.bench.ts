@@ -9,7 +9,8 @@ import { AUTHORIZED, type BenchCluster, findLeader, TOKEN, withCluster } from '.
 import { benchBesideEtcd } from './adapter-etcd.ts';
 import { benchFailover } from './adapter-failover.ts';
 import { benchSnapshot } from './adapter-snapshot.ts';
-import { LeanHttp, type LoadResult, measureLoad, type RequestSender } from './adapter-load.ts';
+import { isRead, type LoadResult, measureLoad, type RequestSender } from './adapter-load.ts';
+import { LeanHttp, recordFetchHeaders } from './lean-http.ts';
 import type { Report } from './report.ts';
 import { defaultRun } from '../src/host/real-node-config.ts';
 
@@ -29,11 +30,15 @@ const VALUE = 'v'.repeat(256);
 const ETCD_WRITES: Readonly<Record<number, number>> = { 1: 1_009, 64: 8_163, 256: 9_502 };
 const ETCD_READS = 6_896;
 
-/** Measures clusters of processes on this machine. Each node syncs each write. This process sends the load and shares the cores. */
+/**
+ * Measures clusters of processes on this machine. Each node syncs each write. This process sends the load and shares the cores.
+ * ADAPTER_CASES chooses cases. `ratios` is the part of `etcd` that compares the rates.
+ */
 export async function run(report: Report): Promise<void> {
   const wanted = (process.env['ADAPTER_CASES'] ?? 'load,etcd,sizes,keys,snapshot,restart,failover').split(',');
   if (wanted.includes('load')) await benchLoad(report);
-  if (wanted.includes('etcd')) await benchBesideEtcd(report, SECONDS);
+  if (wanted.includes('etcd') || wanted.includes('ratios'))
+    await benchBesideEtcd(report, SECONDS, !wanted.includes('etcd'));
   if (wanted.includes('sizes')) await benchSizes(report);
   if (wanted.includes('keys')) await benchKeys(report);
   if (wanted.includes('snapshot')) await benchSnapshot(report);
@@ -46,10 +51,6 @@ function reportLoad(report: Report, name: string, { perSecond, p50, p99 }: LoadR
   report(`${name}, p50`, Number(p50.toFixed(2)), 'ms');
   report(`${name}, p99`, Number(p99.toFixed(2)), 'ms');
   if (etcd !== undefined) report(`${name}, / ${etcd} of etcd`, Number((perSecond / etcd).toFixed(2)), 'times');
-}
-
-function isRead(round: number): boolean {
-  return round % 10 !== 0;
 }
 
 /** The mixes of reads and writes. `reads` returns whether a round reads. */
@@ -81,7 +82,8 @@ function benchLoad(report: Report): Promise<void> {
 }
 
 async function loadHttp(url: string, clients: number, reads: (round: number) => boolean): Promise<LoadResult> {
-  const connections = Array.from({ length: clients }, () => new LeanHttp(url, AUTHORIZED));
+  const headers = await recordFetchHeaders(AUTHORIZED);
+  const connections = Array.from({ length: clients }, () => new LeanHttp(url, headers));
   const senders = connections.map((http, at): RequestSender => async (round) => {
     const key = `/kv/key-${at}-${round % 100}`;
     const status = reads(round) ? await http.send('GET', key) : await http.send('PUT', key, VALUE);

@@ -17,17 +17,25 @@ const RECEIVE_WINDOW = 2 ** 30;
 
 /** `:method: POST` and `:scheme: http` in the static table of HPACK (RFC 7541). */
 const POST_OVER_HTTP = '\x83\x86';
-/** The places of the other headers in the table of the connection, after the first request. */
-const KNOWN_HEADERS = `${POST_OVER_HTTP}\xc1\xc0\xbf\xbe`;
+/** Refers to the newest header in the table of the connection. Older ones follow. */
+const NEWEST_HEADER = 0xbe;
+
+/** Headers that the server adds to that table. */
+const PUT = `\x44${textOf('/etcdserverpb.KV/Put')}`;
+const RANGE = `\x44${textOf('/etcdserverpb.KV/Range')}`;
+const CONTENT_TYPE = `\x5f${textOf('application/grpc')}`;
+const TRAILERS = `\x40${textOf('te')}${textOf('trailers')}`;
 
 /**
- * A minimal gRPC client for etcd's `Put` with one connection and one request at a time, so that the benchmark measures the server and
+ * A minimal gRPC client for etcd's `Put` and `Range` with one connection and one request at a time, so that the benchmark measures the server and
  * not the client. Keys and values must be ASCII, and requests smaller than the window of the server, which is 64 KiB. Like the HTTP
  * client it works with texts, one character a byte: they take less time than many small buffers.
  */
 export class LeanGrpc {
   readonly #socket: Socket;
   readonly #authority: string;
+  /** The headers that the server knows, the newest first. */
+  readonly #table: string[] = [];
   #stream = 1;
   #received = '';
   #hasAnswer = false;
@@ -36,7 +44,7 @@ export class LeanGrpc {
 
   constructor(url: string) {
     const { hostname, port, host } = new URL(url);
-    this.#authority = host;
+    this.#authority = `\x41${textOf(host)}`;
     this.#socket = connect(Number(port), hostname).setNoDelay(true);
     this.#socket.setEncoding('latin1').on('data', (text) => this.#receive(String(text)));
     this.#socket.on('error', (error) => this.#fail?.(error));
@@ -46,31 +54,41 @@ export class LeanGrpc {
 
   /** Resolves when etcd has committed the write. */
   put(key: string, value: string): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#settle = resolve;
-      this.#fail = reject;
-      const message = fieldOf(1, key) + fieldOf(2, value);
-      const stream = this.#stream;
-      this.#stream += 2;
-      const headers = stream === 1 ? this.#firstHeaders() : KNOWN_HEADERS;
-      const body = `\0${uint32(message.length)}${message}`;
-      this.#send(frameOf(HEADERS, END_HEADERS, stream, headers) + frameOf(DATA, END_STREAM, stream, body));
-    });
+    return this.#call(PUT, fieldOf(1, key) + fieldOf(2, value));
+  }
+
+  /** Resolves when etcd has answered a linearizable read. */
+  get(key: string): Promise<void> {
+    return this.#call(RANGE, fieldOf(1, key));
   }
 
   close(): void {
     this.#socket.destroy();
   }
 
+  #call(path: string, message: string): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#settle = resolve;
+      this.#fail = reject;
+      const stream = this.#stream;
+      this.#stream += 2;
+      let headers = POST_OVER_HTTP;
+      for (const header of [path, this.#authority, CONTENT_TYPE, TRAILERS]) headers += this.#compress(header);
+      const body = `\0${uint32(message.length)}${message}`;
+      this.#send(frameOf(HEADERS, END_HEADERS, stream, headers) + frameOf(DATA, END_STREAM, stream, body));
+    });
+  }
+
   #send(text: string): void {
     this.#socket.write(text, 'latin1');
   }
 
-  /** The first request adds its headers to the table of the connection. */
-  #firstHeaders(): string {
-    const path = `\x44${textOf('/etcdserverpb.KV/Put')}`;
-    const authority = `\x41${textOf(this.#authority)}`;
-    return `${POST_OVER_HTTP}${path}${authority}\x5f${textOf('application/grpc')}\x40${textOf('te')}${textOf('trailers')}`;
+  /** Returns the header itself the first time, and then its place in the table. */
+  #compress(header: string): string {
+    const at = this.#table.indexOf(header);
+    if (at >= 0) return String.fromCharCode(NEWEST_HEADER + at);
+    this.#table.unshift(header);
+    return header;
   }
 
   #receive(text: string): void {
@@ -94,7 +112,7 @@ export class LeanGrpc {
     if (type !== HEADERS || (flags & END_STREAM) === 0) return;
     // An error consists of headers only.
     if (this.#hasAnswer) this.#settle?.();
-    else this.#fail?.(new Error('etcd refused the write.'));
+    else this.#fail?.(new Error('etcd refused the request.'));
     this.#hasAnswer = false;
   }
 }
