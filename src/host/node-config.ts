@@ -1,3 +1,4 @@
+import type { DriverSettings } from './node-driver.ts';
 import { commandBytes } from '../kv/sizes.ts';
 import type { StoreOptions } from '../kv/state-machine.ts';
 import { type RaftConfig, type RaftTiming, SNAPSHOT_CHUNK_BYTES } from '../raft/config.ts';
@@ -8,7 +9,24 @@ import { microseconds } from '../timeline/run/links.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
 import { nodeIds } from '../timeline/run/world.ts';
 
-export function storeOptionsOf({ sessions, sabotages }: RunConfig): StoreOptions {
+/** The options of the driver that a run sets. Simulated and real nodes get them only from here, so that they cannot differ. */
+export function driverSettingsOf(config: RunConfig): DriverSettings {
+  return {
+    store: storeOptionsOf(config),
+    quotaBytes: config.quotaBytes,
+    maxPendingAppends: config.maxPendingAppends,
+    defersLongReads: config.defersLongReads === true,
+    writesTime: config.writesTime === true,
+    snapshot: config.snapshot,
+    stagedSnapshots: config.stagedSnapshots === true,
+    snapshotBackpressure: config.snapshotBackpressure === true,
+    dropsLateTimeoutNow: config.dropsLateTimeoutNow === true,
+    forwarding: config.forwarding === true,
+    rules: rulesOf(config.sabotages),
+  };
+}
+
+function storeOptionsOf({ sessions, sabotages }: RunConfig): StoreOptions {
   return {
     sessionExpiryUs: sessions === undefined ? undefined : microseconds(sessions.expiryMs),
     rules: rulesOf(sabotages),
@@ -38,6 +56,10 @@ export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId): Raft
     checkQuorum: config.checkQuorum ?? false,
     leaderStickiness: config.leaderStickiness ?? false,
     keepsMajority: true,
+    ...(config.catchUpRounds === true && { catchUpRounds: true }),
+    ...(config.transfersWhenRemoved === true && { transfersWhenRemoved: true }),
+    ...(config.maxAppliedPerStep !== undefined && { maxAppliedPerStep: config.maxAppliedPerStep }),
+    ...(config.unlimitedSnapshots === true && { maxSnapshotBytes: Infinity }),
     ...flowConfigOf(config),
     keepEntries: config.snapshot?.keepEntries ?? 0,
     ...(config.snapshot?.keepBytes !== undefined && { keepBytes: config.snapshot.keepBytes, sizeOf: commandBytes }),
@@ -51,13 +73,14 @@ export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId): Raft
 
 /** The flow control options that the run sets. The core has defaults for the others. */
 function flowConfigOf(config: RunConfig): Partial<RaftConfig> {
-  const { pipelining, probeSilent, eagerCommit, maxInflightMessages } = config;
+  const { pipelining, probeSilent, eagerCommit, maxInflightMessages, adaptiveWindows, commitDelayMs } = config;
   const { maxInflightBytes, maxBytesPerAppend, maxUncommittedBytes } = config;
   const inBytes = { maxInflightBytes, maxBytesPerAppend, maxUncommittedBytes };
-  const measures = Object.values(inBytes).some((limit) => limit !== undefined);
-  const all = { pipelining, probeSilent, eagerCommit, maxInflightMessages, ...inBytes };
+  const measures = adaptiveWindows === true || Object.values(inBytes).some((limit) => limit !== undefined);
+  const all = { pipelining, probeSilent, eagerCommit, maxInflightMessages, adaptiveWindows, ...inBytes };
   return {
     ...Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)),
+    ...(commitDelayMs !== undefined && { commitDelayUs: microseconds(commitDelayMs) }),
     // Entries are measured only if there is a limit in bytes.
     ...(measures && { sizeOf: commandBytes }),
   };

@@ -28,8 +28,8 @@ export interface DriverPorts {
   readonly send: (nowUs: number, to: ActorId, message: LinkMessage) => void;
   /** Starts a disk write, the only one until {@link NodeDriver.written} or {@link NodeDriver.fail} is called. */
   readonly startWrite: (nowUs: number, write: Persist) => void;
-  /** Writes the data of a snapshot in advance. Then calls {@link NodeDriver.finishSnapshot}. Left out: the node continues at once. */
-  readonly stageSnapshot?: (snapshot: TakenSnapshot) => void;
+  /** For `stagedSnapshots`: writes the data of a snapshot in advance. Then calls {@link NodeDriver.finishSnapshot}. Left out: the node continues at once. */
+  readonly stageSnapshot?: (snapshot: TakenSnapshot, nowUs: number) => void;
   /** Lists the keys for the event `store-restored`. Left out: all of them. */
   readonly listKeys?: (store: KvStateMachine) => ListedKeys;
   /** Returns true if the disks have no space for writes of clients. Left out: they always have. */
@@ -45,12 +45,16 @@ export type DiskSpace = 'enough' | 'low' | 'full';
 
 export type Refusal = Extract<Effect, { readonly type: 'transfer-refused' | 'membership-refused' }>;
 
-export interface DriverOptions {
+export interface DriverOptions extends DriverSettings {
   readonly raft: RaftConfig;
   /** An unsigned 32-bit integer; nodes of one cluster may share it. */
   readonly seed: number;
   readonly nowUs: number;
   readonly recovered: Recovered;
+}
+
+/** The options that are the same for all nodes of a run. */
+export interface DriverSettings {
   readonly store: StoreOptions;
   /** As a leader, the node refuses writes while its store is larger. Left out: no limit. */
   readonly quotaBytes?: number | undefined;
@@ -62,6 +66,12 @@ export interface DriverOptions {
   readonly writesTime?: boolean;
   /** When the node takes snapshots automatically. Left out: never. */
   readonly snapshot?: SnapshotConfig | undefined;
+  /** Snapshots go through {@link DriverPorts.stageSnapshot}. Default: false. */
+  readonly stagedSnapshots?: boolean;
+  /** The node accepts no entries while {@link NodeDriver.isSnapshotBehind}. Default: false. */
+  readonly snapshotBackpressure?: boolean;
+  /** The node ignores TimeoutNow in a turn that starts after its deadline. Default: false. */
+  readonly dropsLateTimeoutNow?: boolean;
   /** Forwards client requests to the leader, if it is known. */
   readonly forwarding: boolean;
   /** Broken rules, for tests and sabotage. Left out: those of the paper. */
@@ -102,6 +112,11 @@ export class NodeDriver {
   readonly #storeOptions: StoreOptions;
   #machine: KvStateMachine;
   readonly #snapshots: SnapshotMaker;
+  /** Undefined without `stagedSnapshots`. */
+  readonly #stageSnapshot: DriverPorts['stageSnapshot'];
+  readonly #hasSnapshotBackpressure: boolean;
+  readonly #dropsLateTimeoutNow: boolean;
+  readonly #rules: Rules;
 
   readonly #persists = new WaitingWrites();
   #writing: Persist | undefined;
@@ -124,7 +139,11 @@ export class NodeDriver {
     this.#ports = ports;
     this.#storeOptions = options.store;
     this.#machine = new KvStateMachine(this.#storeOptions);
-    this.#snapshots = new SnapshotMaker(options.snapshot, ports.stageSnapshot === undefined ? 0 : ENTRY_OBJECT_BYTES);
+    this.#stageSnapshot = options.stagedSnapshots === true ? ports.stageSnapshot : undefined;
+    this.#hasSnapshotBackpressure = options.snapshotBackpressure === true;
+    this.#dropsLateTimeoutNow = options.dropsLateTimeoutNow === true;
+    this.#rules = rules;
+    this.#snapshots = new SnapshotMaker(options.snapshot, this.#stageSnapshot === undefined ? 0 : ENTRY_OBJECT_BYTES);
     this.#quota = new QuotaEnforcer(this, options.quotaBytes, ports.isDiskFull);
     this.#windows = raft.adaptiveWindows === true ? new RequestWindows(this, raft.electionTimeoutMinUs) : undefined;
     this.#proposals = new ProposalTracker(options.forwarding, {
@@ -176,9 +195,9 @@ export class NodeDriver {
     return this.#snapshots.dueUs;
   }
 
-  /** If a node accepted entries faster than its real disk takes snapshots, its log would outgrow the memory. */
+  /** If a node accepted entries faster than its disk takes snapshots, its log would outgrow the memory. */
   get isSnapshotBehind(): boolean {
-    return this.#snapshots.isBehind && this.#ports.stageSnapshot !== undefined;
+    return this.#hasSnapshotBackpressure && this.#snapshots.isBehind;
   }
 
   /** The size of the snapshot and of the applied entries in the log. A new snapshot can replace both. */
@@ -192,8 +211,19 @@ export class NodeDriver {
     return this.#proposals.size;
   }
 
+  /** With `maxAppliedPerStep`: committed entries wait. A `timer` input applies the next ones, even if it is early. */
+  get hasEntriesToApply(): boolean {
+    const { lastApplied, commitIndex, halted } = this.#core;
+    return lastApplied < commitIndex && halted === undefined;
+  }
+
   get hasLongReads(): boolean {
     return this.#reads.hasLongReads;
+  }
+
+  /** Returns true if the next `timer` input is due. */
+  isOverdue(nowUs: number): boolean {
+    return this.#core.deadlineUs <= this.#ports.reading(nowUs);
   }
 
   /** Answers some of the reads that `defersLongReads` has kept. */
@@ -241,8 +271,8 @@ export class NodeDriver {
 
   /** Starts a snapshot of the current store. The core refuses it if nothing was applied since the last one. */
   takeSnapshot(nowUs: number): void {
-    // On a real disk, the snapshot in progress serves this request too, because each one takes as much space as the store.
-    if (this.#ports.stageSnapshot !== undefined && this.#snapshots.isWriting) return;
+    // With staging, the snapshot in progress serves this request too, because each one takes as much space as the store.
+    if (this.#stageSnapshot !== undefined && this.#snapshots.isWriting) return;
     this.#snapshots.begin(this.#machine, nowUs);
     this.continueSnapshot(nowUs);
   }
@@ -251,9 +281,8 @@ export class NodeDriver {
   continueSnapshot(nowUs: number): void {
     const taken = this.#snapshots.step(nowUs);
     if (taken === undefined) return;
-    const { stageSnapshot } = this.#ports;
-    if (stageSnapshot === undefined) this.finishSnapshot(nowUs, taken);
-    else stageSnapshot(taken);
+    if (this.#stageSnapshot === undefined) this.finishSnapshot(nowUs, taken);
+    else this.#stageSnapshot(taken, nowUs);
   }
 
   /** That share of the snapshot, from 0 to 1, is on the disk. */
@@ -278,6 +307,8 @@ export class NodeDriver {
       return isNeedless ? undefined : this.#proposals.take(nowUs, from, message);
     }
     if (message.type === 'client-read') return this.#reads.take(nowUs, from, message);
+    // A node that was frozen must not act on a transfer that has timed out. Its own timer starts an election if one is needed.
+    if (message.type === 'timeout-now' && this.#dropsLateTimeoutNow && this.isOverdue(nowUs)) return undefined;
     if (message.type === 'append-entries' && this.isSnapshotBehind) {
       // The follower takes only the heartbeat. The leader sends the entries again when the follower refuses a later append.
       const heartbeat = { ...message, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
@@ -315,9 +346,8 @@ export class NodeDriver {
     this.#proposals.turnEnds();
     this.#reads.answerReady(nowUs);
     const { role, lastApplied, commitIndex } = this.#core;
-    // Committed entries still get their answers, unless a snapshot has replaced them.
     if (this.#proposals.size > 0 && role !== 'leader') {
-      this.#proposals.abandonAfter(nowUs, lastApplied < commitIndex ? commitIndex : 0);
+      this.#proposals.abandonAfter(nowUs, this.#rules.lastAwaitedIndex(lastApplied, commitIndex));
     }
     if (this.#isSnapshotDue()) this.takeSnapshot(nowUs);
     this.#startWrite(nowUs);

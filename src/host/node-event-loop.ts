@@ -3,18 +3,16 @@ import { type ActorId, type EventBody, type LinkMessage, summarizeMessage } from
 import type { RunConfig } from '../timeline/run/run.ts';
 import { type DiskSpace, type DriverInput, NodeDriver, type Refusal } from './node-driver.ts';
 import type { NodeStorage, Persist, Recovered, StorageError } from './ports.ts';
+import { realNodeSettings } from './real-node-config.ts';
 import { listFirstKeys } from './state-report.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { TakenSnapshot } from './snapshots/snapshot-maker.ts';
-import { raftConfigOf, storeOptionsOf } from './node-config.ts';
+import { driverSettingsOf, raftConfigOf } from './node-config.ts';
 
 /** At this many inputs a turn starts at once instead of waiting for more, so that memory stays bounded. */
 export const MAX_TURN_INPUTS = 4_096;
-/** A node applies entries in steps, and for about this long in one turn, so that it sends heartbeats while it applies a long log. */
-export const MAX_APPLIED_PER_STEP = 64;
+/** A node applies entries for about this long in one turn, so that it sends heartbeats while it applies a long log. */
 export const APPLY_TURN_US = 25_000;
-/** How long an idle leader waits for entries that can carry the commit index, microseconds. */
-const COMMIT_DELAY_US = 2_000;
 /** While writes wait for a snapshot, a turn encodes it for this long instead of for one slice, microseconds. */
 const URGENT_SNAPSHOT_US = 10_000;
 /** The longest delay that `setTimeout` takes, milliseconds. */
@@ -43,7 +41,7 @@ export interface EventLoopOptions {
   /** The disks of `members`, and this node's own. Left out: their first disks, which have no names. */
   readonly disks?: Disks | undefined;
   readonly disk?: DiskId | undefined;
-  /** Its timeouts and limits apply. Its nodes, links, disks and clients do not. */
+  /** Its timeouts and limits apply, with {@link realNodeSettings}. Its nodes, links, disks and clients do not. */
   readonly config: RunConfig;
   /** An unsigned 32-bit integer. */
   readonly seed: number;
@@ -53,8 +51,6 @@ export interface EventLoopOptions {
   readonly isDiskFull?: () => boolean;
   /** The space on this node's own disk. Left out: always enough. */
   readonly diskSpace?: () => DiskSpace;
-  /** The most `append` operations that wait on the leader. Left out: no limit. */
-  readonly maxPendingAppends?: number;
   /** When the node started, milliseconds since 1970. */
   readonly startedMs: number;
   /** The thread's clock, microseconds. It never goes back. */
@@ -103,32 +99,15 @@ export class NodeEventLoop {
 
   constructor(options: EventLoopOptions) {
     this.#options = options;
-    const { id, members, disks, disk, config, seed, recovered, nowUs, emit } = options;
+    const { id, members, disks, disk, seed, recovered, nowUs, emit } = options;
+    const config = { ...options.config, ...realNodeSettings };
     this.driver = new NodeDriver(
       {
-        raft: {
-          ...raftConfigOf(id, config),
-          members,
-          disks,
-          disk,
-          commitDelayUs: COMMIT_DELAY_US,
-          maxAppliedPerStep: MAX_APPLIED_PER_STEP,
-          adaptiveWindows: true,
-          catchUpRounds: true,
-          transfersWhenRemoved: true,
-          // The leader's quota limits the store. A node that refused a snapshot could never compact its log or catch up.
-          maxSnapshotBytes: Infinity,
-        },
+        ...driverSettingsOf(config),
+        raft: { ...raftConfigOf(id, config), members, disks, disk },
         seed,
         nowUs: nowUs(),
         recovered,
-        store: storeOptionsOf(config),
-        quotaBytes: config.quotaBytes,
-        maxPendingAppends: options.maxPendingAppends,
-        defersLongReads: true,
-        writesTime: true,
-        snapshot: config.snapshot,
-        forwarding: true,
       },
       {
         reading: (atUs) => atUs,
@@ -217,12 +196,7 @@ export class NodeEventLoop {
   #finishTurn(): void {
     this.#options.onIdle();
     this.#scheduleWake();
-    if (this.#hasEntriesToApply || this.driver.hasLongReads) this.#schedule();
-  }
-
-  get #hasEntriesToApply(): boolean {
-    const { lastApplied, commitIndex } = this.driver.core;
-    return lastApplied < commitIndex;
+    if (this.driver.hasEntriesToApply || this.driver.hasLongReads) this.#schedule();
   }
 
   /** The entries in the log that are not applied yet, committed or not. */
@@ -238,17 +212,14 @@ export class NodeEventLoop {
     const received = this.#inputs;
     this.#inputs = [];
     const inputs: DriverInput[] = [];
-    const isOverdue = driver.deadlineUs <= nowUs;
     for (const { input, messageId } of received) {
       if (messageId !== undefined && input.type === 'received') {
         const { from, message } = input;
         this.#options.emit(nowUs, { type: 'message-received', messageId, from, messageType: message.type });
       }
-      // A node that was frozen must not act on a transfer that has timed out. Its own timer starts an election if one is needed.
-      const isLateTransfer = input.type === 'received' && input.message.type === 'timeout-now' && isOverdue;
-      if (!isLateTransfer) inputs.push(input);
+      inputs.push(input);
     }
-    if (isOverdue) inputs.push({ type: 'timer' });
+    if (driver.isOverdue(nowUs)) inputs.push({ type: 'timer' });
     // A slow follower must keep up with the entries that it accepts, or they fill its memory. The clients of a leader wait for it.
     const maxBacklog = driver.core.role === 'leader' ? Infinity : this.#backlog;
     this.counts.turns += 1;
@@ -270,7 +241,7 @@ export class NodeEventLoop {
 
   /** Continues beyond {@link APPLY_TURN_US} while the backlog is above `maxBacklog`. */
   #applyEntries(nowUs: number, maxBacklog: number): void {
-    while (this.#hasEntriesToApply && !this.#hasFailed()) {
+    while (this.driver.hasEntriesToApply && !this.#hasFailed()) {
       // An early timer does nothing but apply entries.
       this.driver.handle(nowUs, [{ type: 'timer' }]);
       if (this.#backlog <= maxBacklog && this.#options.nowUs() - nowUs >= APPLY_TURN_US) return;

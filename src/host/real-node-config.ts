@@ -1,6 +1,26 @@
 import type { RunConfig } from '../timeline/run/run.ts';
 import { MAX_VALUE_BYTES } from '../kv/command.ts';
 
+/** The settings that every real node has. `cluster.yml` cannot change them. */
+export const realNodeSettings = {
+  forwarding: true,
+  commitDelayMs: 2,
+  adaptiveWindows: true,
+  catchUpRounds: true,
+  transfersWhenRemoved: true,
+  dropsLateTimeoutNow: true,
+  batchesInputs: true,
+  // A node sends heartbeats while it applies a long log.
+  maxAppliedPerStep: 64,
+  defersLongReads: true,
+  writesTime: true,
+  stagedSnapshots: true,
+  snapshotBackpressure: true,
+  // The leader's quota limits the store. A node that refused a snapshot could never compact its log or catch up.
+  unlimitedSnapshots: true,
+} as const satisfies Partial<RunConfig>;
+
+/** The defaults of `cluster.yml`. */
 export const defaultRun: Omit<RunConfig, 'nodes'> & Required<Pick<RunConfig, 'snapshot'>> = {
   // Real networks and disks have their own latency.
   network: { latency: { meanMs: 0, spreadMs: 0 }, loss: 0, duplication: 0 },
@@ -64,5 +84,14 @@ export function withMemoryLimits(config: RunConfig, heapBytes: number): RunConfi
         keepBytes: within(LOG_SHARE / 2, snapshot.keepBytes),
       },
     }),
+  };
+}
+
+/** All settings of a real node with a default `cluster.yml` and that much heap for data. */
+export function defaultRealNodeConfig(nodes: number, heapBytes: number): RunConfig {
+  return {
+    ...withMemoryLimits({ ...defaultRun, nodes }, heapBytes),
+    maxPendingAppends: computeMaxPendingAppends(heapBytes),
+    ...realNodeSettings,
   };
 }

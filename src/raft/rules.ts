@@ -172,6 +172,11 @@ export const defaultRules = {
 
   /** §8: the state machine answers a repeated command with its first result and does not execute it again. */
   resultOfRepeat: <Result>(earlier: Result | undefined): Result | undefined => earlier,
+  /**
+   * §8: a former leader keeps clients waiting only for committed entries that it has still to apply, because other indexes can be used
+   * again. If it has applied all, a snapshot has replaced the entries of those that still wait.
+   */
+  lastAwaitedIndex: (lastApplied: number, commitIndex: number): number => (lastApplied < commitIndex ? commitIndex : 0),
   /** Thesis 6.3: a snapshot contains all client sessions. Otherwise a retry after it would execute again. */
   sessionsInSnapshot: <Session>(sessions: readonly Session[]): readonly Session[] => sessions,
 };
@@ -234,6 +239,9 @@ const brokenRules = {
   'read-before-applied': { isReadApplied: () => true },
   'retry-applied-twice': { resultOfRepeat: () => undefined },
   'sessions-not-in-snapshot': { sessionsInSnapshot: () => [] },
+  'writes-outlive-leadership': {
+    lastAwaitedIndex: (lastApplied, commitIndex) => (lastApplied < commitIndex ? Infinity : 0),
+  },
 } satisfies Readonly<Record<string, Partial<Rules>>>;
 
 /** The name of a sabotage: a way to break the protocol on purpose. `sabotage.ts` describes each of them. */

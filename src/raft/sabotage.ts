@@ -40,6 +40,8 @@ export type SabotageNeed =
   | 'drift'
   /** Clients that retry commands. */
   | 'retries'
+  /** Bursts of writes and frequent elections, on slow nodes that apply entries in small steps. */
+  | 'apply-backlog'
   /** Sessions that clients open explicitly. */
   | 'sessions';
 
@@ -320,5 +322,11 @@ export const sabotageCatalog: Readonly<Record<SabotageName, Sabotage>> = {
     section: 'thesis §6.3',
     kind: 'clients',
     needs: ['retries', 'snapshots'],
+  },
+  'writes-outlive-leadership': {
+    description: 'A former leader with entries to apply keeps its uncommitted writes, and may acknowledge a lost one.',
+    section: '§8',
+    kind: 'clients',
+    needs: ['apply-backlog'],
   },
 };

@@ -15,6 +15,7 @@ import type { TakenSnapshot } from '../../src/host/snapshots/snapshot-maker.ts';
 import { raftConfigOf } from '../../src/host/node-config.ts';
 import { MAX_DEFERRED_READS, READ_CHARACTERS_PER_TURN } from '../../src/host/read-tracker.ts';
 
+const staging = { stagedSnapshots: true, snapshotBackpressure: true };
 const nothing = { term: 0, votedFor: undefined, entries: [], atUs: -1 } as const;
 
 /** The node n1 of three. Its messages and writes are recorded. */
@@ -184,7 +185,7 @@ it('a leader is busy while its snapshots are behind its log', () => {
   const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 1 });
   const snapshot = { everyBytes: 1, keepEntries: 0 };
   const driver = new NodeDriver(
-    { raft, seed: 1, nowUs: 0, recovered: nothing, store: {}, forwarding: false, snapshot },
+    { raft, seed: 1, nowUs: 0, recovered: nothing, store: {}, forwarding: false, ...staging, snapshot },
     ports,
   );
   const submit = (sequence: number): void => {
@@ -204,7 +205,7 @@ it('a leader accepts writes in step with the part of its snapshot that is on the
   const staged: TakenSnapshot[] = [];
   const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 1 });
   const snapshot = { everyBytes: 1_000_000, keepEntries: 0 };
-  const { driver } = createDriver({ raft, snapshot }, { stageSnapshot: (taken) => staged.push(taken) });
+  const { driver } = createDriver({ raft, snapshot, ...staging }, { stageSnapshot: (taken) => staged.push(taken) });
   elect(driver);
   driver.takeSnapshot(5);
   const operation = { type: 'set', key: 'k', value: 'v'.repeat(50_000) } as const;
@@ -224,7 +225,7 @@ it('a leader accepts writes in step with the part of its snapshot that is on the
 it('a leader accepts writes in step with the part of its snapshot that is encoded', () => {
   const raft = raftConfigOf('n1', { ...defaultRunConfig, nodes: 1 });
   const snapshot = { everyBytes: 4_000_000, keepEntries: 0 };
-  const { driver } = createDriver({ raft, snapshot }, { stageSnapshot: () => undefined });
+  const { driver } = createDriver({ raft, snapshot, ...staging }, { stageSnapshot: () => undefined });
   elect(driver);
   let sequence = 0;
   const countAccepted = (attempts: number): number => {
@@ -248,7 +249,7 @@ it('a leader accepts writes in step with the part of its snapshot that is encode
 it('a follower takes only heartbeats while its snapshots are behind its log', () => {
   const staged: TakenSnapshot[] = [];
   const snapshot = { everyBytes: 1, keepEntries: 0 };
-  const { driver, sent } = createDriver({ snapshot }, { stageSnapshot: (taken) => staged.push(taken) });
+  const { driver, sent } = createDriver({ snapshot, ...staging }, { stageSnapshot: (taken) => staged.push(taken) });
   const receive = (index: number, nowUs: number): void => {
     const entries = [{ type: 'no-op', index, term: 1 }] as const;
     const place = { prevLogIndex: index - 1, prevLogTerm: Math.min(1, index - 1) };
@@ -481,7 +482,7 @@ it('with low space a node takes a snapshot only if that frees more than it takes
 it('on a real disk, the objects of short entries count towards the bytes between two snapshots', () => {
   const staged: number[] = [];
   const { driver } = createDriver(
-    { snapshot: { everyBytes: 10_000, keepEntries: 0 } },
+    { snapshot: { everyBytes: 10_000, keepEntries: 0 }, ...staging },
     { stageSnapshot: ({ index }) => staged.push(index) },
   );
   elect(driver);

@@ -1,10 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import {
-  APPLY_TURN_US,
-  type EventLoopOptions,
-  MAX_APPLIED_PER_STEP,
-  NodeEventLoop,
-} from '../../src/host/node-event-loop.ts';
+import { APPLY_TURN_US, type EventLoopOptions, NodeEventLoop } from '../../src/host/node-event-loop.ts';
 import { MAX_REPORT_KEYS } from '../../src/host/state-report.ts';
 import { SnapshotWriter } from '../../src/kv/store-snapshot.ts';
 import { MAX_SNAPSHOT_BYTES } from '../../src/raft/config.ts';
@@ -13,7 +8,9 @@ import type { EventBody } from '../../src/timeline/events/event.ts';
 import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import { SLICE_US } from '../../src/host/snapshots/snapshot-maker.ts';
 import { READ_CHARACTERS_PER_TURN } from '../../src/host/read-tracker.ts';
+import { realNodeSettings } from '../../src/host/real-node-config.ts';
 
+const { maxAppliedPerStep } = realNodeSettings;
 const members = ['n1', 'n2', 'n3'];
 
 /** The follower n1. Its clock stands still. */
@@ -100,7 +97,7 @@ it.each([
   { title: 'a long log in turns of limited time, without further input', isNew: false, steps: [4, 8, 10] },
   { title: 'new entries as fast as it accepts them', isNew: true, steps: [10] },
 ])('a real node applies $title', async ({ isNew, steps }) => {
-  const count = 10 * MAX_APPLIED_PER_STEP;
+  const count = 10 * maxAppliedPerStep;
   const entries = Array.from({ length: count }, (_, at) => ({ type: 'no-op', index: at + 1, term: 1 }) as const);
   const applied = new Set<number>();
   let nowUs = 0;
@@ -108,9 +105,9 @@ it.each([
     recovered: { term: 1, votedFor: undefined, entries: isNew ? [] : entries, atUs: 0 },
     nowUs: () => nowUs,
     emit: (_atUs, event) => {
-      if (event.type === 'applied' && event.entry.index % MAX_APPLIED_PER_STEP === 0) nowUs += APPLY_TURN_US / 4;
+      if (event.type === 'applied' && event.entry.index % maxAppliedPerStep === 0) nowUs += APPLY_TURN_US / 4;
     },
-    onIdle: () => applied.add(loop.driver.store.lastApplied / MAX_APPLIED_PER_STEP),
+    onIdle: () => applied.add(loop.driver.store.lastApplied / maxAppliedPerStep),
   });
   const news = isNew
     ? { prevLogIndex: 0, prevLogTerm: 0, entries }
@@ -124,7 +121,7 @@ it.each([
 });
 
 it('a leader applies its log in turns of limited time also while clients write', async () => {
-  const count = 20 * MAX_APPLIED_PER_STEP;
+  const count = 20 * maxAppliedPerStep;
   const entries = Array.from({ length: count }, (_, at) => ({ type: 'no-op', index: at + 1, term: 1 }) as const);
   const turnsUs: number[] = [];
   let [nowUs, idleUs] = [0, 0];
@@ -133,7 +130,7 @@ it('a leader applies its log in turns of limited time also while clients write',
     recovered: { term: 1, votedFor: undefined, entries, atUs: 0 },
     nowUs: () => nowUs,
     emit: (_atUs, event) => {
-      if (event.type === 'applied' && event.entry.index % MAX_APPLIED_PER_STEP === 0) nowUs += APPLY_TURN_US / 4;
+      if (event.type === 'applied' && event.entry.index % maxAppliedPerStep === 0) nowUs += APPLY_TURN_US / 4;
     },
     onIdle: () => {
       if (nowUs > idleUs && turnsUs.push(nowUs - idleUs) === 1) writeMany();

@@ -27,6 +27,14 @@ export class HandlingQueue {
     return 1;
   }
 
+  /** Returns the current message and all that wait behind it, if the current one is handled by `nowUs`. */
+  takeAllDone(nowUs: number): readonly Envelope[] {
+    if (this.#current === undefined || this.#current.dueUs > nowUs) return [];
+    const all = [this.#current.envelope, ...this.#waiting.splice(0)];
+    this.#current = undefined;
+    return all;
+  }
+
   /** Returns the current message if it is handled by `nowUs`, and starts the next one. */
   takeDone(nowUs: number, drawDelayUs: () => number): Envelope | undefined {
     if (this.#current === undefined || this.#current.dueUs > nowUs) return undefined;

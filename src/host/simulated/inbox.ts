@@ -39,6 +39,12 @@ export class Inbox {
     return this.nextDueUs() <= nowUs ? this.#envelopes.shift() : undefined;
   }
 
+  /** Removes and returns all messages that are due by `nowUs`. */
+  takeAllDue(nowUs: number): readonly Envelope[] {
+    const later = this.#envelopes.findIndex(({ dueUs }) => dueUs > nowUs);
+    return this.#envelopes.splice(0, later === -1 ? this.#envelopes.length : later);
+  }
+
   /** Drops the messages that would arrive at or after `fromUs` over a cut link. */
   dropDueFrom(fromUs: number, isCut: (from: string) => boolean): void {
     const kept = this.#envelopes.filter((envelope) => envelope.dueUs < fromUs || !isCut(envelope.from));

@@ -2,7 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { KvStateMachine } from '../../kv/state-machine.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
 import { createRandom, nextUint32, type Random } from '../../raft/random.ts';
-import { type Rules, rulesOf } from '../../raft/rules.ts';
+import type { Rules } from '../../raft/rules.ts';
 import type { Action, Timing } from '../../timeline/run/action.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import { DISK_FLOOR_US, type RunConfig } from '../../timeline/run/run.ts';
@@ -18,13 +18,17 @@ import {
 } from '../../timeline/run/world.ts';
 import { linkKey } from '../../timeline/run/links.ts';
 import { Inbox } from './inbox.ts';
-import { NodeDriver } from '../node-driver.ts';
+import { type DriverInput, NodeDriver } from '../node-driver.ts';
 import { drawDelayUs, Outbox } from './outbox.ts';
 import type { Envelope, NodeStorage, Persist, Recovered } from '../ports.ts';
-import { raftConfigOf, raftTimingOf, storeOptionsOf } from '../node-config.ts';
+import { driverSettingsOf, raftConfigOf, raftTimingOf } from '../node-config.ts';
 import { HandlingQueue } from './handling-queue.ts';
 import type { Actor } from './actor.ts';
 import { injectedWriteError, UnsyncedWriteCache } from './disk-faults.ts';
+import { SnapshotStaging } from './snapshot-staging.ts';
+
+/** The shortest time after which a node continues to apply entries or to answer long reads, microseconds. */
+const STEP_FLOOR_US = 1_000;
 
 export interface NodeHostOptions {
   readonly id: NodeId;
@@ -63,6 +67,15 @@ export class NodeHost implements Actor {
     this.#handlingRandom ??= createRandom(this.#seed, 'handling', this.id, this.#incarnation);
     return drawDelayUs(this.#handlingRandom, this.#world.machines[this.id]?.handling ?? noDelay, 0);
   };
+  /** Draws the times of staged writes; created with the first one. */
+  #stagingRandom: Random | undefined;
+  readonly #staging = new SnapshotStaging(() => {
+    this.#stagingRandom ??= createRandom(this.#seed, 'staging', this.id, this.#incarnation);
+    return drawDelayUs(this.#stagingRandom, this.#world.machines[this.id]?.disk ?? noDelay, DISK_FLOOR_US);
+  });
+  readonly #batchesInputs: boolean;
+  /** When the node continues with the entries and reads that a turn has left. */
+  #stepDueUs = Infinity;
   #emitEvent: (event: TimelineEvent) => void;
   readonly #diskRandom;
   #world: World;
@@ -85,26 +98,26 @@ export class NodeHost implements Actor {
     this.#world = world;
     this.#timing = timing;
     this.#wakeUs = nowUs;
+    this.#batchesInputs = config.batchesInputs === true;
     if (recovered.torn !== undefined) this.#emit(nowUs, { type: 'torn-write-dropped', index: recovered.torn });
     this.#driver = new NodeDriver(
       {
+        ...driverSettingsOf(config),
         raft: raftConfigOf(id, { ...config, ...timing }, diskId),
         seed: nextUint32(createRandom(seed, 'node', id, incarnation)),
         nowUs,
         recovered,
-        store: storeOptionsOf(config),
-        quotaBytes: config.quotaBytes,
-        snapshot: config.snapshot,
-        forwarding: config.forwarding === true,
-        rules: rules ?? rulesOf(config.sabotages),
+        ...(rules && { rules }),
       },
       {
         reading: (atUs) => clockReading(this.clock, atUs),
         emit: (atUs, event) => this.#emit(atUs, inVirtualTime(event, this.clock)),
         send: (atUs, to, message) => this.#outbox.send(atUs, to, message, this.#world),
         startWrite: (atUs, write) => this.#startWrite(atUs, write),
+        stageSnapshot: (taken, atUs) => this.#staging.add(atUs, taken),
       },
     );
+    this.#scheduleStep(nowUs);
   }
 
   /** Read only. Tests compare it with the fold of the events. */
@@ -145,6 +158,8 @@ export class NodeHost implements Actor {
       this.#inbox.nextDueUs(),
       this.#deadlineUs(),
       this.#driver.snapshotDueUs,
+      this.#staging.dueUs,
+      this.#stepDueUs,
     );
     return due < this.#wakeUs ? this.#wakeUs : due;
   }
@@ -185,6 +200,7 @@ export class NodeHost implements Actor {
     if (action.type === 'change-membership' && action.from === this.id && !this.#paused) {
       this.#driver.handle(atUs, [{ type: 'change-membership', change: action.change }]);
     }
+    this.#scheduleStep(atUs);
   }
 
   advance(untilUs: number): void | Promise<void> {
@@ -223,29 +239,61 @@ export class NodeHost implements Actor {
     if (count > 0) this.#emit(atUs, { type: 'inbox-overflow', count });
   }
 
-  /** The order within one moment is: disk, messages, snapshot, timer. */
+  /** The order within one moment is: disk, messages, snapshot, timer and step. */
   #handleNext(nowUs: number): void | Promise<void> {
     if (this.#writing !== undefined && this.#writing.dueUs <= nowUs) {
       return this.#completeWrite(nowUs, this.#writing.write);
     }
-    const handled = this.#handling.takeDone(nowUs, this.#drawHandlingUs);
-    const envelope = handled === undefined ? this.#inbox.takeDue(nowUs) : undefined;
-    if (handled !== undefined) this.#handleEnvelope(nowUs, handled);
-    else if (envelope !== undefined) this.#handleArrival(nowUs, envelope);
+    if (this.#handling.dueUs <= nowUs) this.#handleWaiting(nowUs);
+    else if (this.#inbox.nextDueUs() <= nowUs) this.#handleArrival(nowUs);
     else if (this.#driver.snapshotDueUs <= nowUs) this.#driver.continueSnapshot(nowUs);
-    else this.#driver.handle(nowUs, [{ type: 'timer' }]);
+    else if (this.#staging.dueUs <= nowUs) this.#staging.completeWrite(nowUs, this.#driver);
+    else {
+      this.#stepDueUs = Infinity;
+      this.#driver.handle(nowUs, [{ type: 'timer' }]);
+    }
+    this.#endTurn(nowUs);
+  }
+
+  #endTurn(nowUs: number): void {
+    if (this.#driver.hasLongReads && this.failure === undefined) this.#driver.answerLongReads(nowUs);
+    this.#scheduleStep(nowUs);
+  }
+
+  /** A step takes time, so that other input can come between two steps, as on a real node. */
+  #scheduleStep(nowUs: number): void {
+    if (!this.#driver.hasEntriesToApply && !this.#driver.hasLongReads) this.#stepDueUs = Infinity;
+    else if (this.#stepDueUs === Infinity) this.#stepDueUs = nowUs + Math.max(STEP_FLOOR_US, this.#drawHandlingUs());
+  }
+
+  #handleWaiting(nowUs: number): void {
+    if (this.#batchesInputs) return this.#handleEnvelopes(nowUs, this.#handling.takeAllDone(nowUs));
+    const handled = this.#handling.takeDone(nowUs, this.#drawHandlingUs);
+    if (handled !== undefined) this.#handleEnvelopes(nowUs, [handled]);
   }
 
   /** Handles a message at once, unless the node is slow or other messages wait. */
-  #handleArrival(nowUs: number, envelope: Envelope): void {
-    if (this.#handling.isEmpty && !isSlow(this.#world.machines[this.id])) return this.#handleEnvelope(nowUs, envelope);
+  #handleArrival(nowUs: number): void {
+    const envelope = this.#inbox.takeDue(nowUs);
+    if (envelope === undefined) return;
+    if (this.#handling.isEmpty && !isSlow(this.#world.machines[this.id])) {
+      return this.#handleEnvelopes(
+        nowUs,
+        this.#batchesInputs ? [envelope, ...this.#inbox.takeAllDue(nowUs)] : [envelope],
+      );
+    }
     const count = this.#handling.add(nowUs, envelope, this.#drawHandlingUs);
     if (count > 0) this.#emit(nowUs, { type: 'inbox-overflow', count });
   }
 
-  #handleEnvelope(nowUs: number, { messageId, from, disk, message }: Envelope): void {
-    this.#emit(nowUs, { type: 'message-received', messageId, from, messageType: message.type });
-    this.#driver.handle(nowUs, [{ type: 'received', from, disk, message }]);
+  #handleEnvelopes(nowUs: number, envelopes: readonly Envelope[]): void {
+    const inputs: DriverInput[] = [];
+    for (const { messageId, from, disk, message } of envelopes) {
+      this.#emit(nowUs, { type: 'message-received', messageId, from, messageType: message.type });
+      inputs.push({ type: 'received', from, disk, message });
+    }
+    if (this.#batchesInputs && this.#driver.isOverdue(nowUs)) inputs.push({ type: 'timer' });
+    this.#driver.handle(nowUs, inputs);
   }
 
   #startWrite(nowUs: number, write: Persist): void {
@@ -277,6 +325,7 @@ export class NodeHost implements Actor {
   #written(nowUs: number): void {
     this.#writing = undefined;
     this.#driver.written(nowUs);
+    this.#endTurn(nowUs);
   }
 
   #fail(nowUs: number, error: unknown): void {

@@ -184,7 +184,7 @@ export class ClusterNode {
       members: created?.members ?? [],
       disks: created?.disks,
       disk: disk.identity.disk,
-      config: this.config,
+      config: { ...this.config, maxPendingAppends: MAX_PENDING_APPENDS },
       seed: randomInt(2 ** 32),
       recovered: disk.recovered,
       storage: {
@@ -194,7 +194,6 @@ export class ClusterNode {
       },
       isDiskFull: () => this.#spacePolicy.isDiskFull(),
       diskSpace: () => this.#spacePolicy.readDiskSpace(),
-      maxPendingAppends: MAX_PENDING_APPENDS,
       startedMs: this.startedMs,
       ...processTimers,
       emit: (atUs, event) => this.#emit(atUs, event),

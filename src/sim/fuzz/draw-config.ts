@@ -113,6 +113,8 @@ export function needsOf(sabotages: readonly SabotageName[]): ReadonlySet<Sabotag
 
 /** Adds the needed faults at a high rate, and removes those that would prevent the conditions. */
 export function adaptFaultRates(rates: FaultRates, needs: ReadonlySet<SabotageNeed>): FaultRates {
+  // Under most other faults, too few entries are committed for a backlog.
+  if (needs.has('apply-backlog')) return { 'time-out': 100 };
   const { membership, partition, load, ...others } = rates;
   return {
     ...others,
@@ -134,8 +136,15 @@ export function adaptFaultRates(rates: FaultRates, needs: ReadonlySet<SabotageNe
   };
 }
 
+/** Nodes commit much faster than they apply, and nothing protects a leader from elections. */
+function withApplyBacklog({ nodes, network, disk, electionTimeoutMs, heartbeatMs }: RunConfig): RunConfig {
+  const timing = { electionTimeoutMs, heartbeatMs };
+  return { ...defaultRunConfig, nodes, network, disk, ...timing, maxAppliedPerStep: 1, batchesInputs: true };
+}
+
 /** Adds the settings that are needed. */
-export function adaptConfig(config: RunConfig, needs: ReadonlySet<SabotageNeed>): RunConfig {
+export function adaptConfig(drawn: RunConfig, needs: ReadonlySet<SabotageNeed>): RunConfig {
+  const config = needs.has('apply-backlog') ? withApplyBacklog(drawn) : drawn;
   const { network, client, snapshot, leases } = config;
   const { latency } = network;
   return {

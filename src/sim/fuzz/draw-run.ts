@@ -7,9 +7,11 @@ import type { TimedAction } from '../../timeline/run/action.ts';
 import { type Run, RUN_VERSION, type RunConfig } from '../../timeline/run/run.ts';
 import { nodeIds } from '../../timeline/run/world.ts';
 import { adaptConfig, adaptFaultRates, drawConfig, drawFaultRates, type FaultRates, needsOf } from './draw-config.ts';
+import { drawBursts } from './draw-bursts.ts';
+import { drawRealSettings, drawRealSettingsUse, type RealSettingsUse } from './draw-real-settings.ts';
 import { drawInteger, pick, pickSome } from './draw.ts';
 import { at, type DrawFault, faultCatalog, type FaultTarget } from './faults.ts';
-import { canRenewLeases, heal, progressBoundMs, type ProgressGoal, requestProgress } from './progress.ts';
+import { canFillQuota, canRenewLeases, heal, progressBoundMs, type ProgressGoal, requestProgress } from './progress.ts';
 
 /** A limit that the drawn rates and lengths never reach. */
 const MAX_FAULT_ACTIONS = 5_000;
@@ -17,6 +19,8 @@ const MAX_FAULT_ACTIONS = 5_000;
 const MAX_NEW_NODES = 3;
 /** The checker of linearizability needs more time for more requests. */
 const MAX_REQUESTS = 100;
+/** How long nodes take for a turn if they must fall behind in applying entries. */
+const BACKLOG_HANDLING = { meanMs: 15, spreadMs: 8 };
 
 export interface DrawOptions {
   /** The number of nodes. Default: drawn, 1 to 9. */
@@ -31,22 +35,30 @@ export interface DrawOptions {
  * what a seed means, so they do not change.
  */
 export function drawRun(seed: number, { nodes: size, sabotages = [] }: DrawOptions = {}): Run {
-  const needs = needsOf(sabotages);
+  const use = drawRealSettingsUse(seed);
+  const needs = sabotages.length > 0 ? needsOf(sabotages) : drawNeeds(seed, use);
+  const hasBacklog = needs.has('apply-backlog');
   const rates = adaptFaultRates(drawFaultRates(seed), needs);
-  const drawn = drawConfig(createRandom(seed, 'fuzz', 'config'), size ?? (needs.has('even-nodes') ? 4 : undefined));
-  const config = { ...adaptConfig(drawn, needs), ...(sabotages.length > 0 && { sabotages }) };
+  const drawn = drawConfig(createRandom(seed, 'fuzz', 'config'), size ?? neededSize(needs));
+  const config = {
+    ...adaptConfig(drawRealSettings(seed, use, drawn), needs),
+    ...(sabotages.length > 0 && { sabotages }),
+  };
   const random = createRandom(seed, 'fuzz', 'run');
   const newNodes = drawInteger(random, 0, MAX_NEW_NODES);
   const endMs = drawInteger(random, 1_500, 6_000);
   const nodes = nodeIds(config.nodes + (rates.membership === undefined ? 0 : newNodes));
   const target = { config, nodes, expendable: rates.membership === undefined ? drawExpendable(seed, nodes) : [] };
   const starts = nodes.slice(config.nodes).map((node) => at(0, { type: 'start-node', node }));
+  if (hasBacklog) starts.push(at(0, { type: 'set-handling', nodes: undefined, delay: BACKLOG_HANDLING }));
   const faults = drawFaults(seed, target, rates, endMs);
   const requests = drawTargets(
     createRandom(seed, 'fuzz', 'targets'),
     nodes,
     drawRequests(createRandom(seed, 'fuzz', 'requests'), nodes, endMs),
   );
+  const hasBursts = hasBacklog || (use !== 'none' && needs.size === 0);
+  const bursts = hasBursts ? drawBursts(createRandom(seed, 'fuzz', 'bursts'), config, endMs, hasBacklog) : [];
   const boundMs = canExpectProgress(config, rates) ? progressBoundMs(config) : 0;
   const recovery =
     boundMs > 0 ? drawRecovery(createRandom(seed, 'fuzz', 'calm'), target, rates, needs, endMs, endMs + boundMs) : [];
@@ -56,9 +68,24 @@ export function drawRun(seed: number, { nodes: size, sabotages = [] }: DrawOptio
     seed,
     config,
     // The sort is stable: simultaneous actions keep their order.
-    actions: [...starts, ...[...faults, ...requests].sort((one, other) => one.atUs - other.atUs), ...recovery],
+    actions: [
+      ...starts,
+      ...[...faults, ...requests, ...bursts].sort((one, other) => one.atUs - other.atUs),
+      ...recovery,
+    ],
     untilUs: (endMs + boundMs) * 1_000,
   };
+}
+
+/** A backlog that outlasts several elections hardly arises by chance, so some runs without a sabotage are made for it. */
+function drawNeeds(seed: number, use: RealSettingsUse): ReadonlySet<SabotageNeed> {
+  const hasBacklog = use === 'some' && chance(createRandom(seed, 'fuzz', 'backlog'), 0.05);
+  return new Set(hasBacklog ? ['apply-backlog'] : []);
+}
+
+function neededSize(needs: ReadonlySet<SabotageNeed>): number | undefined {
+  if (needs.has('even-nodes')) return 4;
+  return needs.has('apply-backlog') ? 3 : undefined;
 }
 
 /** Each fault has its own generator, so that a new kind of fault does not change the others. */
@@ -90,7 +117,8 @@ function drawRecovery(
   const running = drawRunning(random, target, rates, needs);
   const canTransfer = running.length > 1 && rates.membership === undefined;
   const goals: readonly ProgressGoal[] = canTransfer ? ['write', 'write', 'read', 'transfer'] : ['write', 'read'];
-  const goal = pick(random, goals);
+  const drawn = pick(random, goals);
+  const goal = drawn === 'write' && canFillQuota(target.config) ? 'read' : drawn;
   return [...heal(target, running, fromMs), ...requestProgress(goal, running, target.config, fromMs, untilMs)];
 }
 

@@ -1,3 +1,4 @@
+import type { Operation } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action, TimedAction } from '../../timeline/run/action.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
@@ -24,6 +25,8 @@ const HEALTHY_LINKS = {
   replay: notLate,
 };
 const HEALTHY_DISK = { meanMs: 1, spreadMs: 0 };
+/** No drawn run stores this much. */
+const MAX_STORE_BYTES = 16 * 1_048_576;
 /** Healthy clusters can fail this many elections in a row, because votes are split at random. */
 const MAX_ELECTIONS = 40;
 
@@ -66,14 +69,21 @@ export function requestProgress(
   const intervalMs = goal === 'transfer' ? 3 * config.electionTimeoutMs.max : REQUEST_INTERVAL_MS;
   for (let atMs = fromMs, number = 1; atMs < untilMs; atMs += intervalMs, number += 1) {
     const key = 'progress';
-    const operation =
-      goal === 'read' ? ({ type: 'get', key } as const) : ({ type: 'set', key, value: String(number) } as const);
+    const operation: Operation =
+      goal === 'read'
+        ? { type: 'get', key, ...(canFillQuota(config) && { mode: 'read-index' }) }
+        : { type: 'set', key, value: String(number) };
     actions.push(at(atMs, { type: 'request', client: CLIENT, requestId: `${PREFIX}${goal}-${number}`, operation }));
     const to = goal === 'transfer' ? running[(number - 1) % running.length] : undefined;
     if (to === undefined) continue;
     for (const from of running) if (from !== to) actions.push(at(atMs, { type: 'transfer', from, to }));
   }
   return actions;
+}
+
+/** Returns true if the requests of a run can fill the store. The leader then refuses writes, and reads that go through the log. */
+export function canFillQuota({ quotaBytes = Infinity }: RunConfig): boolean {
+  return quotaBytes < MAX_STORE_BYTES;
 }
 
 /** The goal that a run contains, if any, with the time of its first request. */
@@ -88,7 +98,7 @@ export function goalOf({ actions }: Run): { readonly goal: ProgressGoal; readonl
 
 /**
  * Returns true if a correct cluster reaches the goal of the run. That takes a majority with intact disks, a leader that can renew its
- * lease, and a second node for a transfer. If the membership changes, it takes all nodes and leader stickiness, because a removed node
+ * lease, room for a write, and a second node for a transfer. If the membership changes, it takes all nodes and leader stickiness, because a removed node
  * can depose leaders for ever (thesis 4.2.3).
  */
 export function isGoalReachable(run: Run): boolean {
@@ -98,6 +108,7 @@ export function isGoalReachable(run: Run): boolean {
   const running = run.actions.flatMap(({ atUs, action }) =>
     action.type === 'power-return' && atUs === fromUs ? action.nodes : [],
   );
+  if (goal === 'write' && canFillQuota(run.config)) return false;
   if ((goal === 'transfer' && running.length < 2) || !canRenewLeases(run.config)) return false;
   if (run.actions.some(({ action }) => ruinedBy(action).some((node) => running.includes(node)))) return false;
   if (run.actions.some(({ action }) => action.type === 'change-membership' && action.change.type !== 'replace')) {

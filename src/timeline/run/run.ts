@@ -97,6 +97,32 @@ export interface RunConfig extends Timing {
   readonly probeSilent?: boolean;
   /** An idle leader sends a new commit index at once. Left out: with the next heartbeat. */
   readonly eagerCommit?: boolean;
+  /** With `eagerCommit`: how long an idle leader waits for entries that can carry the commit index. Left out: 0. */
+  readonly commitDelayMs?: number;
+  /** The bytes in flight, the uncommitted bytes and the forwarded requests are limited by what was acknowledged recently. Left out: no. */
+  readonly adaptiveWindows?: boolean;
+  /** A learner has caught up if it has the entries that the leader had an election timeout ago (thesis 4.2.1). Left out: it needs all committed entries. */
+  readonly catchUpRounds?: boolean;
+  /** A leader that has committed its own removal transfers its leadership (thesis 4.2.2). Left out: it only steps down. */
+  readonly transfersWhenRemoved?: boolean;
+  /** A node ignores TimeoutNow if its election timeout has already passed, as after a pause. Left out: no. */
+  readonly dropsLateTimeoutNow?: boolean;
+  /** A node handles all messages that wait for it, and then its timer, in one turn. Left out: each has its own turn. */
+  readonly batchesInputs?: boolean;
+  /** The most entries that a node applies in one step. The next step comes with the next input, or after the node's handling delay, at least 1 ms. Left out: no limit. */
+  readonly maxAppliedPerStep?: number;
+  /** The limit for `append` operations that wait on the leader, beyond which it refuses further ones. Left out: no limit. */
+  readonly maxPendingAppends?: number;
+  /** A node answers reads of long values last, and only 1 MiB of them in one turn. Left out: no. */
+  readonly defersLongReads?: boolean;
+  /** Leaders write the time into commands, so that the store can forget unused clients. Left out: only with `sessions`. */
+  readonly writesTime?: boolean;
+  /** A node writes a snapshot to its disk beside the log, and uses it only afterwards. Left out: it uses the snapshot at once. */
+  readonly stagedSnapshots?: boolean;
+  /** While its log outgrows the snapshot in progress, a leader refuses commands and a follower treats appends as heartbeats. Needs `snapshot.everyBytes`. Left out: no. */
+  readonly snapshotBackpressure?: boolean;
+  /** Nodes take and accept snapshots of any size. Left out: at most 256 MiB. */
+  readonly unlimitedSnapshots?: boolean;
   /** A follower forwards client requests to the leader (thesis 6.2). Left out: it refuses them and names the leader. */
   readonly forwarding?: boolean;
   /** When and how nodes take snapshots (§7). Left out: only actions start them. */

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { defaultRealNodeConfig, realNodeSettings } from '../../../src/host/real-node-config.ts';
 import { sabotageNames } from '../../../src/raft/rules.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
@@ -36,6 +37,22 @@ describe('The worker engine gives the same events as the simulator', () => {
     for (const [{ config, ...run }, sabotages] of fc.sample(broken, { numRuns: scaled(50), seed: 20_261_126 })) {
       const sabotaged = { ...run, config: { ...config, sabotages } };
       expect((await playInWorkers(sabotaged)).events, sabotages.join(', ')).toEqual(playRun(sabotaged));
+    }
+  });
+
+  it('in random runs with the settings of a real node, and with limits that short runs reach', async () => {
+    const tight = {
+      ...realNodeSettings,
+      maxAppliedPerStep: 1,
+      maxPendingAppends: 1,
+      quotaBytes: 600,
+      snapshot: { everyBytes: 300, keepEntries: 0 },
+    };
+    for (const [place, { config, ...run }] of smallRuns().entries()) {
+      const { nodes, network, disk } = config;
+      const settings = place % 2 === 0 ? tight : { ...defaultRealNodeConfig(nodes, 2 ** 32), network, disk };
+      const real = { ...run, config: { ...config, ...settings } };
+      expect((await playInWorkers(real)).events, `run ${place}`).toEqual(playRun(real));
     }
   });
 

@@ -29,3 +29,10 @@ describe('The fuzzer catches', () => {
     },
   );
 });
+
+it('the fuzzer finds a lost write of a former leader also in a run that it has drawn without knowing the sabotage', () => {
+  const run = drawRun(333);
+  expect(playChecked(run).failure).toBeUndefined();
+  const broken = { ...run, config: { ...run.config, sabotages: ['writes-outlive-leadership' as const] } };
+  expect(playChecked(broken).failure?.kind).toBe('linearizability');
+});
