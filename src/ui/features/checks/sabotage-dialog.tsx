@@ -111,4 +111,5 @@ const needs: Readonly<Record<SabotageNeed, string>> = {
   drift: 'clocks that drift',
   retries: 'retried commands',
   sessions: 'sessions',
+  'apply-backlog': 'slow nodes that apply entries in small steps, and frequent elections',
 };
