@@ -116,14 +116,17 @@ const once = (ok) => (ok ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 });
 /**
  * Runs a stage under its title and prints how long it took.
  *
+ * @template Result
  * @param {string} title
- * @param {() => Promise<void>} run
+ * @param {() => Promise<Result>} run
+ * @returns {Promise<Result>}
  */
 async function stage(title, run) {
   console.log(`\n== ${title}`);
   const startedMs = Date.now();
-  await run();
+  const result = await run();
   console.log(`-- ${title}: ${((Date.now() - startedMs) / 1000).toFixed(0)} s`);
+  return result;
 }
 
 await ensureInstalled();
@@ -137,12 +140,11 @@ await ensureEtcd();
 if (values.all) await ensureFaketime();
 await mkdir(`${root}test-results`, { recursive: true });
 
-let isBuilt = false;
-await stage('Build', async () => {
+const isBuilt = await stage('Build', async () => {
   const { ok, output } = await runInstalled('vite/bin/vite.js', ['build'], { capture: true });
-  isBuilt = ok;
   console.log(ok ? 'site       passed' : `site       FAILED\n${output.trimEnd()}`);
   add(once(ok));
+  return ok;
 });
 
 // The checks use the processor while tests wait for timers and disks. Their lines are printed at the end.
@@ -153,8 +155,9 @@ const checked = runChecks({ atOnce: 1, print: (text) => checkLines.push(text) })
 const hasBrowserTests = isBuilt && chromium !== undefined;
 const env = { CHROMIUM: chromium, TEST_SCALE: String(scale) };
 await stage('Tests', () => runTests(hasBrowserTests ? [...projects, browserProject] : projects, env));
-if (isBuilt && !hasBrowserTests)
+if (isBuilt && !hasBrowserTests) {
   await stage('Skipped browser tests', () => runTests([browserProject], env, [SKIP_ALL]));
+}
 
 await stage('Fuzz', async () => {
   const { ok } = await runProgram(process.execPath, ['scripts/fuzz.mjs', '--seeds', String(fuzzSeeds)]);
