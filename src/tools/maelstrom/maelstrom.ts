@@ -96,7 +96,7 @@ const MAX_REQUESTS = 1_000;
 /** The address of the node's own client, which sends the requests of all Maelstrom clients. */
 const OWN_CLIENT = 'c1';
 
-export interface MaelstromNodeOptions {
+interface MaelstromNodeOptions {
   readonly id: NodeId;
   readonly members: readonly NodeId[];
   readonly config: RunConfig;
@@ -107,7 +107,7 @@ export interface MaelstromNodeOptions {
 }
 
 /** A node in Maelstrom's network. It accepts all requests, and forwards them to the leader if necessary. */
-export class MaelstromNode {
+class MaelstromNode {
   readonly #options: MaelstromNodeOptions;
   readonly #eventLoop: NodeEventLoop;
   readonly #client: AsyncClient;
