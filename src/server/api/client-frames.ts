@@ -6,7 +6,7 @@ import { estimateMessageBytes } from '../peers/peer-link.ts';
 
 /**
  * A frame is sent when its estimated size reaches this. The estimate counts characters, which have up to three bytes, so this is
- * well below {@link MAX_CLIENT_FRAME_BYTES}. It counts 128 bytes for each message, so a frame has at most 512 of them.
+ * well below `MAX_CLIENT_FRAME_BYTES`. It counts 128 bytes for each message, so a frame has at most 512 of them.
  */
 const TARGET_FRAME_BYTES = 65_536;
 

@@ -10,13 +10,14 @@ import {
   MAX_CLIENT_FRAME_BYTES,
   MAX_CLIENT_REQUEST_MS,
   MAX_CLIENT_REQUESTS,
+  MAX_TOTAL_UNREAD_CLIENT_BYTES,
   MAX_UNREAD_CLIENT_BYTES,
 } from '../config/limits.ts';
 import { POLICY_VIOLATION, readFrames, refuseMalformedUpgrades, webSocketSettings } from '../net/web-sockets.ts';
 import type { UpgradeHandler } from './http-server.ts';
 import { ClientFrames, decodeClientFrame } from './client-frames.ts';
 /** If all clients together have more unread bytes, the next client above the high-water mark is disconnected. */
-const MAX_TOTAL_UNREAD_BYTES = Math.min(4 * MAX_UNREAD_CLIENT_BYTES, DATA_HEAP_BYTES / 4);
+const MAX_TOTAL_UNREAD_BYTES = Math.min(MAX_TOTAL_UNREAD_CLIENT_BYTES, DATA_HEAP_BYTES / 4);
 
 /**
  * The WebSockets of clients on `/client`. Each client runs its own clerk, which numbers commands and retries. The node only takes

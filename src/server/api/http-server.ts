@@ -76,7 +76,7 @@ function createHttpServer(options: HttpOptions, limiter: ConnectionLimiter, hand
     requestTimeout: requestMs,
     keepAliveTimeout: KEEP_ALIVE_MS,
     connectionsCheckingInterval: 1_000,
-    // Checked below, so that the limits count those requests too.
+    // `resolveTarget` checks it, so that the limits count those requests too.
     requireHostHeader: false,
     ...socketSettings,
   };
@@ -95,7 +95,7 @@ function createHttpServer(options: HttpOptions, limiter: ConnectionLimiter, hand
       : createSecureServer({ ...settings, ...tls, ...tlsSettings }, onRequest);
   server.maxHeadersCount = MAX_HEADERS + 1;
   limiter.watch(server);
-  // Without a listener, Node.js answers requests with an unknown Expect header itself, without the headers above.
+  // Without a listener, Node.js answers requests with an unknown Expect header itself, without the default headers.
   server.on('checkExpectation', onRequest);
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     const upgrade = (): void => {
@@ -144,9 +144,9 @@ function screenRequests(config: ClusterConfig, responses: OpenResponses, handler
       handler(request, response);
     };
     // A response that waits behind another one gets no `close` event if the connection ends, so it must not take a place yet.
-    if (isWaiting && previous !== undefined)
+    if (isWaiting && previous !== undefined) {
       previous.once('close', () => setImmediate(() => socket.destroyed || answer()));
-    else answer();
+    } else answer();
   };
 }
 

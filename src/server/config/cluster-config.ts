@@ -4,7 +4,15 @@ import * as v from 'valibot';
 import { configFields, wholeWithin } from '../../timeline/run/run-schema.ts';
 import { countOf } from '../../base/text.ts';
 import { closestWord } from '../../base/closest-word.ts';
-import { MAX_ADDRESSES, MAX_TEXT_LENGTH, MIN_TOKEN_LENGTH } from './limits.ts';
+import {
+  DEFAULT_BODY_BYTES,
+  DEFAULT_CONNECTIONS,
+  DEFAULT_REQUEST_MS,
+  DEFAULT_WAITING_REQUESTS,
+  MAX_ADDRESSES,
+  MAX_TEXT_LENGTH,
+  MIN_TOKEN_LENGTH,
+} from './limits.ts';
 import { formatHostPort, type HostPorts, parseHostPort } from './addresses.ts';
 
 const NODE_NAME = /^n[1-9]\d{0,5}$/;
@@ -61,11 +69,10 @@ export interface ClusterConfig {
 }
 
 export const defaultLimits: ServerLimits = {
-  // A compare-and-set has two values of up to 64 KiB, and JSON needs up to six bytes for a character.
-  bodyBytes: 1_048_576,
-  connections: 1_000,
-  requestMs: 10_000,
-  waiting: 10_000,
+  bodyBytes: DEFAULT_BODY_BYTES,
+  connections: DEFAULT_CONNECTIONS,
+  requestMs: DEFAULT_REQUEST_MS,
+  waiting: DEFAULT_WAITING_REQUESTS,
 };
 
 // Messages are predicates: an error consists of the field, the message and the invalid value.

@@ -8,10 +8,20 @@ export const MAX_CONFIG_BYTES = 1_048_576;
 export const MAX_ALIASES = 100;
 /** The most addresses of one node. */
 export const MAX_ADDRESSES = 8;
-/** The most characters of a token, a secret or a path in `cluster.yml`. */
+/** The most characters of a name, token, path or origin in `cluster.yml`. */
 export const MAX_TEXT_LENGTH = 1_024;
 /** The fewest characters of a token or a peer secret. */
 export const MIN_TOKEN_LENGTH = 16;
+/** The largest `maxBytesPerAppend`, a quarter of the largest frame between nodes, because short entries need more bytes there. */
+export const MAX_APPEND_ENTRIES_BYTES = 4_194_304;
+/** The default of `limits.bodyBytes`, the largest request body, which has room for a compare-and-set of two escaped values. */
+export const DEFAULT_BODY_BYTES = 1_048_576;
+/** The default of `limits.connections`, the most clients with a request in progress or a WebSocket. */
+export const DEFAULT_CONNECTIONS = 1_000;
+/** The default of `limits.requestMs`, the time in which a client must send its request. */
+export const DEFAULT_REQUEST_MS = 10_000;
+/** The default of `limits.waiting`, the most HTTP requests that wait for the cluster's answer. */
+export const DEFAULT_WAITING_REQUESTS = 10_000;
 
 // Connections
 
@@ -86,6 +96,8 @@ export const MAX_CLIENT_REQUEST_MS = 60_000;
 export const CLIENT_HIGH_WATER_BYTES = 1_048_576;
 /** A client with more unread bytes is disconnected. */
 export const MAX_UNREAD_CLIENT_BYTES = 67_108_864;
+/** If all clients together have more unread bytes, or more than a quarter of the heap for data, the next slow one is disconnected. */
+export const MAX_TOTAL_UNREAD_CLIENT_BYTES = 268_435_456;
 
 // Attached pages
 

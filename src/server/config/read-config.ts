@@ -16,7 +16,7 @@ import {
 } from './cluster-config.ts';
 import { byteCount, listed } from '../../base/text.ts';
 import { describeReadError } from '../system/system-errors.ts';
-import { MAX_ALIASES, MAX_CONFIG_BYTES } from './limits.ts';
+import { MAX_ALIASES, MAX_APPEND_ENTRIES_BYTES, MAX_CONFIG_BYTES } from './limits.ts';
 import { defaultRun } from '../../host/real-node-config.ts';
 import { formatHostPort, isLoopback } from './addresses.ts';
 
@@ -63,9 +63,6 @@ export function parseConfig(text: string, path: string, environment: Environment
   const describePosition: DescribePosition = (keys, isKey) => positionAt(offsetAt(document, keys, isKey));
   return buildConfig(value ?? {}, dirname(resolve(path)), environment, describePosition);
 }
-
-/** A quarter of the largest frame between nodes, because short entries need more bytes there than the limit counts. */
-const MAX_APPEND_ENTRIES_BYTES = 4 * 1_048_576;
 
 /** The start of a message about the value at `keys`, or with `isKey` about the last key itself. */
 type DescribePosition = (keys: readonly unknown[], isKey: boolean) => string;

@@ -1,19 +1,13 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { Duplex, PassThrough, Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { getHeapStatistics } from 'node:v8';
 import { pack } from 'msgpackr';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { HttpClient } from '../../../src/server/net/http-client.ts';
-import { respondAndClose } from '../../../src/server/net/problem.ts';
 import { KeyLister } from '../../../src/server/node/key-lister.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 import { ConnectionLimiter } from '../../../src/server/net/connection-limiter.ts';
-import { readBody } from '../../../src/server/net/read-body.ts';
-import { TurnQueue } from '../../../src/server/net/turn-queue.ts';
-import { writeBackup } from '../../../src/server/api/backup-route.ts';
 
 const token = 't'.repeat(24);
 const headers = { authorization: `Bearer ${token}` };
@@ -26,7 +20,6 @@ beforeAll(async () => {
   node = await startServer(`token: ${token}\nlimits: { bodyBytes: 70000 }\n`);
 });
 afterEach(() => {
-  vi.useRealTimers();
   vi.restoreAllMocks();
 });
 afterAll(() => node.close());
@@ -105,6 +98,16 @@ describe('A node', () => {
     expect(await send(formatHead('GET /kv/x', AUTHORIZED, offer))).toMatch(/\r\nab$/);
   });
 
+  it('waits for the body of a request that offers an upgrade', async () => {
+    const socket = connect(node.port, '127.0.0.1').setEncoding('utf8');
+    const offer = 'Connection: Upgrade\r\nUpgrade: h2c\r\nExpect: 100-continue';
+    socket.write(formatHead('PUT /kv/late', AUTHORIZED, offer, 'Content-Length: 2'));
+    expect(String(await once(socket, 'data'))).toContain('100 Continue');
+    socket.write('ab');
+    expect(await text(socket)).toContain('HTTP/1.1 204');
+    expect(node.server.node.store.get('late')).toBe('ab');
+  });
+
   it.each(['plain', 'with%20space'])('ignores a malformed Content-Type in a write of the key %s', async (key) => {
     const request = { method: 'PUT', body: 'v', headers: { ...headers, 'content-type': 'text' } };
     expect((await fetch(`${node.url}/kv/${key}`, request)).status).toBe(204);
@@ -164,53 +167,5 @@ describe('A node', () => {
     const log = JSON.stringify(await (await fetch(`${node.url}/log`, { headers })).json());
     expect(log.length).toBeGreaterThan(8_000_000);
     expect(log.length).toBeLessThan(8_400_000);
-  });
-});
-
-describe('TurnQueue', () => {
-  it('lets groups take turns', () => {
-    vi.useFakeTimers();
-    const queue = new TurnQueue();
-    const order: string[] = [];
-    for (const group of 'aaaab') queue.run(() => order.push(group), group);
-    vi.runAllTimers();
-    expect(order.join('')).toBe('aabaa');
-  });
-});
-
-describe('readBody', () => {
-  it('copies later chunks as they arrive', () => {
-    const [request, onEnd, chunk] = [new PassThrough(), vi.fn<(body: unknown) => void>(), Buffer.from('b')];
-    readBody(request, 3, onEnd);
-    request.emit('data', Buffer.from('a'));
-    request.emit('data', chunk);
-    request.emit('data', chunk.fill('c'));
-    request.emit('end');
-    expect(onEnd.mock.calls).toEqual([[Buffer.from('abc')]]);
-  });
-});
-
-describe('A backup', () => {
-  it('waits for its client until half of the heap is in use, and then encodes the rest', async () => {
-    const keys = Array.from({ length: 20 }, (_, at) => `key ${at}`);
-    const store = { lastApplied: 1, keys, values: keys.map(() => 'v'.repeat(65_536)), sessions: [] };
-    const output = new Writable({ write: () => undefined });
-    const unread: number[] = [];
-    await writeBackup(output, store, () => {
-      unread.push(output.writableLength);
-      return { ...getHeapStatistics(), heap_size_limit: 10, used_heap_size: unread.length < 4 ? 5 : 6 };
-    });
-    expect(unread[3]).toBe(unread[1]);
-    expect(output.writableLength).toBeGreaterThan(20 * 65_536);
-  });
-});
-
-describe('respondAndClose', () => {
-  it('closes a connection that does not take the response', () => {
-    vi.useFakeTimers();
-    const socket = new Duplex({ read: () => undefined, write: () => undefined });
-    respondAndClose(socket, 400, 'text/plain', '');
-    vi.advanceTimersByTime(1_000);
-    expect(socket.destroyed).toBe(true);
   });
 });

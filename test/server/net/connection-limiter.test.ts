@@ -1,8 +1,7 @@
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import { type AddressInfo, connect, Socket } from 'node:net';
+import { type AddressInfo, Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
@@ -12,23 +11,12 @@ import { dialAsPeer, identityOf } from '../peers/peer-identity.ts';
 import { startServer } from '../api/running-server.ts';
 import { MAX_IDLE_CONNECTIONS } from '../../../src/server/config/limits.ts';
 import { ConnectionLimiter } from '../../../src/server/net/connection-limiter.ts';
+import { sendText } from './raw-connections.ts';
 
 const openConnections: { destroy(): void }[] = [];
 afterEach(() => {
   for (const socket of openConnections.splice(0)) socket.destroy();
 });
-
-/** Connects, sends the text and collects the reply. */
-function sendText(port: number, text: string): { readonly socket: Socket; readonly received: () => string } {
-  let received = '';
-  const socket = connect(port, '127.0.0.1').on('error', () => undefined);
-  socket.on('data', (data: Buffer) => {
-    received += data.toString('latin1');
-  });
-  if (text !== '') socket.write(text);
-  openConnections.push(socket);
-  return { socket, received: () => received };
-}
 
 const PEER_SECRET = 'the-peer-secret-of-these-tests';
 
@@ -81,87 +69,6 @@ describe('A node whose clients use all connections', () => {
     await eventually('the node has closed two hundred connections', () => (closed === 200 ? true : undefined));
     expect(await dial(node.port, 'n2')).toBe('connected');
     expect(await request(node.port, '/status')).toBe(200);
-    await node.close();
-  });
-});
-
-it('A node disconnects a client that sends many requests without waiting for the responses', async () => {
-  const node = await startServer();
-  const { socket } = sendText(node.port, 'GET /openapi.json HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n'.repeat(1_000));
-  await new Promise((resolve) => socket.on('close', resolve));
-  expect(await request(node.port, '/status')).toBe(200);
-  await node.close();
-});
-
-it.each([
-  [100, '200'],
-  [101, '431'],
-  [300, '431'],
-])('A node answers a request with %i headers with status %s', async (headers, status) => {
-  const node = await startServer();
-  onTestFinished(() => node.close());
-  const { received } = sendText(
-    node.port,
-    `GET /health HTTP/1.1\r\nHost: localhost\r\n${'a: 1\r\n'.repeat(headers - 1)}\r\n`,
-  );
-  expect(await eventually('the response', () => /^HTTP\/1\.1 (\d{3})/.exec(received())?.[1])).toBe(status);
-});
-
-it('A node refuses an upgrade request with too many headers', async () => {
-  const node = await startServer();
-  onTestFinished(() => node.close());
-  const upgrade = 'GET /client HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n';
-  const { received } = sendText(node.port, `${upgrade}${'a: 1\r\n'.repeat(100)}\r\n`);
-  expect(await eventually('the response', () => /^HTTP\/1\.1 (\d{3})/.exec(received())?.[1])).toBe('431');
-});
-
-it('A node gives its router only the queries of callers with the token', async () => {
-  const node = await startServer('token: a-token-of-the-tests');
-  const urls: (string | undefined)[] = [];
-  const record = (message: unknown): void => void urls.push((message as { request: IncomingMessage }).request.url);
-  subscribe('http.server.response.finish', record);
-  onTestFinished(() => node.close());
-  onTestFinished(() => void unsubscribe('http.server.response.finish', record));
-  for (const token of ['another', 'a-token-of-the-tests']) {
-    await (await fetch(`${node.url}/health?a=1`, { headers: { authorization: `Bearer ${token}` } })).text();
-  }
-  expect(urls).toEqual(['/health', '/health?a=1']);
-});
-
-describe('A connection', () => {
-  const put = 'PUT /kv/x HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\n';
-  const get = 'GET /kv/x HTTP/1.1\r\nHost: localhost\r\n\r\n';
-  const statusesOf = (text: string): readonly string[] => text.match(/(?<=HTTP\/1\.1 )\d+/g) ?? [];
-
-  it('gets the responses of all requests in order', async () => {
-    const node = await startServer();
-    const { socket, received } = sendText(node.port, '');
-    const expected: string[] = [];
-    for (const [text, ...statuses] of [
-      [`${put}one`, '204'],
-      [`${put}two`, '204'],
-      [get, '200'],
-      [`${put}thr`, '204'],
-      [`${get}${put}fou`, '200', '204'],
-    ] as const) {
-      socket.write(text);
-      expected.push(...statuses);
-      await eventually('all responses', () => (statusesOf(received()).length === expected.length ? true : undefined));
-    }
-    expect(statusesOf(received())).toEqual(expected);
-    expect(received().match(/^(one|two|thr|fou)/gm)).toEqual(['two', 'thr']);
-    await node.close();
-  });
-
-  it('may send the next requests before the response', async () => {
-    const node = await startServer();
-    const { socket, received } = sendText(node.port, `${put}one`);
-    await new Promise((resolve) => setImmediate(resolve));
-    socket.write(`${put}two`);
-    await new Promise((resolve) => setImmediate(resolve));
-    socket.write(get);
-    await eventually('all responses', () => (statusesOf(received()).length === 3 ? true : undefined));
-    expect(statusesOf(received())).toEqual(['204', '204', '200']);
     await node.close();
   });
 });
@@ -289,7 +196,7 @@ describe('ConnectionLimiter', () => {
     });
     const { limiter, port } = await listenWithLimit(server, 5);
     for (let count = 0; count < 8; count++) {
-      sendText(port, REQUEST);
+      openConnections.push(sendText(port, REQUEST).socket);
       await eventually('the request has arrived', () => (verdicts.length > count ? true : undefined));
     }
     expect(verdicts).toEqual([true, true, true, true, true, false, false, false]);
