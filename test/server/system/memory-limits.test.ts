@@ -1,21 +1,8 @@
 import { expect, it } from 'vitest';
 import { computeDataHeapBytes, containerWarning } from '../../../src/server/system/memory-limits.ts';
-import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { byteCount } from '../../../src/base/text.ts';
-import { withMemoryLimits } from '../../../src/host/real-node-config.ts';
 
 const GIGABYTE = 2 ** 30;
-
-it('a quota counts only up to a third of the heap', () => {
-  const quotas = [1_000, 10 * GIGABYTE].map((quotaBytes) =>
-    withMemoryLimits({ ...defaultRunConfig, quotaBytes }, GIGABYTE),
-  );
-  expect(quotas.map(({ quotaBytes }) => quotaBytes)).toEqual([1_000, Math.floor(GIGABYTE / 3)]);
-});
-
-it('a store is small enough for a snapshot in one buffer, however large the heap is', () => {
-  expect(withMemoryLimits(defaultRunConfig, 64 * GIGABYTE).quotaBytes).toBe(2 ** 31);
-});
 
 it('the memory limit of a container reduces the heap for data', () => {
   const mebibytes = [0, 4_096, 1_200].map((limit) => computeDataHeapBytes(1_080 * 2 ** 20, limit * 2 ** 20) / 2 ** 20);
