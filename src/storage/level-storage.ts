@@ -213,6 +213,11 @@ export class LevelStorage implements NodeStorage {
     ]);
   }
 
+  /** Resolves when the writes in flight have ended. */
+  async whenIdle(): Promise<void> {
+    await this.#idle;
+  }
+
   /** Waits for the writes in flight, and closes the database. */
   async close(): Promise<void> {
     await this.#idle;

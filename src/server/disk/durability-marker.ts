@@ -1,6 +1,7 @@
 import { writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { crc32 } from '../../base/crc32.ts';
+import { replaceFile } from '../system/durable-writes.ts';
 
 /** Two slots are written in turn, one disk sector apart, so that a torn write leaves the other one intact. */
 const SLOT_BYTES = 512;
@@ -39,6 +40,11 @@ export class DurabilityMarker {
       (sequence) => sequence !== undefined,
     );
     return new DurabilityMarker(file, sequences.length === 0 ? undefined : Math.max(...sequences));
+  }
+
+  /** Writes a new file with that sequence number in the place of a lost one. */
+  static async replace(path: string, sequence: number): Promise<void> {
+    await replaceFile(path, Buffer.concat([encodeSlot(sequence)], FILE_BYTES));
   }
 
   /** Reserves the space of a new file, and syncs it with the number -1. A power failure can lose all later numbers. */

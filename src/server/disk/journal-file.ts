@@ -37,10 +37,12 @@ const SLOW_SYNC_MS = 20;
 const MAX_SLOW_SYNCS = 2;
 const CAUTION_MS = 10_000;
 
+/** One of the two files of a journal. It is written from its start again when the database has all of its records. */
 export class JournalFile {
   readonly #folder: string;
   readonly #name: string;
   #descriptor: number | undefined;
+  #inode = 0n;
   /** The next record starts here. */
   #offset = 0;
   #size = 0;
@@ -55,6 +57,11 @@ export class JournalFile {
   constructor(folder: string, name: string) {
     this.#folder = folder;
     this.#name = name;
+  }
+
+  /** Undefined while the file is not open. The database then has all of its records. */
+  get opened(): readonly [name: string, inode: bigint] | undefined {
+    return this.#descriptor === undefined ? undefined : [this.#name, this.#inode];
   }
 
   /** The size of the records since {@link clear}. */
@@ -135,7 +142,9 @@ export class JournalFile {
     const path = join(this.#folder, this.#name);
     const isNew = !existsSync(path);
     this.#descriptor = openSync(path, isNew ? 'wx+' : 'r+', 0o600);
-    this.#size = fstatSync(this.#descriptor).size;
+    const { size, ino } = fstatSync(this.#descriptor, { bigint: true });
+    this.#size = Number(size);
+    this.#inode = ino;
     if (isNew) syncFolderNow(this.#folder);
     return this.#descriptor;
   }

@@ -18,8 +18,8 @@ const FILES = ['journal-0', 'journal-1'] as const;
 const NUMBER_KEY = entryKey(0);
 /** No entry has this version. The journals of version 2 have no salt. Up to version 4 they list each compacted entry. */
 const NUMBER_VERSION = 5;
-/** One batch deletes at most this many compacted entries. */
-const BATCH_DELETES = 10_000;
+/** One batch deletes or copies at most this many keys. */
+const BATCH_KEYS = 10_000;
 /** The size of a full file. It is at most this share of the free space, but at least one batch. */
 const MAX_FILE_BYTES = 16 * BATCH_BYTES;
 const MAX_FILE_SHARE = 1 / 256;
@@ -108,6 +108,39 @@ export class JournaledDatabase implements RecordDatabase {
     } finally {
       for (const file of this.#files) file.close();
       await this.#database.close();
+    }
+  }
+
+  /** The inode of each open file of the journal, by its name. */
+  listJournalFiles(): ReadonlyMap<string, bigint> {
+    return new Map(this.#files.map(({ opened }) => opened).filter((opened) => opened !== undefined));
+  }
+
+  /** The names of the tables that LevelDB uses now. */
+  listTables(): readonly string[] {
+    // A line for each table: " 17:2048['first key' @ 1 : 1 .. 'last key' @ 9 : 1]", with its number and size.
+    const lines = this.#database.getProperty('leveldb.sstables').matchAll(/^ (\d+):\d+\[/gm);
+    return Array.from(lines, ([, number = '']) => `${number.padStart(6, '0')}.ldb`);
+  }
+
+  /**
+   * Writes all records to a new database, which then needs no journal. LevelDB still reads files that have lost their names, because it
+   * keeps them open. No write may be in progress.
+   */
+  async copyTo(target: ClassicLevel<string, Uint8Array>): Promise<void> {
+    await this.#flush();
+    const iterator = this.#database.iterator({ highWaterMarkBytes: BATCH_BYTES });
+    try {
+      for (;;) {
+        const records = await iterator.nextv(BATCH_KEYS);
+        if (records.length === 0) return;
+        await target.batch(
+          records.map(([key, value]) => ({ type: 'put', key, value })),
+          SYNCED,
+        );
+      }
+    } finally {
+      await iterator.close();
     }
   }
 
@@ -206,7 +239,7 @@ export class JournaledDatabase implements RecordDatabase {
   /** In batches, because half a million deletes in one step would block the node for a second. */
   async #deleteEntriesUpTo(lastKey: string): Promise<void> {
     for (let after = NUMBER_KEY; after < lastKey;) {
-      const keys = await this.#database.keys({ gt: after, lte: lastKey, limit: BATCH_DELETES }).all();
+      const keys = await this.#database.keys({ gt: after, lte: lastKey, limit: BATCH_KEYS }).all();
       if (keys.length === 0) return;
       const batch = this.#database.batch();
       for (const key of keys) this.#addTo(batch, { type: 'del', key });

@@ -17,11 +17,24 @@ import { describeLockHolder, findLockHolder, lockFolder } from '../system/locks.
 import { restrictToUser } from '../system/permissions.ts';
 import { syncFolder } from '../system/durable-writes.ts';
 import { checkFolder, corruptError, DATABASE, MARKER, renameEarlierMarker } from './node-folder.ts';
-import { PreOpenBackup } from './pre-open-backup.ts';
+import { PreOpenBackup, replaceDatabase } from './pre-open-backup.ts';
 import { DurabilityMarker } from './durability-marker.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { isPresent } from '../system/files.ts';
+import { DiskFiles, WHOLE_FOLDER } from './disk-files.ts';
 
 /** LevelDB syncs several times for each table that it writes or moves. With its default of 2 MiB, snapshots took twice as long on slow disks. */
 const TABLE_BYTES = 8 * 1_048_576;
+
+/** How often a node checks that its files still have their names, milliseconds. */
+const CHECK_FILES_MS = 1_000;
+
+interface DiskParts {
+  readonly database: JournaledDatabase;
+  readonly storage: LevelStorage;
+  readonly marker: DurabilityMarker;
+  readonly files: DiskFiles;
+}
 
 /**
  * A node's disk in its own folder: a LevelDB database with synced writes, and a {@link DurabilityMarker}. One process at a time can
@@ -29,14 +42,22 @@ const TABLE_BYTES = 8 * 1_048_576;
  */
 export class NodeDisk implements NodeStorage {
   readonly #folder: string;
+  readonly #database: JournaledDatabase;
   readonly #storage: LevelStorage;
   readonly #marker: DurabilityMarker;
+  readonly #files: DiskFiles;
   /** The content of the disk when it was opened. */
   readonly recovered: Recovered;
   #sequence: number;
   #unlock: (() => void) | undefined;
+  #checkTimer: NodeJS.Timeout | undefined;
+  /** The last regular check of the files. */
+  #checking: Promise<void> | undefined;
+  #closing: Promise<void> | undefined;
 
-  private constructor(folder: string, storage: LevelStorage, marker: DurabilityMarker, recovered: Recovered) {
+  private constructor(folder: string, { database, storage, marker, files }: DiskParts, recovered: Recovered) {
+    this.#database = database;
+    this.#files = files;
     this.#folder = folder;
     this.#storage = storage;
     this.#marker = marker;
@@ -84,8 +105,9 @@ export class NodeDisk implements NodeStorage {
 
   static async #openDatabase(folder: string, identity: Identity): Promise<NodeDisk> {
     const { node } = identity;
+    const database = createDatabase(join(folder, DATABASE));
     // A new disk gets this name. An existing one keeps its own.
-    const storage = await openDirectoryStorage(join(folder, DATABASE), { disk: randomUUID(), ...identity });
+    const storage = await LevelStorage.open(database, { disk: randomUUID(), ...identity });
     let marker: DurabilityMarker | undefined;
     try {
       await renameEarlierMarker(folder);
@@ -100,7 +122,8 @@ export class NodeDisk implements NodeStorage {
         await syncFolder(folder);
       }
       marker.record(recovered.atUs);
-      return new NodeDisk(folder, storage, marker, recovered);
+      const files = await DiskFiles.record(folder, database);
+      return new NodeDisk(folder, { database, storage, marker, files }, recovered);
     } catch (error) {
       await marker?.close();
       await storage.close();
@@ -138,22 +161,91 @@ export class NodeDisk implements NodeStorage {
     // Before the write counts as durable, so that every promise is covered.
     this.#marker.record(sequence);
     this.#sequence = sequence;
+    if (this.#files.hasJournal()) return;
+    const [missing = DATABASE] = await this.#files.findMissing();
+    throw new StorageError('failed', this.#describeMissing(missing));
   }
 
   stageSnapshot(snapshot: Pick<Snapshot, 'index' | 'data'>, onProgress?: ProgressListener): Promise<void> {
     return this.#storage.stageSnapshot(snapshot, onProgress);
   }
 
-  async close(): Promise<void> {
+  /** Calls `onMissing` once, with a message, if a file of the disk is deleted, renamed or replaced. The caller must then close the disk. */
+  watchFiles(onMissing: (message: string) => void): void {
+    const check = async (): Promise<void> => {
+      const [missing] = await this.#files.findMissing();
+      if (this.#closing !== undefined) return;
+      if (missing === undefined) this.watchFiles(onMissing);
+      else onMissing(this.#describeMissing(missing));
+    };
+    this.#checkTimer = setTimeout(() => (this.#checking = check()), CHECK_FILES_MS).unref();
+  }
+
+  #describeMissing(name: string): string {
+    const { node } = this.identity;
+    if (name === WHOLE_FOLDER) return `${node} stopped, because its data in ${this.#folder} was deleted or moved.`;
+    return `${node} stopped, because ${name} in ${this.#folder} was deleted, moved or replaced. It saves the data that it still has. Keep other programs out of that folder, and start ${node} again.`;
+  }
+
+  /** Saves the content of files that have lost their names. Rejects with an {@link UnsavedDataError} if that fails. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    clearTimeout(this.#checkTimer);
     try {
-      await this.#storage.close();
+      await this.#checking;
+      await this.#storage.whenIdle();
+      const missing = await this.#files.findMissing();
       await this.#marker.close();
+      // A folder that was deleted or moved as a whole must not come back.
+      if (missing.length > 0 && !missing.includes(WHOLE_FOLDER)) await this.#save(missing);
+      else await this.#storage.close();
       await restrictToUser(this.#folder);
     } finally {
       this.#unlock?.();
       this.#unlock = undefined;
     }
   }
+
+  /** Closes the database, which empties the journal into it. Writes the database and the marker anew if they lack a file. */
+  async #save(missing: readonly string[]): Promise<void> {
+    const folder = this.#folder;
+    const journal = [...this.#database.listJournalFiles().keys()].map((name) => join(DATABASE, name));
+    try {
+      if (missing.includes(DATABASE) && (await isPresent(join(folder, DATABASE)))) {
+        throw new Error('another database has taken the place of its own');
+      }
+      if (missing.every((name) => name === MARKER || journal.includes(name))) await this.#storage.close();
+      else await replaceDatabase(folder, (path) => this.#copyAndClose(path));
+      if (missing.includes(MARKER)) await DurabilityMarker.replace(join(folder, MARKER), this.#sequence);
+    } catch (error) {
+      // The first error tells more.
+      await this.#storage.close().catch(() => undefined);
+      const { node } = this.identity;
+      const message = `${node} could not save its data in ${folder} (${errorMessage(error)}). If it does not start again, replace it.`;
+      throw new UnsavedDataError(message, { cause: error });
+    }
+  }
+
+  async #copyAndClose(path: string): Promise<void> {
+    const copy = createLevel(path);
+    await this.#database.copyTo(copy).finally(() => copy.close());
+    await this.#storage.close();
+  }
+}
+
+/** A disk has lost a file while it was open, and its content could not be written anew. */
+export class UnsavedDataError extends Error {}
+
+function createLevel(path: string): ClassicLevel<string, Uint8Array> {
+  return new ClassicLevel(path, { valueEncoding: 'view', maxFileSize: TABLE_BYTES });
+}
+
+function createDatabase(path: string): JournaledDatabase {
+  return new JournaledDatabase(createLevel(path), path);
 }
 
 /**
@@ -161,8 +253,5 @@ export class NodeDisk implements NodeStorage {
  * write resolves when the operating system has synced it. Rejects with a StorageError if the database cannot be opened.
  */
 export function openDirectoryStorage(path: string, identity: Identity): Promise<LevelStorage> {
-  return LevelStorage.open(
-    new JournaledDatabase(new ClassicLevel(path, { valueEncoding: 'view', maxFileSize: TABLE_BYTES }), path),
-    identity,
-  );
+  return LevelStorage.open(createDatabase(path), identity);
 }

@@ -2,6 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { link, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DATABASE } from './node-folder.ts';
+import { syncFolder } from '../system/durable-writes.ts';
+import { isPresent } from '../system/files.ts';
 
 /** Prefixes of folders beside the database: the backup, and a database that a backup has replaced. */
 const BACKUP = 'as-found-';
@@ -67,7 +69,23 @@ export class PreOpenBackup {
   }
 }
 
-/** A crash between the two steps of {@link PreOpenBackup.restore} leaves the folder without a database. */
+/**
+ * Puts another database in the place of the node's. `write` creates it at the given path, and leaves both databases closed. The next start
+ * deletes what a failure leaves behind.
+ */
+export async function replaceDatabase(folder: string, write: (path: string) => Promise<void>): Promise<void> {
+  const id = randomUUID();
+  const [copy, replaced] = [join(folder, BACKUP + id), join(folder, REPLACED + id)];
+  await mkdir(copy);
+  await write(copy);
+  await syncFolder(copy);
+  if (await isPresent(join(folder, DATABASE))) await rename(join(folder, DATABASE), replaced);
+  await rename(copy, join(folder, DATABASE));
+  await syncFolder(folder);
+  await rm(replaced, { recursive: true, force: true });
+}
+
+/** A crash between the two renames of {@link PreOpenBackup.restore} or {@link replaceDatabase} leaves the folder without a database. */
 async function finishRestore(folder: string): Promise<void> {
   const names = await readdir(folder);
   if (names.includes(DATABASE)) return;

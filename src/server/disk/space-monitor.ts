@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { byteCount } from '../../base/text.ts';
 import { DATABASE } from './node-folder.ts';
 import type { NodeLogger } from '../system/logger.ts';
-import { isMissingFile } from '../system/system-errors.ts';
 
 /** How often a node checks its space, milliseconds. It also does so after it has written this many characters. */
 const CHECK_MS = 1_000;
@@ -39,8 +38,6 @@ interface SpaceMonitorOptions {
   readonly logger: NodeLogger;
   /** Called after each check. */
   readonly onChecked: () => void;
-  /** Called if the folder or its database was deleted or moved. */
-  readonly onFolderMissing?: () => void;
   /** Left out: asks the operating system. */
   readonly readSpace?: (folder: string) => Promise<DiskSize>;
 }
@@ -107,10 +104,8 @@ export class SpaceMonitor {
       logger.warn({}, `${used}. Beyond it the leader refuses writes. Delete keys, or raise quotaBytes and the heap.`);
     }
     this.#isStoreLarge = isLarge;
-    const space = await readSpace(folder).catch((error: unknown) => {
-      // Other errors mean that the file system does not tell.
-      if (isMissingFile(error)) this.#options.onFolderMissing?.();
-    });
+    // Some file systems do not tell.
+    const space = await readSpace(folder).catch(() => undefined);
     if (space !== undefined) {
       const { freeBytes, totalBytes } = space;
       this.#reserveBytes = Math.min(MIN_FREE_BYTES, Math.ceil(totalBytes * MIN_FREE_SHARE));

@@ -17,7 +17,7 @@ import { Transport } from '../peers/transport.ts';
 import { ClusterAdmission } from './cluster-admission.ts';
 import { LeadershipHandover } from './leadership-handover.ts';
 import { DATA_HEAP_BYTES, MAX_PENDING_APPENDS, MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
-import { NodeDisk } from '../disk/node-disk.ts';
+import { NodeDisk, UnsavedDataError } from '../disk/node-disk.ts';
 import { describeReplacement, PEER_DISKS, PeerDisks } from './peer-disks.ts';
 import { type NodeStatus, statusOf } from './node-status.ts';
 import { clusterRequestId, PendingClientRequests, type ReplyListener } from './pending-requests.ts';
@@ -107,6 +107,7 @@ export class ClusterNode {
   #askedLeader: NodeId | undefined;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
+  #closingDisk: Promise<void> | undefined;
   #isClosed = false;
 
   private constructor(options: ClusterNodeOptions, disk: NodeDisk, peerDisks: PeerDisks) {
@@ -213,6 +214,7 @@ export class ClusterNode {
 
   #start(): void {
     this.#disk.forgetRecoveredLog();
+    this.#disk.watchFiles((message) => this.#stop({ reason: 'failed', message }));
     void this.#space.check();
     this.#warnings.checkTerm(this.#disk.recovered.term);
     this.transport.start();
@@ -261,10 +263,6 @@ export class ClusterNode {
       logAndSnapshotBytes: () => this.#eventLoop.driver.logAndSnapshotBytes,
       countLocalNodes: () => countLocalMembers(this.#ownAddresses, this.peers(), this.core.configuration),
       logger: this.#logger,
-      onFolderMissing: () => {
-        const message = `${this.id} stopped, because its data in ${folder} was deleted or moved.`;
-        this.#stop({ reason: 'failed', message });
-      },
       onChecked: () => {
         this.#handover.checkSpace(this.#space.isDiskLow && !this.#spacePolicy.isDiskFull());
         this.#handover.checkSnapshot();
@@ -545,13 +543,19 @@ export class ClusterNode {
     for (const listener of this.#failureListeners) listener(failure);
   }
 
-  async #closeDisk(): Promise<void> {
+  #closeDisk(): Promise<void> {
+    this.#closingDisk ??= this.#closeDiskOnce();
+    return this.#closingDisk;
+  }
+
+  async #closeDiskOnce(): Promise<void> {
     try {
       await this.#peerDisks.close();
       await this.#disk.close();
     } catch (error) {
-      // After a disk failure this error adds nothing.
       if (this.#failure === undefined) throw error;
+      // After a disk failure other errors add nothing.
+      if (error instanceof UnsavedDataError) this.#logger.error({}, error.message);
     }
   }
 }

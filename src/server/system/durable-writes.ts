@@ -7,7 +7,7 @@ import { codeOf, isMissingFile } from './system-errors.ts';
  * Replaces the text of a file that only this user can read. After a crash or a power failure the file holds the old text or the
  * new one, because the new text is on disk before the file gets its name.
  */
-export async function replaceFile(path: string, text: string): Promise<void> {
+export async function replaceFile(path: string, text: string | Uint8Array): Promise<void> {
   const newPath = `${path}.new`;
   const file = await openPrivateFile(newPath);
   try {

@@ -4,12 +4,11 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import type { ClusterNode, ClusterNodeOptions } from '../../../src/server/node/cluster-node.ts';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { StorageError } from '../../../src/host/ports.ts';
-import type { ClientReply } from '../../../src/kv/client-message.ts';
 import type { MembershipChange } from '../../../src/raft/membership-change.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
-import { ListeningNodes } from './listening-nodes.ts';
+import { ListeningNodes, writeKey } from './listening-nodes.ts';
 import { silentLogger } from '../../../src/server/system/logger.ts';
 
 const three = ['n1', 'n2', 'n3'];
@@ -29,19 +28,13 @@ function record(_fields: object, message: string): void {
   errors.push(message);
 }
 
-function write(node: ClusterNode, key: string): Promise<ClientReply['outcome']> {
-  const operation = { type: 'set', key, value: 'written' } as const;
-  const command = { client: `test ${key}`, sequence: 1, firstUnanswered: 1, operation };
-  return new Promise((resolve) => node.request({ type: 'client-request', requestId: key, command }, resolve));
-}
-
 const waitForLeader = (): Promise<ClusterNode> => eventually('a leader', () => cluster.findLeader());
 
 /** Waits until the leader has committed the write. */
 async function writeAll(...keys: readonly string[]): Promise<void> {
   for (const key of keys) {
     await eventually(`${key} is written`, async () =>
-      (await write(await waitForLeader(), key)).type === 'applied' ? true : undefined,
+      (await writeKey(await waitForLeader(), key)).type === 'applied' ? true : undefined,
     );
   }
 }

@@ -9,6 +9,7 @@ import { PEER_PATH } from '../../../src/server/peers/handshake.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
+import type { ClientReply } from '../../../src/kv/client-message.ts';
 
 /** Handles upgrade requests that are not from peers. Returns false if it does not accept one. */
 export type OtherUpgrade = (id: NodeId, request: IncomingMessage, socket: Duplex, head: Buffer) => boolean;
@@ -110,4 +111,11 @@ export class ListeningNodes {
       .filter(({ core }) => core.role === 'leader')
       .sort((one, other) => other.core.term - one.core.term)[0];
   }
+}
+
+/** Sets the key to `written`. */
+export function writeKey(node: ClusterNode, key: string): Promise<ClientReply['outcome']> {
+  const operation = { type: 'set', key, value: 'written' } as const;
+  const command = { client: `test ${key}`, sequence: 1, firstUnanswered: 1, operation };
+  return new Promise((resolve) => node.request({ type: 'client-request', requestId: key, command }, resolve));
 }
