@@ -307,6 +307,7 @@ const statusSchema = v.object({
       id: v.string(),
       connected: v.boolean(),
       problem: v.optional(v.string()),
+      duplicate: v.optional(v.string()),
       matchIndex: v.optional(v.number()),
       roundTripMs: v.optional(v.number()),
     }),

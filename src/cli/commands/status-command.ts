@@ -85,7 +85,10 @@ async function printMemberStates(client: HttpClient, flags: ConnectionFlags, ter
   const refusals = members
     .filter((_member, at) => answers[at]?.role === 'unauthorized')
     .map(({ node }) => `${node} answers, but ${refusal}.`);
-  const sentences = [...refusals, ...problems.values(), ...(isMajorityLost ? [MAJORITY_LOST] : [])];
+  // The process that the peers have kept still counts, so its row does not change.
+  const peers = answers.flatMap((answer) => stateOf(answer)?.peers ?? []);
+  const duplicates = peers.flatMap(({ duplicate }) => duplicate ?? []);
+  const sentences = [...refusals, ...duplicates, ...problems.values(), ...(isMajorityLost ? [MAJORITY_LOST] : [])];
   const text = [formatTable([header, ...rows]), ...sentences.map((sentence) => `${sentence}\n`)].join('');
   printResult(terminal, flags, { term, leader, nodes }, text);
 }

@@ -115,3 +115,10 @@ export const MAX_UNREAD_PAGE_BYTES = 67_108_864;
 export const MAX_PAGE_COMMANDS = 64;
 /** The most unanswered reads and writes of one page; a further one is answered with `busy`. */
 export const MAX_PAGE_REQUESTS = 1_024;
+
+// Peers
+
+/** A node remembers this many earlier or refused processes of each peer, and refuses them if they return. */
+export const MAX_REMEMBERED_PROCESSES = 32;
+/** `status` reports a refused second process of a node for this long after its last attempt to connect. */
+export const DUPLICATE_REPORT_MS = 600_000;

@@ -147,6 +147,7 @@ export class ClusterNode {
       shouldDial: (peer) => this.#shouldDial(peer),
       objectTo: (peer) => peerDisks.objectTo(peer),
       onOutdated: () => this.#stopOutdated(),
+      onDuplicate: (peer) => this.#stopDuplicate(peer),
       isAdmitted: (peer) => this.#admission.isAdmitted(peer),
       isMember: (member, memberDisk) => {
         const { configuration } = this.core;
@@ -525,6 +526,12 @@ export class ClusterNode {
     const advice = `If a majority has lost its disks, or a peer reports that the replicas may differ, use whitewater recover. Otherwise replace it. ${describeReplacement(id)}`;
     const message = `${id} stopped, because its disk is an older copy and has forgotten what ${id} promised since. ${advice}`;
     this.#stop({ reason: 'corrupt', message });
+  }
+
+  #stopDuplicate(peer: NodeId): void {
+    const { id } = this;
+    const message = `This process of ${id} stopped, because ${peer} has seen that another process runs as ${id}, with a copy of the same disk. The log of ${peer} names both. Keep the other one, and do not start this one again with its data folder.`;
+    this.#stop({ reason: 'foreign', message });
   }
 
   #stop(failure: NodeFailure): void {

@@ -61,13 +61,18 @@ export interface NodeStatus {
 
 /** Adds to the reason why a request has failed what the node knows about the cause. */
 export function explainFailure({ id, configuration, peers, waiting }: NodeStatus, reason: string): string {
+  const strangers = peers.filter((peer) => peer.hasOtherSecret === true && !peer.connected).map((peer) => peer.id);
+  const advice =
+    strangers.length === 0
+      ? ''
+      : ` ${id} has no common peerSecret with ${listed(strangers)}. Set the same peerSecret on all nodes.`;
   // Before the cluster exists, the node knows better what is missing.
   // It has accepted no request then, so none has an unknown outcome.
-  if (waiting !== undefined) return waiting;
+  if (waiting !== undefined) return `${waiting}${advice}`;
   const isConnected = (node: NodeId): boolean => peers.some((peer) => peer.id === node && peer.connected);
   const absent = membersOf(configuration).filter((node) => node !== id && !isConnected(node));
   if (defaultRules.hasAnsweringMajority(configuration, absent)) return reason;
-  return `${reason} ${id} reaches no majority, because it has no connection to ${listed(absent)}.`;
+  return `${reason} ${id} reaches no majority, because it has no connection to ${listed(absent)}.${advice}`;
 }
 
 export function statusOf(

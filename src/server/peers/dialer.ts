@@ -9,6 +9,7 @@ import {
   checkAcceptor,
   createNonce,
   dialHeaders,
+  DUPLICATE,
   openingHeaders,
   OTHER_CLUSTER,
   OUTDATED,
@@ -50,6 +51,8 @@ export interface DialerOptions {
   readonly onOpen: (socket: WebSocket, peer: PeerIdentity, stream: Socket) => void;
   /** The peer has proved that it is one, and refuses this node because it has an older copy of its disk. */
   readonly onOutdated: () => void;
+  /** The peer has proved that it is one, and refuses this process because another one runs as its node. */
+  readonly onDuplicate: () => void;
   /** Not called if the peer refuses because the nodes have another connection. `isForeign`: it belongs to another cluster. */
   readonly onFailed: (message: string, address: string, isForeign: boolean) => void;
 }
@@ -173,9 +176,11 @@ export class Dialer {
         const { statusCode: status } = response;
         const isCurrent = this.#socket === socket;
         fail(`${target} refuses ${self.id} (${status}): ${text.slice(0, MAX_REFUSAL_LENGTH).trim()}`, status);
-        if (!isCurrent || response.headers[OUTDATED] === undefined) return;
+        if (!isCurrent) return;
         const refuser = checkAcceptor(response.headers, self, secret, headers);
-        if (!('status' in refuser) && refuser.id === target) this.#options.onOutdated();
+        if ('status' in refuser || refuser.id !== target) return;
+        if (response.headers[OUTDATED] !== undefined) this.#options.onOutdated();
+        if (response.headers[DUPLICATE] !== undefined) this.#options.onDuplicate();
       });
     });
     socket.on('error', ({ message }) => {

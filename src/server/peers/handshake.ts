@@ -51,6 +51,8 @@ export interface Rejection {
   readonly isConnected?: true;
   /** The peer has an older copy of its disk. */
   readonly isOutdated?: true;
+  /** Another process runs with a copy of the peer's disk. */
+  readonly isDuplicate?: true;
 }
 
 const PREFIX = 'whitewater-';
@@ -71,6 +73,10 @@ export const CONNECTED = 'whitewater-connected';
 export const OUTDATED = 'whitewater-outdated';
 /** The WebSocket close code that tells the same to a node that was dialled. */
 export const OUTDATED_CLOSE_CODE = 4009;
+/** Tells a process that another one runs as its node. */
+export const DUPLICATE = 'whitewater-duplicate';
+/** The WebSocket close code that tells the same to a process that was dialled. */
+export const DUPLICATE_CLOSE_CODE = 4010;
 const NONCE = 'whitewater-nonce';
 const PROOF = 'whitewater-proof';
 
@@ -235,6 +241,11 @@ export function checkAcceptor(
     }
   }
   return readIdentity(headers, self);
+}
+
+/** Returns true if a handshake has failed with that message because the two nodes have no common secret. */
+export function isAboutSecret(message: string): boolean {
+  return message.includes('peer secret');
 }
 
 function wrongVersion(self: PeerIdentity, { [PROTOCOL]: version }: IncomingHttpHeaders): Rejection {

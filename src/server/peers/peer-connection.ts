@@ -4,6 +4,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { decodeFrame, type Frame } from './frame.ts';
 import type { PeerIdentity } from './handshake.ts';
 import { countOf } from '../../base/text.ts';
+import type { PeerProcess } from './duplicate-guard.ts';
 
 /** The end of a ping from a node whose disk is nearly full. */
 const DISK_LOW = 'disk-low';
@@ -28,6 +29,8 @@ interface ConnectionPorts {
   readonly onPartialFrame: () => void;
   /** The number of the last write on the peer's disk. */
   readonly onLastWrite: (lastWrite: number) => void;
+  /** The peer has answered a ping that was sent at that time. */
+  readonly onPong: (pingedMs: number) => void;
   /** Called when a frame has left the process. */
   readonly onSent: () => void;
   /** Called once. `problem` is a clause, or undefined if a node closed the connection on purpose. */
@@ -36,6 +39,7 @@ interface ConnectionPorts {
 
 export interface ConnectionEnds {
   readonly peer: PeerIdentity;
+  readonly process: PeerProcess;
   /** Which of the two nodes dialled. */
   readonly dialer: NodeId;
   /** The connection below the WebSocket. */
@@ -157,7 +161,9 @@ export class PeerConnection {
 
   readonly #onPong = (data: Buffer): void => {
     // The peer may send any text, so only a plausible time counts.
-    const roundTripMs = performance.now() - Number(data.toString('latin1').split(' ')[0]);
+    const pingedMs = Number(data.toString('latin1').split(' ')[0]);
+    const roundTripMs = performance.now() - pingedMs;
+    if (roundTripMs >= 0) this.#ports.onPong(pingedMs);
     if (roundTripMs >= 0 && roundTripMs < MAX_SILENT_PINGS * PING_MS * 2) this.#roundTripMs = roundTripMs;
   };
 

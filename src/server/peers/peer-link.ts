@@ -7,6 +7,7 @@ import type { Dialer } from './dialer.ts';
 import { encodeFrame } from './frame.ts';
 import type { PeerConnection, Traffic } from './peer-connection.ts';
 import { commandBytes } from '../../kv/sizes.ts';
+import type { DuplicateGuard } from './duplicate-guard.ts';
 
 /** At this many bytes in the socket, further messages wait in the bounded queue. */
 const HIGH_WATER_BYTES = 4 * 1_048_576;
@@ -32,6 +33,10 @@ export interface LinkStatus {
   readonly dropped: number;
   /** Connections since the start. */
   readonly connections: number;
+  /** Set if a second process of the peer was refused lately: the places of both, as sentences. The kept process still counts. */
+  readonly duplicate?: string;
+  /** Set if the last handshake has failed because the two nodes have no common peer secret. */
+  readonly hasOtherSecret?: true;
 }
 
 const noTraffic: Traffic = { frames: 0, bytes: 0 };
@@ -40,6 +45,7 @@ const noTraffic: Traffic = { frames: 0, bytes: 0 };
 export class PeerLink {
   readonly id: NodeId;
   readonly dialer: Dialer;
+  readonly duplicates: DuplicateGuard;
   readonly #queue = new PeerQueue();
   #connection: PeerConnection | undefined;
   /** Whether the nodes belong to the same cluster and so exchange messages. */
@@ -50,7 +56,8 @@ export class PeerLink {
   #dropped = 0;
   #connections = 0;
 
-  constructor(id: NodeId, dialer: Dialer) {
+  constructor(id: NodeId, dialer: Dialer, duplicates: DuplicateGuard) {
+    this.duplicates = duplicates;
     this.id = id;
     this.dialer = dialer;
   }
@@ -107,6 +114,7 @@ export class PeerLink {
 
   status(): LinkStatus {
     const connection = this.#connection;
+    const duplicate = this.duplicates.report(performance.now());
     return {
       id: this.id,
       addresses: this.dialer.addresses,
@@ -118,6 +126,7 @@ export class PeerLink {
       received: sumOf(this.#receivedBefore, connection?.received ?? noTraffic),
       dropped: this.#dropped,
       connections: this.#connections,
+      ...(duplicate !== undefined && { duplicate }),
     };
   }
 }

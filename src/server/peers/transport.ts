@@ -22,7 +22,10 @@ import {
   CONNECTED,
   Challenges,
   checkDialer,
+  DUPLICATE,
+  DUPLICATE_CLOSE_CODE,
   hasVerifiedCertificate,
+  isAboutSecret,
   OUTDATED,
   OUTDATED_CLOSE_CODE,
   type PeerIdentity,
@@ -33,6 +36,7 @@ import { type LinkStatus, PeerLink } from './peer-link.ts';
 import { RefusalLog } from './refusal-log.ts';
 import type { NodeLogger } from '../system/logger.ts';
 import { webSocketSettings } from '../net/web-sockets.ts';
+import { DuplicateGuard, type PeerProcess, type Verdict } from './duplicate-guard.ts';
 
 /** After this time without a leader, two machines with one name get the connection alternately, each for as long, milliseconds. */
 const ALTERNATION_MS = 2_000;
@@ -60,6 +64,8 @@ export interface TransportOptions {
   readonly objectTo: (peer: PeerIdentity) => string | undefined;
   /** A peer has proved that it is one, and knows of later writes to this node's disk than the disk has. */
   readonly onOutdated: () => void;
+  /** That peer has proved that it is one, and refuses this process because another one runs as its node. */
+  readonly onDuplicate: (peer: NodeId) => void;
   /** Whether this node exchanges messages with the peer. Called again for all peers by {@link Transport.reviewPeers}. */
   readonly isAdmitted: (peer: PeerIdentity) => boolean;
   /** Whether a node without an address is a member of the cluster. Otherwise its messages are dropped. */
@@ -222,7 +228,10 @@ export class Transport {
 
   /** The links to all other known nodes. */
   status(): readonly LinkStatus[] {
-    return Array.from(this.#links.values(), (link) => link.status());
+    return Array.from(this.#links.values(), (link) => {
+      const failures = [...(this.#loggedFailures.get(link.id)?.values() ?? [])];
+      return { ...link.status(), ...(failures.some(isAboutSecret) && { hasOtherSecret: true }) };
+    });
   }
 
   /** Queues a message until {@link flush}. Returns what is known of its delivery on this side. */
@@ -249,9 +258,9 @@ export class Transport {
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const peer = this.#checkRequest(request, socket);
     if ('status' in peer) {
-      const { status, message, challenge, isConnected, isOutdated } = peer;
+      const { status, message, challenge, isConnected, isOutdated, isDuplicate } = peer;
       // A challenge is the normal start of a handshake, and two nodes often dial at the same time.
-      if (challenge === undefined && isConnected === undefined && isOutdated === undefined) {
+      if ((challenge ?? isConnected ?? isOutdated ?? isDuplicate) === undefined) {
         this.#refusals.add(status, message);
       }
       const { self, secret } = this.#options;
@@ -259,6 +268,7 @@ export class Transport {
         ...(challenge && { [CHALLENGE]: challenge }),
         ...(isConnected && { [CONNECTED]: 'yes' }),
         ...(isOutdated && acceptHeaders(self(), secret, request.headers, { [OUTDATED]: 'yes' })),
+        ...(isDuplicate && acceptHeaders(self(), secret, request.headers, { [DUPLICATE]: 'yes' })),
       };
       return respondAndClose(socket, status, 'text/plain; charset=utf-8', `${message}\n`, headers);
     }
@@ -332,12 +342,13 @@ export class Transport {
       tls,
       onOpen: (socket, peer, stream) => this.#connect(socket, { peer, dialer: own, stream }),
       onOutdated,
+      onDuplicate: () => this.#options.onDuplicate(id),
       onFailed: (message, address, isForeign) => {
         this.#logDialFailure(id, message, address);
         if (isForeign || address === dialer.addresses.at(-1)) this.#endContact(id, isForeign);
       },
     });
-    const link = new PeerLink(id, dialer);
+    const link = new PeerLink(id, dialer, new DuplicateGuard(own, id));
     this.#links.set(id, link);
     return link;
   }
@@ -370,7 +381,14 @@ export class Transport {
       return { status: 401, message: `${problem} ${advice}` };
     }
     if (this.#isReplaced(peer)) {
-      return { status: 409, message: `Two machines run as ${peer.id}. Stop the one that was replaced.` };
+      const kept = this.#links.get(peer.id)?.connection?.ends.process.place;
+      const places = `${id} keeps the one at ${kept} and refuses the one at ${this.#processOf(peer, request.socket).place}`;
+      return { status: 409, message: `Two machines run as ${peer.id}. ${places}. Stop the one that was replaced.` };
+    }
+    const verdict = this.#judgeProcess(peer.id, this.#processOf(peer, request.socket));
+    if (verdict.type === 'refuse') return { status: 409, message: verdict.message, isDuplicate: true };
+    if (verdict.type === 'wait') {
+      return { status: 409, message: `${id} knows another process of ${peer.id}.`, isConnected: true };
     }
     const objection = this.#options.objectTo(peer);
     if (objection !== undefined) {
@@ -404,10 +422,37 @@ export class Transport {
     return leader === id || this.#options.isMember(id, connection.ends.peer.disk);
   }
 
-  #connect(socket: WebSocket, ends: ConnectionEnds): void {
+  /** A clone can have the configuration of its original, so its IP address tells more than the addresses that it announces. */
+  #processOf(
+    { id, disk, incarnation, addresses }: PeerIdentity,
+    { remoteAddress }: ConnectionEnds['stream'],
+  ): PeerProcess {
+    const known = addresses ?? this.#links.get(id)?.dialer.addresses ?? [];
+    const isNamed = remoteAddress === undefined || known.some((address) => address.includes(remoteAddress));
+    return {
+      disk,
+      incarnation,
+      place: [known.join(','), ...(isNamed ? [] : [`IP ${remoteAddress}`])].join(' ').trim(),
+    };
+  }
+
+  /** Call it before `objectTo`. A clone often has an older disk too, and that objection would blame the node as a whole. */
+  #judgeProcess(id: NodeId, process: PeerProcess): Verdict {
+    const link = this.#links.get(id);
+    if (link === undefined) return { type: 'accept' };
+    const verdict = link.duplicates.judge(process, link.connection?.ends.process, performance.now());
+    if (verdict.type === 'refuse') this.#logObjection(id, verdict.message);
+    return verdict;
+  }
+
+  #connect(socket: WebSocket, ends: Omit<ConnectionEnds, 'process'>): void {
     const { peer, dialer } = ends;
     const link = this.#linkTo(peer.id);
     if (link === undefined || this.#isClosed || this.#isReplaced(peer)) return socket.terminate();
+    const process = this.#processOf(peer, ends.stream);
+    const verdict = this.#judgeProcess(peer.id, process);
+    if (verdict.type === 'refuse') return closeSocket(socket, DUPLICATE_CLOSE_CODE);
+    if (verdict.type === 'wait') return socket.terminate();
     const objection = this.#options.objectTo(peer);
     if (objection !== undefined) {
       this.#logObjection(peer.id, objection);
@@ -417,19 +462,27 @@ export class Transport {
     // If both nodes dial at the same time, both keep the connection that the node with the higher number dialled.
     const isSameStart = previous?.ends.peer.incarnation === peer.incarnation;
     if (isSameStart && numberOf(previous.ends.dialer) > numberOf(dialer)) return socket.terminate();
-    const connection = new PeerConnection(socket, ends, {
-      onFrame: (frame) => this.#handleFrame(peer.id, frame),
-      onPartialFrame: () => {
-        if (link.isAdmitted) this.#options.onPartialFrame(peer);
+    const connection = new PeerConnection(
+      socket,
+      { ...ends, process },
+      {
+        onFrame: (frame) => this.#handleFrame(peer.id, frame),
+        onPartialFrame: () => {
+          if (link.isAdmitted) this.#options.onPartialFrame(peer);
+        },
+        onLastWrite: (lastWrite) => this.#options.onLastWrite(peer, lastWrite),
+        onPong: (pingedMs) => link.duplicates.recordAnswer(process, pingedMs),
+        onSent: () => link.flush(),
+        onClosed: (problem) => this.#disconnect(link, connection, problem),
       },
-      onLastWrite: (lastWrite) => this.#options.onLastWrite(peer, lastWrite),
-      onSent: () => link.flush(),
-      onClosed: (problem) => this.#disconnect(link, connection, problem),
-    });
+    );
     socket.once('close', (code) => {
       if (code === OUTDATED_CLOSE_CODE) this.#options.onOutdated();
+      if (code === DUPLICATE_CLOSE_CODE) this.#options.onDuplicate(peer.id);
     });
     link.connect(connection);
+    // The answer precedes the first acknowledgement of this process, and rules out its predecessor.
+    if (link.duplicates.isSuccessor(process)) connection.ping(this.#options.lastWrite(), this.#options.isDiskLow());
     this.#endContact(peer.id, false);
     link.isAdmitted = this.#options.isAdmitted(peer);
     this.#options.onLastWrite(peer, peer.lastWrite);

@@ -110,3 +110,26 @@ describe('whitewater snapshot', () => {
     expect(methods).not.toContain('POST');
   });
 });
+
+describe('whitewater status', () => {
+  it('reports a refused second process of a node, and still counts the healthy one', async () => {
+    const duplicate = 'Two processes have run as n2.';
+    const log = { term: 1, leader: 'n1', commitIndex: 1, lastApplied: 1, firstIndex: 1, lastIndex: 1, keys: 0 };
+    const n2 = await startServer((_request, response) => {
+      response.end(JSON.stringify({ id: 'n2', role: 'follower', ...log, peers: [] }));
+    });
+    const n1: string = await startServer(({ url }, response) => {
+      const members = [n1, n2].map((address, at) => ({
+        node: `n${at + 1}`,
+        role: 'voter',
+        address,
+        addresses: [address],
+      }));
+      const status = { id: 'n1', role: 'leader', ...log, peers: [{ id: 'n2', connected: true, duplicate }] };
+      response.end(JSON.stringify(url === '/status' ? status : { term: 1, leader: 'n1', members }));
+    });
+    const { out } = await runInProcess(['status', '--url', n1]);
+    expect(out).toMatch(/^n2 +follower/m);
+    expect(out).toContain(duplicate);
+  });
+});

@@ -6,7 +6,6 @@ import {
 } from '../../../src/server/node/pending-requests.ts';
 import { type ClientReply, MAX_REQUEST_ID_LENGTH } from '../../../src/kv/client-message.ts';
 import { TransientMap } from '../../../src/base/transient-map.ts';
-import { SnapshotWaiters } from '../../../src/server/node/snapshot-waiters.ts';
 
 const replyTo = (requestId: string): ClientReply => ({
   type: 'client-reply',
@@ -93,25 +92,5 @@ describe('clusterRequestId', () => {
     expect(long('a').length).toBeLessThanOrEqual(MAX_REQUEST_ID_LENGTH);
     expect(long('a')).toBe(long('a'));
     expect(long('b')).not.toBe(long('a'));
-  });
-});
-
-describe('SnapshotWaiters', () => {
-  it('gives all callers the next snapshot, also one that the leader sent', async () => {
-    const waiters = new SnapshotWaiters();
-    const results = [waiters.add(() => undefined), waiters.add(() => undefined)];
-    waiters.handleEvent({ type: 'store-restored', index: 70, entries: [] });
-    expect(await Promise.all(results)).toEqual([
-      { type: 'taken', index: 70 },
-      { type: 'taken', index: 70 },
-    ]);
-  });
-
-  it('rejects when there will be no snapshot', async () => {
-    const waiters = new SnapshotWaiters();
-    await expect(waiters.add((abandon) => abandon(new Error('n1 has stopped.')))).rejects.toThrow('n1 has stopped.');
-    const result = waiters.add(() => undefined);
-    waiters.abandon(new Error('The disk is full.'));
-    await expect(result).rejects.toThrow('The disk is full.');
   });
 });

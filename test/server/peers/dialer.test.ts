@@ -12,7 +12,7 @@ it('A slow attempt to dial keeps its precedence over that of the peer only once 
   await once(server, 'listening');
   const [onOpen, onOutdated, onFailed] = [vi.fn(), vi.fn(), vi.fn()];
   const peers = { self: () => identityOf('n2'), target: 'n1', secret: 'secret', tls: undefined };
-  const dialer = new Dialer({ ...peers, onOpen, onOutdated, onFailed });
+  const dialer = new Dialer({ ...peers, onOpen, onOutdated, onDuplicate: () => undefined, onFailed });
   const now = vi.spyOn(performance, 'now').mockReturnValue(0);
   onTestFinished(() => {
     now.mockRestore();

@@ -40,6 +40,7 @@ export async function listen(id: NodeId, options: Partial<TransportOptions> = {}
     shouldDial: () => true,
     objectTo: () => undefined,
     onOutdated: () => undefined,
+    onDuplicate: () => undefined,
     isAdmitted: () => true,
     isMember: () => true,
     leader: () => 'n1',

@@ -9,6 +9,7 @@ import {
   PeerLink,
   PeerQueue,
 } from '../../../src/server/peers/peer-link.ts';
+import { DuplicateGuard } from '../../../src/server/peers/duplicate-guard.ts';
 
 const configuration = { voters: ['n1'], outgoing: [], learners: [], autoLeave: false };
 
@@ -30,7 +31,7 @@ function createChunk(number: number, bytes: number): NodeEnvelope {
 const idsOf = (envelopes: readonly NodeEnvelope[]): readonly string[] => envelopes.map(({ messageId }) => messageId);
 
 it('A link without a connection keeps messages, but no order to start an election', () => {
-  const link = new PeerLink('n2', {} as Dialer);
+  const link = new PeerLink('n2', {} as Dialer, new DuplicateGuard('n1', 'n2'));
   expect([createChunk(1, 1), createMessage(2)].map((envelope) => link.add(envelope))).toEqual([true, false]);
   expect(link.status()).toMatchObject({ queued: 1, dropped: 1 });
 });
