@@ -26,7 +26,7 @@ export interface Identity {
   /** The cluster's name. */
   readonly cluster: string;
   readonly node: NodeId;
-  /** The random name of the disk. Left out in simulations, and on disks that earlier versions made. */
+  /** The random name of the disk. Left out in simulations, and if the record was created with version 1. */
   readonly disk?: DiskId;
   /** The cluster's random identity. Left out until the cluster is created, or until it has taken in the node. */
   readonly clusterId?: string;
@@ -108,7 +108,7 @@ const entrySchema = v.variant('type', [
   v.strictObject({ type: v.literal('command'), index: position, term: count, command: v.unknown() }),
 ]);
 
-/** Earlier versions wrote `leavesByItself` for `autoLeave`. */
+/** Records of versions 1 and 2 can have `leavesByItself` for `autoLeave`, as commit a315414 wrote them. Nothing rewrites them. */
 function renameAutoLeave(configuration: unknown): unknown {
   if (typeof configuration !== 'object' || configuration === null || !('leavesByItself' in configuration)) {
     return configuration;

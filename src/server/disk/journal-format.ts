@@ -8,7 +8,7 @@ export class JournalError extends Error {
 }
 
 // A file starts with a mark and a random salt, which changes each time the file is used again. The old content has values of clients,
-// which could look like the next record if the checksums were not salted. Files of earlier versions have neither mark nor salt.
+// which could look like the next record if the checksums were not salted.
 
 const SALT_MARK = 0xffff_ffff;
 export const FILE_HEADER_BYTES = 8;
@@ -59,13 +59,15 @@ export function encodeJournalRecord(number: number, operations: readonly RecordO
   return record;
 }
 
-export async function readJournal(path: string): Promise<readonly JournalRecord[]> {
+/** `unsalted`: the file starts with something else than the mark, as those before version 4 can. */
+export async function readJournal(path: string): Promise<readonly JournalRecord[] | 'unsalted'> {
   const bytes = await readFile(path).catch((error: unknown) => {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return Buffer.alloc(0);
     throw error;
   });
-  const isSalted = bytes.length >= FILE_HEADER_BYTES && bytes.readUInt32BE(0) === SALT_MARK;
-  return isSalted ? splitRecords(bytes.subarray(FILE_HEADER_BYTES), bytes.readUInt32BE(4)) : splitRecords(bytes, 0);
+  if (bytes.length < FILE_HEADER_BYTES || bytes.readUInt32BE(0) === 0) return [];
+  if (bytes.readUInt32BE(0) !== SALT_MARK) return 'unsalted';
+  return splitRecords(bytes.subarray(FILE_HEADER_BYTES), bytes.readUInt32BE(4));
 }
 
 /**

@@ -8,16 +8,19 @@ import type { RecordOperation } from '../../storage/damage.ts';
 import type { RecordDatabase, WriteOptions } from '../../storage/level-storage.ts';
 import { decodeOperations, JournalError, type JournalRecord, readJournal } from './journal-format.ts';
 import { BATCH_BYTES, JournalFile } from './journal-file.ts';
+import { StorageError } from '../../host/ports.ts';
 
 /** The names of the journal's files, in the folder of the database. LevelDB ignores them. */
 const FILES = ['journal-0', 'journal-1'] as const;
 /**
- * The database no longer needs the records up to this number. {@link JournaledDatabase.iterator} leaves it out. Versions without
- * a journal take it for a log entry of a later format. So they refuse the database, and ask for a later version.
+ * The database no longer needs the records up to this number. {@link JournaledDatabase.iterator} leaves it out. A program without
+ * a journal takes it for a log entry of a later format, and so refuses the database.
  */
 const NUMBER_KEY = entryKey(0);
-/** No entry has this version. The journals of version 2 have no salt. Up to version 4 they list each compacted entry. */
+/** The format version of the journal. No log entry has it. */
 const NUMBER_VERSION = 5;
+/** Version 4 lists each compacted entry as a deletion, which needs no reader of its own. */
+const OLDEST_VERSION = 4;
 /** One batch deletes or copies at most this many keys. */
 const BATCH_KEYS = 10_000;
 /** The size of a full file. It is at most this share of the free space, but at least one batch. */
@@ -81,10 +84,13 @@ export class JournaledDatabase implements RecordDatabase {
     await this.#database.open();
     try {
       this.#fileBytes = this.#options.fileBytes ?? chooseFileBytes(this.#folder);
-      this.#number = readNumber(await this.#database.get(NUMBER_KEY));
+      const numberRecord = await this.#database.get(NUMBER_KEY);
+      this.#number = readNumber(numberRecord);
       const runs = await Promise.all(FILES.map((name) => readJournal(join(this.#folder, name))));
+      // Beside a number of a later version, the database has all records of a file without a salt.
+      if (numberRecord === undefined && runs.includes('unsalted')) throw oldJournalError();
       const missing = runs
-        .flat()
+        .flatMap((run) => (run === 'unsalted' ? [] : run))
         .filter(({ number }) => number > this.#number)
         .sort((one, other) => one.number - other.number);
       const gap = missing.findIndex(({ number }, at) => number !== this.#number + 1 + at);
@@ -191,7 +197,7 @@ export class JournaledDatabase implements RecordDatabase {
     this.#throwFailure();
     try {
       if (!this.#hasAppended) {
-        // Earlier versions must refuse the database before it depends on a journal that they cannot read.
+        // A program without journal version 5 must refuse the database before it depends on a journal that they cannot read.
         await this.#writeToDatabase([[]], 0);
         this.#hasAppended = true;
       }
@@ -347,10 +353,16 @@ function splitIntoBatches(records: readonly JournalRecord[]): readonly (readonly
   return batches;
 }
 
+function oldJournalError(): StorageError {
+  const remedy = 'run the node with Whitewater of commit 3de1fd0d and write one key, which converts it';
+  return new StorageError('foreign', `The disk has a journal of a format before version ${OLDEST_VERSION}: ${remedy}.`);
+}
+
 function readNumber(value: Uint8Array | undefined): number {
   if (value === undefined) return 0;
-  const decoded = decodeRecord(value, v.number(), [2, 4, NUMBER_VERSION]);
+  const decoded = decodeRecord(value, v.number(), [OLDEST_VERSION, NUMBER_VERSION]);
   if (decoded.type === 'ok') return decoded.value;
+  if (decoded.type === 'other-version' && decoded.version < OLDEST_VERSION) throw oldJournalError();
   if (decoded.type === 'other-version') throw new DOMException(`Journal version ${decoded.version}`, 'VersionError');
   throw new JournalError('the number of its last journal record is damaged');
 }

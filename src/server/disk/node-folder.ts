@@ -8,7 +8,7 @@ import { corruptMessage } from '../../storage/storage-failure.ts';
 /** The names in a node's folder. */
 export const DATABASE = 'disk';
 export const MARKER = 'marker';
-/** The marker's name in the folders of earlier versions. */
+/** The marker's name in the folders that commit a315414 wrote. Opening the disk renames it. */
 export const EARLIER_MARKER = 'witness';
 
 /** LevelDB's file names. */

@@ -22,7 +22,7 @@ export interface NodeStatus {
   readonly cluster: string;
   /** The cluster's random identity. Undefined until the node belongs to a cluster. */
   readonly clusterId: string | undefined;
-  /** The random name of the node's disk. Undefined for disks that earlier versions made. */
+  /** The random name of the node's disk. Undefined if its identity record was created with version 1. */
   readonly disk: DiskId | undefined;
   /** Why the node takes part in no cluster yet, as a sentence. */
   readonly waiting: string | undefined;

@@ -26,7 +26,7 @@ const checkedSchema = v.pipe(
   v.transform(({ disks }) => disks),
   disksSchema,
 );
-/** Earlier builds wrote only the disks. */
+/** The first format of the file has only the disks. It stays until the next save. */
 const fileSchema = v.union([checkedSchema, disksSchema]);
 
 /** `incarnation` is undefined for the disk of a node that does not run. */

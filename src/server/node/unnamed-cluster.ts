@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import type { NodeId } from '../../raft/types.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
 
-/** Gives an identity to a cluster that an earlier version created. Its disks have no names. */
+/** Gives an identity to a cluster whose identity records have version 1, as commit a315414 wrote them. Its disks have no names. */
 export async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId[]): Promise<void> {
   const { identity, lastWrite } = disk;
   if (identity.disk !== undefined || identity.clusterId !== undefined) return;
@@ -14,7 +14,7 @@ export async function nameLegacyCluster(disk: NodeDisk, members: readonly NodeId
   }
 }
 
-/** The identity of a cluster that was created before clusters had one. */
+/** All nodes of such a cluster compute the same identity from its name. */
 export function legacyClusterId(cluster: string): string {
   return createHash('sha256').update(`cluster ${cluster}`).digest('hex').slice(0, 32);
 }

@@ -24,11 +24,11 @@ export interface PeerIdentity {
   /** The cluster's random identity. Undefined until the cluster is created, or until it has taken in the node. */
   readonly clusterId?: string | undefined;
   readonly id: NodeId;
-  /** The name of its disk. Undefined for disks that were made before disks had names. */
+  /** The name of its disk. Undefined if its identity record was created with version 1. */
   readonly disk?: DiskId | undefined;
   /** The number of the last write on its disk. -1 if there was none. */
   readonly lastWrite: number;
-  /** Earlier versions send none. */
+  /** Optional in version 3 of the protocol. Undefined counts as none. */
   readonly writeGaps?: readonly WriteGap[] | undefined;
   /** The voters of a new cluster according to its configuration. Empty for a node that joins one. */
   readonly members: readonly NodeId[];

@@ -38,8 +38,8 @@ function isOwnedAndOpen({ mode, uid }: Ownership): boolean {
 }
 
 /**
- * Takes a folder and everything in it away from other users, as far as it belongs to this user. Earlier versions created data
- * folders that everybody could read.
+ * Takes a folder and everything in it away from other users, as far as it belongs to this user. A folder that was copied, or
+ * that commit a315414 created, can be open to everybody.
  */
 export async function restrictToUser(path: string): Promise<void> {
   const found = await lstat(path).catch(() => undefined);

@@ -187,15 +187,23 @@ it('old bytes behind the last record are not read as the next record, even if th
   await reopened.close();
 });
 
-it('a journal of an earlier version, which has no salt, is applied', async () => {
+it.each([
+  [undefined, false],
+  [2, false],
+  [5, true],
+])('a journal without a salt is refused unless it was converted: version %s', async (version, isConverted) => {
   const path = join(folder, 'one');
-  await (await openIn(path)).close();
+  const plain = new ClassicLevel<string, Uint8Array>(path, { valueEncoding: 'view' });
+  await plain.put('last', text('1'));
+  if (version !== undefined) await plain.put(entryKey(0), encodeRecord(isConverted ? 1 : 0, version));
+  await plain.close();
   // Record 1 sets `last` to 1.
   const checked = Buffer.from('3ff00000000000000004000000026c61737431', 'hex');
   const head = Buffer.alloc(8);
   head.writeUInt32BE(head.length + checked.length, 0);
   head.writeUInt32BE(crc32(checked), 4);
   await writeFile(join(path, 'journal-0'), Buffer.concat([head, checked]));
+  if (!isConverted) return expect(openIn(path)).rejects.toThrow('a journal of a format before version 4');
   const database = await openIn(path);
   expect(await contentOf(database)).toEqual(['last = 1']);
   await database.close();
