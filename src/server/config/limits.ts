@@ -118,7 +118,59 @@ export const MAX_PAGE_REQUESTS = 1_024;
 
 // Peers
 
+/** The largest frame between two nodes; a larger one ends the connection. */
+export const MAX_FRAME_BYTES = 16_777_216;
+/** The most other nodes that a node knows; a further one is refused with status 503. */
+export const MAX_NODES_IN_FRAME = 1_000;
+/** A node pings each of its peers at this interval. */
+export const PING_MS = 500;
+/** After this many pings without a byte from the peer, a node ends the connection and dials again. */
+export const MAX_SILENT_PINGS = 4;
+/** A peer with one address has this long to answer an attempt to connect. */
+export const PEER_HANDSHAKE_TIMEOUT_MS = 3_000;
+/** The longest pause between two attempts to connect to a peer. */
+export const MAX_DIAL_BACKOFF_MS = 2_000;
+/** The most messages that wait for one peer; beyond it the oldest are dropped, which Raft tolerates. */
+export const MAX_QUEUED_MESSAGES = 10_000;
+/** The most bytes that wait for one peer, unless they are a single message. */
+export const MAX_QUEUED_BYTES = 33_554_432;
+/** The most messages that wait for a peer that is not connected. */
+export const MAX_QUEUED_OFFLINE = 100;
+/** Peers recognise an older copy of a disk that has run again within this many starts of its node. */
+export const MAX_WRITE_GAPS = 32;
 /** A node remembers this many earlier or refused processes of each peer, and refuses them if they return. */
 export const MAX_REMEMBERED_PROCESSES = 32;
 /** `status` reports a refused second process of a node for this long after its last attempt to connect. */
 export const DUPLICATE_REPORT_MS = 600_000;
+
+// Requests and leadership
+
+/** The most requests that wait for a reply on one node; a further one evicts the oldest of the client with the most. */
+export const MAX_PENDING_CLIENT_REQUESTS = 10_000;
+/** The most past events that a node keeps. */
+export const MAX_RECENT_EVENTS = 10_000;
+/** A follower is not ready while it has not applied what its leader committed this long ago; a steady lag of half as much can suffice. */
+export const MAX_LAG_MS = 2_000;
+/** A membership change waits at most this long until its new nodes are connected. */
+export const MAX_NEW_MEMBER_WAIT_MS = 1_000;
+/** A stopping leader waits at most this long until another node has taken over. */
+export const MAX_HANDOVER_MS = 1_000;
+/** A leader hands over its leadership if a disk write takes this long, or if its snapshot makes it refuse writes for this long. */
+export const HUNG_DISK_MS = 3_000;
+
+// Disk
+
+/** A disk is nearly full with less free space than this, beside the room for snapshots and compactions. */
+export const MIN_FREE_BYTES = 268_435_456;
+/** On a small disk, this share of its size takes the place of `MIN_FREE_BYTES`. */
+export const MIN_FREE_SHARE = 0.25;
+/** A node keeps room for the snapshots of at least this many nodes, because containers hide how many share its disk. */
+export const MIN_SHARING_NODES = 3;
+/** The most room that is kept for each of those nodes, because LevelDB holds data twice while it compacts. */
+export const COMPACTION_ROOM_BYTES = 67_108_864;
+/** A node warns when its store reaches this share of the quota. */
+export const QUOTA_WARNING_SHARE = 0.8;
+/** With this much in a file of the journal, writes wait until LevelDB has got the earlier ones. */
+export const MAX_JOURNAL_BACKLOG_BYTES = 33_554_432;
+/** A node checks at this interval that no file of its disk was deleted, renamed or replaced. */
+export const CHECK_FILES_MS = 1_000;

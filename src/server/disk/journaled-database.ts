@@ -9,6 +9,7 @@ import type { RecordDatabase, WriteOptions } from '../../storage/level-storage.t
 import { decodeOperations, JournalError, type JournalRecord, readJournal } from './journal-format.ts';
 import { BATCH_BYTES, JournalFile } from './journal-file.ts';
 import { StorageError } from '../../host/ports.ts';
+import { MAX_JOURNAL_BACKLOG_BYTES } from '../config/limits.ts';
 
 /** The names of the journal's files, in the folder of the database. LevelDB ignores them. */
 const FILES = ['journal-0', 'journal-1'] as const;
@@ -26,8 +27,6 @@ const BATCH_KEYS = 10_000;
 /** The size of a full file. It is at most this share of the free space, but at least one batch. */
 const MAX_FILE_BYTES = 16 * BATCH_BYTES;
 const MAX_FILE_SHARE = 1 / 256;
-/** At this size, writes wait until the database has got the earlier ones, so that memory stays bounded. */
-const MAX_PENDING_BYTES = 32 * BATCH_BYTES;
 /** After it has got this many bytes, the database frees the space of deleted records. LevelDB alone keeps up to a gigabyte of them. */
 const COMPACT_AFTER_BYTES = 64 * 1_048_576;
 /** A file keeps its space unless a burst has made it this much larger than a full one. */
@@ -193,7 +192,7 @@ export class JournaledDatabase implements RecordDatabase {
 
   async #append(operations: readonly RecordOperation[], options: WriteOptions): Promise<void> {
     const { syncsInBackground = false, baseIndex = 0, freesSpace = false } = options;
-    if (freesSpace || this.#files[0].usedBytes >= MAX_PENDING_BYTES) await this.#checkpoint;
+    if (freesSpace || this.#files[0].usedBytes >= MAX_JOURNAL_BACKLOG_BYTES) await this.#checkpoint;
     this.#throwFailure();
     try {
       if (!this.#hasAppended) {

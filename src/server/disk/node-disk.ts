@@ -22,12 +22,10 @@ import { DurabilityMarker } from './durability-marker.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isPresent } from '../system/files.ts';
 import { DiskFiles, WHOLE_FOLDER } from './disk-files.ts';
+import { CHECK_FILES_MS } from '../config/limits.ts';
 
 /** LevelDB syncs several times for each table that it writes or moves. With its default of 2 MiB, snapshots took twice as long on slow disks. */
 const TABLE_BYTES = 8 * 1_048_576;
-
-/** How often a node checks that its files still have their names, milliseconds. */
-const CHECK_FILES_MS = 1_000;
 
 interface DiskParts {
   readonly database: JournaledDatabase;

@@ -3,24 +3,19 @@ import { join } from 'node:path';
 import { byteCount } from '../../base/text.ts';
 import { DATABASE } from './node-folder.ts';
 import type { NodeLogger } from '../system/logger.ts';
+import {
+  COMPACTION_ROOM_BYTES,
+  MIN_FREE_BYTES,
+  MIN_FREE_SHARE,
+  MIN_SHARING_NODES,
+  QUOTA_WARNING_SHARE,
+} from '../config/limits.ts';
 
 /** How often a node checks its space, milliseconds. It also does so after it has written this many characters. */
 const CHECK_MS = 1_000;
 const CHECK_CHARACTERS = 524_288;
-/** A disk is nearly full with less free space than this, or than this share of it if it is small. */
-const MIN_FREE_BYTES = 256 * 1_048_576;
-const MIN_FREE_SHARE = 0.25;
-/**
- * Each node also needs room for its next snapshot. The nodes of one machine often share a disk, and take their snapshots at the same time.
- * Containers hide that, so a node assumes that at least this many share its disk.
- */
-const MIN_SHARING_NODES = 3;
-/** While LevelDB compacts, it holds about this much of a node's data twice. */
-const COMPACTION_ROOM_BYTES = 64 * 1_048_576;
 /** The share of the minimum of free space that must be left beside those snapshots. */
 const SPARE_SHARE = 0.75;
-/** The share of the quota from which on the node warns. */
-const WARNING_SHARE = 0.8;
 
 interface DiskSize {
   readonly freeBytes: number;
@@ -98,7 +93,7 @@ export class SpaceMonitor {
     this.#uncheckedCharacters = 0;
     const { folder, quotaBytes, storeBytes, logger, onChecked, readSpace = readDiskSpace } = this.#options;
     this.#sharingNodes = Math.max(MIN_SHARING_NODES, this.#options.countLocalNodes?.() ?? 1);
-    const isLarge = storeBytes() >= quotaBytes * WARNING_SHARE;
+    const isLarge = storeBytes() >= quotaBytes * QUOTA_WARNING_SHARE;
     if (isLarge && !this.#isStoreLarge) {
       const used = `The store uses ${byteCount(storeBytes())} of its quota of ${byteCount(quotaBytes)}`;
       logger.warn({}, `${used}. Beyond it the leader refuses writes. Delete keys, or raise quotaBytes and the heap.`);

@@ -1,8 +1,7 @@
 import { countEventCharacters } from './text-size.ts';
 import { MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
-
-export const MAX_RECENT_EVENTS = 10_000;
+import { MAX_RECENT_EVENTS } from '../config/limits.ts';
 /** With more characters of keys and values in them, fewer events are kept. */
 const MAX_RECENT_CHARACTERS = Math.min(4 * 1_048_576, MAX_WAITING_CHARACTERS / 2);
 

@@ -1,7 +1,5 @@
 import type { LinkMessage } from '../../timeline/events/event.ts';
-
-/** A follower is behind after this time without a reached target, milliseconds. A steady lag of half as much can suffice. */
-export const MAX_LAG_MS = 2_000;
+import { MAX_LAG_MS } from '../config/limits.ts';
 
 /** Compares the applied entries of a follower with the commit indexes that its leader sends. */
 export class LagMonitor {

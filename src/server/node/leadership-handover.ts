@@ -2,13 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { NodeDriver } from '../../host/node-driver.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { NodeLogger } from '../system/logger.ts';
-
-/** How long a leader waits for another leader, and how often it checks, milliseconds. */
-const MAX_HANDOVER_MS = 1_000;
+import { HUNG_DISK_MS, MAX_HANDOVER_MS } from '../config/limits.ts';
+/** How often a stopping leader checks for another leader, milliseconds. */
 const HANDOVER_POLL_MS = 2;
-
-/** A leader hands over its leadership if a disk write takes this long, or if its snapshot makes it refuse writes for this long. */
-const HUNG_DISK_MS = 3_000;
 /** After a slow snapshot it tries that again only after this time, because the other disks may be just as slow. */
 const SLOW_SNAPSHOT_RETRY_MS = 60_000;
 

@@ -5,9 +5,8 @@ import type { RaftNode } from '../../raft/raft-node.ts';
 import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
 import type { Transport } from '../peers/transport.ts';
 import type { CommandResult, TransferResult } from './command-results.ts';
-
-/** How long a membership change waits until its new nodes are connected, and how often it checks, milliseconds. */
-const MAX_CONNECT_MS = 1_000;
+import { MAX_NEW_MEMBER_WAIT_MS } from '../config/limits.ts';
+/** How often a membership change checks whether its new nodes are connected, milliseconds. */
 const CONNECT_POLL_MS = 5;
 
 /** Checks membership changes and leadership transfers against the node's connections, and passes them to its core. */
@@ -89,7 +88,7 @@ export class MembershipCommands {
     const members = membersOf(this.#core.configuration);
     const findAbsent = (): readonly NodeId[] =>
       nodesIn(change).filter((id) => !members.includes(id) && this.#transport.findNode(id) === undefined);
-    const untilMs = performance.now() + MAX_CONNECT_MS;
+    const untilMs = performance.now() + MAX_NEW_MEMBER_WAIT_MS;
     while (findAbsent().length > 0 && performance.now() < untilMs) await delay(CONNECT_POLL_MS);
     return findAbsent();
   }

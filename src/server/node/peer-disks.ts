@@ -1,9 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
 import type { DiskId, NodeId } from '../../raft/types.ts';
-import { MAX_WRITE_GAPS, type PeerIdentity, type WriteGap } from '../peers/handshake.ts';
+import type { PeerIdentity, WriteGap } from '../peers/handshake.ts';
 import { crc32 } from '../../base/crc32.ts';
 import { replaceFile } from '../system/durable-writes.ts';
+import { MAX_WRITE_GAPS } from '../config/limits.ts';
 
 /** The name of the file in a node's folder. */
 export const PEER_DISKS = 'peer-disks.json';

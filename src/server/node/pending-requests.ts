@@ -2,9 +2,7 @@ import { createHash } from 'node:crypto';
 import { type ClientReply, MAX_REQUEST_ID_LENGTH } from '../../kv/client-message.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { TransientMap } from '../../base/transient-map.ts';
-
-/** The most local requests that wait for a reply. One more evicts the oldest of the requester with the most. */
-export const MAX_PENDING_CLIENT_REQUESTS = 10_000;
+import { MAX_PENDING_CLIENT_REQUESTS } from '../config/limits.ts';
 
 /** `answeredBy` is the node that sent the reply, if it is another one. */
 export type ReplyListener = (outcome: ClientReply['outcome'], answeredBy: NodeId | undefined) => void;

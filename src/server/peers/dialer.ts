@@ -2,7 +2,6 @@ import type { Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { WebSocket } from 'ws';
 import type { NodeId } from '../../raft/types.ts';
-import { MAX_FRAME_BYTES } from './frame.ts';
 import {
   CHALLENGE,
   CONNECTED,
@@ -17,13 +16,12 @@ import {
   type PeerIdentity,
 } from './handshake.ts';
 import { lookupHost } from '../net/host-resolver.ts';
+import { MAX_DIAL_BACKOFF_MS, MAX_FRAME_BYTES, PEER_HANDSHAKE_TIMEOUT_MS } from '../config/limits.ts';
 
-/** The backoff before a new round of attempts doubles from the first to the second, milliseconds. */
+/** The first backoff before a new round of attempts, milliseconds. It doubles with each round. */
 const MIN_BACKOFF_MS = 100;
-const MAX_BACKOFF_MS = 2_000;
 /** The limit while the peer does not answer at all, so that a healed partition is noticed soon. */
 const MAX_UNREACHABLE_BACKOFF_MS = 500;
-const HANDSHAKE_TIMEOUT_MS = 3_000;
 /** Shorter, because another of the peer's addresses may be in a network that works. */
 const HANDSHAKE_TIMEOUT_OF_SEVERAL_MS = 1_500;
 /** A connection that ends sooner counts as a failed attempt. */
@@ -134,7 +132,7 @@ export class Dialer {
     const headers = secret === undefined || proof ? dialHeaders(self, target, proof || undefined) : openingHeaders;
     const socket = new WebSocket(`${tls === undefined ? 'ws' : 'wss'}://${address}${PEER_PATH}`, {
       headers,
-      handshakeTimeout: this.#addresses.length > 1 ? HANDSHAKE_TIMEOUT_OF_SEVERAL_MS : HANDSHAKE_TIMEOUT_MS,
+      handshakeTimeout: this.#addresses.length > 1 ? HANDSHAKE_TIMEOUT_OF_SEVERAL_MS : PEER_HANDSHAKE_TIMEOUT_MS,
       maxPayload: MAX_FRAME_BYTES,
       perMessageDeflate: false,
       // Masks protect old proxies from scripts in browsers (RFC 6455, 10.3). With zeros, no byte has to be masked.
@@ -218,7 +216,7 @@ export class Dialer {
 }
 
 /** Random between half and all of the backoff, so that nodes that lost each other do not dial at the same moment. */
-export function drawBackoffMs(failures: number, maxMs = MAX_BACKOFF_MS): number {
+export function drawBackoffMs(failures: number, maxMs = MAX_DIAL_BACKOFF_MS): number {
   const backoffMs = Math.min(MIN_BACKOFF_MS * 2 ** (failures - 1), maxMs);
   return backoffMs * (0.5 + Math.random() / 2);
 }

@@ -9,12 +9,8 @@ import { isNodeName } from '../config/cluster-config.ts';
 import { countOf } from '../../base/text.ts';
 import { isRecord } from '../../base/guards.ts';
 import { areNodeAddresses } from '../config/addresses.ts';
-
-/** The WebSocket library closes a connection that sends a longer frame, before reading it. */
-export const MAX_FRAME_BYTES = 16 * 1_048_576;
+import { MAX_NODES_IN_FRAME } from '../config/limits.ts';
 export const MAX_FRAME_MESSAGES = 4_096;
-/** The most nodes in one address book. */
-export const MAX_NODES_IN_FRAME = 1_000;
 const MAX_MESSAGE_ID_LENGTH = 100;
 
 export interface PeerAddressBook {

@@ -14,8 +14,6 @@ export const PEER_PATH = '/peer';
 
 /** The numbers of the last write before a start of a node, and of the first one after it. This copy of its disk has no write in between. */
 export type WriteGap = readonly [before: number, after: number];
-/** A node remembers the gaps of its latest starts. */
-export const MAX_WRITE_GAPS = 32;
 
 /** The identity that a node sends when it connects to a peer. */
 export interface PeerIdentity {

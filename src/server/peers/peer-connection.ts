@@ -5,13 +5,10 @@ import { decodeFrame, type Frame } from './frame.ts';
 import type { PeerIdentity } from './handshake.ts';
 import { countOf } from '../../base/text.ts';
 import type { PeerProcess } from './duplicate-guard.ts';
+import { MAX_SILENT_PINGS, PING_MS } from '../config/limits.ts';
 
 /** The end of a ping from a node whose disk is nearly full. */
 const DISK_LOW = 'disk-low';
-/** How often a connection is pinged, milliseconds. */
-export const PING_MS = 500;
-/** After this many pings without a byte from the peer, the connection counts as dead. */
-export const MAX_SILENT_PINGS = 4;
 
 /** WebSocket close code for a frame that breaks the protocol (RFC 6455, 7.4.1). */
 const POLICY_VIOLATION = 1008;

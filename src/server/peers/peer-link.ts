@@ -8,13 +8,12 @@ import { encodeFrame } from './frame.ts';
 import type { PeerConnection, Traffic } from './peer-connection.ts';
 import { commandBytes } from '../../kv/sizes.ts';
 import type { DuplicateGuard } from './duplicate-guard.ts';
+import { MAX_QUEUED_BYTES, MAX_QUEUED_MESSAGES, MAX_QUEUED_OFFLINE } from '../config/limits.ts';
 
 /** At this many bytes in the socket, further messages wait in the bounded queue. */
 const HIGH_WATER_BYTES = 4 * 1_048_576;
 /** Snapshot chunks wait until fewer bytes are in the socket, so that they do not delay heartbeats. */
 const CHUNK_HIGH_WATER_BYTES = 65_536;
-/** The most messages that wait for a peer that is not connected. */
-export const MAX_QUEUED_OFFLINE = 100;
 
 /** A node's connection to a peer, as the HTTP API reports it. */
 export interface LinkStatus {
@@ -134,10 +133,6 @@ export class PeerLink {
 function sumOf(one: Traffic, other: Traffic): Traffic {
   return { frames: one.frames + other.frames, bytes: one.bytes + other.bytes };
 }
-
-/** Limits of the queue for one peer. Beyond them it drops the oldest messages, which Raft tolerates. One message always fits. */
-export const MAX_QUEUED_MESSAGES = 10_000;
-export const MAX_QUEUED_BYTES = 32 * 1_048_576;
 /** The most estimated bytes in one frame. One message always fits. The peer hears nothing until a frame is complete. */
 export const MAX_FRAME_WEIGHT = 65_536;
 

@@ -8,14 +8,7 @@ import { numberOf } from '../../timeline/run/world.ts';
 import { respondAndClose } from '../net/problem.ts';
 import { checkAlternativeNames, Dialer, type PeerTls } from './dialer.ts';
 import { DelayedSends, type FaultLayer } from './fault-layer.ts';
-import {
-  type Admission,
-  encodeFrame,
-  type Frame,
-  MAX_FRAME_BYTES,
-  MAX_NODES_IN_FRAME,
-  type PeerAddressBook,
-} from './frame.ts';
+import { type Admission, encodeFrame, type Frame, type PeerAddressBook } from './frame.ts';
 import {
   acceptHeaders,
   CHALLENGE,
@@ -31,12 +24,13 @@ import {
   type PeerIdentity,
   type Rejection,
 } from './handshake.ts';
-import { closeSocket, type ConnectionEnds, PeerConnection, PING_MS } from './peer-connection.ts';
+import { closeSocket, type ConnectionEnds, PeerConnection } from './peer-connection.ts';
 import { type LinkStatus, PeerLink } from './peer-link.ts';
 import { RefusalLog } from './refusal-log.ts';
 import type { NodeLogger } from '../system/logger.ts';
 import { webSocketSettings } from '../net/web-sockets.ts';
 import { DuplicateGuard, type PeerProcess, type Verdict } from './duplicate-guard.ts';
+import { MAX_FRAME_BYTES, MAX_NODES_IN_FRAME, PING_MS } from '../config/limits.ts';
 
 /** After this time without a leader, two machines with one name get the connection alternately, each for as long, milliseconds. */
 const ALTERNATION_MS = 2_000;

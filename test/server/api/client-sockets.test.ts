@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { MAX_PENDING_CLIENT_REQUESTS } from '../../../src/server/node/pending-requests.ts';
 import type { LogCommand } from '../../../src/kv/command.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 import { OWN_CLIENT_PREFIX } from '../../../src/server/node/own-clients.ts';
 import { ClientFrames, decodeClientFrame } from '../../../src/server/api/client-frames.ts';
+import { MAX_PENDING_CLIENT_REQUESTS } from '../../../src/server/config/limits.ts';
 
 const MAX_PENDING_REQUESTS = 4_096;
 /** A node does not answer these commands. */

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { WebSocket } from 'ws';
 import type { ClusterNode } from '../../../src/server/node/cluster-node.ts';
-import { decodeFrame, encodeFrame, MAX_FRAME_BYTES } from '../../../src/server/peers/frame.ts';
+import { decodeFrame, encodeFrame } from '../../../src/server/peers/frame.ts';
 import { below, createRandom, type Random } from '../../../src/raft/random.ts';
 import type { LinkMessage } from '../../../src/timeline/events/event.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
@@ -10,6 +10,7 @@ import { eventually } from '../../support/eventually.ts';
 import { scaled } from '../../support/scale.ts';
 import { dialAsPeer, identityOf } from '../peers/peer-identity.ts';
 import { ListeningNodes } from './listening-nodes.ts';
+import { MAX_FRAME_BYTES } from '../../../src/server/config/limits.ts';
 
 const SECRET = 'of the tests';
 const MEGABYTE = 1_048_576;

@@ -5,7 +5,6 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterNode } from '../../../src/server/node/cluster-node.ts';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { MAX_TURN_INPUTS } from '../../../src/host/node-event-loop.ts';
-import { MAX_PENDING_CLIENT_REQUESTS } from '../../../src/server/node/pending-requests.ts';
 import { StorageError } from '../../../src/host/ports.ts';
 import type { ClientReply, ClientRequest } from '../../../src/kv/client-message.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
@@ -14,6 +13,7 @@ import { eventually } from '../../support/eventually.ts';
 import { ListeningNodes } from './listening-nodes.ts';
 import { type NodeLogger, silentLogger } from '../../../src/server/system/logger.ts';
 import { OWN_CLIENT_PREFIX } from '../../../src/server/node/own-clients.ts';
+import { MAX_PENDING_CLIENT_REQUESTS } from '../../../src/server/config/limits.ts';
 
 const three = ['n1', 'n2', 'n3'];
 /** Election timeouts that do not expire on a busy machine. The tests start each election. */

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { LagMonitor, MAX_LAG_MS } from '../../../src/server/node/lag-monitor.ts';
+import { LagMonitor } from '../../../src/server/node/lag-monitor.ts';
+import { MAX_LAG_MS } from '../../../src/server/config/limits.ts';
 
 it('A follower is behind until it has applied what its leader committed a moment ago', () => {
   const lag = new LagMonitor();

@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { PeerDisks } from '../../../src/server/node/peer-disks.ts';
-import { MAX_WRITE_GAPS, type WriteGap } from '../../../src/server/peers/handshake.ts';
+import type { WriteGap } from '../../../src/server/peers/handshake.ts';
 import { identityOf } from '../peers/peer-identity.ts';
+import { MAX_WRITE_GAPS } from '../../../src/server/config/limits.ts';
 
 it('objects to an older copy of a disk after a restart of the peer, but not to a late request of the same process', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-test-'));

@@ -1,11 +1,8 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import {
-  clusterRequestId,
-  MAX_PENDING_CLIENT_REQUESTS,
-  PendingClientRequests,
-} from '../../../src/server/node/pending-requests.ts';
+import { clusterRequestId, PendingClientRequests } from '../../../src/server/node/pending-requests.ts';
 import { type ClientReply, MAX_REQUEST_ID_LENGTH } from '../../../src/kv/client-message.ts';
 import { TransientMap } from '../../../src/base/transient-map.ts';
+import { MAX_PENDING_CLIENT_REQUESTS } from '../../../src/server/config/limits.ts';
 
 const replyTo = (requestId: string): ClientReply => ({
   type: 'client-reply',

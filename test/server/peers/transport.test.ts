@@ -6,10 +6,7 @@ import { TLSSocket } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { FaultLayer, MAX_DELAYED } from '../../../src/server/peers/fault-layer.ts';
-import { MAX_NODES_IN_FRAME } from '../../../src/server/peers/frame.ts';
 import { acceptHeaders, hasVerifiedCertificate } from '../../../src/server/peers/handshake.ts';
-import { MAX_SILENT_PINGS, PING_MS } from '../../../src/server/peers/peer-connection.ts';
-import { MAX_QUEUED_OFFLINE } from '../../../src/server/peers/peer-link.ts';
 import type { TransportOptions } from '../../../src/server/peers/transport.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -17,6 +14,12 @@ import { createCertificates } from './certificates.ts';
 import { createMessage, listen, type ListeningTransport } from './listening-transport.ts';
 import { identityOf } from './peer-identity.ts';
 import { countOf } from '../../../src/base/text.ts';
+import {
+  MAX_NODES_IN_FRAME,
+  MAX_QUEUED_OFFLINE,
+  MAX_SILENT_PINGS,
+  PING_MS,
+} from '../../../src/server/config/limits.ts';
 
 const open: ListeningTransport[] = [];
 afterEach(() => {

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { MAX_SILENT_PINGS, PING_MS } from '../../../src/server/peers/peer-connection.ts';
 import { eventually } from '../../support/eventually.ts';
 import { NetworkNamespaces, whyNoNamespaces } from './network-namespaces.ts';
 import { ProcessClients } from './process-clients.ts';
 import { ProcessCluster } from './process-cluster.ts';
+import { MAX_SILENT_PINGS, PING_MS } from '../../../src/server/config/limits.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 /** Enough for the timeouts of a silent peer and a dead address and for an election, on a busy machine. */
