@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { configurationOf } from '../../../src/raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { EventRing } from '../../../src/server/node/event-ring.ts';
 import { MAX_RECENT_EVENTS } from '../../../src/server/config/limits.ts';

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { LagMonitor } from '../../../src/server/node/lag-monitor.ts';
 import { MAX_LAG_MS } from '../../../src/server/config/limits.ts';
+import { configurationOf } from '../../../src/raft/types.ts';
 
 it('A follower is behind until it has applied what its leader committed a moment ago', () => {
   const lag = new LagMonitor();

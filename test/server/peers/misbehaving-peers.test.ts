@@ -81,7 +81,7 @@ describe('A node at the wrong address', () => {
 });
 
 describe('A second connection of a pair', () => {
-  it('is refused if the higher number dialled the first one, unless the peer has restarted', async () => {
+  it('is refused if the higher number dialled the first one, and for a new process until the first one has ended', async () => {
     const n2 = await start('n2');
     const { server, address } = await listenAs('n1');
     const dialled = once(server, 'connection');
@@ -91,6 +91,10 @@ describe('A second connection of a pair', () => {
     await eventually('they are connected', isConnected);
     expect(await dial(n2, 'n1', 1)).toBe(409);
     expect(n2.transport.status()).toMatchObject([{ id: 'n1', connected: true, connections: 1 }]);
+    expect(await dial(n2, 'n1', 2)).toBe(409);
+    for (const client of server.clients) client.terminate();
+    server.close();
+    await eventually('the first one has ended', () => n2.transport.findNode('n1') === undefined || undefined);
     expect(await dial(n2, 'n1', 2)).toBeInstanceOf(WebSocket);
     await eventually('it replaces the first', () => (n2.transport.status()[0]?.connections === 2 ? true : undefined));
   });
