@@ -37,8 +37,9 @@ const ETCD_READS = 6_896;
 export async function run(report: Report): Promise<void> {
   const wanted = (process.env['ADAPTER_CASES'] ?? 'load,etcd,sizes,keys,snapshot,restart,failover').split(',');
   if (wanted.includes('load')) await benchLoad(report);
-  if (wanted.includes('etcd') || wanted.includes('ratios'))
+  if (wanted.includes('etcd') || wanted.includes('ratios')) {
     await benchBesideEtcd(report, SECONDS, !wanted.includes('etcd'));
+  }
   if (wanted.includes('sizes')) await benchSizes(report);
   if (wanted.includes('keys')) await benchKeys(report);
   if (wanted.includes('snapshot')) await benchSnapshot(report);

@@ -22,8 +22,9 @@ export function decodeClientFrame(data: Uint8Array): readonly ClientMessage[] | 
     return { problem: 'it is not MessagePack' };
   }
   if (!Array.isArray(value)) return { problem: 'it is not a list' };
-  if (value.length > MAX_CLIENT_FRAME_MESSAGES)
+  if (value.length > MAX_CLIENT_FRAME_MESSAGES) {
     return { problem: `it has more than ${MAX_CLIENT_FRAME_MESSAGES} messages` };
+  }
   const messages: ClientMessage[] = [];
   for (const item of value) {
     const message = parseLinkMessage(item);
