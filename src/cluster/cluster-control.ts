@@ -40,6 +40,12 @@ export interface AddOptions extends ForceOptions {
   readonly voter?: boolean;
 }
 
+export interface ChangeMembersOptions extends ForceOptions {
+  readonly autoLeave?: boolean;
+  /** The name of `autoLeave` in version 1 of the run format. */
+  readonly leavesByItself?: boolean;
+}
+
 export interface LoadOptions {
   readonly atMs?: number;
 }
@@ -232,9 +238,9 @@ export interface ClusterControl {
   /**
    * Sets the voters, and starts those that do not exist yet. If more than one voter changes, the cluster passes through
    * a joint configuration (§6). If `autoLeave` is false, it always does, and stays joint until
-   * {@link ClusterControl.leaveJoint}.
+   * {@link ClusterControl.leaveJoint}. `leavesByItself` is another name of `autoLeave`.
    */
-  changeMembers(voters: readonly NodeId[], options?: ForceOptions & { readonly autoLeave?: boolean }): Promise<void>;
+  changeMembers(voters: readonly NodeId[], options?: ChangeMembersOptions): Promise<void>;
   /** Ends a joint configuration: from now on only its new voters decide. */
   leaveJoint(): Promise<void>;
   /** Cuts links `{ from, to }`. Each direction is a link of its own. */

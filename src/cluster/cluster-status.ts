@@ -43,5 +43,13 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
   const cuts = [...world.cuts];
   const timingWarning = presentTimingWarning(world);
   const leader = leaderOf(view);
-  return { clock, seed, config, leader, term, leaderChanges, interruptions, nodes, configuration, cuts, timingWarning };
+  const status = { clock, seed, config, leader, term, leaderChanges, interruptions, nodes, configuration, cuts };
+  return withVersion1Names({ ...status, timingWarning });
+}
+
+/** Adds the names that fields had while runs had version 1, because scripts read them. */
+function withVersion1Names(status: ClusterStatus): ClusterStatus {
+  const configuration = { ...status.configuration, leavesByItself: status.configuration.autoLeave };
+  const real = status.clock.real && { ...status.clock.real, limits: status.clock.real.unsupported };
+  return { ...status, configuration, clock: { ...status.clock, ...(real && { real }) } };
 }

@@ -1,3 +1,4 @@
+import { isRecord } from '../../base/guards.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
 import type { MembershipChange, RefusedChange } from '../../raft/membership-change.ts';
@@ -17,6 +18,7 @@ import type { NodeView, View } from '../../timeline/view/view.ts';
 import { changeWorld, nextNode, type World } from '../../timeline/run/world.ts';
 import {
   type AddOptions,
+  type ChangeMembersOptions,
   type ClockStatus,
   ClusterError,
   type ClusterUpdate,
@@ -66,7 +68,7 @@ export abstract class ClusterBase {
   async endReplay(): Promise<void> {}
 
   act(action: Action): Promise<readonly Action[]> {
-    return this.exclusive(() => this.perform(action));
+    return this.exclusive(() => this.perform(withAutoLeave(action)));
   }
 
   readonly kill = (node: NodeId): Promise<void> => this.#do({ type: 'kill', node });
@@ -165,8 +167,8 @@ export abstract class ClusterBase {
     return this.#changeMembership({ type: 'demote', node, ...forceOf(options) });
   }
 
-  changeMembers(voters: readonly NodeId[], options: ForceOptions & { autoLeave?: boolean } = {}): Promise<void> {
-    const { autoLeave = true } = options;
+  changeMembers(voters: readonly NodeId[], options: ChangeMembersOptions = {}): Promise<void> {
+    const autoLeave = options.autoLeave ?? options.leavesByItself ?? true;
     return this.#changeMembership({ type: 'set-voters', voters, autoLeave, ...forceOf(options) });
   }
 
@@ -345,4 +347,14 @@ class PendingRequests {
   abandon(reason: string): void {
     for (const requestId of this.#pending.keys()) this.reject(requestId, reason);
   }
+}
+
+/** Scripts can give a membership change as in version 1 of the run format. They can also give anything else, which is refused later. */
+function withAutoLeave(action: Action): Action {
+  const given: unknown = action;
+  if (!isRecord(given) || !isRecord(given['change']) || action.type !== 'change-membership') return action;
+  if (action.change.type !== 'set-voters' || !('leavesByItself' in action.change)) return action;
+  const { leavesByItself, ...change } = action.change;
+  if (typeof leavesByItself !== 'boolean' || 'autoLeave' in given['change']) return { ...action, change };
+  return { ...action, change: { ...change, autoLeave: leavesByItself } };
 }

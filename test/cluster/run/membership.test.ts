@@ -111,7 +111,7 @@ describe('A membership change', () => {
       'voter',
     ]);
     const { configuration } = await advanceBy(cluster);
-    expect(configuration).toEqual({ voters: [leader, 'n7', 'n8'], outgoing: [], learners: [], autoLeave: false });
+    expect(configuration).toMatchObject({ voters: [leader, 'n7', 'n8'], outgoing: [], learners: [], autoLeave: false });
   });
 
   it('stays joint until leaveJoint if asked to', async () => {
