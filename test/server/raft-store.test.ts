@@ -94,6 +94,24 @@ describe('The npm package', () => {
     expect(Math.max(...newest)).toBeLessThanOrEqual(20);
   });
 
+  it('has types for a program with "module": "commonjs", whose compiler ignores exports', async () => {
+    const program = `import { RaftStore } from 'whitewater';\nexport const read = (store: RaftStore) => store.get('x');\n`;
+    await writeFile(join(folder, 'common.ts'), program);
+    // node10 is the resolution that "module": "commonjs" implies up to TypeScript 5.
+    const options = { module: 'commonjs', moduleResolution: 'node10', ignoreDeprecations: '6.0', target: 'es2022' };
+    const compilerOptions = {
+      ...options,
+      lib: ['es2022'],
+      types: [],
+      strict: true,
+      noEmit: true,
+      skipDefaultLibCheck: true,
+    };
+    await writeFile(join(folder, 'common.json'), JSON.stringify({ compilerOptions, files: ['common.ts'] }));
+    const compiler = join(root, 'node_modules/typescript/lib/tsc.js');
+    expect((await run(process.execPath, [compiler, '-p', 'common.json'], { cwd: folder })).stdout).toBe('');
+  });
+
   it('has types that reject invalid calls', async () => {
     const options = '{ id: "n1", nodes: { n1: "127.0.0.1:1" }, folder: "data" }';
     const right = [
