@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { pino } from 'pino';
 import * as v from 'valibot';
 import type { RequestOutcome } from '../kv/client-message.ts';
-import type { Operation } from '../kv/command.ts';
+import { type Operation, READ_MODES } from '../kv/command.ts';
 import { checkOperation } from '../kv/limits.ts';
 import type { MembershipRefusal } from '../raft/membership-change.ts';
 import { type AsyncClient, localClient } from './node/async-client.ts';
@@ -40,7 +40,7 @@ export interface RaftStoreOptions {
   readonly token?: string;
   /** The secret by which the nodes recognise each other, at least 16 characters. Default: a random one in `folder`. */
   readonly peerSecret?: string;
-  /** Paths of PEM files. `{id}` in a path stands for the node's id. */
+  /** The paths of the PEM files with the node's certificate, its key and the certificate authority. `{id}` in a path stands for the node's id. */
   readonly tls?: { readonly cert: string; readonly key: string; readonly ca: string };
   /** A follower that hears no leader for a random time in this range starts an election. Default: 300 to 500 ms. */
   readonly electionTimeoutMs?: { readonly min: number; readonly max: number };
@@ -52,7 +52,7 @@ export interface RaftStoreOptions {
   readonly snapshot?: {
     /** The number of entries since the last snapshot. Default: 10,000. The entries must also have twice the size of that snapshot. */
     readonly everyEntries?: number;
-    /** The same in bytes of commands. Default: 134,217,728 (128 MiB). At most a twentieth of the heap. */
+    /** The bytes of commands since the last snapshot. Default: 134,217,728 (128 MiB). At most a twentieth of the heap. */
     readonly everyBytes?: number;
     /** The entries that stay in the log, for followers that are a little behind. Default: 5,000. */
     readonly keepEntries?: number;
@@ -69,7 +69,17 @@ export interface RaftStoreOptions {
 }
 
 /** Read consistency. All modes except `stale` are linearizable. Default: `follower`. */
-export type ReadMode = 'log' | 'read-index' | 'lease' | 'follower' | 'stale';
+export type ReadMode =
+  /** The read is an entry of the log, like a write. */
+  | 'log'
+  /** The leader answers after a majority has confirmed that it still leads. */
+  | 'read-index'
+  /** The leader answers alone while it holds a lease. Without a lease it is the same as `read-index`. */
+  | 'lease'
+  /** This node asks the leader for its commit index, and answers when it has applied the log up to there. */
+  | 'follower'
+  /** This node answers alone, so the value can be out of date. */
+  | 'stale';
 
 /** The listeners of {@link RaftStore.on}, by event. */
 export interface RaftStoreEvents {
@@ -85,7 +95,7 @@ export interface RaftStoreEvents {
   readonly failure: (message: string) => void;
 }
 
-/** The reason why an operation failed. */
+/** Says whether an operation that failed may have been executed. */
 export type RaftStoreOutcome =
   /** It was not executed. */
   | 'not-executed'
@@ -117,15 +127,29 @@ export type RaftStoreErrorCode =
 
 /** An operation or the start of a store failed. */
 export class RaftStoreError extends Error {
+  /** Always `RaftStoreError`. */
   override readonly name = 'RaftStoreError';
+  /** Why it failed. Compare this and not the message, whose wording can change. */
   readonly code: RaftStoreErrorCode;
+  /** Whether the operation may have been executed. Repeat an append only if this is not `unknown`. */
   readonly outcome: RaftStoreOutcome;
 
-  constructor(code: RaftStoreErrorCode, message: string, options?: { readonly cause: unknown }) {
+  /** Creates an error, for example in a mock of the store. `reason` is its code or its outcome. `not-taken` means `not-executed`. */
+  constructor(
+    reason: RaftStoreErrorCode | RaftStoreOutcome | 'not-taken',
+    message: string,
+    options?: { readonly cause: unknown },
+  ) {
     super(message, options);
-    this.code = code;
-    this.outcome = outcomes[code] ?? 'not-executed';
+    this.code = toErrorCode(reason);
+    this.outcome = outcomes[this.code] ?? 'not-executed';
   }
+}
+
+function toErrorCode(reason: ConstructorParameters<typeof RaftStoreError>[0]): RaftStoreErrorCode {
+  if (reason === 'not-executed' || reason === 'not-taken') return 'WHITEWATER_UNAVAILABLE';
+  if (reason === 'unknown') return 'WHITEWATER_TIMEOUT';
+  return reason === 'refused' ? 'WHITEWATER_REFUSED' : reason;
 }
 
 /** All other errors leave the operation unexecuted. */
@@ -160,7 +184,7 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
 
 /**
  * A node of a replicated key-value store in this process. It also serves the HTTP API at its addresses. Keys have 1 to 256 bytes,
- * values up to 65,536. Operations that run at the same time can be applied in any order, so await a write before the next one to the same key.
+ * values up to 65,536. Concurrent writes of one client can overtake each other, so await a write before the next one to the same key.
  *
  * Up to 1,024 writes and 500 linearizable reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
  * Reads through the log count as writes here. Appends, and commands on longer values, have limits of their own. Fewer can wait if their keys
@@ -210,7 +234,7 @@ export class RaftStore {
     });
   }
 
-  /** Starts a node. Rejects with a {@link RaftStoreError}, like all methods below. */
+  /** Starts a node. Resolves when it listens, which can be before a leader exists. Rejects with a {@link RaftStoreError}, like all methods below. */
   static async start(options: RaftStoreOptions): Promise<RaftStore> {
     const config = readOptions(options);
     const { id } = options;
@@ -244,6 +268,7 @@ export class RaftStore {
     return store;
   }
 
+  /** The id of this node. */
   get id(): string {
     return this.#server.node.id;
   }
@@ -253,7 +278,7 @@ export class RaftStore {
     return this.#end === undefined ? this.#server.node.leader : undefined;
   }
 
-  /** Resolves to undefined if the key is absent. `mode` is the consistency of this read. Default: `follower`. */
+  /** Reads a key. Resolves to undefined if it is absent. `mode` is the consistency of this read. Default: `follower`. */
   async get(key: string, mode?: ReadMode): Promise<string | undefined> {
     const { result } = await this.#submit({ type: 'get', key, ...(mode && { mode }) });
     // Other reads need a leader, so only a stale one gets an answer from a node outside the cluster.
@@ -262,7 +287,7 @@ export class RaftStore {
     return result.type === 'ok' ? result.value : undefined;
   }
 
-  /** Resolves when a majority of the nodes has the value on disk. */
+  /** Sets a key. Resolves when a majority of the nodes has the value on disk. */
   async set(key: string, value: string): Promise<void> {
     await this.#submit({ type: 'set', key, value });
   }
@@ -514,7 +539,7 @@ export class RaftStore {
   }
 }
 
-const readModes: ReadonlySet<unknown> = new Set<ReadMode>(['log', 'read-index', 'lease', 'follower', 'stale']);
+const readModes: ReadonlySet<unknown> = new Set<ReadMode>(READ_MODES);
 
 /** Checks the types of the arguments, because programs in JavaScript have no compiler that does. */
 function checkArguments(operation: Operation): string | undefined {
