@@ -78,6 +78,10 @@ export class NodeWorkerService implements NodeWorkerControl {
     }
   }
 
+  async read(): Promise<Recovered | undefined> {
+    return this.#opened?.recovered;
+  }
+
   async damage({ damage, ...options }: DamageOptions): Promise<void> {
     const database = await this.#options.openDatabase(options);
     await database.damage(damage);

@@ -1,4 +1,4 @@
-import type { Envelope } from '../src/host/ports.ts';
+import type { Envelope, Recovered } from '../src/host/ports.ts';
 import type { NodeId } from '../src/raft/types.ts';
 import type { Action, DiskDamage, TimedAction } from '../src/timeline/run/action.ts';
 import type { ActorId, TimelineEvent } from '../src/timeline/events/event.ts';
@@ -120,6 +120,8 @@ export interface StoreOptions {
 /** The control calls of a node's worker, over comlink. */
 export interface NodeWorkerControl {
   open(options: OpenOptions): Promise<OpenResult>;
+  /** The content of the open database when it was opened. Undefined if none is open. */
+  read(): Promise<Recovered | undefined>;
   /** Damages a database that no node uses. Rejects if it cannot be opened. */
   damage(options: DamageOptions): Promise<void>;
   /** Replaces a database that no node uses by an empty one, and opens it. */

@@ -1,6 +1,6 @@
 import type { ClusterControl } from '../../src/cluster/cluster-control.ts';
 import { EngineCluster } from '../../src/cluster/run/engine-cluster.ts';
-import type { RestoredRun } from '../../src/cluster/run/engine.ts';
+import type { RestoredRun, SubstituteRun } from '../../src/cluster/run/engine.ts';
 import { restoreCluster } from '../../src/cluster/run/restore.ts';
 import type { RunJournal, SavedRun } from '../../src/cluster/run/journal.ts';
 import { SimulatedEngine } from '../../src/cluster/run/simulated-engine.ts';
@@ -33,7 +33,7 @@ interface SimulatedPage {
 /** Opens a page with that journal, and with a cluster in the simulator. */
 export async function openPage(
   journal: RunJournal,
-  restoring: (saved: SavedRun) => Promise<RestoredRun> = restore,
+  restoring: (saved: SavedRun) => Promise<RestoredRun | SubstituteRun> = restore,
 ): Promise<SimulatedPage> {
   let draw: ((wallMs: number) => void) | undefined;
   let wallMs = 0;

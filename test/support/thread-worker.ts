@@ -70,6 +70,7 @@ export class ThreadWorker {
     });
     const control: NodeWorkerControl = {
       open: (options) => service.open(options),
+      read: () => service.read(),
       damage: (options) => service.damage(options),
       empty: (options) => service.empty(options),
       copy: (options) => service.copy(options),

@@ -1,7 +1,11 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { MemoryDisk } from '../../storage/memory-storage.ts';
 import type { Action, TimedAction } from '../../timeline/run/action.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { World } from '../../timeline/run/world.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
+import type { Recording } from './journal.ts';
 
 /** The result of an action, or of letting time pass. */
 export interface Progress {
@@ -53,12 +57,25 @@ export interface RestoredRun {
   readonly engine: Engine;
   readonly actions: readonly TimedAction[];
   readonly timeline: Timeline;
+  /** The disks of the replay, by owner. */
+  readonly disks: ReadonlyMap<NodeId, MemoryDisk>;
   /** Starts the nodes that were running. Undefined if none was. */
   readonly powerReturn: Action | undefined;
   /** Something that the person should know about the restored run. */
   readonly remark: string | undefined;
   /** Given the events of {@link powerReturn}, describes databases that do not hold what the run says. */
   readonly compare: (events: readonly TimelineEvent[]) => string | undefined;
+}
+
+/** A run that takes the place of a saved one whose replay does not give its databases. It is played on new databases. */
+export interface SubstituteRun {
+  readonly seed: number;
+  readonly config: RunConfig;
+  readonly recording: Recording;
+  /** The moment of the recording at which the person continues, in virtual microseconds. */
+  readonly atUs: number;
+  /** Tells the person what has changed. */
+  readonly remark: string;
 }
 
 /** Lets the page draw and handle input. Unlike a timer it is not throttled in hidden tabs. */

@@ -22,7 +22,7 @@ export interface RunStart {
 export interface SavedRun extends Omit<RunStart, 'actions'> {
   /** The marks of the run's actions, by position. */
   readonly marks: ReadonlyMap<number, ActionMark>;
-  /** A sentence about the run for the person, if an earlier version saved it. */
+  /** A sentence about the run for the person, if it was saved in version 1 of the run format. */
   readonly remark?: string;
 }
 

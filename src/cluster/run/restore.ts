@@ -1,3 +1,4 @@
+import type { Recovered } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { Simulator } from '../../sim/simulator.ts';
 import type { TimedAction } from '../../timeline/run/action.ts';
@@ -6,15 +7,30 @@ import type { Run } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { smallestLatencyUs, type World } from '../../timeline/run/world.ts';
 import type { Resume } from '../workers/worker-engine.ts';
-import type { Engine, RestoredRun } from './engine.ts';
+import type { Engine, RestoredRun, SubstituteRun } from './engine.ts';
 import type { SavedRun } from './journal.ts';
 import { replayInSlices } from './simulated-engine.ts';
+import { findSubstitute } from './substitute-run.ts';
 
 const HOUR_US = 3_600_000_000;
 /** The longest run that is restored, in virtual microseconds. It takes about ten minutes. */
 export const MAX_RESTORED_US = 48 * HOUR_US;
 /** How far the saved clock may be ahead of the last action and the last write, in virtual microseconds. */
 export const MAX_IDLE_US = HOUR_US;
+
+/** Restores a cluster on its readable databases. If the replay of its run does not give them, returns a run with the same keys. */
+export async function restoreFromDatabases(
+  saved: SavedRun,
+  databases: ReadonlyMap<NodeId, Recovered>,
+  createEngine: (resume: Resume) => Engine,
+  onProgress: (share: number) => void,
+): Promise<RestoredRun | SubstituteRun> {
+  const lastWrites = new Map([...databases].map(([node, { atUs }]) => [node, atUs]));
+  const restored = await restoreCluster(saved, lastWrites, createEngine, onProgress);
+  const substitute = await findSubstitute(saved, restored, databases);
+  if (substitute !== undefined) await restored.engine.dispose();
+  return substitute ?? restored;
+}
 
 /**
  * Restores a cluster whose page was closed. That was a power failure for all its nodes, and the run records it as one.
@@ -53,6 +69,7 @@ export async function restoreCluster(
     // With the crashes that simulated disks caused after the last saved action.
     actions: simulator.takePerformed(),
     timeline,
+    disks: simulator.disks,
     powerReturn,
     remark,
     compare: (events) => {

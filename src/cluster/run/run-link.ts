@@ -8,7 +8,7 @@ import { countOf } from '../../base/text.ts';
  * Slack, Teams and GitHub take messages of that length. The rest is room for the address of the page.
  */
 export const MAX_LINK_LENGTH = 7_800;
-/** The longest link that is read, in characters. Earlier versions created links of up to 16,384. */
+/** The longest link that is read, in characters. It is above the longest link of any version, which has 16,384. */
 export const MAX_READ_LENGTH = 65_536;
 /** The largest run that a link can hold, in bytes of JSON. A few bytes can inflate to very many. */
 const MAX_JSON_BYTES = 2 * 1024 * 1024;

@@ -2,7 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { type Breakpoint, describeBreakpoint } from '../../timeline/analysis/breakpoint.ts';
-import { smallestLatencyUs } from '../../timeline/run/world.ts';
+import { nodesOfRun, smallestLatencyUs } from '../../timeline/run/world.ts';
 import {
   type BusyProgress,
   ChunkLoadError,
@@ -12,7 +12,7 @@ import {
 } from '../cluster-control.ts';
 import { ActionLog } from './action-log.ts';
 import { FrameClock, type FrameSource } from './clock.ts';
-import { type Engine, type FastForward, type RestoredRun, yieldToEventLoop } from './engine.ts';
+import { type Engine, type FastForward, type RestoredRun, type SubstituteRun, yieldToEventLoop } from './engine.ts';
 import { JournalWriter, type Recording, type RunJournal, type SavedRun } from './journal.ts';
 import { Replay, RunSession, type SessionParts } from './run-session.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -43,7 +43,7 @@ export interface RunLoopOptions {
     onProgress: (share: number) => void,
   ) => Promise<FastForward | undefined>;
   /** Restores a cluster after its page was closed. Left out if the engine stores nothing. */
-  readonly restore?: (saved: SavedRun, onProgress: (share: number) => void) => Promise<RestoredRun>;
+  readonly restore?: (saved: SavedRun, onProgress: (share: number) => void) => Promise<RestoredRun | SubstituteRun>;
   readonly journal?: RunJournal;
   readonly nameCluster: () => string;
   readonly deleteDatabases?: (cluster: string, nodes: readonly NodeId[]) => Promise<void>;
@@ -227,7 +227,7 @@ export class RunLoop {
     const { restore } = this.#options;
     if (restore === undefined) return false;
     const busy = 'restoring the cluster';
-    let restored: RestoredRun;
+    let restored: RestoredRun | SubstituteRun;
     try {
       this.setBusy(busy);
       restored = await restore(saved, (share) => {
@@ -242,6 +242,24 @@ export class RunLoop {
       }
       return false;
     }
+    if ('recording' in restored) await this.#substitute(saved, restored, busy);
+    else await this.#continue(saved, restored);
+    return true;
+  }
+
+  /** The journal gets the whole recording first, so that a page that is closed meanwhile loses no key. */
+  async #substitute(
+    saved: SavedRun,
+    { seed, config, recording, atUs, remark }: SubstituteRun,
+    busy: string,
+  ): Promise<void> {
+    await this.replace(seed, config, recording, busy);
+    this.#deleteDatabasesOf(saved.cluster, nodesOfRun(saved.run));
+    await this.goTo(atUs, busy);
+    this.notify('info', remark);
+  }
+
+  async #continue(saved: SavedRun, restored: RestoredRun): Promise<void> {
     const { engine, timeline, powerReturn, remark } = restored;
     await this.session.engine.dispose();
     const { cluster, run, marks } = saved;
@@ -261,7 +279,6 @@ export class RunLoop {
     }
     const difference = restored.compare(timeline.slice(length));
     if (difference !== undefined) this.notify('problem', difference);
-    return true;
   }
 
   /**
@@ -287,7 +304,11 @@ export class RunLoop {
 
   /** Call it only when the journal names another cluster: until then a closed page is restored from these databases. */
   #deleteDatabases({ parts: { cluster, engine } }: RunSession): void {
-    this.#options.deleteDatabases?.(cluster, engine.world.nodes).catch((error: unknown) => {
+    this.#deleteDatabasesOf(cluster, engine.world.nodes);
+  }
+
+  #deleteDatabasesOf(cluster: string, nodes: readonly NodeId[]): void {
+    this.#options.deleteDatabases?.(cluster, nodes).catch((error: unknown) => {
       this.notify('info', `The old cluster's databases could not all be deleted: ${errorMessage(error)}`);
     });
   }

@@ -1,4 +1,5 @@
 import type { OpenResult } from '../../../workers/protocol.ts';
+import type { Recovered } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { takeLock } from '../browser/locks.ts';
@@ -32,16 +33,36 @@ export function openDatabase(
  * The virtual moment of the last write on the disk of a node that is down: -1 if there was none, undefined if the disk
  * cannot be read. The node reports the reason when it is started.
  */
-export async function readLastWrite(
+export function readLastWrite(
   node: NodeId,
   cluster: string,
   createWorker: (id: NodeId) => Worker,
 ): Promise<number | undefined> {
+  return inspectDatabase(node, cluster, createWorker, (_, atUs) => atUs);
+}
+
+/** The content of the disk of a node that is down. Undefined if the disk cannot be read. */
+export function readDatabase(
+  node: NodeId,
+  cluster: string,
+  createWorker: (id: NodeId) => Worker,
+): Promise<Recovered | undefined> {
+  return inspectDatabase(node, cluster, createWorker, (handle) =>
+    handle.ask<Recovered | undefined>((control) => control.read()),
+  );
+}
+
+async function inspectDatabase<Value>(
+  node: NodeId,
+  cluster: string,
+  createWorker: (id: NodeId) => Worker,
+  inspect: (handle: NodeWorkerHandle, lastWriteUs: number) => Value | Promise<Value>,
+): Promise<Value | undefined> {
   const handle = new NodeWorkerHandle(node, createWorker(node));
   try {
     // `hasBegun`, so that opening writes nothing into an empty database.
     const result = await openDatabase(handle, cluster, node, true);
-    return result.type === 'opened' ? result.atUs : undefined;
+    return result.type === 'opened' ? await inspect(handle, result.atUs) : undefined;
   } catch {
     return undefined;
   } finally {

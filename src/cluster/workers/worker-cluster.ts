@@ -1,3 +1,4 @@
+import type { Recovered } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { newClusterConfig, type Run } from '../../timeline/run/run.ts';
 import { nodesOfRun } from '../../timeline/run/world.ts';
@@ -5,11 +6,11 @@ import { createRandomId } from '../browser/random-id.ts';
 import { type ClusterControl, loadChunk } from '../cluster-control.ts';
 import { pageFrames } from '../run/clock.ts';
 import { EngineCluster } from '../run/engine-cluster.ts';
-import type { FastForward, RestoredRun } from '../run/engine.ts';
+import type { FastForward, RestoredRun, SubstituteRun } from '../run/engine.ts';
 import type { SavedRun } from '../run/journal.ts';
 import type { RunSession } from '../run/run-session.ts';
 import { BrowserJournal } from './browser-journal.ts';
-import { claimCluster, copyName, databaseName, readLastWrite } from './node-database.ts';
+import { claimCluster, copyName, databaseName, readDatabase } from './node-database.ts';
 import { PageStorage } from './page-storage.ts';
 import { type Resume, type SimulatedStart, WorkerEngine } from './worker-engine.ts';
 import { shouldFastForward } from './jump-costs.ts';
@@ -82,19 +83,19 @@ async function fastForward(
   return chunk?.WorkerFastForward.start(session, { createWorker, createEngine, claimCluster }, onProgress);
 }
 
-async function restore(saved: SavedRun, onProgress: (share: number) => void): Promise<RestoredRun> {
+async function restore(saved: SavedRun, onProgress: (share: number) => void): Promise<RestoredRun | SubstituteRun> {
   const { cluster, run } = saved;
   const { seed, config } = run;
   claimCluster(cluster);
-  const lastWrites = new Map<NodeId, number>();
+  const databases = new Map<NodeId, Recovered>();
   await Promise.all(
     nodesOfRun(run).map(async (node) => {
-      const atUs = await readLastWrite(node, cluster, createWorker);
-      if (atUs !== undefined) lastWrites.set(node, atUs);
+      const content = await readDatabase(node, cluster, createWorker);
+      if (content !== undefined) databases.set(node, content);
     }),
   );
-  const { restoreCluster } = await loadChunk(import('../run/restore.ts'));
+  const { restoreFromDatabases } = await loadChunk(import('../run/restore.ts'));
   const createEngine = (resume: Resume): WorkerEngine =>
     new WorkerEngine({ seed, config, cluster, createWorker, resume });
-  return restoreCluster(saved, lastWrites, createEngine, onProgress);
+  return restoreFromDatabases(saved, databases, createEngine, onProgress);
 }

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { restoreCluster, MAX_IDLE_US, MAX_RESTORED_US } from '../../../src/cluster/run/restore.ts';
+import { findSubstitute } from '../../../src/cluster/run/substitute-run.ts';
 import type { SavedRun } from '../../../src/cluster/run/journal.ts';
 import { SimulatedEngine } from '../../../src/cluster/run/simulated-engine.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
@@ -123,6 +124,7 @@ describe('restoreCluster', () => {
           const { powerReturn } = restored;
           const real =
             powerReturn === undefined ? [] : startNodes(saved, changeWorld(world, powerReturn, nowUs), nowUs, disks);
+          expect(await findSubstitute(asSaved(saved), restored, disks)).toBeUndefined();
           expect(restored.compare(real)).toBeUndefined();
           compared += real.length;
         },

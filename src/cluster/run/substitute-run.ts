@@ -1,0 +1,156 @@
+// A saved run replays differently if other rules wrote its databases, as for version 1 of the run format, or if the browser lost
+// writes. Nodes that start from such databases contradict the timeline, and the checkers would report a violation that never happened.
+
+import { type Recovered, StorageError } from '../../host/ports.ts';
+import { KvStateMachine } from '../../kv/state-machine.ts';
+import { readSnapshot } from '../../kv/store-snapshot.ts';
+import type { LogPlace, NodeId } from '../../raft/types.ts';
+import { Simulator } from '../../sim/simulator.ts';
+import type { MemoryDisk } from '../../storage/memory-storage.ts';
+import { defaultRunConfig, type RunConfig } from '../../timeline/run/run.ts';
+import { isSameData } from '../../timeline/run/world.ts';
+import type { RecordedAction } from './action-log.ts';
+import { type RestoredRun, type SubstituteRun, yieldToEventLoop } from './engine.ts';
+import type { Recording, SavedRun } from './journal.ts';
+import { Replay } from './run-session.ts';
+
+type Keys = ReadonlyMap<string, string>;
+
+const MISMATCH = 'The saved run does not replay as it was recorded';
+
+/** How many keys are written at the same time. */
+const KEYS_PER_ROUND = 50;
+/** After that many rounds in a row without a committed write, the settings count as unable to commit. */
+const MAX_FAILED_ROUNDS = 5;
+/** How far the simulator advances between two looks at the requests, in virtual microseconds. */
+const STEP_US = 100_000;
+/** The heartbeats after the last write, which tell the followers that it is committed. */
+const SETTLE_HEARTBEATS = 4;
+
+/**
+ * Returns undefined if the replay gives the content of every readable database. Otherwise the run is kept if its replay commits the
+ * same keys, and a new run writes the keys if it does not. Either way the new databases match their run.
+ */
+export async function findSubstitute(
+  saved: SavedRun,
+  restored: RestoredRun,
+  databases: ReadonlyMap<NodeId, Recovered>,
+): Promise<SubstituteRun | undefined> {
+  const disks = readDisks(restored.disks);
+  if ([...databases].every(([node, database]) => isSameDisk(database, disks.get(node) ?? database))) return undefined;
+  const { seed, config } = saved.run;
+  const keys = readKeys(databases);
+  // An entry that the replay leaves uncommitted can still be committed or overwritten, so it must make no difference.
+  const commitIndex = restored.timeline.view.committed.at(-1)?.to ?? 0;
+  if (isSameKeys(keys, readKeys(disks)) && isSameKeys(keys, readKeys(disks, commitIndex))) {
+    const remark = `${MISMATCH}, so its terms, logs and members can differ. The cluster has all its keys.`;
+    return { seed, config, ...continueReplay(saved, restored), remark };
+  }
+  for (const settings of [config, { ...defaultRunConfig, nodes: config.nodes }]) {
+    const recording = await recordWrites(seed, settings, keys);
+    if (recording === undefined) continue;
+    const remark = `${MISMATCH}, so a new run has started. The cluster has all its keys.`;
+    return { seed, config: settings, recording, atUs: recording.untilUs, remark };
+  }
+  throw new Error('no new cluster accepts its keys.');
+}
+
+/** Leaves out damaged disks, because their nodes do not start. */
+function readDisks(disks: ReadonlyMap<NodeId, MemoryDisk>): ReadonlyMap<NodeId, Recovered> {
+  const contents = new Map<NodeId, Recovered>();
+  for (const [node, disk] of disks) {
+    try {
+      contents.set(node, disk.load());
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+    }
+  }
+  return contents;
+}
+
+function isSameDisk(one: Recovered, other: Recovered): boolean {
+  const partsOf = ({ term, votedFor, base, entries, snapshot }: Recovered): unknown[] => [
+    term,
+    votedFor,
+    base?.index ?? 0,
+    snapshot?.index,
+    snapshot?.term,
+    entries,
+  ];
+  const [data, otherData] = [one.snapshot?.data ?? new Uint8Array(), other.snapshot?.data ?? new Uint8Array()];
+  return (
+    isSameData(partsOf(one), partsOf(other)) &&
+    data.length === otherData.length &&
+    data.every((byte, position) => byte === otherData[position])
+  );
+}
+
+/** The keys of the most up-to-date log, which has every committed entry (§5.4.1), up to that index. */
+function readKeys(disks: ReadonlyMap<NodeId, Recovered>, lastIndex = Infinity): Keys {
+  const endOf = ({ entries, base }: Recovered): LogPlace => entries.at(-1) ?? base ?? { index: 0, term: 0 };
+  const [latest] = [...disks.values()].sort(
+    (one, other) => endOf(other).term - endOf(one).term || endOf(other).index - endOf(one).index,
+  );
+  const read = latest?.snapshot && readSnapshot(latest.snapshot.data);
+  if (read !== undefined && 'error' in read) throw new Error(`its snapshot is unreadable, because ${read.error}.`);
+  const store = read === undefined ? new KvStateMachine() : KvStateMachine.restore(read.state);
+  for (const entry of latest?.entries ?? []) {
+    if (entry.index > store.lastApplied && entry.index <= lastIndex) store.apply(entry);
+  }
+  return new Map(store.entries());
+}
+
+function isSameKeys(one: Keys, other: Keys): boolean {
+  return one.size === other.size && [...one].every(([key, value]) => other.get(key) === value);
+}
+
+/** The saved run with its power failure, the return of the power, and the rest of a replay that was in progress. */
+function continueReplay(saved: SavedRun, restored: RestoredRun): Pick<SubstituteRun, 'recording' | 'atUs'> {
+  const atUs = restored.actions.at(-1)?.atUs ?? 0;
+  const actions = restored.actions.map((timed, position): RecordedAction => {
+    const mark = saved.marks.get(position);
+    return { ...timed, ...(mark && { mark }) };
+  });
+  if (restored.powerReturn !== undefined) actions.push({ atUs, action: restored.powerReturn });
+  const { actions: recorded = [], untilUs = 0 } = saved.recording ?? {};
+  for (const later of recorded.slice(recorded.length - (Replay.resume(saved)?.actionsLeft ?? 0))) {
+    actions.push({ atUs: Math.max(atUs, later.atUs), action: later.action });
+  }
+  return { recording: { actions, untilUs: Math.max(atUs, untilUs) }, atUs };
+}
+
+/** Writes the keys to a new simulated cluster. Resolves to undefined if a cluster with these settings does not commit them. */
+async function recordWrites(seed: number, config: RunConfig, keys: Keys): Promise<Recording | undefined> {
+  const simulator = new Simulator({ seed, config });
+  const unwritten = new Map(keys);
+  let requests = 0;
+  for (let failedRounds = 0; unwritten.size > 0; failedRounds += 1) {
+    if (failedRounds === MAX_FAILED_ROUNDS) return undefined;
+    const pending = new Map<string, string>();
+    for (const [key, value] of unwritten) {
+      if (pending.size === KEYS_PER_ROUND) break;
+      requests += 1;
+      const requestId = `r${requests}`;
+      pending.set(requestId, key);
+      simulator.act({ type: 'request', client: 'c1', requestId, operation: { type: 'set', key, value } });
+    }
+    // Every request ends at its deadline at the latest.
+    while (pending.size > 0) {
+      simulator.advance(simulator.nowUs + STEP_US);
+      for (const { event } of simulator.takeEvents()) {
+        if (event.type !== 'request-ended') continue;
+        const { outcome, requestId } = event;
+        if (outcome.type === 'committed' && outcome.result.type === 'ok') {
+          unwritten.delete(pending.get(requestId) ?? '');
+          failedRounds = -1;
+        }
+        pending.delete(requestId);
+      }
+    }
+    await yieldToEventLoop();
+  }
+  return {
+    actions: simulator.takePerformed(),
+    untilUs: simulator.nowUs + SETTLE_HEARTBEATS * config.heartbeatMs * 1_000,
+  };
+}
