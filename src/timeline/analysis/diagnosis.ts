@@ -16,12 +16,16 @@ import type { Delay, Timing } from '../run/action.ts';
 import type { RunConfig } from '../run/run.ts';
 import { isSameData, type World } from '../run/world.ts';
 import { countOf, listed } from '../../base/text.ts';
+import { describeOldMessages, findOldMessages, type OldMessages } from './old-messages.ts';
+import { describeSnapshotLoop, findSnapshotLoop, type SnapshotLoop } from './snapshot-loop.ts';
 
 interface Diagnosis {
   /** The state of the cluster in one line: who leads, since when there is no leader, or why there can be none. */
   readonly state: string;
-  /** Why the cluster commits nothing, and what a person can do about it. Undefined if it works, or if an election will repair it. */
+  /** What is wrong, and what a person can do about it. Undefined if the cluster works, or if an ordinary election will repair it. */
   readonly advice: string | undefined;
+  /** The subject of the advice. */
+  readonly problem?: { readonly type: 'no-quorum' } | OldMessages | SnapshotLoop;
 }
 
 /** Says whether the cluster can commit. `nowUs` is the moment shown. */
@@ -31,7 +35,11 @@ export function diagnose(view: View, config: ElectionConfig, nowUs = view.atUs):
   const leader = workingLeader(view);
   const leaderShortage = leader && findShortage(view, configuration, leader.id);
   if (leader !== undefined && leaderShortage === undefined) {
-    return { state: `Leader ${leader.id}, term ${leader.term}`, advice: undefined };
+    const state = `Leader ${leader.id}, term ${leader.term}`;
+    const problem = findSnapshotLoop(view, leader);
+    return problem === undefined
+      ? { state, advice: undefined }
+      : { state, advice: describeSnapshotLoop(problem), problem };
   }
 
   // With check quorum, such a leader steps down. Otherwise the nodes that hear it start no election.
@@ -42,24 +50,35 @@ export function diagnose(view: View, config: ElectionConfig, nowUs = view.atUs):
   const refusesVotes = config.preVote === true || config.leaderStickiness === true ? hearsLeader : () => false;
   const running = runningVoters(view, configuration);
   if (running.some((id) => !hearsLeader(id) && findShortage(view, configuration, id, refusesVotes) === undefined)) {
-    return { state: describeLeaderless(view.leadership, nowUs), advice: undefined };
+    const problem = findOldMessages(view);
+    const state = describeLeaderless(view.leadership, nowUs, problem);
+    return problem === undefined
+      ? { state, advice: undefined }
+      : { state, advice: describeOldMessages(problem), problem };
   }
 
   const shortages = running.flatMap((id) => findShortage(view, configuration, id) ?? []);
   if (leader !== undefined && leaderShortage !== undefined && shortages.length < running.length) {
     const state = `No quorum: leader ${leader.id} reaches ${countVoters(leaderShortage, configuration)}`;
-    return { state, advice: describeBlockingLeader(leader.id, leaderShortage, running.filter(hearsLeader)) };
+    const advice = describeBlockingLeader(leader.id, leaderShortage, running.filter(hearsLeader));
+    return { state, advice, problem: { type: 'no-quorum' } };
   }
   const smallest = [...shortages].sort((one, other) => one.needed - other.needed)[0];
   const shortage = leaderShortage ?? smallest ?? findShortage(view, configuration, configuration.voters[0] ?? '');
   return {
     state: `No quorum: ${describeQuorumLoss(view, configuration, smallest)}`,
     advice: shortage && describeShortage(configuration, leader?.id, shortage),
+    ...(shortage && { problem: { type: 'no-quorum' } }),
   };
 }
 
-function describeLeaderless({ state, sinceUs, leaderlessUs = sinceUs }: Leadership, nowUs: number): string {
+function describeLeaderless(
+  { state, sinceUs, leaderlessUs = sinceUs }: Leadership,
+  nowUs: number,
+  old: OldMessages | undefined,
+): string {
   const since = (us: number): string => `${(Math.max(0, nowUs - us) / 1_000_000).toFixed(1)} s`;
+  if (old !== undefined) return `No leader for ${since(leaderlessUs)}: old messages of ${old.from} restart the timers`;
   if (state === 'electing') return `Electing for ${since(sinceUs)}`;
   return `No leader for ${since(leaderlessUs)}: election timers run`;
 }

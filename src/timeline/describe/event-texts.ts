@@ -90,7 +90,8 @@ const replication = {
     if (first === undefined || last === undefined) return `${node} appends no entries`;
     const type = entries.length > 1 || first.type === 'command' ? '' : ` (${first.type})`;
     const source = from === undefined ? '' : `, from ${from}`;
-    return `${node} appends ${entryRange(first.index, last.index)} of term ${last.term}${type}${source}`;
+    const terms = first.term === last.term ? `term ${last.term}` : `terms ${first.term} to ${last.term}`;
+    return `${node} appends ${entryRange(first.index, last.index)} of ${terms}${type}${source}`;
   },
   'entries-truncated': ({ fromIndex, lastIndex, by }, node) =>
     `${node} deletes ${entryRange(fromIndex, lastIndex)}, which conflict${fromIndex === lastIndex ? 's' : ''} with ${by}'s log`,

@@ -46,6 +46,7 @@ const volatileState = {
   leader: undefined,
   votes: nothing,
   receiving: undefined,
+  installs: undefined,
   commitIndex: 0,
   lastApplied: 0,
   progress: nothing,
@@ -208,7 +209,9 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
     node.log = opened(node.log).concat(entries);
   },
   'entries-truncated': foldTruncated,
-  'append-accepted': undefined,
+  'append-accepted': (node) => {
+    node.installs = undefined;
+  },
   'append-refused': undefined,
   'progress-changed': (node, { peer, nextIndex, matchIndex, state, inFlight }, draft) => {
     const progress = own<Record<string, PeerView>>(draft, node.progress);
@@ -264,10 +267,11 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
   'snapshot-chunk-received': (node, { from, index, heldBytes, totalBytes }) => {
     node.receiving = { from, index, heldBytes, totalBytes };
   },
-  'snapshot-installed': (node, { index, term, bytes, keepsLog }) => {
+  'snapshot-installed': (node, { index, term, bytes, keepsLog }, { atUs }) => {
     node.receiving = undefined;
     node.snapshot = { index, term, bytes };
     if (keepsLog) return;
+    node.installs = { count: (node.installs?.count ?? 0) + 1, lastUs: atUs };
     node.base = { index, term };
     node.log = none;
     node.durableIndex = 0;

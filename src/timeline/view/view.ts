@@ -162,6 +162,8 @@ export interface NodeView {
   readonly snapshot: SnapshotView | undefined;
   /** The snapshot that it is receiving from a leader. */
   readonly receiving: (SnapshotProgress & { readonly from: NodeId }) | undefined;
+  /** How many snapshots have replaced its log since it last accepted an append, and when the last one did. Undefined if none has. */
+  readonly installs: { readonly count: number; readonly lastUs: number } | undefined;
   /** The log is durable up to this index. A crash loses later entries. */
   readonly durableIndex: number;
   readonly commitIndex: number;

@@ -99,7 +99,8 @@ function lackedQuorum(timeline: Timeline, change: LeaderChange): boolean {
   return [(lostUs + committedUs) / 2, ...actions.slice(-MAX_CHECKED_ACTIONS).map(({ atUs }) => atUs - 1)]
     .map((atUs) => timeline.indexAt(atUs))
     .some(
-      (index) => index >= timeline.first && diagnose(timeline.viewAfter(index), timeline.config).advice !== undefined,
+      (index) =>
+        index >= timeline.first && diagnose(timeline.viewAfter(index), timeline.config).problem?.type === 'no-quorum',
     );
 }
 

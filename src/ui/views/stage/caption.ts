@@ -5,6 +5,8 @@ import { describeAction, explainAction } from '../../../timeline/describe/descri
 import { describeResult } from '../../../timeline/describe/describe-message.ts';
 import { diagnose } from '../../../timeline/analysis/diagnosis.ts';
 import { countCopies } from '../../../timeline/analysis/entry-copies.ts';
+import { summarizeOldMessages } from '../../../timeline/analysis/old-messages.ts';
+import { summarizeSnapshotLoop } from '../../../timeline/analysis/snapshot-loop.ts';
 import { sidesOf } from '../../../timeline/run/links.ts';
 import { obstacleOf, presentConfiguration, workingLeader } from '../../../timeline/view/membership.ts';
 import {
@@ -45,8 +47,11 @@ export function captionOf(narrated: Narrated): CaptionText {
   if (presentConfiguration(view).voters.length === 0) {
     return { text: 'The nodes start, and read their disks.', why: [] };
   }
-  const { advice } = diagnose(view, config);
-  if (advice !== undefined) {
+  const { advice = '', problem } = diagnose(view, config);
+  if (problem?.type === 'old-messages') {
+    return { text: summarizeOldMessages(problem), why: [advice, ...cite('election-timeout')] };
+  }
+  if (problem?.type === 'no-quorum') {
     return { text: tellStuck(view, advice), why: [advice, ...cite('majority', 'commit-majority')] };
   }
   const action = lastAction(narrated);
@@ -57,6 +62,7 @@ export function captionOf(narrated: Narrated): CaptionText {
     tellOverwrite(view),
     tellRequest(view),
     action && tellAction(view, action),
+    problem && { atUs: problem.installedUs, text: summarizeSnapshotLoop(problem), why: [advice] },
   ];
   const latest = all.reduce(
     (best, news) => (news !== undefined && news.atUs >= (best?.atUs ?? -1) ? news : best),

@@ -23,8 +23,8 @@ export function headlineOf({ view, config, shownUs, clock }: Narrated): Headline
   if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
   const { voters, outgoing } = presentConfiguration(view);
   if (voters.length === 0) return say('Starting');
-  const { state, advice } = diagnose(view, config, shownUs);
-  if (advice !== undefined) return say('No quorum', `${capitalize(state.replace(/^No quorum: /, ''))}.`, true);
+  const { state, problem } = diagnose(view, config, shownUs);
+  if (problem?.type === 'no-quorum') return say('No quorum', `${capitalize(state.replace(/^No quorum: /, ''))}.`, true);
 
   const leader = workingLeader(view);
   const leaders = view.world.nodes.flatMap((id) => view.nodes[id] ?? []).filter(({ role }) => role === 'leader');
@@ -44,6 +44,9 @@ export function headlineOf({ view, config, shownUs, clock }: Narrated): Headline
         `Only ${leader.id} ${isSabotaged ? 'reaches a majority' : 'can commit'}.`,
       );
     }
+    if (problem?.type === 'snapshot-loop') {
+      return say(`${leader.id} is the leader`, `${problem.follower} needs snapshot after snapshot.`);
+    }
     const detail =
       outgoing.length > 0
         ? `Joint: it needs ${majorityOf(outgoing.length)} of ${outgoing.length} old and ${majorityOf(voters.length)} of ${voters.length} new voters.`
@@ -53,6 +56,7 @@ export function headlineOf({ view, config, shownUs, clock }: Narrated): Headline
 
   const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
   const wait = `${(Math.max(0, shownUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
+  if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
   if (view.leadership.state === 'electing') return say('Electing a leader', `No leader for ${wait}.`);
   if (leader !== undefined) return say(`${leader.id} has lost its majority`, `Nothing can commit, for ${wait} now.`);
   return say('No leader', `The election timers have run for ${wait}.`);
