@@ -46,7 +46,7 @@ export interface SnapshotConfig {
   readonly minShare?: number;
   /** How many entries covered by the snapshot stay in the log, for followers that are a little behind. */
   readonly keepEntries: number;
-  /** The most bytes of those entries. Left out: no limit. */
+  /** The most bytes of those entries. Within it, a leader also keeps those that its followers need. Left out: exactly `keepEntries` stay. */
   readonly keepBytes?: number;
   /** The most bytes of a snapshot that one message carries. Left out: 65,536. */
   readonly chunkBytes?: number;
