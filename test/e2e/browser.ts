@@ -23,6 +23,8 @@ export interface OpenPageOptions {
   readonly path?: string;
   /** Runs in the page before its own scripts, also after a reload. */
   readonly initScript?: string;
+  /** The JSON of Playwright's `storageState`, which a fresh profile starts with. Its origin is replaced by that of the site. */
+  readonly storage?: string;
   /** The context of an earlier page, so that both share their storage. The viewport and similar options of that page apply. */
   readonly context?: BrowserContext;
 }
@@ -65,12 +67,27 @@ afterAll(async () => {
   await (await browser)?.close();
 });
 
+type StorageState = Awaited<ReturnType<BrowserContext['storageState']>>;
+
+function readStorage(json = '{"origins":[]}'): StorageState {
+  const { origin } = new URL(inject('siteUrl'));
+  return { cookies: [], origins: (JSON.parse(json) as StorageState).origins.map((stored) => ({ ...stored, origin })) };
+}
+
 /** Opens the built site, in a fresh profile if no context is given. */
 export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPage> {
   const { viewport = { width: 1280, height: 800 }, colorScheme = 'light', reducedMotion = 'no-preference' } = options;
   const context =
     options.context ??
-    (await (await launchBrowser()).newContext({ viewport, colorScheme, reducedMotion, locale: 'en-US' }));
+    (await (
+      await launchBrowser()
+    ).newContext({
+      viewport,
+      colorScheme,
+      reducedMotion,
+      locale: 'en-US',
+      storageState: readStorage(options.storage),
+    }));
   if (isInTest && options.context === undefined) contexts.add(context);
   // The machine may be busy.
   context.setDefaultTimeout(180_000);
