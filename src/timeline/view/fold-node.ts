@@ -93,6 +93,8 @@ export function foldNodeEvent<Type extends NodeEvent['type']>(
   type: Type,
   event: NodeEventByType[Type],
 ): void {
+  // Most accepted appends change nothing, and the node must then keep its identity.
+  if (type === 'append-accepted' && draft.nodes[actor]?.installs === undefined) return;
   const foldInto = nodeFolds[type];
   const node = foldInto && nodeDraft(draft, actor);
   if (node === undefined) return;
