@@ -176,7 +176,9 @@ export class NodeDisk implements NodeStorage {
       if (missing === undefined) this.watchFiles(onMissing);
       else onMissing(this.#describeMissing(missing));
     };
-    this.#checkTimer = setTimeout(() => (this.#checking = check()), CHECK_FILES_MS).unref();
+    this.#checkTimer = setTimeout(() => {
+      this.#checking = check();
+    }, CHECK_FILES_MS).unref();
   }
 
   #describeMissing(name: string): string {
@@ -230,7 +232,11 @@ export class NodeDisk implements NodeStorage {
 
   async #copyAndClose(path: string): Promise<void> {
     const copy = createLevel(path);
-    await this.#database.copyTo(copy).finally(() => copy.close());
+    try {
+      await this.#database.copyTo(copy);
+    } finally {
+      await copy.close();
+    }
     await this.#storage.close();
   }
 }
