@@ -168,7 +168,7 @@ export default {
       from: { path: '^src/timeline/' },
       to: {
         path: '^src/kv/',
-        pathNot: '^src/kv/(limits|parse-command|sizes|client-message)\\.ts$',
+        pathNot: '^src/kv/(limits|command|parse-command|sizes|client-message)\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
     },
