@@ -84,8 +84,9 @@ function commentOf(node: ts.Node): string {
   const comment = /\/\*\*((?:(?!\/\*\*).)*)\*\/\s*$/s.exec(
     source.text.slice(node.getFullStart(), node.getStart()),
   )?.[1];
-  if (comment === undefined)
+  if (comment === undefined) {
     throw new Error(`This needs a doc comment: ${node.parent.getText().slice(0, 40)}, ${node.getText()}`);
+  }
   return comment
     .replaceAll(/^ *\* ?/gm, '')
     .trim()

@@ -89,7 +89,7 @@ describe('Snapshots in the browser', () => {
       (now) => now.nodes.every(({ store }) => store['k25'] !== undefined),
       'all nodes store the last key again',
     );
-    expect(await page.getByText('does not hold what the run says').count()).toBe(0);
+    expect(await page.getByText(/does not hold what the run says|does not replay/).count()).toBe(0);
     const events = await getEvents(page);
     const run = await getRun(page);
     expect(toPlainData(events)).toEqual(toPlainData(playRun(run)));

@@ -113,8 +113,9 @@ describe('The HTTP API', () => {
     const [event] = parseLines((await ask('GET /events?recent&end&quiet')).text);
     expect(event).toMatchObject({ atUs: anyNumber, event: { type: anyText } });
     const { text: metrics } = await ask('GET /metrics');
-    for (const name of ['store_bytes', 'quota_bytes', 'free_disk_bytes'])
+    for (const name of ['store_bytes', 'quota_bytes', 'free_disk_bytes']) {
       expect(metrics).toContain(`whitewater_${name}`);
+    }
   });
 
   it('has the other routes', async () => {

@@ -51,13 +51,13 @@ describe('A saved run whose replay does not give its databases', () => {
     const { notices, run, stores } = await openMismatched(saved, written);
     expect(notices).toEqual([expect.stringContaining('terms, logs and members can differ')]);
     expect(run.actions[0]).toEqual(saved.actions[0]);
-    expect(stores).toEqual(Array(3).fill({ x: '5' }));
+    expect(stores).toEqual(Array.from({ length: 3 }, () => ({ x: '5' })));
   });
 
   it('gives way to a new run if only a value differs', async () => {
     const { notices, stores } = await openMismatched(runOf([set('x', '5')]), runOf([set('x', '6')]));
     expect(notices).toEqual([expect.stringContaining('a new run has started')]);
-    expect(stores).toEqual(Array(3).fill({ x: '6' }));
+    expect(stores).toEqual(Array.from({ length: 3 }, () => ({ x: '6' })));
   });
 
   it('keeps the keys of snapshots, however many there are', async () => {
@@ -71,6 +71,6 @@ describe('A saved run whose replay does not give its databases', () => {
   it('keeps its keys even if its settings let no write commit', async () => {
     const saved = runOf([], { ...config, network: { ...config.network, loss: 1 } });
     const { stores } = await openMismatched(saved, runOf([set('x', '5')]));
-    expect(stores).toEqual(Array(3).fill({ x: '5' }));
+    expect(stores).toEqual(Array.from({ length: 3 }, () => ({ x: '5' })));
   });
 });
