@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
+import ts from 'typescript';
 import { expect, it } from 'vitest';
 import type { Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/command-line.ts';
@@ -13,7 +14,10 @@ import { commandHelp } from '../../src/cluster/commands/help.ts';
 import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import { commandFile } from '../../src/server/system/installation.ts';
 import { wrapText } from '../../src/cli/help-text.ts';
-import ts from 'typescript';
+import { experiments } from '../../src/sim/lab/experiments.ts';
+import { listLimits, listMetrics } from './server-lists.ts';
+
+const metrics = await listMetrics();
 
 /**
  * The lists in docs/ that repeat what the code says. Each is written between `<!-- generated: NAME -->` and `<!-- end
@@ -70,6 +74,16 @@ const lists: Readonly<Record<string, () => string>> = {
       ['Field', 'Default', 'Meaning'],
       Object.entries(clusterFields).map(([name, meaning]) => [code(name), clusterDefault(name), meaning]),
     ),
+  limits: () =>
+    listLimits()
+      .map(({ heading, rows }) => `### ${heading}\n\n${table(['Limit', 'Meaning'], rows)}`)
+      .join('\n'),
+  metrics: () => table(['Metric', 'Meaning'], metrics),
+  experiments: () =>
+    table(
+      ['Experiment', 'Name', 'Question'],
+      Object.entries(experiments).map(([name, { title, question }]) => [title, code(name), question]),
+    ),
   environment: () =>
     table(
       ['Variable', 'Meaning'],
@@ -80,6 +94,9 @@ const lists: Readonly<Record<string, () => string>> = {
 const pages = [
   'playground/commands',
   'playground/scripting',
+  'playground/lab',
+  'operating/limits',
+  'operating/monitoring',
   'reference/configuration',
   'reference/commands',
   'reference/cluster-yml',
@@ -211,6 +228,21 @@ it.each(['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', ...pagesIn('docs')])
     expect([...inCode, ...linked].filter((path) => !existsSync(path))).toEqual([]);
   },
 );
+
+it.each(['README.md', ...pagesIn('docs')])('%s links only to headings that exist', (page) => {
+  const links = [...readFileSync(page, 'utf8').matchAll(/\]\((?!\w+:)([^)#]*)#([^)]+)\)/g)];
+  const broken = links.filter(([, path = '', anchor = '']) => {
+    const headings = readFileSync(path === '' ? page : join(dirname(page), path), 'utf8').match(/(?<=^#+ ).*/gm) ?? [];
+    return !headings.some(
+      (one) =>
+        one
+          .toLowerCase()
+          .replaceAll(/[^\w -]/g, '')
+          .replaceAll(' ', '-') === anchor,
+    );
+  });
+  expect(broken.map(([link]) => link)).toEqual([]);
+});
 
 function pagesIn(folder: string): readonly string[] {
   const names = readdirSync(folder, { encoding: 'utf8', recursive: true });
