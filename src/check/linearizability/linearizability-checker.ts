@@ -267,6 +267,8 @@ function outcomeOf(operation: Operation, outcome: RequestOutcome): Outcome {
   const { result } = outcome;
   switch (result.type) {
     case 'ok':
+      // The repeat of an append has no value if the session had no room for it. An append never leaves its key absent.
+      if (operation.type === 'append' && result.value === undefined) return { type: 'ok' };
       return { type: 'saw', value: result.value };
     case 'mismatch':
       // Only a compare-and-set can have this result. For other operations, nothing explains it.
