@@ -75,7 +75,7 @@ function startSnapshotTransfer(core: RaftCore, peer: Peer): SentSnapshot | undef
   return peer.sending;
 }
 
-export function emitSnapshotProgress(core: RaftCore, peer: NodeId, { snapshot, heldBytes }: SentSnapshot): void {
+function emitSnapshotProgress(core: RaftCore, peer: NodeId, { snapshot, heldBytes }: SentSnapshot): void {
   if (!core.observe) return;
   const { index, data } = snapshot;
   core.emit({ type: 'snapshot-progress', peer, index, heldBytes, totalBytes: data.length, rule: 'snapshot-chunk' });

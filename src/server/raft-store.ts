@@ -91,7 +91,7 @@ export interface RaftStoreEvents {
   readonly restore: (index: number) => void;
   /** Something needs attention, such as a nearly full store, or a peer with another secret. `whitewater serve` logs the same messages. */
   readonly warning: (message: string) => void;
-  /** The node stopped itself and cannot continue. */
+  /** The node stopped itself and cannot continue. Await `close()` before you exit, because it may still be saving its data. */
   readonly failure: (message: string) => void;
 }
 

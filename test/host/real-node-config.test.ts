@@ -14,4 +14,3 @@ it('a quota counts only up to a third of the heap', () => {
 it('a store is small enough for a snapshot in one buffer, however large the heap is', () => {
   expect(withMemoryLimits(defaultRunConfig, 64 * GIGABYTE).quotaBytes).toBe(2 ** 31);
 });
-

@@ -1,8 +1,9 @@
-// A saved run replays differently if other rules wrote its databases, as for version 1 of the run format, or if the browser lost
-// writes. Nodes that start from such databases contradict the timeline, and the checkers would report a violation that never happened.
+// A saved run replays differently if other rules wrote its databases, as for version 1 of the run format.
+// Nodes that start from such databases contradict the timeline, and the checkers would report a violation that never happened.
 
+import { driverSettingsOf } from '../../host/node-config.ts';
 import { type Recovered, StorageError } from '../../host/ports.ts';
-import { KvStateMachine } from '../../kv/state-machine.ts';
+import { KvStateMachine, type StoreOptions } from '../../kv/state-machine.ts';
 import { readSnapshot } from '../../kv/store-snapshot.ts';
 import type { LogPlace, NodeId } from '../../raft/types.ts';
 import { Simulator } from '../../sim/simulator.ts';
@@ -28,7 +29,7 @@ const STEP_US = 100_000;
 const SETTLE_HEARTBEATS = 4;
 
 /**
- * Returns undefined if the replay gives the content of every readable database. Otherwise the run is kept if its replay commits the
+ * Returns undefined if no readable database has anything that the replay lacks. Otherwise the run is kept if its replay commits the
  * same keys, and a new run writes the keys if it does not. Either way the new databases match their run.
  */
 export async function findSubstitute(
@@ -37,12 +38,13 @@ export async function findSubstitute(
   databases: ReadonlyMap<NodeId, Recovered>,
 ): Promise<SubstituteRun | undefined> {
   const disks = readDisks(restored.disks);
-  if ([...databases].every(([node, database]) => isSameDisk(database, disks.get(node) ?? database))) return undefined;
+  if ([...databases].every(([node, database]) => isPartOf(database, disks.get(node) ?? database))) return undefined;
   const { seed, config } = saved.run;
-  const keys = readKeys(databases);
+  const { store } = driverSettingsOf(config);
+  const keys = readKeys(databases, store);
   // An entry that the replay leaves uncommitted can still be committed or overwritten, so it must make no difference.
   const commitIndex = restored.timeline.view.committed.at(-1)?.to ?? 0;
-  if (isSameKeys(keys, readKeys(disks)) && isSameKeys(keys, readKeys(disks, commitIndex))) {
+  if (isSameKeys(keys, readKeys(disks, store)) && isSameKeys(keys, readKeys(disks, store, commitIndex))) {
     const remark = `${MISMATCH}, so its terms, logs and members can differ. The cluster has all its keys.`;
     return { seed, config, ...continueReplay(saved, restored), remark };
   }
@@ -68,32 +70,32 @@ function readDisks(disks: ReadonlyMap<NodeId, MemoryDisk>): ReadonlyMap<NodeId, 
   return contents;
 }
 
-function isSameDisk(one: Recovered, other: Recovered): boolean {
-  const partsOf = ({ term, votedFor, base, entries, snapshot }: Recovered): unknown[] => [
-    term,
-    votedFor,
-    base?.index ?? 0,
-    snapshot?.index,
-    snapshot?.term,
-    entries,
-  ];
-  const [data, otherData] = [one.snapshot?.data ?? new Uint8Array(), other.snapshot?.data ?? new Uint8Array()];
+/** A database that only lacks its last writes keeps its run, which may hold the last copy of them. */
+function isPartOf(database: Recovered, replayed: Recovered): boolean {
+  const { term, votedFor = replayed.votedFor, entries, snapshot } = database;
+  if (term > replayed.term || (term === replayed.term && votedFor !== replayed.votedFor)) return false;
+  const baseIndex = replayed.base?.index ?? 0;
+  const byIndex = new Map(replayed.entries.map((entry) => [entry.index, entry]));
+  if (entries.some((entry) => entry.index > baseIndex && !isSameData(entry, byIndex.get(entry.index)))) return false;
+  const other = replayed.snapshot;
+  if (snapshot === undefined || snapshot.index < (other?.index ?? 0)) return true;
   return (
-    isSameData(partsOf(one), partsOf(other)) &&
-    data.length === otherData.length &&
-    data.every((byte, position) => byte === otherData[position])
+    snapshot.index === other?.index &&
+    snapshot.term === other.term &&
+    snapshot.data.length === other.data.length &&
+    snapshot.data.every((byte, position) => byte === other.data[position])
   );
 }
 
 /** The keys of the most up-to-date log, which has every committed entry (§5.4.1), up to that index. */
-function readKeys(disks: ReadonlyMap<NodeId, Recovered>, lastIndex = Infinity): Keys {
+function readKeys(disks: ReadonlyMap<NodeId, Recovered>, options: StoreOptions, lastIndex = Infinity): Keys {
   const endOf = ({ entries, base }: Recovered): LogPlace => entries.at(-1) ?? base ?? { index: 0, term: 0 };
   const [latest] = [...disks.values()].sort(
     (one, other) => endOf(other).term - endOf(one).term || endOf(other).index - endOf(one).index,
   );
   const read = latest?.snapshot && readSnapshot(latest.snapshot.data);
   if (read !== undefined && 'error' in read) throw new Error(`its snapshot is unreadable, because ${read.error}.`);
-  const store = read === undefined ? new KvStateMachine() : KvStateMachine.restore(read.state);
+  const store = read === undefined ? new KvStateMachine(options) : KvStateMachine.restore(read.state, options);
   for (const entry of latest?.entries ?? []) {
     if (entry.index > store.lastApplied && entry.index <= lastIndex) store.apply(entry);
   }

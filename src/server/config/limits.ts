@@ -54,6 +54,8 @@ export const MAX_PIPELINED_REQUESTS = 16;
 export const MAX_UNREAD_RESPONSE_BYTES = 67_108_864;
 /** The most keys in a response of `GET /kv`. */
 export const MAX_LISTED_KEYS = 10_000;
+/** A listing of keys that cannot start within this time gets status 503. */
+export const MAX_LISTING_WAIT_MS = 5_000;
 /** The most entries in a response of `GET /log`. */
 export const MAX_LISTED_ENTRIES = 1_000;
 /** The largest response of `GET /log`, unless its first entry is larger. */
@@ -120,6 +122,8 @@ export const MAX_PAGE_REQUESTS = 1_024;
 
 /** The largest frame between two nodes; a larger one ends the connection. */
 export const MAX_FRAME_BYTES = 16_777_216;
+/** The most messages in a frame between two nodes. */
+export const MAX_FRAME_MESSAGES = 4_096;
 /** The most other nodes that a node knows; a further one is refused with status 503. */
 export const MAX_NODES_IN_FRAME = 1_000;
 /** A node pings each of its peers at this interval. */

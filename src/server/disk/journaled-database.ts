@@ -130,10 +130,21 @@ export class JournaledDatabase implements RecordDatabase {
 
   /**
    * Writes all records to a new database, which then needs no journal. LevelDB still reads files that have lost their names, because it
-   * keeps them open. No write may be in progress.
+   * keeps them open. But it cannot create files in a deleted folder, so the journal goes only to the copy. No write may be in progress, and
+   * none may follow.
    */
   async copyTo(target: ClassicLevel<string, Uint8Array>): Promise<void> {
-    await this.#flush();
+    await this.#checkpoint;
+    this.#failure ??= { error: new JournalError('its database was replaced by a copy') };
+    await this.#copyDatabaseTo(target);
+    const copy = new JournaledDatabase(target, this.#folder);
+    copy.#number = this.#number;
+    // The second file has records only if its checkpoint failed.
+    for (const file of [this.#files[1], this.#files[0]])
+      await copy.#writeToDatabase(file.readBatches(), this.#baseIndex);
+  }
+
+  async #copyDatabaseTo(target: ClassicLevel<string, Uint8Array>): Promise<void> {
     const iterator = this.#database.iterator({ highWaterMarkBytes: BATCH_BYTES });
     try {
       for (;;) {

@@ -1,3 +1,4 @@
+import { MAX_LISTING_WAIT_MS } from '../config/limits.ts';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { KvStateMachine } from '../../kv/state-machine.ts';
 
@@ -5,8 +6,6 @@ import type { KvStateMachine } from '../../kv/state-machine.ts';
 export const SLICE_KEYS = 10_000;
 const TURN_MS = 4;
 
-/** A list that cannot start within this time is refused. */
-const MAX_WAIT_MS = 5_000;
 export const LISTER_BUSY_MESSAGE = 'Too many listings of keys wait on this node. Try again later.';
 
 /** Selects keys, in the order of their UTF-16 code units. */
@@ -36,7 +35,7 @@ export class KeyLister {
    * `isAbandoned` returns true.
    */
   list(range: KeyRange, isAbandoned = (): boolean => false): Promise<readonly string[] | undefined> {
-    const deadlineMs = performance.now() + MAX_WAIT_MS;
+    const deadlineMs = performance.now() + MAX_LISTING_WAIT_MS;
     const copy = this.#nextCopy;
     const listed = this.#last.then(() => {
       if (isAbandoned() || performance.now() > deadlineMs) return undefined;

@@ -9,8 +9,7 @@ import { isNodeName } from '../config/cluster-config.ts';
 import { countOf } from '../../base/text.ts';
 import { isRecord } from '../../base/guards.ts';
 import { areNodeAddresses } from '../config/addresses.ts';
-import { MAX_NODES_IN_FRAME } from '../config/limits.ts';
-export const MAX_FRAME_MESSAGES = 4_096;
+import { MAX_FRAME_MESSAGES, MAX_NODES_IN_FRAME } from '../config/limits.ts';
 const MAX_MESSAGE_ID_LENGTH = 100;
 
 export interface PeerAddressBook {

@@ -22,15 +22,19 @@ function runOf(actions: readonly Action[], settings = config): Run {
   return { format: 'whitewater-run', version: 2, seed: 5, config: settings, actions: timed, untilUs };
 }
 
-/** Opens a page whose journal has one run, and whose databases were written by another. */
-async function openMismatched(saved: Run, written: Run) {
+function writeDatabases(written: Run) {
   const simulator = new Simulator(written);
   for (const { atUs, action } of written.actions) {
     simulator.advance(atUs);
     simulator.act(action);
   }
   simulator.advance(written.untilUs);
-  const databases = new Map([...simulator.disks].map(([node, disk]) => [node, disk.load()]));
+  return new Map([...simulator.disks].map(([node, disk]) => [node, disk.load()]));
+}
+
+/** Opens a page whose journal has one run, and whose databases were written by another. */
+async function openMismatched(saved: Run, written: Run) {
+  const databases = writeDatabases(written);
   const journal = new MemoryJournal();
   await journal.begin({ cluster: 'old', run: saved, recording: undefined, actions: saved.actions });
   const createEngine = (): SimulatedEngine => new SimulatedEngine(new Simulator(saved));
@@ -58,6 +62,19 @@ describe('A saved run whose replay does not give its databases', () => {
     const { notices, stores } = await openMismatched(runOf([set('x', '5')]), runOf([set('x', '6')]));
     expect(notices).toEqual([expect.stringContaining('a new run has started')]);
     expect(stores).toEqual(Array.from({ length: 3 }, () => ({ x: '6' })));
+  });
+
+  it('is not replaced if its databases only lack its last writes', async () => {
+    const saved = runOf([set('x', '5'), set('y', '6')]);
+    const createEngine = (): SimulatedEngine => new SimulatedEngine(new Simulator(saved));
+    const databases = writeDatabases(saved);
+    const shortened = [...databases].map(
+      ([node, disk]) => [node, { ...disk, entries: disk.entries.slice(0, -1) }] as const,
+    );
+    const run = { cluster: 'old', run: saved, recording: undefined, marks: new Map() };
+    expect(await restoreFromDatabases(run, new Map(shortened), createEngine, () => undefined)).not.toHaveProperty(
+      'recording',
+    );
   });
 
   it('keeps the keys of snapshots, however many there are', async () => {

@@ -113,9 +113,8 @@ export class ListeningNodes {
   }
 }
 
-/** Sets the key to `written`. */
-export function writeKey(node: ClusterNode, key: string): Promise<ClientReply['outcome']> {
-  const operation = { type: 'set', key, value: 'written' } as const;
+export function writeKey(node: ClusterNode, key: string, value = 'written'): Promise<ClientReply['outcome']> {
+  const operation = { type: 'set', key, value } as const;
   const command = { client: `test ${key}`, sequence: 1, firstUnanswered: 1, operation };
   return new Promise((resolve) => node.request({ type: 'client-request', requestId: key, command }, resolve));
 }

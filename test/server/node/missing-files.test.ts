@@ -79,6 +79,16 @@ it('A node acknowledges no write into a deleted journal', async () => {
   await expectAllKeysAfterRestart();
 });
 
+it('A node saves more recent writes than LevelDB holds in memory if its database is deleted', async () => {
+  const value = 'x'.repeat(65_536);
+  const keys = Array.from({ length: 100 }, (_, number) => `key ${number}`);
+  for (const key of keys) await writeKey(node, key, value);
+  await rm(join(folder, 'disk'), { recursive: true });
+  await waitForFailure();
+  await expectAllKeysAfterRestart();
+  expect(keys.filter((key) => node.store.get(key) !== value)).toEqual([]);
+});
+
 it('A node that is stopped before it has noticed a deleted file keeps all its writes', async () => {
   await rm(join(folder, await findFile(/\.ldb$/)));
   await expectAllKeysAfterRestart();

@@ -1,10 +1,10 @@
 import type { NodeEnvelope } from '../../../src/host/node-event-loop.ts';
 import { pack, unpack } from 'msgpackr';
 import { describe, expect, it } from 'vitest';
-import { decodeFrame, encodeFrame, type Frame, MAX_FRAME_MESSAGES } from '../../../src/server/peers/frame.ts';
+import { decodeFrame, encodeFrame, type Frame } from '../../../src/server/peers/frame.ts';
 import { type ClientReply, type ClientRequest, MAX_REQUEST_ID_LENGTH } from '../../../src/kv/client-message.ts';
 import type { LinkMessage } from '../../../src/timeline/events/event.ts';
-import { MAX_ADDRESSES, MAX_NODES_IN_FRAME } from '../../../src/server/config/limits.ts';
+import { MAX_ADDRESSES, MAX_FRAME_MESSAGES, MAX_NODES_IN_FRAME } from '../../../src/server/config/limits.ts';
 
 const configuration = { voters: ['n1', 'n2'], outgoing: [], learners: ['n3'], autoLeave: false };
 const operation = { type: 'set', key: 'x', value: 'y' } as const;

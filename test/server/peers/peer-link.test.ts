@@ -1,10 +1,9 @@
 import type { NodeEnvelope } from '../../../src/host/node-event-loop.ts';
 import { describe, expect, it } from 'vitest';
 import type { Dialer } from '../../../src/server/peers/dialer.ts';
-import { MAX_FRAME_MESSAGES } from '../../../src/server/peers/frame.ts';
 import { MAX_FRAME_WEIGHT, PeerLink, PeerQueue } from '../../../src/server/peers/peer-link.ts';
 import { DuplicateGuard } from '../../../src/server/peers/duplicate-guard.ts';
-import { MAX_QUEUED_BYTES, MAX_QUEUED_MESSAGES } from '../../../src/server/config/limits.ts';
+import { MAX_FRAME_MESSAGES, MAX_QUEUED_BYTES, MAX_QUEUED_MESSAGES } from '../../../src/server/config/limits.ts';
 
 const configuration = { voters: ['n1'], outgoing: [], learners: [], autoLeave: false };
 
