@@ -1,4 +1,5 @@
 import react from '@vitejs/plugin-react';
+import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
@@ -43,6 +44,12 @@ export const slowTests = [
   'test/tools/recovery/small-heap.test.ts',
 ];
 
+/** A mock does not reach modules that an earlier file has loaded, so these files get modules of their own. */
+const mockingTests = readdirSync(`${import.meta.dirname}/test`, { recursive: true, encoding: 'utf8' })
+  .map((path) => `test/${path.replaceAll('\\', '/')}`)
+  .filter((path) => /\.test\.tsx?$/.test(path))
+  .filter((path) => readFileSync(`${import.meta.dirname}/${path}`, 'utf8').includes('vi.mock('));
+
 /** A real browser on the built site: run `npm run build` first. */
 const inBrowser = (name: string, include: string[]): TestProjectInlineConfiguration => ({
   test: {
@@ -70,11 +77,16 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/e2e/**', ...slowTests],
+          exclude: ['test/e2e/**', ...slowTests, ...mockingTests],
           setupFiles: ['test/setup.ts'],
           // To load the modules anew for each file takes as long as the tests.
           isolate: false,
         },
+      },
+      {
+        plugins: [react()],
+        extends: true,
+        test: { name: 'mocking', include: mockingTests, setupFiles: ['test/setup.ts'] },
       },
       { extends: true, test: { name: 'slow', include: slowTests, setupFiles: ['test/setup.ts'], isolate: false } },
       { extends: true, ...inBrowser('e2e-main', mainBrowserTests) },

@@ -19,8 +19,8 @@ const { values } = parseArgs({
 
 /** The part of their full counts that random tests play, see test/support/scale.ts; and the projects of vitest.config.ts. */
 const { scale, projects, browserProject } = values.all
-  ? { scale: 1, projects: ['unit', 'slow'], browserProject: 'e2e' }
-  : { scale: 0.1, projects: ['unit'], browserProject: 'e2e-main' };
+  ? { scale: 1, projects: ['unit', 'mocking', 'slow'], browserProject: 'e2e' }
+  : { scale: 0.1, projects: ['unit', 'mocking'], browserProject: 'e2e-main' };
 
 /** How many seeds the fuzzer plays, from 1 on. */
 const fuzzSeeds = values.all ? 15_000 : 500;

@@ -4,9 +4,6 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { listen, reservePorts } from '../../support/free-ports.ts';
 import { findFreePorts } from '../../../src/server/net/free-ports.ts';
 
-// Test files share loaded modules. This file must load the module again, so that it uses the mock.
-vi.hoisted(() => vi.resetModules());
-
 vi.mock('node:crypto', async (importOriginal) => {
   const original = await importOriginal<typeof crypto>();
   return { ...original, randomInt: vi.fn<(min: number, max: number) => number>(original.randomInt) };

@@ -7,11 +7,7 @@ import { linkNewFile, makeFolder, replaceFile } from '../../../src/server/system
 import { readSharedSecret } from '../../../src/server/system/shared-secret.ts';
 
 /** The syncs and renames, in order. They decide which files are complete after a power failure. */
-const calls = vi.hoisted((): string[] => {
-  // Test files share loaded modules. This file must load the module again, so that it uses the mock.
-  vi.resetModules();
-  return [];
-});
+const calls = vi.hoisted((): string[] => []);
 
 vi.mock('node:fs/promises', async (importOriginal) => {
   const real = await importOriginal<typeof promises>();
@@ -49,7 +45,6 @@ beforeEach(() => {
   calls.length = 0;
 });
 afterAll(async () => {
-  vi.resetModules();
   await rm(folder, { recursive: true });
 });
 

@@ -1,13 +1,10 @@
 // @vitest-environment happy-dom
-import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { defaultLoad } from '../../../../src/timeline/run/load.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../../src/timeline/run/run.ts';
 import { CompareDialog } from '../../../../src/ui/features/runs/compare-dialog.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 
-// Test files share their modules, and the mock must apply to this file only.
-vi.hoisted(() => vi.resetModules());
-afterAll(() => void vi.resetModules());
 vi.mock('../../../../src/ui/views/diagram/diagram.tsx', () => ({ Diagram: () => null }));
 
 let screen: TestScreen;
