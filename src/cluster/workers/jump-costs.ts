@@ -1,3 +1,4 @@
+import { loadRate } from '../../timeline/run/load.ts';
 import type { RunSession } from '../run/run-session.ts';
 
 /**
@@ -19,8 +20,13 @@ export function shouldFastForward(
 ): boolean {
   const size = engine.world.nodes.length / MEASURED_NODES;
   const nextActions = replay?.actionsLeft ?? 0;
-  const nodesMs = ((untilUs - engine.nowUs) / 1e6) * NODES_MS_PER_SECOND + nextActions * NODES_MS_PER_ACTION;
+  // Each request of a steady load costs as much as an action. The present load is assumed for the whole run.
+  const rate = engine.world.load === undefined ? 0 : loadRate(engine.world.load);
+  const nodesMs =
+    ((untilUs - engine.nowUs) / 1e6) * (NODES_MS_PER_SECOND + rate * NODES_MS_PER_ACTION) +
+    nextActions * NODES_MS_PER_ACTION;
   const simulatorsMs =
-    (untilUs / 1e6) * SIMULATORS_MS_PER_SECOND + (actionLog.length + nextActions) * SIMULATORS_MS_PER_ACTION;
+    (untilUs / 1e6) * (SIMULATORS_MS_PER_SECOND + rate * SIMULATORS_MS_PER_ACTION) +
+    (actionLog.length + nextActions) * SIMULATORS_MS_PER_ACTION;
   return nodesMs * size > NEW_WORKERS_MS * size + simulatorsMs * size ** 2;
 }

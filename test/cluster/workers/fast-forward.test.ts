@@ -6,6 +6,7 @@ import { WorkerEngine, type SimulatedStart } from '../../../src/cluster/workers/
 import { StorageError } from '../../../src/host/ports.ts';
 import { playRun, Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
+import { defaultLoad } from '../../../src/timeline/run/load.ts';
 import { checkRun } from '../../../src/timeline/run/run-file.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 import { anyRun, smallSize, withLies } from '../../support/random-run.ts';
@@ -206,6 +207,13 @@ describe('shouldFastForward', () => {
     expect(shouldFastForward(run, 10e6)).toBe(false);
     expect(shouldFastForward(run, 120e6)).toBe(true);
     expect(shouldFastForward(await runAt(0, { actionsLeft: 10_000 }), 10e6)).toBe(true);
+  });
+
+  it('counts the requests of a steady load as actions', async () => {
+    const run = await runAt(0);
+    await run.engine.act({ type: 'set-load', load: defaultLoad });
+    expect(shouldFastForward(run, 1e6)).toBe(false);
+    expect(shouldFastForward(run, 10e6)).toBe(true);
   });
 
   it('is false if the run so far is much longer than the jump', async () => {
