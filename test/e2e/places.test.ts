@@ -90,6 +90,19 @@ describe('The places', () => {
     expect([...consoleErrors, ...pageErrors]).toEqual([]);
   });
 
+  it('leave a menu open that was opened while they loaded', async () => {
+    const { page } = await openPlayground();
+    let release = (): void => undefined;
+    const released = new Promise<void>((resolve) => (release = resolve));
+    await page.route('**/inspect-page-*.js', (route) => released.then(() => route.continue()));
+    await linkTo(page, 'Inspect').click();
+    await page.getByRole('button', { name: 'More', exact: true }).click();
+    await page.getByRole('menuitem', { name: 'Open file…' }).waitFor();
+    release();
+    await page.locator('.page h2').waitFor();
+    expect(await page.evaluate(() => document.activeElement?.closest('[role=menu]') !== null)).toBe(true);
+  });
+
   it('give way to Play for a part of it that is searched for, although it was never shown', async () => {
     const { page } = await openPlayground({ path: '#/inspect' });
     await page.getByRole('button', { name: 'Search' }).click();

@@ -12,7 +12,11 @@ interface PageProps {
 export function Page({ title, lead, children }: PageProps) {
   const heading = useRef<HTMLHeadingElement>(null);
   // As after a link to another document, screen readers and the Tab key begin here.
-  useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), []);
+  useLayoutEffect(() => {
+    // A page can load late. A menu or dialog that was opened meanwhile would close without the focus.
+    if (document.querySelector('[role="menu"], [role="dialog"]') !== null) return;
+    heading.current?.focus({ preventScroll: true });
+  }, []);
   return (
     <div className="page">
       <div className="page-head">
