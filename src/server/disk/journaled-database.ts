@@ -140,8 +140,9 @@ export class JournaledDatabase implements RecordDatabase {
     const copy = new JournaledDatabase(target, this.#folder);
     copy.#number = this.#number;
     // The second file has records only if its checkpoint failed.
-    for (const file of [this.#files[1], this.#files[0]])
+    for (const file of [this.#files[1], this.#files[0]]) {
       await copy.#writeToDatabase(file.readBatches(), this.#baseIndex);
+    }
   }
 
   async #copyDatabaseTo(target: ClassicLevel<string, Uint8Array>): Promise<void> {
