@@ -1,0 +1,44 @@
+/** Browsers and Node.js both have it, but this folder is compiled without their types. */
+declare const TextDecoder: new (name: string, options?: { fatal: boolean }) => { decode(bytes: Uint8Array): string };
+
+/** How the bytes of a text file are to be read. */
+export interface TextEncoding {
+  readonly name: 'utf-8' | 'utf-16le' | 'utf-16be';
+  /** The bytes before the text: NUL bytes, which log rotation leaves behind, and the byte order mark. */
+  readonly skippedBytes: number;
+}
+
+/** Finds the encoding from the first bytes of a file. */
+export function detectEncoding(bytes: Uint8Array): TextEncoding {
+  let at = 0;
+  while (bytes[at] === 0) at += 1;
+  const [first, second, third] = bytes.subarray(at, at + 3);
+  if (first === 0xff && second === 0xfe) return { name: 'utf-16le', skippedBytes: at + 2 };
+  if (first === 0xfe && second === 0xff) return { name: 'utf-16be', skippedBytes: at + 2 };
+  const hasMark = first === 0xef && second === 0xbb && third === 0xbf;
+  return { name: 'utf-8', skippedBytes: hasMark ? at + 3 : at };
+}
+
+export interface DecodedText {
+  /** Every line ends with `\n`. */
+  readonly text: string;
+  /** The first line with bytes that are no text. They have become U+FFFD. The reader of the format decides whether that matters. */
+  readonly invalidLine: number | undefined;
+}
+
+/** Decodes a text file as people save it: UTF-8, or UTF-16 with a mark, with any line ends. */
+export function decodeText(bytes: Uint8Array): DecodedText {
+  const { name, skippedBytes } = detectEncoding(bytes);
+  const body = bytes.subarray(skippedBytes);
+  try {
+    return { text: withNewlines(new TextDecoder(name, { fatal: true }).decode(body)), invalidLine: undefined };
+  } catch {
+    const text = withNewlines(new TextDecoder(name).decode(body));
+    return { text, invalidLine: text.slice(0, text.indexOf('\uFFFD')).split('\n').length };
+  }
+}
+
+/** Text that passed through two programs on Windows can have two CR before an LF. */
+function withNewlines(text: string): string {
+  return text.includes('\r') ? text.replaceAll(/\r{0,2}\n|\r/g, '\n') : text;
+}
