@@ -5,6 +5,7 @@ import { defaultRunConfig } from '../../timeline/run/run.ts';
 import type { InvariantName } from '../invariants/invariant-catalog.ts';
 import {
   jsonLinesOf,
+  linesOf,
   type NamedNodes,
   nameNodes,
   readOrFail,
@@ -97,7 +98,9 @@ function parseTraceLine(value: unknown, number: number): TraceLine {
 
 /** The trace format of docs/reference/trace-format.md, which any implementation of Raft can print. */
 export const raftTraceReader: TraceReader = {
-  accepts: (start) => /^\s*\{[^\n]*"(?:time|node)"\s*:/.test(start),
+  accepts: (text) =>
+    /^\s*\{[^\n]*"(?:time|node)"\s*:/.test(text) ||
+    linesOf(text).some(({ line }) => /"time\\?"\s*:/i.test(line) && /"node\\?"\s*:/i.test(line)),
   read: (text) =>
     readOrFail(() => {
       const lines = [...jsonLinesOf(text)].map(({ value, number }) => parseTraceLine(value, number));

@@ -29,11 +29,20 @@ export interface Trace {
 
 export type ReadResult = { readonly trace: Trace } | { readonly error: string };
 
+export const timeUnits = ['s', 'ms', 'us', 'ns'] as const;
+
+export type TimeUnit = (typeof timeUnits)[number];
+
+export interface ReadOptions {
+  /** The unit of the times in a Raft trace. Without it, the reader finds the unit from the times. */
+  readonly timeUnit?: TimeUnit | undefined;
+}
+
 /** Reads the traces of one program. `error` is one sentence that says what is wrong, and in which line. */
 export interface TraceReader {
-  /** Returns true if a file of this format can start like this. `start` has the first few thousand characters. */
-  readonly accepts: (start: string) => boolean;
-  readonly read: (text: string) => ReadResult;
+  /** Returns true if the text, a file or its start, has this format. */
+  readonly accepts: (text: string) => boolean;
+  readonly read: (text: string, options?: ReadOptions) => ReadResult;
 }
 
 /** The longest line of a trace, in UTF-16 code units. An event carries up to a whole append. */
