@@ -100,7 +100,7 @@ function parseTraceLine(value: unknown, number: number): TraceLine {
 export const raftTraceReader: TraceReader = {
   accepts: (text) =>
     /^\s*\{[^\n]*"(?:time|node)"\s*:/.test(text) ||
-    linesOf(text).some(({ line }) => /"time\\?"\s*:/i.test(line) && /"node\\?"\s*:/i.test(line)),
+    [...linesOf(text)].some(({ line }) => /"time\\?"\s*:/i.test(line) && /"node\\?"\s*:/i.test(line)),
   read: (text) =>
     readOrFail(() => {
       const lines = [...jsonLinesOf(text)].map(({ value, number }) => parseTraceLine(value, number));
