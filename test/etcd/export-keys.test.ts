@@ -41,7 +41,7 @@ it('copies all keys to etcd with the commands in docs/operating/outgrow.md', asy
     const page = await readFile(join(program, '../../docs/operating/outgrow.md'), 'utf8');
     const commands = /^ {4}set -o pipefail\n(?: {4}.*\n)+/m.exec(page)?.[0] ?? '';
     const script = commands
-      .replace('npx whitewater', `"${process.execPath}" "${program}"`)
+      .replace('/srv/shop/node_modules/.bin/whitewater', `"${process.execPath}" "${program}"`)
       .replace('127.0.0.1:2379', target.endpoints[0] ?? '');
     const env = { ...process.env, WHITEWATER_URL: source.urls[0], WHITEWATER_TOKEN: source.token };
     await promisify(execFile)('bash', ['-c', script], { env });

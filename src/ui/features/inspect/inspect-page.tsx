@@ -36,13 +36,13 @@ export function InspectPage() {
         <PageSection title="Attach to a real cluster" lead="Your own cluster pauses until you detach.">
           <AttachForm />
           <dl className="inspect-list inspect-commands">
-            <dt>Start a cluster of three processes</dt>
+            <dt>With Whitewater installed, start a cluster of three processes</dt>
             <dd>
-              <code>npx whitewater cluster --nodes 3</code>
+              <code>whitewater cluster --nodes 3</code>
             </dd>
             <dt>For etcd, run this on your machine and paste an address that it prints</dt>
             <dd>
-              <code>npx whitewater attach --etcd https://HOST:2379</code>
+              <code>whitewater attach --etcd https://HOST:2379</code>
             </dd>
           </dl>
         </PageSection>
