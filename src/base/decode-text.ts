@@ -34,7 +34,42 @@ export function decodeText(bytes: Uint8Array): DecodedText {
     return { text: withNewlines(new TextDecoder(name, { fatal: true }).decode(body)), invalidLine: undefined };
   } catch {
     const text = withNewlines(new TextDecoder(name).decode(body));
-    return { text, invalidLine: text.slice(0, text.indexOf('\uFFFD')).split('\n').length };
+    const [first] = invalidLinesOf(bytes);
+    return { text, invalidLine: first?.number };
+  }
+}
+
+interface InvalidLine {
+  readonly number: number;
+  readonly line: string;
+  /** The only fault is that the file ends within a character. */
+  readonly isCutOff: boolean;
+}
+
+const replacementBytes = { 'utf-8': [0xef, 0xbf, 0xbd], 'utf-16le': [0xfd, 0xff], 'utf-16be': [0xff, 0xfd] } as const;
+
+/** The lines of {@link decodeText} that have bytes that are no text. */
+export function* invalidLinesOf(bytes: Uint8Array): Generator<InvalidLine, void, void> {
+  const { name, skippedBytes } = detectEncoding(bytes);
+  // A U+FFFD that the file itself holds is text. It becomes U+FFFC in a copy, so that only the decoder's remain.
+  const body = new Uint8Array(bytes.subarray(skippedBytes));
+  const pattern: readonly number[] = replacementBytes[name];
+  const lowByte = name === 'utf-16le' ? 0 : pattern.length - 1;
+  for (let at = 0; at < body.length; at += name === 'utf-8' ? 1 : 2) {
+    if (body[at] === pattern[0] && pattern.every((byte, offset) => body[at + offset] === byte)) {
+      body[at + lowByte] = (pattern[lowByte] ?? 0) - 1;
+    }
+  }
+  const text = withNewlines(new TextDecoder(name).decode(body));
+  let invalid = text.indexOf('\uFFFD');
+  for (let number = 1, from = 0; invalid !== -1; number += 1) {
+    const found = text.indexOf('\n', from);
+    const to = found === -1 ? text.length : found;
+    if (invalid < to) {
+      yield { number, line: text.slice(from, to), isCutOff: invalid === text.length - 1 };
+      invalid = text.indexOf('\uFFFD', to);
+    }
+    from = to + 1;
   }
 }
 

@@ -1,11 +1,13 @@
 import { open } from 'node:fs/promises';
+import { Option } from 'commander';
 import { type InvariantName, invariantNames } from '../check/invariants/invariant-catalog.ts';
-import { MAX_TRACE_BYTES, readTrace, TRACE_TOO_LARGE } from '../check/traces/read-content.ts';
+import { FILE_TOO_LARGE, MAX_FILE_BYTES, type ReadFile, readFile } from '../check/read-file.ts';
+import { type ReadOptions, timeUnits } from '../check/traces/trace.ts';
 import type { NodeId } from '../raft/types.ts';
 import { playInParts } from '../sim/simulator.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
-import type { RunConfig } from '../timeline/run/run.ts';
-import { isRunFile, parseRun } from '../timeline/run/run-file.ts';
+import type { Run, RunConfig } from '../timeline/run/run.ts';
+import { durationOf } from '../base/text.ts';
 import type { Terminal } from './terminal.ts';
 import { describeReadError } from '../server/system/system-errors.ts';
 
@@ -23,15 +25,10 @@ export interface Recording {
   readonly events: Iterable<readonly TimelineEvent[]>;
 }
 
-/** Undefined if the text is neither a run nor a trace. */
-export function readRecording(text: string): Recording | { readonly error: string } | undefined {
-  if (!isRunFile(text)) {
-    const read = readTrace(text);
-    return read === undefined || 'error' in read ? read : { ...read.trace, events: [read.trace.events] };
-  }
-  const parsed = parseRun(text);
-  if ('error' in parsed) return parsed;
-  const { run, remark } = parsed;
+/** A run is played while its events are taken. */
+export function recordingOf(read: Extract<ReadFile, { type: 'run' | 'trace' }>, terminal: Terminal): Recording {
+  if (read.type === 'trace') return { ...read.trace, events: [read.trace.events] };
+  const { run, remark } = read.run;
   const { seed, config } = run;
   return {
     format: 'a run',
@@ -41,25 +38,38 @@ export function readRecording(text: string): Recording | { readonly error: strin
     invariants: invariantNames,
     isPartial: false,
     ...(remark !== undefined && { remark }),
-    events: playInParts(run),
+    events: playWithProgress(run, terminal),
   };
 }
 
-/** Reads a file, or standard input for `-`. */
-export async function readText(
-  file: string,
-  terminal: Terminal,
-): Promise<{ readonly text: string } | { readonly error: string }> {
-  const bytes = file === '-' ? await terminal.readInput(MAX_TRACE_BYTES) : await readBytes(file);
-  if ('error' in bytes) return bytes;
-  if (bytes.length > MAX_TRACE_BYTES) return { error: TRACE_TOO_LARGE };
+/** How often progress is shown. A short run shows none. */
+const PROGRESS_MS = 250;
+
+/** Ctrl-C ends the process at once, because the commands that play a run do not listen for it. */
+function* playWithProgress(run: Run, terminal: Terminal): Generator<readonly TimelineEvent[], void, void> {
+  let shownMs = performance.now();
+  let playedUs = 0;
   try {
-    return { text: new TextDecoder('utf-8', { fatal: true }).decode(bytes) };
-  } catch {
-    const text = new TextDecoder().decode(bytes);
-    const line = text.slice(0, text.indexOf('\uFFFD')).split('\n').length;
-    return { error: `Line ${line} is not UTF-8 text.` };
+    for (const part of playInParts(run)) {
+      yield part;
+      playedUs = part.at(-1)?.atUs ?? playedUs;
+      if (performance.now() - shownMs < PROGRESS_MS) continue;
+      shownMs = performance.now();
+      terminal.progress(`Playing the run: ${durationOf(playedUs)} of ${durationOf(run.untilUs)}. Ctrl-C stops.`);
+    }
+  } finally {
+    terminal.progress('');
   }
+}
+
+export function timeUnitOption(): Option {
+  return new Option('--time-unit <unit>', 'unit of the times in a Raft trace (default: inferred)').choices(timeUnits);
+}
+
+/** Reads a file, or standard input for `-`. */
+export async function readInputFile(file: string, options: ReadOptions, terminal: Terminal): Promise<ReadFile> {
+  const bytes = file === '-' ? await terminal.readInput(MAX_FILE_BYTES) : await readBytes(file);
+  return 'error' in bytes ? { type: 'error', error: bytes.error } : readFile(bytes, options);
 }
 
 async function readBytes(path: string): Promise<Uint8Array | { readonly error: string }> {
@@ -67,7 +77,7 @@ async function readBytes(path: string): Promise<Uint8Array | { readonly error: s
     const file = await open(path);
     try {
       const { size } = await file.stat();
-      return size > MAX_TRACE_BYTES ? { error: TRACE_TOO_LARGE } : await file.readFile();
+      return size > MAX_FILE_BYTES ? { error: FILE_TOO_LARGE } : await file.readFile();
     } finally {
       await file.close();
     }

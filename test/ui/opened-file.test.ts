@@ -55,6 +55,15 @@ describe('An opened file', () => {
     expect((await own.run()).actions).toEqual(run.actions);
   });
 
+  it('can be read again with another unit of time', async () => {
+    const { open, store, actions } = await start();
+    await open('my-lab.ndjson', trace);
+    const { source } = store.getState();
+    if (source !== undefined) await openFile(store, source.file, actions, 's');
+    expect((await store.getState().control.events()).at(-1)?.atUs).toBe(4_000_000);
+    expect(store.getState().source?.timeUnit).toBe('s');
+  });
+
   it('refuses every change with a reason', async () => {
     const { open, store } = await start();
     await open('my-lab.ndjson', trace);
@@ -86,7 +95,7 @@ describe('An opened file', () => {
     frame();
     const { timeline, seed } = store.getState();
     const text = [...exportTimeline(timeline, { format: 'ndjson', seed })].map((piece) => piece.text).join('');
-    await expect(open('cut.ndjson', text.slice(0, 5_000))).rejects.toThrow(
+    await expect(open('cut.ndjson', `${text.slice(0, 5_000)}\n`)).rejects.toThrow(
       /^cut\.ndjson: Line \d+ is not valid JSON at column \d+\.$/,
     );
     await expect(open('photo.png', '\u0089PNG')).rejects.toThrow(/^photo\.png: This is neither a log/);

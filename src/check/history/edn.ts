@@ -86,6 +86,19 @@ export class EdnReader {
     return true;
   }
 
+  /** Returns the text from the next form to the end of its line. Returns nothing if that line is `line` or an earlier one. */
+  peekLineAfter(line: number): string {
+    this.#skip();
+    if (this.line <= line || this.#fault !== undefined) return '';
+    const end = this.#text.indexOf('\n', this.#at);
+    return this.#text.slice(this.#at, end === -1 ? undefined : end);
+  }
+
+  /** Skips characters within the line. */
+  pass(length: number): void {
+    this.#at += length;
+  }
+
   /** A method, because the compiler does not see that reading a form can change the field. */
   #currentFault(): EdnFault | undefined {
     return this.#fault;

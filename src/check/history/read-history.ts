@@ -8,7 +8,10 @@ import {
   type ReadHistory,
 } from './build-history.ts';
 import { brief, type EdnMap, EdnReader, type EdnValue, Literals } from './edn.ts';
-import { byteCount } from '../../base/text.ts';
+import { hasOperationField, isHistoryLine, isLogOperation, opensEdn, startsWithVector } from './history-lines.ts';
+import { describeCutLine, LeftOutLines, remarkOf } from '../left-out-lines.ts';
+import { linesOf } from '../traces/trace.ts';
+import { byteCount, pluralize } from '../../base/text.ts';
 import { fits } from '../../base/utf8.ts';
 
 /** The size limit of a history file in UTF-8. */
@@ -22,38 +25,80 @@ export interface ReadHistoryOptions {
   readonly fail: FailMeaning;
 }
 
-/** Reads and validates a history in one of Jepsen's formats: a log with one operation per line, or EDN. */
+interface Fault {
+  readonly error: string;
+  /** The line that has the fault, if more text could complete it. */
+  readonly incompleteLine?: number;
+}
+
+/** What the readers of both formats collect. */
+class Collected {
+  readonly literals = new Literals();
+  readonly leftOut = new LeftOutLines();
+  readonly events: HistoryEvent[] = [];
+  nemesisEvents = 0;
+  readonly #reader = new EventReader();
+
+  add(operation: EdnMap, line: number): Fault | undefined {
+    const read = this.#reader.eventOf(operation, line);
+    if ('error' in read) return read;
+    if (isClient(read.event.process)) this.events.push(read.event);
+    else this.nemesisEvents += 1;
+    return undefined;
+  }
+}
+
+/**
+ * Reads and validates a history in one of Jepsen's formats: a log with one operation per line, or EDN. `remark` says which lines are
+ * left out.
+ */
 export function readHistory(
   text: string,
   options: ReadHistoryOptions,
-): { readonly history: ReadHistory } | { readonly error: string } {
+): { readonly history: ReadHistory; readonly remark?: string } | { readonly error: string } {
   if (!fits(text, MAX_HISTORY_BYTES)) {
     return { error: `The history is too large: the limit is ${byteCount(MAX_HISTORY_BYTES)}.` };
   }
-  const start = /[^\s\uFEFF]/.exec(text)?.index;
-  if (start === undefined) return { error: 'The file is empty.' };
-  const literals = new Literals();
-  const format = detectFormat(text.slice(start, start + 200));
-  if (format === undefined) {
-    const line = text.slice(0, start).split('\n').length;
-    const found = brief(text.slice(start).split('\n', 1)[0] ?? '');
-    return {
-      error: `Line ${line}: a history in Jepsen's log format or in EDN cannot start with ${JSON.stringify(found)}.`,
-    };
+  if (text.trim() === '') return { error: 'This file is empty.' };
+  const isEdn = isEdnHistory(text);
+  let read = collect(text, isEdn);
+  let cutLine: string | undefined;
+  if ('error' in read) {
+    // Without its last line, a history has an open operation or lacks one. Neither makes it less linearizable.
+    const whole = text.slice(0, text.lastIndexOf('\n') + 1);
+    const lastLine = whole.split('\n').length;
+    const shorter = read.incompleteLine === lastLine && whole !== text ? collect(whole, isEdn) : read;
+    if ('error' in shorter || shorter.events.length === 0) return { error: read.error };
+    [read, cutLine] = [shorter, describeCutLine(lastLine)];
   }
-  const read = format === 'edn' ? readEdnHistory(text, literals) : readLogHistory(text, literals);
-  if ('error' in read) return read;
-  if (format === 'log' && read.events.length === 0) {
-    return { error: 'The log contains no client operation, such as "3 :invoke :write 4".' };
+  const { events, literals, leftOut, nemesisEvents } = read;
+  const otherLines = leftOut.describe('operation');
+  if (events.length === 0 && (!isEdn || otherLines !== undefined)) {
+    return { error: 'This file contains no client operation, such as "3 :invoke :write 4".' };
   }
-  return buildHistory(read.events, { ...options, literals, initial: parseInitial(options.initial, literals) });
+  const built = buildHistory(events, { ...options, literals, initial: parseInitial(options.initial, literals) });
+  if ('error' in built) return built;
+  const nemesis = `The check ignores ${pluralize(nemesisEvents, 'event')} of the nemesis, which is no client.`;
+  return { ...built, ...remarkOf(otherLines, cutLine, nemesisEvents === 0 ? undefined : nemesis) };
 }
 
-/** A log may start with a bracket too, but not with one that contains a map. */
-function detectFormat(start: string): 'edn' | 'log' | undefined {
-  if (/^(?:\{\s*"|\[\s*\{\s*")/.test(start)) return undefined;
-  if (/^(?:\{|;|#[\w_]|[[(]\s*(?:[[({#;\])]|$))/.test(start)) return 'edn';
-  return /^(?:\[|\d|:?nemesis\b|TRACE\b|DEBUG\b|INFO\b|WARN\b|ERROR\b|FATAL\b)/.test(start) ? 'log' : undefined;
+function collect(text: string, isEdn: boolean): Collected | Fault {
+  const collected = new Collected();
+  return (isEdn ? readEdnHistory(text, collected) : readLogHistory(text, collected)) ?? collected;
+}
+
+/** Jepsen's log also prints maps, before and after its operations. Vectors without a list are read as lines of a log. */
+function isEdnHistory(text: string): boolean {
+  let hasEdn = false;
+  let isFirst = true;
+  for (const { line } of linesOf(text)) {
+    if (line.startsWith(';')) continue;
+    if (isFirst && opensEdn(line) && isHistoryLine(line)) return true;
+    if (isLogOperation(line) || (!hasEdn && startsWithVector(line))) return false;
+    hasEdn ||= opensEdn(line) || hasOperationField(line);
+    isFirst = false;
+  }
+  return hasEdn;
 }
 
 /** Reads a value as EDN, or else as plain text. */
@@ -75,37 +120,47 @@ function parseInitial(
 /** The fields of an operation in a vector, in order. */
 const FIELDS = [':process', ':type', ':f', ':value'];
 
-/** Returns true if the text starts with an operation as a vector: [3 :invoke :write 4]. */
-function startsWithVector(text: string): boolean {
-  return /^(?:\s|;.*\n)*\[\s*(?:\d+|:nemesis)[\s,]+:/.test(text);
-}
-
 /** Reads the events of a history in EDN. Operations are maps or vectors, one after another or in one list. */
-function readEdnHistory(
-  text: string,
-  literals: Literals,
-  firstLine = 1,
-  eventReader = new EventReader(),
-): { readonly events: readonly HistoryEvent[] } | { readonly error: string } {
-  const reader = new EdnReader(text, literals, firstLine);
-  const events: HistoryEvent[] = [];
-  const isList = !startsWithVector(text) && reader.enter();
+function readEdnHistory(text: string, collected: Collected, firstLine = 1): Fault | undefined {
+  const reader = new EdnReader(text, collected.literals, firstLine);
+  let seenLine = firstLine - 1;
+  /** Skips lines of other output, and the prefix of a logger. Returns the rest of the line if it is a new one. */
+  const skipOtherOutput = (): string => {
+    for (;;) {
+      const line = reader.peekLineAfter(seenLine);
+      seenLine = reader.line;
+      if (line === '' || opensEdn(line.trimEnd()) || startsWithVector(line)) return line;
+      if (isHistoryLine(line)) {
+        const prefixLength = Math.max(0, line.indexOf('{'));
+        reader.pass(prefixLength);
+        return line.slice(prefixLength);
+      }
+      collected.leftOut.add(reader.line);
+      reader.pass(line.length);
+    }
+  };
+  const isList = !startsWithVector(skipOtherOutput()) && reader.enter();
   for (;;) {
-    if (isList && reader.leave()) break;
+    if (!isList) skipOtherOutput();
+    else if (reader.leave()) break;
     const form = reader.next();
     if (form === undefined && isList) return { error: `Line ${reader.line}: the list of operations is not closed.` };
-    if (form === undefined) return { events };
-    if ('fault' in form) return { error: `Line ${form.line}: this is not EDN: ${form.fault}.` };
+    if (form === undefined) return undefined;
+    if ('fault' in form) {
+      const error = `Line ${form.line}: this is not EDN: ${form.fault}.`;
+      return text.endsWith('}') ? { error } : { error, incompleteLine: form.line };
+    }
     const operation = toMap(form.value);
     if (operation === undefined) {
       return { error: `Line ${form.line}: an operation must be a map, such as {:process 0, :type :invoke, …}.` };
     }
-    const parsed = eventReader.eventOf(operation, form.line);
-    if ('error' in parsed) return parsed;
-    if (isClient(parsed.event.process)) events.push(parsed.event);
+    const fault = collected.add(operation, form.line);
+    if (fault !== undefined) return fault;
   }
+  seenLine = reader.line;
+  skipOtherOutput();
   const after = reader.next();
-  if (after === undefined) return { events };
+  if (after === undefined) return undefined;
   return { error: `Line ${after.line}: there is something after the end of the list of operations.` };
 }
 
@@ -124,52 +179,45 @@ function toMap(value: EdnValue): EdnMap | undefined {
  */
 const operationInLog = /(?<=^|[ \t\]])(\d+|:?nemesis)[ \t]+(:[^ \t]*)(?:[ \t]+([^ \t]+)(?:[ \t]+([^]+))?)?$/;
 
-/** The start of a line that is no operation: a level or time, or a line of a stack trace. */
-const otherLine =
-  /^(?:\s|TRACE\b|DEBUG\b|INFO\b|WARN\b|ERROR\b|FATAL\b|\[|\d{4}-\d\d-\d\d|Caused by:|[\w.$]+(?:Exception|Error)\b)/;
+/** A line with these words is an operation. To leave out a damaged one could change the verdict. */
+const partOfOperation = /jepsen\.util|(?:^|\t):(?:invoke|ok|fail|info)\t/;
 
-/** Reads the events of Jepsen's log. Ignores the lines of other loggers, but not incomplete operations. */
-function readLogHistory(
-  text: string,
-  literals: Literals,
-): { readonly events: readonly HistoryEvent[] } | { readonly error: string } {
-  const events: HistoryEvent[] = [];
-  const eventReader = new EventReader();
-  let line = 0;
-  for (const raw of text.split('\n')) {
-    line += 1;
-    const content = raw.trimEnd();
-    if (content === '') continue;
-    if (startsWithVector(content)) {
-      const read = readEdnHistory(content, literals, line, eventReader);
-      if ('error' in read) return read;
-      events.push(...read.events);
-      continue;
-    }
-    const parts = operationInLog.exec(content);
-    if (parts === null) {
-      // A last line without a line break may be incomplete.
-      const isCutOff = !text.endsWith('\n') && text.endsWith(raw);
-      if (otherLine.test(content) && !content.includes('jepsen.util') && !isCutOff) continue;
-      return { error: `Line ${line} is neither an operation nor another line of a log: ${brief(content)}` };
-    }
-    const [, process = '', type = '', name, value] = parts;
-    if (name === undefined) return { error: `Line ${line}: :f is missing; the line ends after ${brief(type)}.` };
-    const parsed = parseValue(value, literals, line);
-    if ('error' in parsed) return parsed;
-    const entries = new Map<string, EdnValue>([
-      [':process', /^\d/.test(process) ? Number(process) : literals.of(':nemesis')],
-      [':type', literals.of(type)],
-      [':f', literals.of(name)],
-      [':value', parsed.value],
-    ]);
-    const read = eventReader.eventOf({ entries }, line);
-    if ('error' in read) return read;
-    if (!isClient(read.event.process)) continue;
-    if (value === undefined) return { error: `Line ${line}: :value is missing; the line ends after ${brief(name)}.` };
-    events.push(read.event);
+/** Reads the events of Jepsen's log. Leaves out the lines of other loggers, but not incomplete operations. */
+function readLogHistory(text: string, collected: Collected): Fault | undefined {
+  for (const { number, line } of linesOf(text)) {
+    if (line.startsWith(';')) continue;
+    const fault = startsWithVector(line)
+      ? readEdnHistory(line, collected, number)
+      : readLogLine(line, number, collected);
+    if (fault !== undefined) return fault;
   }
-  return { events };
+  return undefined;
+}
+
+function readLogLine(content: string, line: number, collected: Collected): Fault | undefined {
+  const incomplete = (fault: string): Fault => ({ error: `Line ${line}${fault}`, incompleteLine: line });
+  const parts = operationInLog.exec(content);
+  // Maps that the log prints have keywords after numbers too.
+  const isOperation = isLogOperation(content) || partOfOperation.test(content) || /^\d+[ \t]+:/.test(content);
+  if (!isOperation) {
+    collected.leftOut.add(line);
+    return undefined;
+  }
+  if (parts === null) return incomplete(` is neither an operation nor another line of a log: ${brief(content)}`);
+  const { literals } = collected;
+  const [, process = '', type = '', name, value] = parts;
+  if (name === undefined) return incomplete(`: :f is missing; the line ends after ${brief(type)}.`);
+  const hasClient = /^\d/.test(process);
+  if (value === undefined && hasClient) return incomplete(`: :value is missing; the line ends after ${brief(name)}.`);
+  const parsed = parseValue(value, literals, line);
+  if ('error' in parsed) return { ...parsed, incompleteLine: line };
+  const entries = new Map<string, EdnValue>([
+    [':process', hasClient ? Number(process) : literals.of(':nemesis')],
+    [':type', literals.of(type)],
+    [':f', literals.of(name)],
+    [':value', parsed.value],
+  ]);
+  return collected.add({ entries }, line);
 }
 
 /** Reads the first form. A reason in plain text may follow. */

@@ -1,12 +1,26 @@
 import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
 import { defaultRunConfig } from '../../timeline/run/run.ts';
+import { LeftOutLines, remarkOf } from '../left-out-lines.ts';
 import { linesOf, nameNodes, readOrFail, type Trace, TraceError, type TraceReader } from './trace.ts';
 
 /** A log of ShiViz: each event has a text and a vector clock. */
 export const shivizReader: TraceReader = {
-  accepts: (start) => /^\S+ \{\s*"[^"\n]*"\s*:\s*\d[^\n]*\}\s*$/m.test(start),
+  accepts: (text) => {
+    for (const { line } of linesOf(text)) if (isClockLine(line) || line.includes('(?<clock>')) return true;
+    return false;
+  },
   read: (text) => readOrFail(() => readShiviz(text)),
 };
+
+/** Returns true for a line such as `host {"host":1,"other":2}`. */
+export function isClockLine(line: string): boolean {
+  return /^\S+ \{\s*"[^"]*"\s*:\s*-?\d/.test(line) && line.endsWith('}');
+}
+
+/** Returns true if the line is a clock that counts its own host. A line of JSON after the prefix of a logger does not. */
+export function hasOwnClock(line: string): boolean {
+  return isClockLine(line) && line.includes(`"${line.slice(0, line.indexOf(' '))}"`) && !/"\s*:\s*["[{]/.test(line);
+}
 
 interface LoggedEvent {
   readonly line: number;
@@ -40,7 +54,7 @@ const noMessages: readonly Message[] = [];
 const STEP_US = 1_000;
 
 function readShiviz(text: string): Trace {
-  const { hosts, cutLine } = eventsByHost(text);
+  const { hosts, remark } = eventsByHost(text);
   const isOwn = [...hosts.keys()].some((host) => /^n[1-9]\d*$/.test(host));
   // In a log that Whitewater wrote, clients and the cluster are hosts as well.
   const others = isOwn ? [...hosts.keys()].filter((host) => /^(?:c[1-9]\d*|cluster)$/.test(host)) : [];
@@ -80,33 +94,68 @@ function readShiviz(text: string): Trace {
     names,
     invariants: [],
     isPartial: true,
-    remark:
-      (cutLine === undefined ? '' : `Line ${cutLine} has no clock: the file seems to be cut off there. `) +
+    ...remarkOf(
+      remark,
       'A ShiViz log has no times and no Raft state, so no invariants can be checked. Each step takes 1 ms.',
+    ),
   };
 }
 
 type Hosts = ReadonlyMap<string, readonly LoggedEvent[]>;
 
+/** What `go test` prints around the output of a program. */
+const testOutput = /^(?:=== [A-Z]+ |--- [A-Z]+: |(?:PASS|FAIL)$|(?:ok|FAIL) *\t|exit status \d)/;
+
+/** A file for ShiViz may start with the expressions that parse its events and divide its executions. */
+const isExpression = (line: string): boolean => line.startsWith('(?<') || /\(\?<(?:clock|trace)>/.test(line);
+
 /**
- * The events of each host in order, as its clock counts them. A clock is a line such as `host {"host":1,"other":2}`. The text of its event
- * is the line before, or in logs of GoVector the line after. `cutLine` is the number of the last line if its clock is missing.
+ * Finds whether the text of an event is the line before its clock, or as in logs of GoVector the line after. `isAssumed` is true if
+ * both fit, because the first clock has a line before it and the last one a line after it.
  */
-function eventsByHost(text: string): { readonly hosts: Hosts; readonly cutLine: number | undefined } {
+function findOrder(text: string): { readonly isTextFirst: boolean; readonly isAssumed: boolean } {
+  let textLine = -1;
+  let firstClock: number | undefined;
+  let lastClock = -1;
+  let [hasBefore, hasAfter] = [false, false];
+  for (const { number, line } of linesOf(text)) {
+    if (isExpression(line)) {
+      const [event, clock] = [line.indexOf('(?<event>'), line.indexOf('(?<clock>')];
+      if (event !== -1 && clock !== -1) return { isTextFirst: event < clock, isAssumed: false };
+    } else if (isClockLine(line)) {
+      firstClock ??= number;
+      if (number === firstClock) hasBefore = textLine === number - 1;
+      [lastClock, hasAfter] = [number, false];
+    } else if (!testOutput.test(line)) {
+      // GoVector starts each log with this event.
+      if (firstClock === number - 1 && line === 'Initialization Complete' && lastClock === firstClock) {
+        return { isTextFirst: false, isAssumed: false };
+      }
+      textLine = number;
+      hasAfter ||= lastClock === number - 1;
+    }
+  }
+  return { isTextFirst: hasBefore, isAssumed: hasBefore && hasAfter };
+}
+
+/** The events of each host in order, as its clock counts them. */
+function eventsByHost(text: string): { readonly hosts: Hosts; readonly remark?: string } {
   const hosts = new Map<string, LoggedEvent[]>();
-  let isTextFirst: boolean | undefined;
+  const { isTextFirst, isAssumed } = findOrder(text);
+  const leftOut = new LeftOutLines();
+  /** A line that no clock has taken as its text yet. */
   let lastText: { readonly number: number; readonly line: string } | undefined;
   let last: LoggedEvent | undefined;
   for (const { number, line } of linesOf(text)) {
-    if (line.startsWith('(?<')) continue;
-    const space = line.indexOf(' ');
-    const isClock = space > 0 && line[space + 1] === '{' && line.endsWith('}');
-    isTextFirst ??= !isClock;
-    if (!isClock) {
-      lastText = { number, line };
+    if (!isClockLine(line)) {
+      if (last === undefined ? isExpression(line) : line.startsWith('(?<')) continue;
+      if (lastText !== undefined) leftOut.add(lastText.number);
+      lastText = undefined;
       if (!isTextFirst && last?.line === number - 1) last.text = line;
+      else lastText = { number, line };
       continue;
     }
+    const space = line.indexOf(' ');
     const host = line.slice(0, space);
     const clock = readClock(line.slice(space + 1), number);
     let events = hosts.get(host);
@@ -121,11 +170,29 @@ function eventsByHost(text: string): { readonly hosts: Hosts; readonly cutLine: 
       throw new TraceError(number, `: the clock of ${host} ${found}, but this is its event ${events.length + 1}.`);
     }
     const described = isTextFirst && lastText?.number === number - 1 ? lastText.line : '';
+    if (lastText !== undefined && described === '') leftOut.add(lastText.number);
+    lastText = undefined;
     last = { line: number, host, text: described, clock, news, steps: 0, received: undefined, sent: undefined };
     events.push(last);
   }
-  const isCut = isTextFirst === true && lastText !== undefined && lastText.number > (last?.line ?? 0);
-  return { hosts, cutLine: isCut ? lastText?.number : undefined };
+  if (last === undefined) {
+    throw new TraceError(
+      1,
+      ': this ShiViz log has no line such as host {"host":1}. Other parser expressions are not supported.',
+    );
+  }
+  const cutLine = text.endsWith('\n') ? undefined : lastText?.number;
+  if (lastText !== undefined && cutLine === undefined) leftOut.add(lastText.number);
+  return {
+    hosts,
+    ...remarkOf(
+      cutLine === undefined ? undefined : `Line ${cutLine} has no clock: the file seems to be cut off there.`,
+      leftOut.describe('event with a clock'),
+      isAssumed && cutLine === undefined
+        ? 'The text of each event is taken from the line before its clock.'
+        : undefined,
+    ),
+  };
 }
 
 type Clock = Readonly<Record<string, unknown>>;

@@ -19,7 +19,8 @@ import {
 import { explain, type Explanation, guessInitialValue } from '../../check/linearizability/explain.ts';
 import type { HistoryOperation } from '../../check/linearizability/compiled-history.ts';
 import type { SearchLimits } from '../../check/linearizability/search.ts';
-import { readRecording, readText, type Recording } from '../recording.ts';
+import type { ReadOptions } from '../../check/traces/trace.ts';
+import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../recording.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { invariantCatalog } from '../../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../check/invariants/invariant-checker.ts';
@@ -30,7 +31,7 @@ import { writePrivateFile } from '../../server/system/permissions.ts';
 import { helpText } from '../help-text.ts';
 import { parsePositiveInteger } from '../option-parsers.ts';
 
-interface CheckFlags {
+interface CheckFlags extends ReadOptions {
   readonly model?: ModelName;
   readonly initial?: string;
   readonly fail: FailMeaning;
@@ -44,8 +45,8 @@ const help = `
 The file can be a run, a timeline, a Raft trace (docs/reference/trace-format.md) or a ShiViz log. The command then checks every invariant for
 which the events suffice, and whether the requests of the clients are linearizable.
 
-Otherwise it is a history of clients. It has one of the formats that Jepsen writes:
-  INFO  jepsen.util - 3<TAB>:invoke<TAB>:write<TAB>4      a log; lines of other loggers are ignored
+It can also be a history of clients, in one of the formats that Jepsen writes:
+  INFO  jepsen.util - 3<TAB>:invoke<TAB>:write<TAB>4      a log; lines of other loggers are left out
   {:process 3, :type :invoke, :f :put, :key "0", :value "x"}      EDN maps, one after another or in one list
   [3 :invoke :write 4]      EDN vectors, one per line or in one list; a reason may follow the value
 Each operation starts with :invoke and ends with :ok, :fail or :info. An operation that ends with :info, or not at all, may take
@@ -69,6 +70,7 @@ Output with --json, one line:
                                                             not linearizable
   {"linearizable":"unknown",…}                              the search reached --limit
   {"error":"…"}                                             the command failed
+A result also has "note" if lines of the file were left out, or if something was assumed.
 
 Exit codes:
   0  linearizable, or no violation
@@ -86,6 +88,7 @@ export const addCheckCommand: AddCommand = (program, terminal, exit) => {
     .addOption(new Option('--model <name>', 'data type (default: inferred from the functions)').choices(MODELS))
     .option('--initial <value>', 'initial value of every key, in EDN: 0, "text", nil; a bare word is text')
     .addOption(new Option('--fail <meaning>', 'meaning of :fail').choices(FAIL_MEANINGS).default('no-effect'))
+    .addOption(timeUnitOption())
     .option('--json', 'print JSON')
     .addOption(new Option('--html <path>', 'file for a drawing of the violation').default(true, '<file>.html, here'))
     .option('--no-html', 'draw nothing')
@@ -96,28 +99,54 @@ export const addCheckCommand: AddCommand = (program, terminal, exit) => {
     });
 };
 
+const UNKNOWN_FORMAT =
+  'This is neither a run, a timeline, a Raft trace, a ShiViz log, a history of clients nor a story. For logs and data folders of servers, use whitewater open.';
+
 async function check(file: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
+  const read = await readInputFile(file, flags, terminal);
+  switch (read.type) {
+    case 'run':
+    case 'trace':
+      return checkRecording(recordingOf(read, terminal), flags, terminal);
+    case 'history':
+      return checkHistoryFile(file, read.text, flags, terminal);
+    case 'story':
+    case 'unknown':
+      return reportError(terminal, flags, UNKNOWN_FORMAT, EXIT.invalid);
+    case 'error':
+      return reportError(terminal, flags, read.error, EXIT.invalid);
+  }
+}
+
+/** Prints the verdict, as text or as JSON. */
+type Report = (value: object, text: string) => void;
+
+/** Prints the remark of the file's reader at once, and adds it to the verdict in JSON. */
+function startReport(remark: string | undefined, options: OutputOptions, terminal: Terminal): Report {
+  if (remark !== undefined) terminal.note(`Note: ${remark}\n`);
+  return (value, text) => printResult(terminal, options, { ...value, note: remark }, text);
+}
+
+async function checkHistoryFile(file: string, text: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
   const { model, initial, fail } = flags;
-  const source = await readText(file, terminal);
-  const recording = 'error' in source ? undefined : readRecording(source.text);
-  if (recording !== undefined) return checkRecording(recording, flags, terminal);
-  const read = 'error' in source ? source : readHistory(source.text, { model, initial, fail });
+  const read = readHistory(text, { model, initial, fail });
   if ('error' in read) return reportError(terminal, flags, read.error, EXIT.invalid);
-  const { history } = read;
+  const { history, remark } = read;
+  const report = startReport(remark, flags, terminal);
   const limits = searchLimits(flags);
   terminal.progress(`Checking ${describeExtent(history)} …`);
   const verdict = checkHistory(history.operations, { initial: history.initial, limits });
   terminal.progress('');
   switch (verdict.type) {
     case 'linearizable':
-      printResult(terminal, flags, { linearizable: true }, `Linearizable: ${describeExtent(history)}.\n`);
-      if ('text' in source) noteOtherMeaning(source.text, history, flags, terminal);
+      report({ linearizable: true }, `Linearizable: ${describeExtent(history)}.\n`);
+      noteOtherMeaning(text, history, flags, terminal);
       return EXIT.ok;
     case 'unknown':
-      reportUnknown(verdict, flags, terminal);
+      reportUnknown(verdict, flags, report);
       return EXIT.unknown;
     case 'not-linearizable':
-      await reportViolation(file, history, verdict.key, flags, terminal);
+      await reportViolation(file, history, verdict.key, flags, terminal, report);
       return EXIT.no;
   }
 }
@@ -151,11 +180,11 @@ function noteOtherMeaning(text: string, history: ReadHistory, flags: CheckFlags,
   );
 }
 
-function reportUnknown({ key }: Extract<Verdict, { type: 'unknown' }>, flags: CheckFlags, terminal: Terminal): void {
+function reportUnknown({ key }: Extract<Verdict, { type: 'unknown' }>, flags: CheckFlags, report: Report): void {
   const where = key === '' ? '' : ` of key ${key}`;
   const reason = `the search${where} reached its limit of ${flags.limit} configurations, or the memory limit for them`;
   const text = `Unknown: ${reason}. Try again with a higher --limit.\n`;
-  printResult(terminal, flags, { linearizable: 'unknown', key, reason }, text);
+  report({ linearizable: 'unknown', key, reason }, text);
 }
 
 async function reportViolation(
@@ -164,6 +193,7 @@ async function reportViolation(
   key: string,
   flags: CheckFlags,
   terminal: Terminal,
+  report: Report,
 ): Promise<void> {
   const operations = groupByKey(history.operations).get(key) ?? [];
   const explanation = explain(operations, history.initial);
@@ -175,7 +205,7 @@ async function reportViolation(
     drawing = await draw(path, historyPage({ title, key, operations, explanation, placeOf }), terminal);
   }
   const violation = { history, key, explanation, drawing };
-  printResult(terminal, flags, violationJson(violation), violationText(violation));
+  report(violationJson(violation), violationText(violation));
   if (explanation !== undefined && flags.initial === undefined) {
     suggestInitial(history, operations, explanation.culprit, terminal);
   }
@@ -258,14 +288,9 @@ function violationText({ history, key, explanation, drawing }: LinearizabilityVi
 }
 
 /** Checks the invariants of a run or a trace, and the linearizability of its requests if none is missing. */
-function checkRecording(
-  recording: Recording | { readonly error: string },
-  options: OutputOptions,
-  terminal: Terminal,
-): number {
-  if ('error' in recording) return reportError(terminal, options, recording.error, EXIT.invalid);
+function checkRecording(recording: Recording, options: OutputOptions, terminal: Terminal): number {
   const { config, invariants, isPartial, names, format, remark } = recording;
-  if (remark !== undefined) terminal.note(`Note: ${remark}\n`);
+  const report = startReport(remark, options, terminal);
   const checker = new InvariantChecker(config, { only: invariants, isPartial });
   const clients = new LinearizabilityChecker(
     undefined,
@@ -282,7 +307,7 @@ function checkRecording(
         const said = withNames(description, names);
         const value = { valid: false, violated: invariant, description: said, event: events - 1, atUs: event.atUs };
         const place = `event ${countOf(events)} of ${format}, ${milliseconds(event.atUs)} after the start`;
-        printResult(terminal, options, value, `Violated: ${title} (${section}).\n${said}\nThis is ${place}.\n`);
+        report(value, `Violated: ${title} (${section}).\n${said}\nThis is ${place}.\n`);
         return EXIT.no;
       }
       if (!isPartial) clients.see(event);
@@ -291,7 +316,7 @@ function checkRecording(
   const verdict = clients.verdict();
   if (verdict.type === 'not-linearizable') {
     const description = `The requests on the key ${JSON.stringify(verdict.key)} are not linearizable.`;
-    printResult(terminal, options, { valid: false, violated: 'linearizability', description }, `${description}\n`);
+    report({ valid: false, violated: 'linearizability', description }, `${description}\n`);
     return EXIT.no;
   }
   const counts = invariants.map((name) => [name, checker.checkCount(name)] as const).filter(([, count]) => count > 0);
@@ -302,7 +327,7 @@ function checkRecording(
   const checked =
     lines.length === 0 ? 'None of its events is relevant to an invariant.\n' : `Checked:\n${lines.join('')}`;
   const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${checked}`;
-  printResult(terminal, options, { valid: true, events, invariants: Object.fromEntries(counts) }, text);
+  report({ valid: true, events, invariants: Object.fromEntries(counts) }, text);
   return EXIT.ok;
 }
 

@@ -3,7 +3,8 @@ import { InvalidArgumentError, Option } from 'commander';
 import { type EventKind, eventKinds } from '../../timeline/describe/describe.ts';
 import { type FormatName, formatNames, formatOf, exportTimeline } from '../../timeline/export/formats.ts';
 import { Timeline } from '../../timeline/timeline.ts';
-import { readRecording, readText } from '../recording.ts';
+import type { ReadOptions } from '../../check/traces/trace.ts';
+import { readInputFile, recordingOf, timeUnitOption } from '../recording.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { byteCount, listed, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -13,7 +14,7 @@ import { helpText } from '../help-text.ts';
 /** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
 const MAX_EXPORTED_EVENTS = 1_000_000;
 
-interface ExportFlags extends OutputOptions {
+interface ExportFlags extends OutputOptions, ReadOptions {
   readonly format: FormatName;
   readonly output?: string;
   readonly from?: number;
@@ -46,6 +47,7 @@ export const addExportCommand: AddCommand = (program, terminal, exit) => {
     .option('--kinds <names>', 'only events of these kinds (default: those that suit the format)', parseKinds)
     .option('--heartbeats', 'include heartbeats and timers (default: if they suit the format)')
     .option('--no-heartbeats', 'leave them out')
+    .addOption(timeUnitOption())
     .option('--json', 'print the result as JSON; needs --output')
     .addHelpText('after', helpText(help))
     .action(async (file: string, flags: ExportFlags) => {
@@ -53,17 +55,24 @@ export const addExportCommand: AddCommand = (program, terminal, exit) => {
     });
 };
 
+const refusals = {
+  history:
+    'This is a history of clients, which has no events to export. whitewater check says whether it is linearizable.',
+  story:
+    'This is a story, which has no events to export. Play it in the playground and save its run, or check it with whitewater check.',
+  unknown: 'The file is neither a run, a timeline, a Raft trace nor a ShiViz log.',
+} as const;
+
 async function exportFile(file: string, flags: ExportFlags, terminal: Terminal): Promise<number> {
   const { format, output, from, to, actors, kinds, heartbeats } = flags;
   const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
   if (flags.json === true && output === undefined) {
     return fail('--json needs --output, because the export itself goes to standard output.');
   }
-  const source = await readText(file, terminal);
-  if ('error' in source) return fail(source.error);
-  const recording = readRecording(source.text);
-  if (recording === undefined) return fail('The file is neither a run, a timeline, a Raft trace nor a ShiViz log.');
-  if ('error' in recording) return fail(recording.error);
+  const read = await readInputFile(file, flags, terminal);
+  if (read.type === 'error') return fail(read.error);
+  if ('text' in read) return fail(refusals[read.type]);
+  const recording = recordingOf(read, terminal);
   if (recording.remark !== undefined) terminal.note(`Note: ${recording.remark}\n`);
   const names = Object.entries(recording.names).map(([node, name]) => `${node} is ${name}`);
   if (names.length > 0) terminal.note(`Note: ${listed(names)}.\n`);
@@ -98,7 +107,7 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
     printResult(
       terminal,
       flags,
-      { events, bytes, output },
+      { events, bytes, output, note: recording.remark },
       `${output}: ${pluralize(events, 'event')}, ${byteCount(bytes)}\n`,
     );
   }

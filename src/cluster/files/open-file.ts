@@ -1,5 +1,8 @@
-import { type FileContent, MAX_TRACE_BYTES, readContent, TRACE_TOO_LARGE } from '../../check/traces/read-content.ts';
-import { shivizReader } from '../../check/traces/shiviz-reader.ts';
+import { decodeText } from '../../base/decode-text.ts';
+import { detectFormat } from '../../check/file-format.ts';
+import { FILE_TOO_LARGE, MAX_FILE_BYTES } from '../../check/read-file.ts';
+import { type FileContent, readContent } from '../../check/traces/read-content.ts';
+import type { ReadOptions } from '../../check/traces/trace.ts';
 import type { ReadRun } from '../../timeline/run/run-file.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { Timeline } from '../../timeline/timeline.ts';
@@ -7,6 +10,7 @@ import { type ClusterControl, ClusterError } from '../cluster-control.ts';
 import { yieldToEventLoop } from '../run/engine.ts';
 import { RecordedCluster } from './recorded-cluster.ts';
 import type { DroppedFile, EvidenceResult, Explained } from '../../../workers/evidence-worker.ts';
+import type { FileRequest } from '../../../workers/file-worker.ts';
 
 /** A worker reads larger files, because the page could not draw meanwhile. To start it takes longer than to read a small file. */
 const MAX_DIRECT_BYTES = 500_000;
@@ -14,21 +18,32 @@ const MAX_DIRECT_BYTES = 500_000;
 /** How long the page takes in events before it draws again. */
 const SLICE_MS = 50;
 
-export async function isShivizLog(file: File): Promise<boolean> {
-  return shivizReader.accepts(await file.slice(0, 4_096).text());
+/** How much of a file {@link hasOwnReader} looks at. */
+const START_BYTES = 256 * 1024;
+
+const bytesOf = async (blob: Blob): Promise<Uint8Array> => new Uint8Array(await blob.arrayBuffer());
+
+/** Returns true for a ShiViz log, a Raft trace or a history. Each of them can also have lines of a server's log. */
+export async function hasOwnReader(file: File): Promise<boolean> {
+  const { text } = decodeText(await bytesOf(file.slice(0, START_BYTES)));
+  const format = detectFormat(text);
+  // Servers that log JSON have times and nodes too.
+  if (format === 'raft-trace') return /"role"\s*:\s*"(?:follower|candidate|leader)"/i.test(text);
+  return format === 'shiviz' || (format === 'history' && text.includes(':invoke'));
 }
 
 /** A run to play, or a recorded cluster to show. */
 export type OpenedContent = { readonly run: ReadRun } | { readonly recorded: ClusterControl };
 
 /** Reads a file of any format. Rejects with a {@link ClusterError} that says what is wrong, and where. */
-export async function readOpenedFile(file: File): Promise<OpenedContent> {
+export async function readOpenedFile(file: File, options: ReadOptions = {}): Promise<OpenedContent> {
   const fail = (error: string): never => {
     throw new ClusterError(`${file.name}: ${error}`);
   };
   // Checked before the file is read, because it could be larger than the memory.
-  if (file.size > MAX_TRACE_BYTES) return fail(TRACE_TOO_LARGE);
-  const contents = file.size > MAX_DIRECT_BYTES ? readInWorker(file) : readContent(await file.text());
+  if (file.size > MAX_FILE_BYTES) return fail(FILE_TOO_LARGE);
+  const contents =
+    file.size > MAX_DIRECT_BYTES ? readInWorker({ file, options }) : readContent(await bytesOf(file), options);
   let recorded: { readonly cluster: RecordedCluster; readonly timeline: Timeline } | undefined;
   let sliceEndMs = performance.now() + SLICE_MS;
   for await (const content of contents) {
@@ -50,7 +65,7 @@ export async function readOpenedFile(file: File): Promise<OpenedContent> {
 }
 
 /** The content that a worker reads, as it arrives. */
-async function* readInWorker(file: File): AsyncGenerator<FileContent, void, void> {
+async function* readInWorker(request: FileRequest): AsyncGenerator<FileContent, void, void> {
   // Vite bundles a worker only if the URL is an argument of its constructor.
   const worker = new Worker(new URL('../../../workers/file-worker.ts', import.meta.url), {
     type: 'module',
@@ -66,7 +81,7 @@ async function* readInWorker(file: File): AsyncGenerator<FileContent, void, void
       });
     },
   }).getReader();
-  worker.postMessage(file);
+  worker.postMessage(request);
   try {
     for (;;) {
       const { value } = await contents.read();

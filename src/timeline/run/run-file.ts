@@ -53,11 +53,6 @@ export function parseRun(text: string): ReadRun | { readonly error: string } {
   return checkRun(value);
 }
 
-/** Returns true if the text says that it is a run, whether or not it is a valid one. */
-export function isRunFile(text: string): boolean {
-  return /^\s*\{[^]*"format"\s*:\s*"whitewater-run"/.test(text.slice(0, 1_000));
-}
-
 /** Checks a run from a script or from the page's journal as {@link parseRun} does. */
 export function checkRun(value: unknown): ReadRun | { readonly error: string } {
   const foreign = foreignFormat(value);

@@ -1,3 +1,4 @@
+import type { TimeUnit } from '../../check/traces/trace.ts';
 import { createStore } from 'zustand/vanilla';
 import type { ClockStatus, ClusterControl, ClusterSwitcher } from '../../cluster/cluster-control.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -42,6 +43,8 @@ export interface Playground {
   readonly opened?: string | undefined;
   /** The name of the opened file that shows what the last report on servers is about. */
   readonly reported?: string | undefined;
+  /** The file of events that was opened last, so that it can be read again with another unit of time. */
+  readonly source?: { readonly file: File; readonly timeUnit: TimeUnit | undefined };
   /** The ids of the panels whose tabs a person chose, the last one first. */
   readonly panels: readonly string[];
   /** The id of the panel that fills the page, if one does. */

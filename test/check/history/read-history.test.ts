@@ -69,23 +69,18 @@ describe("Jepsen's log", () => {
   });
 
   it.each([
-    ['not a history', 'Line 1: a history in Jepsen\'s log format or in EDN cannot start with "not a history".'],
-    ['{"process": 0}', `Line 1: a history in Jepsen's log format or in EDN cannot start with "{\\"process\\": 0}".`],
-    ['', 'The file is empty.'],
-    [' \n\n', 'The file is empty.'],
-    ['INFO  jepsen.core - nothing\n', 'The log contains no client operation, such as "3 :invoke :write 4".'],
+    ['not a history', 'This file contains no client operation, such as "3 :invoke :write 4".'],
+    ['{"process": 0}', 'This file contains no client operation, such as "3 :invoke :write 4".'],
+    ['', 'This file is empty.'],
+    [' \n\n', 'This file is empty.'],
+    ['INFO  jepsen.core - nothing\n', 'This file contains no client operation, such as "3 :invoke :write 4".'],
     [log('0\t:invoke\t:write\t1').slice(0, -2), 'Line 1: :value is missing; the line ends after :write.'],
     [log('0\t:invoke\t:write'), 'Line 1: :value is missing; the line ends after :write.'],
     [log('0\t:invoke'), 'Line 1: :f is missing; the line ends after :invoke.'],
     [
-      `${log('0\t:invoke\t:write\t1')}INFO  jeps`,
-      'Line 2 is neither an operation nor another line of a log: INFO  jeps',
-    ],
-    [
       `${log('0\t:invoke\t:write\t1')}INFO  jepsen.util - 0\n`,
       'Line 2 is neither an operation nor another line of a log: INFO  jepsen.util - 0',
     ],
-    [`${log('0\t:invoke\t:write\t1')}garbage\n`, 'Line 2 is neither an operation nor another line of a log: garbage'],
     [log('0\t:maybe\t:write\t1'), 'Line 1: :type must be :invoke, :ok, :fail or :info, but is ":maybe".'],
     [log('0\t:invoke\twrite\t1'), 'Line 1: :f must be a keyword, such as :read, but is "write".'],
     [log('0\t:invoke\t:write\t[1'), 'Line 1: :value is not EDN: the text ends before the "[" of line 1 is closed.'],
@@ -152,7 +147,7 @@ describe("Jepsen's EDN", () => {
 
   it.each([
     ['{:process 0, :type :invoke', 'Line 1: this is not EDN: the text ends before the "{" of line 1 is closed.'],
-    [`${put('"1"')}{:process`, 'Line 3: this is not EDN: the text ends before the "{" of line 3 is closed.'],
+    [`${put('"1"')}{:process\n`, 'Line 4: this is not EDN: the text ends before the "{" of line 3 is closed.'],
     [`[${put('"1"')}`, 'Line 3: the list of operations is not closed.'],
     [`[${put('"1"')}] 5`, 'Line 3: there is something after the end of the list of operations.'],
     [`[${put('"1"')} 5]`, 'Line 3: an operation must be a map, such as {:process 0, :type :invoke, …}.'],
@@ -218,7 +213,7 @@ describe('A history of vectors', () => {
 
   it.each([
     [
-      '[0 :invoke :read nil]\n[0 :ok :read 1',
+      '[0 :invoke :read nil]\n[0 :ok :read 1\n',
       'Line 2: this is not EDN: the text ends before the "[" of line 2 is closed.',
     ],
     ['[0 :invoke]', 'Line 1: :f is missing.'],

@@ -284,7 +284,7 @@ describe('A ShiViz log', () => {
   it('that was cut off is shown up to there, and says where', () => {
     const { events, remark } = read('x\na {"a":1}\ny\na {"a":');
     expect(events).toHaveLength(1);
-    expect(remark).toMatch(/^Line 4 has no clock: the file seems to be cut off there\. A ShiViz log has no times/);
+    expect(remark).toMatch(/^Line 4 has no clock: the file seems to be cut off there\. 1 line is left out/);
     expect(read('x\na {"a":1}\n').remark).toMatch(/^A ShiViz log has no times/);
   });
 });
@@ -319,7 +319,7 @@ describe('A damaged file', () => {
         const damage = damages[round % damages.length] ?? ((whole: string) => whole);
         const damaged = damage(text, below(random, text.length));
         const opened = { events: [] as TimelineEvent[], trace: undefined as Omit<Trace, 'events'> | undefined };
-        for (const content of readContent(damaged)) {
+        for (const content of readContent(Buffer.from(damaged))) {
           if (content.type === 'error') errors.add(content.error);
           else if (content.type === 'trace') opened.trace = content.trace;
           else if (content.type === 'events') opened.events.push(...content.events);
@@ -344,13 +344,13 @@ describe('A damaged file', () => {
       '\u0089PNG\r\n',
       'This is neither a log or data file of a known Raft system, nor a run, a timeline, a ShiViz log or a Raft trace.',
     ],
-    ['{"traceEvents":[]}', 'This is not a run file: it has no field "format" that says "whitewater-run".'],
+    ['{"actions":[]}', 'This is not a run file: it has no field "format" that says "whitewater-run".'],
     [
       '{"format":"whitewater-timeline","version":3}',
       'Line 1 says that this is version 3 of the timeline format; this program reads up to version 2.',
     ],
     ['{"format":"whitewater-timeline","version":1}', 'Line 1: seed is missing.'],
   ])('or a foreign one is named as what it is not: %j', (text, error) => {
-    expect([...readContent(text)]).toEqual([{ type: 'error', error }]);
+    expect([...readContent(Buffer.from(text))]).toEqual([{ type: 'error', error }]);
   });
 });

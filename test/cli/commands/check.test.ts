@@ -160,10 +160,13 @@ describe('whitewater check', () => {
     const cases: readonly (readonly [string, string])[] = [
       [join(folder, 'nowhere'), `There is no file ${join(folder, 'nowhere')}.`],
       [folder, `${folder} is a folder, not a file.`],
-      [await writeHistory('cut', good.slice(0, -3)), 'Line 4: :value is missing; the line ends after :read.'],
-      [await writeHistory('binary', new Uint8Array([0x31, 0x0a, 0xff, 0xfe])), 'Line 2 is not UTF-8 text.'],
+      [await writeHistory('cut', `${good.slice(0, -3)}\n`), 'Line 4: :value is missing; the line ends after :read.'],
       [
-        await writeHistory('huge', new Uint8Array(64 * 1024 * 1024 + 1)),
+        await writeHistory('binary', Buffer.from(`${good}2 :invoke :write "é"\n`, 'latin1')),
+        'Line 5 is not UTF-8 text.',
+      ],
+      [
+        await writeHistory('huge', good.repeat(20).padEnd(64 * 1024 * 1024 + 1)),
         'The history is too large: the limit is 67,108,864 bytes.',
       ],
     ];
@@ -244,7 +247,7 @@ describe('The packaged command', () => {
     expect((await spawn('tar', ['-xzf', filename], folder)).code).toBe(0);
     const there = await spawn(process.execPath, ['package/bin/whitewater.mjs', 'check', 'good.log'], folder);
     expect(there).toMatchObject({ code: 0, note: '' });
-    await writeHistory('cut.log', good.slice(0, -3));
+    await writeHistory('cut.log', `${good.slice(0, -3)}\n`);
     expect((await spawn(process.execPath, ['package/bin/whitewater.mjs', 'check', 'cut.log'], folder)).code).toBe(2);
   });
 });

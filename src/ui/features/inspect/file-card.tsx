@@ -1,7 +1,11 @@
 import { FileText } from 'lucide-react';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useId } from 'react';
+import type { TimeUnit } from '../../../check/traces/trace.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { openFile } from '../../shell/runs/files.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
+import { type Choice, Select } from '../../widgets/select.tsx';
 import './cards.css';
 
 /** Says what the opened file is, and what it calls the nodes. */
@@ -36,6 +40,32 @@ export function FileCard() {
           ))}
         </dl>
       )}
+      {!isReported && file.format === 'a Raft trace' && <TimeUnitChoice />}
     </GuideCard>
+  );
+}
+
+const units: readonly Choice<TimeUnit | 'inferred'>[] = [
+  { value: 'inferred', label: 'Inferred' },
+  { value: 's', label: 'Seconds' },
+  { value: 'ms', label: 'Milliseconds' },
+  { value: 'us', label: 'Microseconds' },
+  { value: 'ns', label: 'Nanoseconds' },
+];
+
+/** Reads the trace again with the chosen unit. */
+function TimeUnitChoice() {
+  const id = useId();
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const source = usePlayground((playground) => playground.source);
+  if (source === undefined) return null;
+  const choose = (unit: TimeUnit | 'inferred'): void =>
+    actions.attempt(() => openFile(store, source.file, actions, unit === 'inferred' ? undefined : unit));
+  return (
+    <div className="file-time-unit">
+      <label htmlFor={id}>Time unit in the file</label>
+      <Select id={id} choices={units} value={source.timeUnit ?? 'inferred'} onChange={choose} />
+    </div>
   );
 }

@@ -1,6 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
-import { type DroppedFile, type Explained, explainFiles, isShivizLog } from '../../../cluster/files/open-file.ts';
+import { type DroppedFile, type Explained, explainFiles, hasOwnReader } from '../../../cluster/files/open-file.ts';
 import { readPageToken } from '../../../cluster/remote/served-page.ts';
 import { openPlace } from '../../shell/places.ts';
 import { openFile } from '../../shell/runs/files.ts';
@@ -89,8 +89,7 @@ export async function openDropped(
     await openFile(store, first.file, actions);
     openPlace('play');
   };
-  // The texts of a ShiViz log can look like those of a server.
-  if (files.length === 1 && (await isShivizLog(first.file))) return openInPlay();
+  if (files.length === 1 && (await hasOwnReader(first.file))) return openInPlay();
   // Logs of servers come in any number and mix. Anything else is a single file, whose reader says best what is wrong with it.
   let explained: Explained | undefined;
   try {
@@ -105,7 +104,10 @@ export async function openDropped(
   }
   if (explained !== undefined) actions.show('post-mortem');
   else if (files.length === 1) await openInPlay();
-  else throw new ClusterError(`None of these ${files.length} files is a log or a data file of a known system.`);
+  else
+    throw new ClusterError(
+      `None of these ${files.length} files is a log or a data file of a known system. Open runs and traces one at a time.`,
+    );
 }
 
 async function collect(entry: FileSystemEntry | File, files: DroppedFile[]): Promise<void> {

@@ -1,4 +1,5 @@
 import { type ClusterControl, ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
+import type { TimeUnit } from '../../../check/traces/trace.ts';
 import { formatRun } from '../../../timeline/run/run-file.ts';
 import { download } from '../../widgets/download.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
@@ -11,10 +12,15 @@ export async function openFile(
   store: PlaygroundStore,
   file: File,
   { clusters, notify, replaceRun }: OpeningActions,
+  timeUnit?: TimeUnit,
 ): Promise<void> {
   const { readOpenedFile } = await loadChunk(import('../../../cluster/files/open-file.ts'));
-  const opened = await readOpenedFile(file);
-  if ('recorded' in opened) return clusters.showFile(opened.recorded);
+  const opened = await readOpenedFile(file, { timeUnit });
+  if ('recorded' in opened) {
+    await clusters.showFile(opened.recorded);
+    store.setState({ source: { file, timeUnit } });
+    return;
+  }
   await clusters.closeFile();
   const { run, remark } = opened.run;
   await replaceRun(async () => {

@@ -1,0 +1,49 @@
+import { isEdnStart, isHistoryLine } from './history/history-lines.ts';
+import { raftTraceReader } from './traces/raft-trace-reader.ts';
+import { hasOwnClock, shivizReader } from './traces/shiviz-reader.ts';
+import { linesOf } from './traces/trace.ts';
+
+export type FileFormat = 'run' | 'timeline' | 'raft-trace' | 'shiviz' | 'history' | 'story';
+
+/** The field by which Whitewater's own files name their format. Within a JSON string, its quotes would be escaped. */
+const ownFormat = /"format"\s*:\s*"whitewater-(run|timeline)"/;
+
+/** Formats whose lines may be mixed with any others. The text of a ShiViz event can be a line of another format, so a clock counts twice. */
+const lineFormats = [
+  { format: 'shiviz', weight: 2, accepts: hasOwnClock },
+  { format: 'raft-trace', weight: 1, accepts: raftTraceReader.accepts },
+  { format: 'history', weight: 1, accepts: isHistoryLine },
+] as const;
+
+/** So many lines of one format decide, and the rest of the file is not looked at. */
+const DECIDING_LINES = 50;
+
+/** Finds the format from the content, whatever the order of keys or the first lines. The text may be the start of a file. */
+export function detectFormat(text: string): FileFormat | undefined {
+  const own = ownFormat.exec(text)?.[1];
+  if (own === 'run' || own === 'timeline') return own;
+  const hasSteps = /^steps[ \t]*:/m.test(text);
+  if (hasSteps && /^title[ \t]*:/m.test(text)) return 'story';
+  const common = mostCommonFormat(text);
+  if (common !== undefined) return common;
+  // No line is valid. The reader of the most similar format says best what is wrong.
+  if (hasSteps) return 'story';
+  if (raftTraceReader.accepts(text)) return 'raft-trace';
+  if (shivizReader.accepts(text)) return 'shiviz';
+  return isEdnStart(text) ? 'history' : undefined;
+}
+
+function mostCommonFormat(text: string): FileFormat | undefined {
+  const counts = new Map<FileFormat, number>();
+  let best: FileFormat | undefined;
+  let most = 0;
+  for (const { line } of linesOf(text)) {
+    const found = lineFormats.find(({ accepts }) => accepts(line));
+    if (found === undefined) continue;
+    const count = (counts.get(found.format) ?? 0) + found.weight;
+    counts.set(found.format, count);
+    if (count > most) [best, most] = [found.format, count];
+    if (most >= DECIDING_LINES) break;
+  }
+  return best;
+}

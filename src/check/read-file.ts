@@ -1,0 +1,121 @@
+import { type DecodedText, decodeText, invalidLinesOf } from '../base/decode-text.ts';
+import { parseRun, type ReadRun } from '../timeline/run/run-file.ts';
+import { detectFormat, type FileFormat } from './file-format.ts';
+import { isHistoryLine } from './history/history-lines.ts';
+import { LeftOutLines, remarkOf } from './left-out-lines.ts';
+import { raftTraceReader } from './traces/raft-trace-reader.ts';
+import { isClockLine, shivizReader } from './traces/shiviz-reader.ts';
+import { isTimelineLine, readTimeline } from './traces/timeline-reader.ts';
+import { linesOf, type ReadOptions, type Trace, type TraceReader } from './traces/trace.ts';
+import { byteCount } from '../base/text.ts';
+
+/** The size limit of a file in bytes. */
+export const MAX_FILE_BYTES = 256 * 1024 * 1024;
+
+export const FILE_TOO_LARGE = `The file is too large: the limit is ${byteCount(MAX_FILE_BYTES)}.`;
+
+/** What a file holds. Histories and stories stay text, because only some callers can use them. */
+export type ReadFile =
+  | { readonly type: 'run'; readonly run: ReadRun }
+  | { readonly type: 'trace'; readonly trace: Trace }
+  | { readonly type: 'history'; readonly text: string }
+  | { readonly type: 'story'; readonly text: string }
+  /** The caller says which files it takes. */
+  | { readonly type: 'unknown'; readonly text: string }
+  | { readonly type: 'error'; readonly error: string };
+
+/** The way in for every single file, of the page and of the commands: decodes it, finds its format and reads it. */
+export function readFile(bytes: Uint8Array, options: ReadOptions = {}): ReadFile {
+  if (bytes.length > MAX_FILE_BYTES) return failure(FILE_TOO_LARGE);
+  const decoded = decodeText(bytes);
+  const { text } = decoded;
+  const format = detectFormat(text);
+  if (format === undefined) return readUnknown(text);
+  const { used, other } = findInvalidLines(bytes, decoded, format);
+  if (used !== undefined) return failure(`Line ${used} is not UTF-8 text.`);
+  if (format === 'history' || format === 'story') return { type: format, text };
+  const remarks = [
+    format === 'shiviz' && other !== undefined
+      ? `Bytes that are not UTF-8 text are shown as \uFFFD, first in line ${other}.`
+      : undefined,
+    format !== 'raft-trace' && options.timeUnit !== undefined
+      ? 'The time unit is ignored, because it applies only to Raft traces.'
+      : undefined,
+  ];
+  if (format === 'run') {
+    const read = readRun(text);
+    if ('error' in read) return failure(read.error);
+    return { type: 'run', run: { ...read, ...remarkOf(read.remark, ...remarks) } };
+  }
+  const read = traceReaders[format](text, options);
+  if ('error' in read) return failure(read.error);
+  return { type: 'trace', trace: { ...read.trace, ...remarkOf(read.trace.remark, ...remarks) } };
+}
+
+export const traceReaders: Readonly<Record<'timeline' | 'raft-trace' | 'shiviz', TraceReader['read']>> = {
+  timeline: readTimeline,
+  'raft-trace': raftTraceReader.read,
+  shiviz: shivizReader.read,
+};
+
+const failure = (error: string): ReadFile => ({ type: 'error', error });
+
+/** Whether a wrong character in the line could change the result. */
+const usesLine: Readonly<Record<FileFormat, (line: string) => boolean>> = {
+  run: (line) => /^\s*["{[]/.test(line),
+  timeline: isTimelineLine,
+  'raft-trace': raftTraceReader.accepts,
+  shiviz: isClockLine,
+  history: isHistoryLine,
+  story: (line) => !/^\s*#/.test(line),
+};
+
+/** The first line with bytes that are no text among the lines that the format uses, and among the others. */
+function findInvalidLines(
+  bytes: Uint8Array,
+  { invalidLine }: DecodedText,
+  format: FileFormat,
+): { readonly used?: number; readonly other?: number } {
+  if (invalidLine === undefined) return {};
+  for (const { number, line, isCutOff } of invalidLinesOf(bytes)) {
+    if (!isCutOff && usesLine[format](line)) return { used: number };
+  }
+  return { other: invalidLine };
+}
+
+function readUnknown(text: string): ReadFile {
+  const start = text.trimStart();
+  if (start === '') return failure('This file is empty.');
+  const isWide = [1, 3, 5, 7].every((at) => text[at] === '\0' && text[at - 1] !== '\0');
+  if (isWide) return failure('This file seems to be UTF-16 without a byte order mark. Save it as UTF-8.');
+  // A run that a person has edited may no longer say that it is one, and then the fault of the JSON helps more.
+  const parsed = start.startsWith('{') && /"(?:actions|untilUs)"/.test(text) ? parseRun(text) : undefined;
+  if (parsed === undefined) return { type: 'unknown', text };
+  return 'error' in parsed ? failure(parsed.error) : { type: 'run', run: parsed };
+}
+
+/** Reads a run that may have other lines before and after it, such as a title. */
+function readRun(text: string): ReadRun | { readonly error: string } {
+  const opening = text.search(/^[ \t]*\{/m);
+  const from = opening < text.indexOf('"whitewater-run"') ? Math.max(0, opening) : 0;
+  const closing = text.indexOf('\n', text.lastIndexOf('}'));
+  const hasTail = closing !== -1 && text.slice(closing).trim() !== '' && isJson(text.slice(from, closing));
+  const to = hasTail ? closing : text.length;
+  // Empty lines keep the numbers of the others.
+  const head = text.slice(0, from).replaceAll(/[^\n]+/g, '');
+  const read = parseRun(head + text.slice(from, to));
+  if ('error' in read || (from === 0 && !hasTail)) return read;
+  const leftOut = new LeftOutLines();
+  const around = text.slice(0, from) + text.slice(from, to).replaceAll(/[^\n]+/g, '') + text.slice(to);
+  for (const { number } of linesOf(around)) leftOut.add(number);
+  return { ...read, ...remarkOf(leftOut.describe('part of the run'), read.remark) };
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}

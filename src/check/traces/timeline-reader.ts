@@ -1,0 +1,151 @@
+import * as v from 'valibot';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { eventSchema } from '../../timeline/events/event-schema.ts';
+import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
+import { noTermHues } from '../../timeline/view/term-hues.ts';
+import { configSchema, faultOf, moment, seed } from '../../timeline/run/run-schema.ts';
+import { type InvariantName, invariantNames } from '../invariants/invariant-catalog.ts';
+import { countOf } from '../../base/text.ts';
+import { jsonFault } from '../../base/json-fault.ts';
+import { upgradeEvent } from '../../timeline/run/run-version-1.ts';
+import { describeCutLine, LeftOutLines, remarkOf } from '../left-out-lines.ts';
+import { jsonLinesOf, readOrFail, type ReadResult, type Trace, TraceError } from './trace.ts';
+
+/** Reads a Whitewater timeline: a header, then one event per line. */
+export function readTimeline(text: string): ReadResult {
+  return readOrFail(() => readEvents(text));
+}
+
+/** Returns true if the line holds the header or an event, or a part of one. */
+export function isTimelineLine(line: string): boolean {
+  return /"(?:atUs|actor|event|whitewater-timeline)"|^\s*["{}[]\s*(?:"|\w+"\s*:|$)/.test(line);
+}
+
+/**
+ * Puts each value of a timeline on the line on which it starts, and empties all other lines. A damaged event stays, so that it is
+ * refused: without it, the checks could report a violation that is none.
+ */
+function valueLinesOf(text: string): { readonly values: string; readonly remark?: string } {
+  const lines: string[] = [];
+  const leftOut = new LeftOutLines();
+  let cutLine: string | undefined;
+  let [number, keptNumber] = [0, 1];
+  let hasHeader = false;
+  for (let from = 0; from < text.length;) {
+    // jq without -c writes a value on several lines, and indents all but the first and the last.
+    const isSpread = text.startsWith('{\n', from);
+    const last = isSpread ? text.indexOf('\n}', from) : from;
+    const found = last === -1 ? -1 : text.indexOf('\n', isSpread ? last + 1 : from);
+    const to = found === -1 ? text.length : found;
+    const parts = isSpread ? text.slice(from, to).split('\n') : undefined;
+    const line = (parts?.join('') ?? text.slice(from, to)).trim();
+    const first = number + 1;
+    number += parts?.length ?? 1;
+    from = to + 1;
+    if (line === '') continue;
+    const isHeader: boolean = !hasHeader && line.includes('"whitewater-timeline"');
+    hasHeader ||= isHeader;
+    const value = line.slice(Math.max(0, line.indexOf('{')));
+    if (!hasHeader || !(line.startsWith('{') || isTimelineLine(line))) leftOut.add(first);
+    else if (found === -1 && !isHeader && isCutOff(value)) cutLine = describeCutLine(first);
+    else {
+      lines.push('\n'.repeat(first - keptNumber), value);
+      keptNumber = first;
+    }
+  }
+  return { values: lines.join(''), ...remarkOf(leftOut.describe('event'), cutLine) };
+}
+
+/** Returns true if the text is the start of a JSON value that goes on. */
+function isCutOff(json: string): boolean {
+  try {
+    JSON.parse(json);
+    return false;
+  } catch {
+    // The place of the fault is that of the last word, if the text ends within one such as `true`.
+    return jsonFault(json).column > json.length - 'false'.length;
+  }
+}
+
+const hue = v.picklist(noTermHues.unused);
+
+const headerSchema: v.GenericSchema<unknown, TimelineHeader> = v.object(
+  {
+    format: v.literal('whitewater-timeline'),
+    version: v.pipe(
+      v.picklist([1, TIMELINE_VERSION], `must be ${TIMELINE_VERSION}`),
+      v.transform((): typeof TIMELINE_VERSION => TIMELINE_VERSION),
+    ),
+    seed,
+    config: configSchema,
+    firstIndex: moment,
+    dropped: moment,
+    state: v.exactOptional(v.array(eventSchema, 'must be a list')),
+    omits: v.exactOptional(v.picklist(['heartbeats', 'events'], 'must be "heartbeats" or "events"')),
+    termHues: v.exactOptional(v.array(v.tuple([moment, hue]), 'must be a list')),
+  },
+  'must be an object',
+);
+
+function readEvents(text: string): Trace {
+  const { values, remark } = valueLinesOf(text);
+  let header: TimelineHeader | undefined;
+  let isEarlier = false;
+  const events: TimelineEvent[] = [];
+  for (const { number, value } of jsonLinesOf(values)) {
+    if (header === undefined) {
+      header = readHeader(value, number);
+      isEarlier = versionOf(value) !== TIMELINE_VERSION;
+      for (const event of header.state ?? []) events.push(event);
+      continue;
+    }
+    const parsed = v.safeParse(eventSchema, isEarlier ? upgradeEvent(value) : value, { abortEarly: true });
+    if (!parsed.success) throw new TraceError(number, `: ${faultOf(parsed.issues, 'The event')}`);
+    const event = parsed.output;
+    const previous = events.at(-1);
+    if (previous !== undefined && event.atUs < previous.atUs) {
+      throw new TraceError(number, `: atUs is ${event.atUs}, before the event above it (${previous.atUs}).`);
+    }
+    events.push(event);
+  }
+  if (header === undefined) throw new TraceError(1, ' is missing: this file is empty.');
+  const { seed: drawn, config, firstIndex, omits, state, termHues } = header;
+  return {
+    format: 'a Whitewater timeline',
+    seed: drawn,
+    config,
+    events,
+    names: {},
+    invariants: invariantsWithout(omits),
+    isPartial: firstIndex > 0 || omits === 'events',
+    ...(termHues && { termHues }),
+    ...remarkOf(remark, describeMissing(firstIndex, state !== undefined, omits)),
+  };
+}
+
+function versionOf(value: unknown): unknown {
+  return typeof value === 'object' && value !== null && 'version' in value ? value.version : undefined;
+}
+
+function readHeader(value: unknown, line: number): TimelineHeader {
+  const version = versionOf(value);
+  if (typeof version === 'number' && version > TIMELINE_VERSION) {
+    const known = `this program reads up to version ${TIMELINE_VERSION}`;
+    throw new TraceError(line, ` says that this is version ${version} of the timeline format; ${known}.`);
+  }
+  const parsed = v.safeParse(headerSchema, value, { abortEarly: true });
+  if (!parsed.success) throw new TraceError(line, `: ${faultOf(parsed.issues, 'The header')}`);
+  return parsed.output;
+}
+
+/** Leases are extended by heartbeats. An export of chosen events keeps only these facts complete. */
+function invariantsWithout(omits: TimelineHeader['omits']): readonly InvariantName[] {
+  if (omits === 'events') return ['election-safety', 'no-halt'];
+  return omits === 'heartbeats' ? invariantNames.filter((name) => name !== 'lease-exclusivity') : invariantNames;
+}
+
+function describeMissing(firstIndex: number, hasState: boolean, omits: TimelineHeader['omits']): string | undefined {
+  if (omits === 'events') return 'The file has only chosen events, so the state shown is incomplete.';
+  if (firstIndex === 0 || hasState) return undefined;
+  return `The first ${countOf(firstIndex)} events are missing, so the state shown is incomplete.`;
+}

@@ -1,0 +1,172 @@
+import { describe, expect, it, vi } from 'vitest';
+import { readFile } from '../../../src/check/read-file.ts';
+import { readContent } from '../../../src/check/traces/read-content.ts';
+import { runCommandLine } from '../../../src/cli/command-line.ts';
+import { playRun } from '../../../src/sim/simulator.ts';
+import { exportTimeline } from '../../../src/timeline/export/formats.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
+import { formatRun } from '../../../src/timeline/run/run-file.ts';
+import { Timeline } from '../../../src/timeline/timeline.ts';
+import { runInProcess } from '../run-in-process.ts';
+
+const config = { ...defaultRunConfig, nodes: 3 };
+const run: Run = { format: 'whitewater-run', version: RUN_VERSION, seed: 1, config, actions: [], untilUs: 400_000 };
+const played = new Timeline(config);
+played.append(playRun(run));
+
+const operations = ['0 :invoke :write 1', '0 :ok :write 1', '1 :invoke :read nil', '1 :ok :read 2'];
+const maps = operations.map((line) => line.replace(/(.+) (.+) (.+) (.+)/, '{:process $1, :type $2, :f $3, :value $4}'));
+const linesOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
+
+const files = {
+  run: formatRun(run),
+  timeline: [...exportTimeline(played, { format: 'ndjson', seed: 1, filter: {} })].map(({ text }) => text).join(''),
+  trace: linesOf(['a', 'b'].map((node, at) => JSON.stringify({ time: at * 250, node, term: 1, role: 'leader' }))),
+  shiviz: linesOf(['sends', 'b {"b":1}', 'receives', 'a {"a":1, "b":1}']),
+  log: linesOf(operations.map((line) => `INFO  jepsen.util - ${line}`)),
+  maps: linesOf(maps),
+  list: `[${maps.join('\n ')}]\n`,
+  vectors: linesOf(operations.map((line) => `[${line}]`)),
+};
+const story = 'title: A story\nsummary: Short.\nsteps:\n  - say: Hello.\n';
+
+async function check(input: string | Uint8Array, ...flags: readonly string[]): Promise<Record<string, unknown>> {
+  const { code, out } = await runInProcess(['check', '-', '--json', '--no-html', ...flags], input);
+  const { valid, linearizable, events, atUs, note, error } = JSON.parse(out) as Record<string, unknown>;
+  return { code, valid, linearizable, events, atUs, note, error };
+}
+
+/** Formats JSON as `jq -S` does. */
+function sortKeys(json: string, indent: number): string {
+  const sort = (_: string, value: unknown): unknown =>
+    typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
+      : value;
+  return JSON.stringify(JSON.parse(json), sort, indent);
+}
+
+const containing = (text: string): unknown => expect.stringContaining(text);
+
+describe.each(Object.entries(files))('A file of the kind %s', (_, text) => {
+  it('gives the same result in every encoding and with every line end', async () => {
+    const clean = await check(text);
+    expect(clean['error']).toBeUndefined();
+    const utf16 = Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le');
+    for (const saved of [utf16, Buffer.from(utf16).swap16(), `\0\0\0${text}`, text.replaceAll('\n', '\r')]) {
+      expect(await check(saved)).toEqual(clean);
+    }
+  });
+
+  it('gives the same result within other output, which need not be text, and counts those lines', async () => {
+    const before = `Run of 3 March é\n${'[main] starts\n'.repeat(400)}=== RUN   TestRaft\n`;
+    const saved = Buffer.concat([
+      Buffer.from(before, 'latin1'),
+      Buffer.from(`${text}--- PASS: TestRaft (0.1s)\nPASS\n`),
+    ]);
+    expect(await check(saved)).toEqual({ ...(await check(text)), note: containing('404 ') });
+  });
+});
+
+describe('whitewater check', () => {
+  it('reads runs and timelines with sorted keys', async () => {
+    const actions = Array.from({ length: 40 }, () => ({ atUs: 0, action: { type: 'heal' } }) as const);
+    const long = formatRun({ ...run, actions });
+    expect(await check(sortKeys(long, 2))).toEqual({ ...(await check(long)), code: 0 });
+    for (const indent of [0, 2]) {
+      const sorted = files.timeline.replaceAll(/.+/g, (line) => sortKeys(line, indent));
+      expect(await check(sorted)).toEqual(await check(files.timeline));
+    }
+  });
+
+  it.each([
+    ['timeline', '{"atUs":400000,"act'],
+    ['log', 'INFO  jepsen.util - 2 :invoke :wri'],
+    ['maps', '{:process 2, :type :inv'],
+    ['vectors', '[2 :invoke :wri'],
+  ] as const)('leaves out a last line that is cut off, but refuses it elsewhere: %s', async (kind, cut) => {
+    const text = files[kind];
+    const line = text.split('\n').length;
+    const note = `Line ${line} is left out, because the file ends in the middle of it.`;
+    expect(await check(text + cut)).toEqual({ ...(await check(text)), note });
+    expect(await check(`${text}${cut}\n`)).toMatchObject({
+      code: 2,
+      error: expect.stringMatching(new RegExp(`line ${line}`, 'i')) as unknown,
+    });
+  });
+
+  it('reads maps of EDN after the prefix of a logger', async () => {
+    expect(await check(linesOf(maps.map((map) => `[main] INFO ${map}`)))).toEqual(await check(files.maps));
+  });
+
+  it('says in text which lines it left out', async () => {
+    expect(await runInProcess(['check', '-', '--no-html'], `Run of 3 March\n${files.log}`)).toMatchObject({
+      code: 1,
+      note: containing('Note: 1 line is left out, because it holds no operation: line 1.\n'),
+    });
+  });
+
+  it('refuses bytes that are no text in a line that it uses, but not a U+FFFD that is text', async () => {
+    const valid = Buffer.from('0 :invoke :write "\uFFFD"\n');
+    const title = Buffer.from('é\n', 'latin1');
+    expect(await check(Buffer.concat([title, valid]))).toMatchObject({ code: 0 });
+    const invalid = Buffer.from('1 :invoke :write "é"\n', 'latin1');
+    expect(await check(Buffer.concat([title, valid, invalid]))).toMatchObject({ error: 'Line 3 is not UTF-8 text.' });
+  });
+
+  it('takes the unit of a trace from --time-unit', async () => {
+    expect(await check(files.trace, '--time-unit', 'us')).toMatchObject({ code: 1, atUs: 250 });
+    expect(await check(files.run, '--time-unit', 's')).toMatchObject({ note: containing('only to Raft traces') });
+  });
+
+  it.each([
+    ['hello', 'This is neither a run, a timeline'],
+    ['{"name": "whitewater"}', 'This is neither a run, a timeline'],
+    ['2024-01-01 10:00:00 INFO became leader\n', 'use whitewater open'],
+    [Buffer.from(files.log, 'utf16le'), 'UTF-16 without a byte order mark'],
+  ])('says what an unknown file is not: %#', async (input, error) => {
+    expect(await check(input)).toMatchObject({ code: 2, error: containing(error) });
+  });
+
+  it('shows progress while a run takes long, and removes it', async () => {
+    let nowMs = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1_000));
+    const shown: string[] = [];
+    await runCommandLine(['check', '-'], '1.2.3', {
+      out: () => undefined,
+      note: () => undefined,
+      dim: (text) => text,
+      progress: (text) => void shown.push(text),
+      readInput: () => Promise.resolve(Buffer.from(files.run)),
+    }).finally(() => clock.mockRestore());
+    expect(shown[0]).toMatch(/^Playing the run: \d+ ms of 400 ms\. Ctrl-C stops\.$/);
+    expect(shown.at(-1)).toBe('');
+  });
+});
+
+it.each([
+  ['two empty lines', `\n\n${files.shiviz}`],
+  ['an expression', `(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n${files.shiviz}`],
+  [
+    'an expression for clocks first, and a title',
+    '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)\n\nTitle\nb {"b":1}\nsends\na {"a":1, "b":1}\nreceives\n',
+  ],
+  ['go test, and clocks first', '=== RUN   Test\nb {"b":1}\nsends\na {"a":1, "b":1}\nreceives\nPASS\n'],
+])('A ShiViz log that starts with %s gives each event its text', (_, text) => {
+  const read = readFile(Buffer.from(text));
+  const events = read.type === 'trace' ? read.trace.events : [];
+  expect(events.flatMap(({ actor, event }) => (event.type === 'note' ? [`${actor} ${event.text}`] : []))).toEqual([
+    'n2 sends',
+    'n1 receives',
+  ]);
+});
+
+it.each([
+  [files.log, 'This is a history of clients'],
+  [story, 'This is a story'],
+])('The page and export name a file that belongs elsewhere: %#', async (text, error) => {
+  expect([...readContent(Buffer.from(text))]).toEqual([{ type: 'error', error: containing(error) }]);
+  expect(await runInProcess(['export', '-', '--format', 'csv'], text)).toMatchObject({
+    code: 2,
+    note: containing(error),
+  });
+});
