@@ -22,6 +22,8 @@ const DECIDING_LINES = 50;
 export function detectFormat(text: string): FileFormat | undefined {
   const own = ownFormat.exec(text)?.[1];
   if (own === 'run' || own === 'timeline') return own;
+  // A run that a person has edited may no longer say that it is one. Its actions name nodes, as the lines of a trace do.
+  if (text.trimStart().startsWith('{') && text.includes('"untilUs"') && text.includes('"actions"')) return 'run';
   const hasSteps = /^steps[ \t]*:/m.test(text);
   if (hasSteps && /^title[ \t]*:/m.test(text)) return 'story';
   const common = mostCommonFormat(text);

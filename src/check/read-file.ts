@@ -84,14 +84,10 @@ function findInvalidLines(
 }
 
 function readUnknown(text: string): ReadFile {
-  const start = text.trimStart();
-  if (start === '') return failure('This file is empty.');
+  if (text.trim() === '') return failure('This file is empty.');
   const isWide = [1, 3, 5, 7].every((at) => text[at] === '\0' && text[at - 1] !== '\0');
   if (isWide) return failure('This file seems to be UTF-16 without a byte order mark. Save it as UTF-8.');
-  // A run that a person has edited may no longer say that it is one, and then the fault of the JSON helps more.
-  const parsed = start.startsWith('{') && /"(?:actions|untilUs)"/.test(text) ? parseRun(text) : undefined;
-  if (parsed === undefined) return { type: 'unknown', text };
-  return 'error' in parsed ? failure(parsed.error) : { type: 'run', run: parsed };
+  return { type: 'unknown', text };
 }
 
 /** Reads a run that may have other lines before and after it, such as a title. */

@@ -344,7 +344,10 @@ describe('A damaged file', () => {
       '\u0089PNG\r\n',
       'This is neither a log or data file of a known Raft system, nor a run, a timeline, a ShiViz log or a Raft trace.',
     ],
-    ['{"actions":[]}', 'This is not a run file: it has no field "format" that says "whitewater-run".'],
+    [
+      '{"untilUs":1,"actions":[\n{"action":{"node":"n1"}}\n]}',
+      'This is not a run file: it has no field "format" that says "whitewater-run".',
+    ],
     [
       '{"format":"whitewater-timeline","version":3}',
       'Line 1 says that this is version 3 of the timeline format; this program reads up to version 2.',

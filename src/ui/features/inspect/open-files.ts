@@ -104,10 +104,10 @@ export async function openDropped(
   }
   if (explained !== undefined) actions.show('post-mortem');
   else if (files.length === 1) await openInPlay();
-  else
-    throw new ClusterError(
-      `None of these ${files.length} files is a log or a data file of a known system. Open runs and traces one at a time.`,
-    );
+  else {
+    const unknown = `None of these ${files.length} files is a log or a data file of a known system.`;
+    throw new ClusterError(`${unknown} Open runs and traces one at a time.`);
+  }
 }
 
 async function collect(entry: FileSystemEntry | File, files: DroppedFile[]): Promise<void> {
