@@ -11,6 +11,7 @@ const folders = {
   'src/kv': { folders: ['src/raft'], packages: ['msgpackr', 'valibot'] },
   'src/timeline': { folders: ['src/raft', 'src/kv'], packages: ['fflate', 'immutable', 'valibot'] },
   'src/check': { folders: ['src/timeline', 'src/kv', 'src/raft'], packages: ['valibot'] },
+  'src/yaml': { folders: ['src/timeline'], packages: ['valibot', 'yaml'] },
   'src/postmortem': {
     folders: ['src/check', 'src/timeline', 'src/kv'],
     packages: ['@noble/hashes', 'fflate', 'modern-tar', 'msgpackr', 'valibot'],
@@ -44,6 +45,7 @@ const folders = {
   'src/cluster': {
     folders: [
       'workers',
+      'src/yaml',
       'src/attach',
       'src/sim',
       'src/check',
@@ -53,7 +55,7 @@ const folders = {
       'src/kv',
       'src/raft',
     ],
-    packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot', 'yaml'],
+    packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
   },
   'src/ui': {
     folders: ['src/cluster', 'src/attach', 'src/check', 'src/timeline', 'src/kv', 'src/raft'],
@@ -80,7 +82,7 @@ const folders = {
     ],
   },
   'src/server': {
-    folders: ['src/attach', ...core],
+    folders: ['src/attach', 'src/yaml', ...core],
     packages: [
       '@types/node',
       '@types/ws',
@@ -91,7 +93,6 @@ const folders = {
       'prom-client',
       'valibot',
       'ws',
-      'yaml',
     ],
     node: true,
   },
@@ -111,6 +112,7 @@ const folders = {
       'src/etcd',
       'src/server',
       'src/cluster',
+      'src/yaml',
       'src/attach',
       'src/postmortem',
       'src/sim',

@@ -17,6 +17,13 @@ export function closestWord(typed: string, words: readonly string[]): string | u
   return best?.word;
 }
 
+/** As {@link closestWord}, for names that have capital letters. Ignores case. */
+export function closestName(typed: string, names: readonly string[]): string | undefined {
+  const lowerCase = names.map((name) => name.toLowerCase());
+  const closest = closestWord(typed, lowerCase);
+  return closest === undefined ? undefined : names[lowerCase.indexOf(closest)];
+}
+
 /** Damerau-Levenshtein distance (restricted: no letter is moved twice). */
 function editDistance(a: string, b: string): number {
   const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, column) => column)];

@@ -6,6 +6,7 @@ import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from
 import { findLocalNodes, findLocalToken } from './local-tokens.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
 import { DEFAULT_PORT } from '../tools/supervisor/cluster-folder.ts';
+import { decodeText } from '../base/decode-text.ts';
 import { errorMessage } from '../base/errors.ts';
 import { describeReadError } from '../server/system/system-errors.ts';
 import { helpText } from './help-text.ts';
@@ -157,7 +158,7 @@ export async function readAccess(flags: ConnectionFlags, urls = parseUrls(flags)
 
 async function readText(path: string): Promise<string> {
   try {
-    return await readFile(path, 'utf8');
+    return decodeText(await readFile(path)).text;
   } catch (error) {
     throw new CommandError(describeReadError(path, error), EXIT.invalid);
   }

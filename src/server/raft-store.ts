@@ -576,7 +576,7 @@ function readOptions(options: RaftStoreOptions): ClusterConfig {
   const { folder, join = false, ...rest }: Readonly<Record<string, unknown>> = Object.fromEntries(defined);
   if (typeof folder !== 'string' || folder === '') throw invalidOption('folder must be a string, and not empty.');
   if (typeof join !== 'boolean') throw invalidOption('join must be true or false.');
-  const read = buildConfig({ ...rest, data: folder }, process.cwd(), {}, () => '');
+  const read = buildConfig({ ...rest, data: folder }, process.cwd());
   if ('error' in read) throw invalidOption(read.error);
   return read.config;
 }

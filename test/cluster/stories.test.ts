@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { parseStory, playStory, storyFiles } from '../../src/cluster/stories/story.ts';
+import { storyFiles } from '../../src/cluster/stories/library.ts';
+import { playStory } from '../../src/cluster/stories/play-story.ts';
+import { parseStory } from '../../src/cluster/stories/story.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 import { watchOver } from '../support/watched.ts';
 

@@ -205,9 +205,11 @@ it('names the mistake of a story file beside its button, and shows a good file i
   const choose = (text: string) =>
     page
       .getByLabel('Open a story file')
-      .setInputFiles({ name: 'mine.yaml', mimeType: 'text/yaml', buffer: Buffer.from(text) });
+      .setInputFiles({ name: 'mine.yaml', mimeType: 'text/yaml', buffer: Buffer.from(`\uFEFF${text}`, 'utf16le') });
   await choose('title: Mine');
-  const problem = page.getByRole('alert').getByText(/^mine.yaml: summary/);
+  const problem = page
+    .getByRole('alert')
+    .getByText(/^mine.yaml does not open.\s+Line 1: summary is missing.\s+Line 1: seed/);
   await problem.waitFor();
   await choose('title: Mine\nsummary: Short\nseed: 1\nsteps:\n  - say: That is all.');
   await page.getByRole('region', { name: 'Story: Mine' }).waitFor();

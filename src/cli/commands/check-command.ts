@@ -20,6 +20,7 @@ import { explain, type Explanation, guessInitialValue } from '../../check/linear
 import type { HistoryOperation } from '../../check/linearizability/compiled-history.ts';
 import type { SearchLimits } from '../../check/linearizability/search.ts';
 import type { ReadOptions } from '../../check/traces/trace.ts';
+import { checkStory, isStory } from '../check-story.ts';
 import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../recording.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { invariantCatalog } from '../../check/invariants/invariant-catalog.ts';
@@ -45,7 +46,9 @@ const help = `
 The file can be a run, a timeline, a Raft trace (docs/reference/trace-format.md) or a ShiViz log. The command then checks every invariant for
 which the events suffice, and whether the requests of the clients are linearizable.
 
-It can also be a history of clients, in one of the formats that Jepsen writes:
+A story (docs/playground/stories.md) is played in the simulator. The command checks each of its conditions.
+
+The file can also be a history of clients, in one of the formats that Jepsen writes:
   INFO  jepsen.util - 3<TAB>:invoke<TAB>:write<TAB>4      a log; lines of other loggers are left out
   {:process 3, :type :invoke, :f :put, :key "0", :value "x"}      EDN maps, one after another or in one list
   [3 :invoke :write 4]      EDN vectors, one per line or in one list; a reason may follow the value
@@ -69,12 +72,14 @@ Output with --json, one line:
   {"linearizable":false,"key":…,"culprit":…,"stretch":…}    the operation that fits nowhere, and the smallest part that is
                                                             not linearizable
   {"linearizable":"unknown",…}                              the search reached --limit
+  {"valid":true,"steps":…,"checks":…}                       of a story
+  {"valid":false,"violated":"story","failures":[…]}         each with its step, line, text and what was found
   {"error":"…"}                                             the command failed
 A result also has "note" if lines of the file were left out, or if something was assumed.
 
 Exit codes:
-  0  linearizable, or no violation
-  1  not linearizable, or a violation
+  0  linearizable, no violation, or the story holds
+  1  not linearizable, a violation, or a claim of the story fails
   2  invalid file or option
   3  unknown, because the search of a key reached --limit`;
 
@@ -84,7 +89,7 @@ export const addCheckCommand: AddCommand = (program, terminal, exit) => {
   program
     .command('check')
     .description('Check the invariants of a trace, or whether a history is linearizable, and show what is wrong')
-    .argument('<file>', 'run, timeline, trace, or history in Jepsen’s log or EDN format; - for standard input')
+    .argument('<file>', 'run, timeline, trace, story, or history in Jepsen’s log or EDN format; - for standard input')
     .addOption(new Option('--model <name>', 'data type (default: inferred from the functions)').choices(MODELS))
     .option('--initial <value>', 'initial value of every key, in EDN: 0, "text", nil; a bare word is text')
     .addOption(new Option('--fail <meaning>', 'meaning of :fail').choices(FAIL_MEANINGS).default('no-effect'))
@@ -111,7 +116,9 @@ async function check(file: string, flags: CheckFlags, terminal: Terminal): Promi
     case 'history':
       return checkHistoryFile(file, read.text, flags, terminal);
     case 'story':
+      return checkStory(read.text, flags, terminal);
     case 'unknown':
+      if (isStory(read.text)) return checkStory(read.text, flags, terminal);
       return reportError(terminal, flags, UNKNOWN_FORMAT, EXIT.invalid);
     case 'error':
       return reportError(terminal, flags, read.error, EXIT.invalid);

@@ -1,15 +1,15 @@
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { Simulator } from '../../sim/simulator.ts';
-import type { Action, MessageChange, TimedAction } from '../../timeline/run/action.ts';
-import { describe as wordsOf } from '../../timeline/describe/describe.ts';
+import type { Action, TimedAction } from '../../timeline/run/action.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { fold, initialView } from '../../timeline/view/fold.ts';
 import { type Run, RUN_VERSION } from '../../timeline/run/run.ts';
-import type { NodeView, View } from '../../timeline/view/view.ts';
+import type { View } from '../../timeline/view/view.ts';
 import { nextNode } from '../../timeline/run/world.ts';
 import { leaderOf } from '../cluster-control.ts';
-import { parseCommandLine } from '../commands/parse.ts';
+import { type Condition, parseCondition } from './conditions.ts';
+import { parseScenarioCommand, parseScenarioLine, type ScenarioLine } from './scenario-line.ts';
 
 /** How long an `until` may take, in virtual microseconds. */
 const TIMEOUT_US = 60_000_000;
@@ -23,16 +23,7 @@ export interface PlayedScenario {
   readonly steps: readonly { readonly line: string; readonly begins: number }[];
 }
 
-/**
- * Plays the lines of a scenario or a story in the simulator. `step` throws if a line is invalid or its condition never becomes true.
- *
- * - `wait 100ms`: time passes.
- * - `until …`: time passes until the condition is true, see `conditionOf`.
- * - `show …`: nothing. Tests print a table.
- * - `c2: x=5`: a request by client c2, by default c1. The next step does not wait for its outcome.
- * - `drop append-entries 1>2`, `delay … by 40`, `duplicate … by 40`: changes the oldest such message in flight on that link.
- * - Anything else is a line of the command language. `follower` means the first running node that does not lead.
- */
+/** Plays the lines of a scenario or a story in the simulator. `step` throws if a line is invalid or its condition never becomes true. */
 export class ScenarioPlayer {
   readonly #start: ScenarioStart;
   readonly #simulator: Simulator;
@@ -53,20 +44,22 @@ export class ScenarioPlayer {
 
   step(line: string): void {
     this.#steps.push({ line, begins: this.#events.length });
-    const [word = '', ...rest] = line.split(' ');
-    if (word === 'show') return;
-    if (word === 'wait') this.#wait(rest.join(' '));
-    else if (word === 'until') this.#until(rest.join(' '));
-    else this.#runCommand(line);
+    const parsed = parseScenarioLine(line);
+    if ('error' in parsed) throw new Error(parsed.error);
+    if (parsed.type === 'wait') this.#wait(parsed.ms);
+    else if (parsed.type === 'until') this.#until(parsed.condition);
+    else if (parsed.type === 'change-message') this.#changeMessage(parsed);
+    else if (parsed.type === 'command') this.#runCommand(parsed.client, parsed.command);
   }
 
   get view(): View {
     return this.#view;
   }
 
-  /** Returns whether a condition is true now. */
-  holds(text: string): boolean {
-    return conditionOf(text, this.#leaderBefore, 0)(this.#view, this.#events);
+  /** Returns undefined if a condition is true now, and otherwise what is true instead. */
+  findContradiction(text: string): string | undefined {
+    const { isTrue, describeFound } = this.#parseCondition(text, 0);
+    return isTrue(this.#view, this.#events) ? undefined : describeFound(this.#view);
   }
 
   /** Ends a part of the run: later actions happen after this moment, virtual microseconds. */
@@ -87,19 +80,23 @@ export class ScenarioPlayer {
     };
   }
 
-  #wait(text: string): void {
-    const ms = /^(\d+) ?ms$/.exec(text)?.[1];
-    if (ms === undefined) throw new Error('wait needs a duration, such as wait 100ms');
-    this.#simulator.advance(this.#simulator.nowUs + Number(ms) * 1_000);
+  #parseCondition(text: string, eventsBefore: number): Condition {
+    const condition = parseCondition(text, { leader: this.#leaderBefore, events: eventsBefore });
+    if ('error' in condition) throw new Error(condition.error);
+    return condition;
+  }
+
+  #wait(ms: number): void {
+    this.#simulator.advance(this.#simulator.nowUs + ms * 1_000);
     this.#updateView();
   }
 
   #until(text: string): void {
-    const isTrue = conditionOf(text, this.#leaderBefore, this.#events.length);
+    const { isTrue, describeFound } = this.#parseCondition(text, this.#events.length);
     const endUs = this.#simulator.nowUs + TIMEOUT_US;
     while (!isTrue(this.#view, this.#events)) {
       const nextUs = this.#simulator.nextDueUs();
-      if (nextUs > endUs) throw new Error('the condition did not become true within a minute of virtual time');
+      if (nextUs > endUs) throw new Error(`After a minute of virtual time, ${describeFound(this.#view)}.`);
       // Past the present moment, because a later action must come after its events.
       this.#simulator.advance(nextUs + 1);
       this.#updateView();
@@ -107,33 +104,22 @@ export class ScenarioPlayer {
     this.#leaderBefore = leaderOf(this.#view) ?? this.#leaderBefore;
   }
 
-  /** Returns false if the step is something else. */
-  #changeMessage(line: string): boolean {
-    const [, type, messageType, sender, receiver, byMs] =
-      /^(drop|delay|duplicate) ([a-z-]+) (\d+)>(\d+)(?: by (\d+))?$/.exec(line) ?? [];
-    if (type === undefined) return false;
-    const [from, to] = [`n${sender}`, `n${receiver}`];
+  #changeMessage({ messageType, from, to, change }: Extract<ScenarioLine, { readonly type: 'change-message' }>): void {
     const message = this.#view.messages.find(
       (one) => one.from === from && one.to === to && one.delivery === 'sent' && one.message.type === messageType,
     );
-    if (message === undefined) throw new Error('there is no such message in flight');
-    const change: MessageChange =
-      type === 'drop' ? { type } : { type: type === 'delay' ? type : 'duplicate', byMs: Number(byMs) };
+    if (message === undefined) throw new Error('There is no such message in flight.');
     this.#act({ type: 'change-message', messageId: message.messageId, from, to, change });
-    return true;
   }
 
-  #runCommand(line: string): void {
-    if (this.#changeMessage(line)) return;
-    const [, client = 'c1', command = line] = /^(c\d+): (.*)$/.exec(line) ?? [];
+  /** `follower` means the first running node that does not lead. */
+  #runCommand(client: string, command: string): void {
     const leader = leaderOf(this.#view);
     const follower = this.#view.world.nodes.find(
       (id) => id !== leader && this.#view.world.machines[id]?.status === 'up',
     );
-    const { nodes } = this.#view.world;
-    const parsed = parseCommandLine(command.replaceAll('follower', follower ?? 'follower'), nodes, leader);
-    if ('error' in parsed) throw new Error(parsed.error);
-    const wanted = parsed.command;
+    const wanted = parseScenarioCommand(command, this.#view.world.nodes, leader, follower);
+    if ('error' in wanted) throw new Error(wanted.error);
     if (wanted.type === 'action') this.#act(wanted.action);
     else if (wanted.type === 'transfer') this.#act({ type: 'transfer', from: leader ?? 'n1', to: wanted.to });
     else if (wanted.type === 'add-node') {
@@ -141,10 +127,10 @@ export class ScenarioPlayer {
       const type = wanted.voter ? 'add-voter' : 'add-learner';
       this.#change(leader ?? 'n1', { type, node, ...(wanted.force && { force: true }) });
     } else if (wanted.type === 'membership') this.#change(leader ?? 'n1', wanted.change);
-    else if (wanted.type === 'operation') {
+    else {
       this.#requests += 1;
       this.#act({ type: 'request', client, requestId: `r${this.#requests}`, operation: wanted.operation });
-    } else throw new Error(`a scenario cannot ${wanted.type}`);
+    }
   }
 
   /** Starts the nodes that do not exist yet first. */
@@ -165,78 +151,4 @@ export class ScenarioPlayer {
     for (const event of events) this.#events.push(event);
     this.#view = fold(this.#view, events);
   }
-}
-
-type Condition = (view: View, events: readonly TimelineEvent[]) => boolean;
-
-function running({ world, nodes }: View): NodeView[] {
-  return world.nodes.flatMap((id): NodeView[] => {
-    const node = nodes[id];
-    return node === undefined || world.machines[id]?.status === 'down' ? [] : [node];
-  });
-}
-
-/**
- * Reads a condition of a scenario or a story. Throws if it is unknown.
- *
- * - `leader`: a running node leads. `no leader`: none does. `another leader`: one that did not lead after the last `until`.
- * - `n3 leads`, `n3 follows`, `n3 campaigns`.
- * - `committed 5`, `committed 5 on n2`, `committed 5 on all`: of running nodes.
- * - `entries 5 on n2`, `entries 5 on n2 n3`: their last entry has exactly that index.
- * - `x=5 on all`, `x=5 on n2`: the key has that value in their stores.
- * - `answered`: no request is pending.
- * - `n3 down`: the node is stopped.
- * - `event “words”`: since the step started, an event with these words in its description has happened.
- */
-function conditionOf(text: string, leaderBefore: string | undefined, eventsBefore: number): Condition {
-  if (text === 'leader') return (view) => leaderOf(view) !== undefined;
-  if (text === 'no leader') return (view) => leaderOf(view) === undefined;
-  if (text === 'another leader') {
-    return (view) => ![undefined, leaderBefore].includes(leaderOf(view));
-  }
-  if (text === 'answered') return (view) => view.requests.every(({ outcome }) => outcome !== undefined);
-  const words = /^event “(.+)”$/.exec(text)?.[1];
-  if (words !== undefined) return hasHappenedSince(words, eventsBefore);
-  const [, node = '', does = ''] = /^(n\d+) (leads|follows|campaigns)$/.exec(text) ?? [];
-  if (does !== '') {
-    return (view) => roleIn(view, node) === { leads: 'leader', follows: 'follower', campaigns: 'candidate' }[does];
-  }
-  const stopped = /^(n\d+) down$/.exec(text)?.[1];
-  if (stopped !== undefined) return (view) => view.world.machines[stopped]?.status === 'down';
-  const [, index = '', at = 'any'] = /^committed (\d+)(?: on (n\d+|all))?$/.exec(text) ?? [];
-  if (index !== '') return ofNodes(at, ({ commitIndex }) => commitIndex >= Number(index));
-  const [, length = '', holders = ''] = /^entries (\d+) on ((?:n\d+ ?)+)$/.exec(text) ?? [];
-  if (length !== '') {
-    const isTrue = ({ log }: NodeView): boolean => log.last()?.index === Number(length);
-    return (view) => holders.split(' ').every((id) => ofNodes(id, isTrue)(view, []));
-  }
-  const [, key = '', value = '', where = ''] = /^(\w+)=(\w*) on (n\d+|all)$/.exec(text) ?? [];
-  if (key !== '') return ofNodes(where, ({ store }) => store.get(key) === (value === '' ? undefined : value));
-  throw new Error(`unknown condition “until ${text}”`);
-}
-
-function hasHappenedSince(words: string, eventsBefore: number): Condition {
-  let next = eventsBefore;
-  let found = false;
-  return (_, events) => {
-    for (; next < events.length && !found; next += 1) {
-      const event = events[next];
-      if (event !== undefined && wordsOf(event).text.includes(words)) found = true;
-    }
-    return found;
-  };
-}
-
-function roleIn(view: View, id: string): string | undefined {
-  return running(view).find((node) => node.id === id)?.role;
-}
-
-function ofNodes(which: string, isTrue: (node: NodeView) => boolean): Condition {
-  return (view) => {
-    const nodes = running(view);
-    if (which === 'any') return nodes.some(isTrue);
-    if (which === 'all') return nodes.every(isTrue);
-    const node = nodes.find(({ id }) => id === which);
-    return node !== undefined && isTrue(node);
-  };
 }

@@ -1,10 +1,13 @@
 import * as v from 'valibot';
-import { parse } from 'yaml';
-import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run/run.ts';
-import { configSchema, nodeName, seed } from '../../timeline/run/run-schema.ts';
+import { isRecord } from '../../base/guards.ts';
+import { byteCount, capitalize, listed, shown } from '../../base/text.ts';
+import { defaultRunConfig, type RunConfig } from '../../timeline/run/run.ts';
+import { configFields, configSchema, nodeName, seed } from '../../timeline/run/run-schema.ts';
+import { nodeIds } from '../../timeline/run/world.ts';
+import { describeIssues } from '../../yaml/field-faults.ts';
+import { type Keys, listFaults, readYaml, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
 import { ClusterError } from '../cluster-control.ts';
-import { ScenarioPlayer } from './scenario-player.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { findScriptFaults, type Script, type StoryFault } from './script-faults.ts';
 
 /** A question that a person answers before the step is played. */
 export interface Question {
@@ -18,13 +21,9 @@ export interface Question {
 }
 
 /** A part of a story: what the page says, and what then happens. */
-export interface StoryStep {
+export interface StoryStep extends Script {
   readonly say: string;
   readonly ask?: Question;
-  /** Lines of the scenario language, see `ScenarioPlayer`. */
-  readonly do: readonly string[];
-  /** Conditions that are true after the step. They protect the words of the next one. */
-  readonly check: readonly string[];
 }
 
 /** A guided story, as docs/playground/stories.md describes its file. */
@@ -34,116 +33,136 @@ export interface Story {
   readonly seed: number;
   readonly config: RunConfig;
   /** Lines that are played before the first step is shown. */
-  readonly start: readonly string[];
+  readonly start: readonly TextLine[];
   readonly steps: readonly StoryStep[];
 }
 
-/** A story with its run. `pausesUs` has the moment at which each step begins, and the end of the last one. Virtual microseconds. */
-export interface PlayedStory {
-  readonly run: Run;
-  readonly pausesUs: readonly number[];
-}
+/** A larger file is no story. */
+export const MAX_STORY_BYTES = 1_048_576;
+export const STORY_TOO_LARGE = `The story is larger than the limit of ${byteCount(MAX_STORY_BYTES)}.`;
 
 const MAX_STEPS = 30;
+const MAX_ITEMS = 20;
 const MAX_TEXT = 1_000;
 
-const text = v.pipe(v.string(), v.trim(), v.nonEmpty(), v.maxLength(MAX_TEXT));
-const texts = v.pipe(v.array(text), v.maxLength(20));
-const lines = v.pipe(
-  v.string(),
-  v.maxLength(MAX_TEXT),
-  v.transform((block) =>
-    block
-      .split('\n')
-      .map((line) => line.trim())
-      .filter((line) => line !== ''),
-  ),
-);
-const answers = v.pipe(
-  v.union([text, texts]),
-  v.transform((given) => (typeof given === 'string' ? [given] : given)),
-);
+// Messages are predicates: an error consists of the field, the message and the invalid value.
+const object = 'must be an object';
+const notTooLong = v.maxLength<string, number, string>(MAX_TEXT, 'must have at most 1,000 characters');
+const text = v.pipe(v.string('must be a text'), v.trim(), v.nonEmpty('must have a text'), notTooLong);
+const texts = v.pipe(v.array(text, 'must be a list'), v.maxLength(MAX_ITEMS, `must have at most ${MAX_ITEMS} items`));
+const oneOrMoreTexts = v.pipe(v.unknown(), v.transform(asList), texts);
+const lines = v.pipe(v.string('must be a text with one command a line'), notTooLong);
 
-const stepSchema = v.strictObject({
-  say: text,
-  ask: v.optional(
-    v.pipe(
-      v.strictObject({ question: text, choices: v.optional(texts), answer: answers, because: text }),
-      v.check(
-        ({ choices, answer }) =>
-          answer.length > 0 && answer.every((one) => choices?.includes(one) ?? v.is(nodeName, one)),
-        'needs an answer that is one of its choices, or without choices a node such as n1',
-      ),
+const questionSchema = v.pipe(
+  v.strictObject({ question: text, choices: v.exactOptional(texts), answer: oneOrMoreTexts, because: text }, object),
+  v.forward(
+    v.check(
+      (question) => question.answer.length > 0 && findWrongAnswer(question) === undefined,
+      ({ input }) => {
+        const choices = input.choices && `one of the choices ${listed(input.choices.map(shown), 'or')}`;
+        const wrong = findWrongAnswer(input);
+        const found = wrong === undefined ? 'is empty' : `has ${shown(wrong)}`;
+        return `must have ${choices ?? 'a node such as n1 if there are no choices'}, but ${found}`;
+      },
     ),
+    ['answer'],
   ),
-  do: v.optional(lines, ''),
-  check: v.optional(texts, []),
-});
+);
 
-const storySchema = v.strictObject({
-  title: text,
-  summary: text,
-  seed,
-  config: v.optional(v.record(v.string(), v.unknown()), {}),
-  start: v.optional(lines, ''),
-  steps: v.pipe(v.array(stepSchema), v.minLength(1), v.maxLength(MAX_STEPS)),
-});
+const stepSchema = v.strictObject(
+  { say: text, ask: v.exactOptional(questionSchema), do: v.optional(lines), check: v.optional(oneOrMoreTexts) },
+  object,
+);
 
-/** Reads a story from YAML. Throws a {@link ClusterError} that names the first mistake. */
-export function parseStory(yaml: string): Story {
-  let value: unknown;
-  try {
-    value = parse(yaml, { maxAliasCount: 0 });
-  } catch (error) {
-    throw new ClusterError(`This is no YAML: ${errorMessage(error).split('\n')[0]}`);
+const settingsSchema = v.pipe(
+  v.unknown(),
+  v.transform((given) => (isRecord(given) && !Array.isArray(given) ? { ...defaultRunConfig, ...given } : given)),
+  configSchema,
+);
+
+const storySchema = v.strictObject(
+  {
+    title: text,
+    summary: text,
+    seed,
+    config: v.optional(settingsSchema, {}),
+    start: v.optional(lines),
+    steps: v.pipe(
+      v.array(stepSchema, 'must be a list'),
+      v.minLength(1, 'must have at least one step'),
+      v.maxLength(MAX_STEPS, ({ received }) => `must have at most ${MAX_STEPS} steps, but has ${received}`),
+    ),
+  },
+  object,
+);
+
+function asList(given: unknown): unknown {
+  return typeof given === 'string' ? [given] : given;
+}
+
+function findWrongAnswer({ choices, answer }: Question): string | undefined {
+  return answer.find((one) => !(choices?.includes(one) ?? v.is(nodeName, one)));
+}
+
+/** Reads a story from YAML, or finds all its faults. */
+export function readStory(yaml: string): Story | { readonly faults: readonly StoryFault[] } {
+  if (yaml.length > MAX_STORY_BYTES) return { faults: [{ line: 1, message: STORY_TOO_LARGE }] };
+  const file = readYaml(yaml, ([field]) => field !== 'seed' && field !== 'config');
+  if ('faults' in file) {
+    return { faults: file.faults.map(({ line, message }) => ({ line, message: capitalize(message) })) };
   }
-  const read = v.safeParse(storySchema, value);
-  if (!read.success) throw new ClusterError(faultOf(read.issues[0]));
-  const config = v.safeParse(configSchema, { ...defaultRunConfig, ...read.output.config });
-  if (!config.success) throw new ClusterError(`config.${faultOf(config.issues[0])}`);
-  const steps = read.output.steps.map(({ ask, ...step }): StoryStep => {
-    if (ask === undefined) return step;
-    const { choices, ...question } = ask;
-    return { ...step, ask: choices === undefined ? question : { ...question, choices } };
+  const read = v.safeParse(storySchema, file.value ?? {});
+  const fieldFaults = describeIssues(storySchema, read.issues ?? [], {
+    whole: 'The story',
+    // The line says which step it is.
+    countHiddenKeys: (keys) => (keys[0] === 'steps' && keys.length > 2 ? 2 : 0),
   });
-  return { ...read.output, config: config.output, steps };
+  const start = readLines(file, ['start']);
+  const scripts = readScripts(file);
+  const nodes = valueAt(file, ['config', 'nodes']) ?? defaultRunConfig.nodes;
+  // A fault of the config can be a misspelt `nodes`.
+  const areNodesKnown = fieldFaults.every(({ keys, meant }) => keys[0] !== 'config' && meant !== 'config');
+  const ids = areNodesKnown && v.is(configFields.nodes, nodes) ? nodeIds(Number(nodes)) : undefined;
+  const faults = [
+    ...fieldFaults.map(({ keys, isKey = false, message }) => ({ line: file.positionOf(keys, isKey).line, message })),
+    ...findScriptFaults([{ do: start, check: [] }, ...scripts], ids),
+  ];
+  if (!read.success || faults.length > 0) return { faults };
+  const steps = read.output.steps.map((step, at) => ({ ...step, ...(scripts[at] ?? { do: [], check: [] }) }));
+  return { ...read.output, start, steps };
 }
 
-function faultOf(issue: v.BaseIssue<unknown>): string {
-  const path = v.getDotPath(issue);
-  return path === null ? `The story ${issue.message}.` : `${path}: ${issue.message}.`;
+/** As {@link readStory}, but throws a {@link ClusterError} that lists the faults. */
+export function parseStory(yaml: string): Story {
+  const story = readStory(yaml);
+  if ('faults' in story) throw new ClusterError(describeStoryFaults(story.faults));
+  return story;
 }
 
-/**
- * Computes the run of a story in the simulator, and checks its conditions. Throws a {@link ClusterError} with the line that is
- * invalid, if its condition never becomes true, or if a claim is false.
- */
-export function playStory({ title, seed: first, config, start, steps }: Story): PlayedStory {
-  const player = new ScenarioPlayer({ seed: first, config });
-  const attempt = (line: string, work: () => void): void => {
-    try {
-      work();
-    } catch (error) {
-      throw new ClusterError(`“${title}”, “${line}”: ${errorMessage(error)}`);
-    }
-  };
-  for (const line of start) attempt(line, () => player.step(line));
-  const pausesUs = [player.pause()];
-  for (const step of steps) {
-    for (const line of step.do) attempt(line, () => player.step(line));
-    for (const condition of step.check) {
-      attempt(condition, () => {
-        if (!player.holds(condition)) throw new Error('this is not true after the step');
-      });
-    }
-    pausesUs.push(player.pause());
-  }
-  return { run: player.outcome().run, pausesUs };
+export function describeStoryFaults(faults: readonly StoryFault[]): string {
+  return listFaults(faults, ({ line, message }) => `Line ${line}: ${message}`);
 }
 
-/** The YAML of the built-in stories by file name, in the order of the list. */
-export const storyFiles: Readonly<Record<string, string>> = import.meta.glob<string>('./library/*.yaml', {
-  query: '?raw',
-  import: 'default',
-  eager: true,
-});
+/** Reads the file and not the output of the schema, so that a fault of a field hides no fault of a command. */
+function readScripts(file: YamlFile): readonly Script[] {
+  const steps = valueAt(file, ['steps']);
+  return (Array.isArray(steps) ? steps.slice(0, MAX_STEPS) : []).map((_, at) => {
+    const keys = ['steps', at, 'check'];
+    const given = asList(valueAt(file, keys));
+    const conditions: readonly unknown[] = Array.isArray(given) ? given.slice(0, MAX_ITEMS) : [];
+    const check = conditions.flatMap((condition, item) => {
+      const read = v.safeParse(text, condition);
+      return read.success ? [{ text: read.output, line: file.positionOf([...keys, item], false).line }] : [];
+    });
+    return { do: readLines(file, ['steps', at, 'do']), check };
+  });
+}
+
+function readLines(file: YamlFile, keys: Keys): readonly TextLine[] {
+  const block = valueAt(file, keys);
+  return v.is(lines, block) ? file.linesOf(keys, block) : [];
+}
+
+function valueAt(file: YamlFile, keys: Keys): unknown {
+  return keys.reduce((value, key) => (isRecord(value) ? value[String(key)] : undefined), file.value);
+}

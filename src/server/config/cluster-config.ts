@@ -3,7 +3,6 @@ import type { RunConfig } from '../../timeline/run/run.ts';
 import * as v from 'valibot';
 import { configFields, wholeWithin } from '../../timeline/run/run-schema.ts';
 import { countOf } from '../../base/text.ts';
-import { closestWord } from '../../base/closest-word.ts';
 import {
   DEFAULT_BODY_BYTES,
   DEFAULT_CONNECTIONS,
@@ -190,39 +189,6 @@ export const clusterSchema = v.strictObject(
 );
 
 export type ClusterFile = v.InferOutput<typeof clusterSchema>;
-
-/**
- * The fields of the object at a path of a schema; empty if there is no object. valibot has no public function for that, so this
- * reads the schema as plain data.
- */
-export function fieldsAt(schema: unknown, path: readonly unknown[]): readonly string[] {
-  let current = unwrap(schema);
-  for (const key of path) {
-    const entries = propertyOf(current, 'entries');
-    current = unwrap(entries === undefined ? propertyOf(current, 'value') : propertyOf(entries, String(key)));
-  }
-  return Object.keys(propertyOf(current, 'entries') ?? {});
-}
-
-/** The object schema inside an optional schema or a pipe. */
-function unwrap(schema: unknown): unknown {
-  const wrapped = propertyOf(schema, 'wrapped');
-  if (wrapped !== undefined) return unwrap(wrapped);
-  const pipe = propertyOf(schema, 'pipe');
-  const steps: readonly unknown[] = Array.isArray(pipe) ? pipe : [];
-  return steps.find((step) => propertyOf(step, 'entries') !== undefined) ?? schema;
-}
-
-function propertyOf(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null ? Object.getOwnPropertyDescriptor(value, name)?.value : undefined;
-}
-
-/** Suggests the closest name, with a space before the sentence. Empty if no name is close. Ignores case. */
-export function didYouMean(typed: string, names: readonly string[]): string {
-  const lowerCase = names.map((name) => name.toLowerCase());
-  const closest = closestWord(typed, lowerCase);
-  return closest === undefined ? '' : ` Did you mean ${names[lowerCase.indexOf(closest)]}?`;
-}
 
 /**
  * Returns true if nodes ask callers for certificates, which they do only if a secret is missing. Node.js processes the certificates of a

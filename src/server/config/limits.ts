@@ -4,8 +4,6 @@
 
 /** The largest `cluster.yml` that a node reads. */
 export const MAX_CONFIG_BYTES = 1_048_576;
-/** The most YAML aliases in `cluster.yml`. */
-export const MAX_ALIASES = 100;
 /** The most addresses of one node. */
 export const MAX_ADDRESSES = 8;
 /** The most characters of a name, token, path or origin in `cluster.yml`. */

@@ -1,7 +1,6 @@
 import { open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import * as v from 'valibot';
-import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 import type { NodeId } from '../../raft/types.ts';
 import { configSchema, faultOf } from '../../timeline/run/run-schema.ts';
 import { impossibleTiming } from '../../timeline/analysis/diagnosis.ts';
@@ -10,17 +9,20 @@ import {
   type ClusterFile,
   clusterSchema,
   defaultLimits,
-  didYouMean,
-  fieldsAt,
   raftFieldNames,
 } from './cluster-config.ts';
 import { byteCount, listed } from '../../base/text.ts';
+import { closestName } from '../../base/closest-word.ts';
+import { decodeText } from '../../base/decode-text.ts';
+import { isRecord } from '../../base/guards.ts';
+import { describeIssues, type FieldFault } from '../../yaml/field-faults.ts';
+import { listFaults, readYaml, type YamlFault } from '../../yaml/yaml-file.ts';
 import { describeReadError } from '../system/system-errors.ts';
-import { MAX_ALIASES, MAX_APPEND_ENTRIES_BYTES, MAX_CONFIG_BYTES } from './limits.ts';
+import { MAX_APPEND_ENTRIES_BYTES, MAX_CONFIG_BYTES } from './limits.ts';
 import { defaultRun } from '../../host/real-node-config.ts';
 import { formatHostPort, isLoopback } from './addresses.ts';
 
-/** `error` is a message with the position in the file. */
+/** `error` has a line for each fault, with its position in the file. */
 export type ReadConfig = { readonly config: ClusterConfig } | { readonly error: string };
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -33,7 +35,7 @@ export async function readConfigFile(path: string, environment: Environment): Pr
     try {
       const { size } = await file.stat();
       if (size > MAX_CONFIG_BYTES) return { error: `${path} is larger than ${byteCount(MAX_CONFIG_BYTES)}.` };
-      text = await file.readFile('utf8');
+      ({ text } = decodeText(await file.readFile()));
     } finally {
       await file.close();
     }
@@ -43,87 +45,103 @@ export async function readConfigFile(path: string, environment: Environment): Pr
   return parseConfig(text, path, environment);
 }
 
+/** The fields in which a number is a text, such as `cluster: 2024`. */
+const textFields: ReadonlySet<unknown> = new Set(['cluster', 'data', 'token', 'peerSecret', 'tls']);
+
 /** Parses the text of cluster.yml. `path` is used in messages, and as the base of relative paths. */
 export function parseConfig(text: string, path: string, environment: Environment): ReadConfig {
-  const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
-  const positionAt = (offset: number): string => {
-    const { line, col } = lines.linePos(offset);
-    return `${path}:${line}:${col}: `;
-  };
-  const [problem] = [...document.errors, ...document.warnings];
-  if (problem !== undefined) return { error: `${positionAt(problem.pos[0])}invalid YAML: ${problem.message}.` };
-  let value: unknown;
-  try {
-    value = document.toJS({ maxAliasCount: MAX_ALIASES });
-  } catch (error) {
-    if (error instanceof ReferenceError) return { error: `${path}: too many YAML aliases.` };
-    throw error;
-  }
-  const describePosition: DescribePosition = (keys, isKey) => positionAt(offsetAt(document, keys, isKey));
-  return buildConfig(value ?? {}, dirname(resolve(path)), environment, describePosition);
+  const refuse = (faults: readonly YamlFault[]): ReadConfig => ({
+    error: listFaults(faults, ({ line, column, message }) => `${path}:${line}:${column}: ${message}`),
+  });
+  const file = readYaml(text, ([field]) => textFields.has(field));
+  if ('faults' in file) return refuse(file.faults);
+  const read = validate(file.value ?? {}, dirname(resolve(path)), environment);
+  if (!('faults' in read)) return file.warnings.length > 0 ? refuse(file.warnings) : read;
+  const faults = read.faults.map(({ keys, isKey = false, message }) => ({ ...file.positionOf(keys, isKey), message }));
+  return refuse([...file.warnings, ...faults]);
 }
 
-/** The start of a message about the value at `keys`, or with `isKey` about the last key itself. */
-type DescribePosition = (keys: readonly unknown[], isKey: boolean) => string;
+/** Validates the fields of cluster.yml that a program gives, and adds the defaults. `folder` is the base of relative paths. */
+export function buildConfig(value: unknown, folder: string): ReadConfig {
+  const read = validate(value, folder, {});
+  return 'faults' in read ? { error: read.faults.map(({ message }) => message).join('\n') } : read;
+}
 
-/** Validates the fields of cluster.yml and adds the defaults. `folder` is the base of relative paths. */
-export function buildConfig(
+function validate(
   value: unknown,
   folder: string,
   environment: Environment,
-  describePosition: DescribePosition,
-): ReadConfig {
-  const start = describePosition([], false);
-  if (Array.isArray(value)) return { error: `${start}The configuration must be an object, but is a list.` };
+): ReadConfig | { readonly faults: readonly FieldFault[] } {
   const parsed = v.safeParse(clusterSchema, value);
   if (!parsed.success) {
-    // A misspelt field often explains why another one is missing, so it is reported first.
-    const unknown = parsed.issues.find(({ expected }) => expected === 'never');
-    const issue = unknown ?? parsed.issues[0];
-    const keys = (issue.path ?? []).map(({ key }) => key);
-    const hint = unknown ? didYouMean(String(keys.at(-1)), fieldsAt(clusterSchema, keys.slice(0, -1))) : '';
-    const position = describePosition(keys, unknown !== undefined);
-    return { error: `${position}${faultOf([issue], 'The configuration')}${hint}` };
+    const faults = describeIssues(clusterSchema, parsed.issues, { whole: 'The configuration' });
+    return { faults: [...faults, ...findConflictsOfValidFields(value, faults, folder)] };
   }
   const overridden = applyEnvironment(parsed.output, environment);
   if ('error' in overridden) return overridden;
   const config = addDefaults(overridden.file, folder);
-  const { run, members, nodes } = config;
-  const validated = v.safeParse(configSchema, run, { abortEarly: true });
-  if (!validated.success) return { error: `${start}${faultOf(validated.issues, 'The configuration')}` };
-  const impossible = impossibleTiming(run);
+  const faults = findConflicts(overridden.file, config, new Set());
+  return faults.length > 0 ? { faults } : { config };
+}
+
+function findConflictsOfValidFields(
+  value: unknown,
+  faults: readonly FieldFault[],
+  folder: string,
+): readonly FieldFault[] {
+  const invalid = new Set(faults.flatMap(({ keys, meant }) => (keys.length === 1 ? [keys[0], meant] : [keys[0]])));
+  const valid = Object.entries(isRecord(value) ? value : {}).filter(([name]) => !invalid.has(name));
+  const rest = v.safeParse(clusterSchema, { nodes: { n1: '127.0.0.1:4101' }, ...Object.fromEntries(valid) });
+  return rest.success ? findConflicts(rest.output, addDefaults(rest.output, folder), invalid) : [];
+}
+
+/** Finds the faults that the schema of a single field does not show. It leaves out those that depend on an `invalid` field. */
+function findConflicts(file: ClusterFile, config: ClusterConfig, invalid: ReadonlySet<unknown>): readonly FieldFault[] {
+  const { run } = config;
+  const faults: FieldFault[] = [];
+  const isTimingKnown = ['heartbeatMs', 'electionTimeoutMs', 'network', 'disk'].every((name) => !invalid.has(name));
+  const { issues } = v.safeParse(configSchema, run);
+  if (isTimingKnown && issues !== undefined) {
+    const ofRun = describeIssues(configSchema, issues, { whole: 'The configuration' });
+    // The only rule of the whole run is about leases.
+    faults.push(...ofRun.map((fault) => (fault.keys.length === 0 ? { ...fault, keys: ['leases'] } : fault)));
+  }
+  const impossible = isTimingKnown ? impossibleTiming(run) : undefined;
   if (impossible !== undefined) {
-    const field = overridden.file.heartbeatMs === undefined ? 'electionTimeoutMs' : 'heartbeatMs';
-    return { error: `${describePosition([field], false)}${impossible}` };
+    faults.push({ keys: [file.heartbeatMs === undefined ? 'electionTimeoutMs' : 'heartbeatMs'], message: impossible });
   }
-  if ((run.maxBytesPerAppend ?? 0) > MAX_APPEND_ENTRIES_BYTES) {
-    const position = describePosition(['maxBytesPerAppend'], false);
-    return {
-      error: `${position}maxBytesPerAppend must be at most ${MAX_APPEND_ENTRIES_BYTES}, so that an append fits into a frame.`,
-    };
+  const { maxBytesPerAppend = 0 } = run;
+  if (maxBytesPerAppend > MAX_APPEND_ENTRIES_BYTES) {
+    const message = `maxBytesPerAppend must be at most ${MAX_APPEND_ENTRIES_BYTES}, so that an append fits into a frame, but is ${maxBytesPerAppend}.`;
+    faults.push({ keys: ['maxBytesPerAppend'], message });
   }
-  const slowed = (['network', 'disk'] as const).find((field) => overridden.file[field] !== undefined);
-  if (slowed !== undefined && !config.faults) {
-    return { error: `${describePosition([slowed], true)}${slowed} slows the nodes down, so it needs faults: true.` };
-  }
-  const unknownMember = members.findIndex((id) => !nodes.has(id));
-  if (unknownMember >= 0) {
-    const position = describePosition(['members', unknownMember], false);
-    return { error: `${position}members names ${members[unknownMember]}, which is not among the nodes.` };
-  }
-  const repeatedMember = members.findIndex((id, at) => members.indexOf(id) < at);
-  if (repeatedMember >= 0) {
-    const position = describePosition(['members', repeatedMember], false);
-    return { error: `${position}members names ${members[repeatedMember]} twice.` };
+  for (const field of ['network', 'disk'] as const) {
+    if (file[field] === undefined || config.faults || invalid.has('faults')) continue;
+    faults.push({ keys: [field], isKey: true, message: `${field} slows the nodes down, so it needs faults: true.` });
   }
   if (config.peerSecret !== undefined && config.peerSecret === config.token) {
-    const position = describePosition(['peerSecret'], false);
-    return { error: `${position}peerSecret must differ from token, because clients know the token.` };
+    faults.push({
+      keys: ['peerSecret'],
+      message: 'peerSecret must differ from token, because clients know the token.',
+    });
   }
-  const duplicate = findDuplicateAddress(config);
-  if (duplicate === undefined) return { config };
-  return { error: `${describePosition(duplicate.keys, false)}${duplicate.message}` };
+  // Bytes that are no text do no harm in a comment.
+  for (const field of ['cluster', 'data', 'tls'] as const) {
+    if (!JSON.stringify(file[field] ?? '').includes('\uFFFD')) continue;
+    faults.push({ keys: [field], message: `${field} has bytes that are not UTF-8. Save the file as UTF-8.` });
+  }
+  return invalid.has('nodes') ? faults : [...faults, ...findMemberFaults(config), ...findDuplicateAddresses(config)];
+}
+
+function findMemberFaults({ members, nodes }: ClusterConfig): readonly FieldFault[] {
+  const seen = new Set<NodeId>();
+  return members.flatMap((id, at) => {
+    const keys = ['members', at];
+    if (!nodes.has(id)) return [{ keys, message: `members names ${id}, which is not among the nodes.` }];
+    if (seen.has(id)) return [{ keys, message: `members names ${id} twice.` }];
+    seen.add(id);
+    return [];
+  });
 }
 
 function addDefaults(file: ClusterFile, folder: string): ClusterConfig {
@@ -151,47 +169,21 @@ function addDefaults(file: ClusterFile, folder: string): ClusterConfig {
   };
 }
 
-function findDuplicateAddress({
-  nodes,
-}: ClusterConfig): { readonly message: string; readonly keys: readonly unknown[] } | undefined {
+function findDuplicateAddresses({ nodes }: ClusterConfig): readonly FieldFault[] {
   const owners = new Map<string, NodeId>();
+  const faults: FieldFault[] = [];
   for (const [id, { addresses }] of nodes) {
     for (const [at, address] of addresses.entries()) {
       const text = formatHostPort(address);
       const owner = owners.get(text);
-      if (owner !== undefined) {
-        return { message: `${owner} and ${id} have the same address ${text}.`, keys: ['nodes', id, 'address', at] };
+      if (owner === undefined) owners.set(text, id);
+      else {
+        const message = `${owner} and ${id} have the same address ${text}.`;
+        faults.push({ keys: ['nodes', id, 'address', at], message });
       }
-      owners.set(text, id);
     }
   }
-  return undefined;
-}
-
-/**
- * The offset of the value at a path, or with `isKey` of the last key. Returns the closest parent if the document has no such
- * value. Ignores keys that a short form implies, such as `address` if a node is only an address.
- */
-function offsetAt(document: Document.Parsed, path: readonly unknown[], isKey: boolean): number {
-  let node: unknown = document.contents;
-  let offset = offsetOf(node) ?? 0;
-  for (const [depth, key] of path.entries()) {
-    if (isMap(node)) {
-      const pair = node.items.find((item) => isScalar(item.key) && String(item.key.value) === String(key));
-      if (pair === undefined) break;
-      const isLast = depth === path.length - 1;
-      offset = offsetOf(isLast && isKey ? pair.key : (pair.value ?? pair.key)) ?? offset;
-      node = pair.value;
-    } else if (isSeq(node) && typeof key === 'number') {
-      node = node.items[key];
-      offset = offsetOf(node) ?? offset;
-    }
-  }
-  return offset;
-}
-
-function offsetOf(node: unknown): number | undefined {
-  return isNode(node) ? node.range?.[0] : undefined;
+  return faults;
 }
 
 /** The environment variables of a node. They override cluster.yml. */
@@ -223,7 +215,8 @@ function applyEnvironment(
     (name) => name.startsWith('WHITEWATER_') && !names.includes(name) && !OTHER_VARIABLES.test(name),
   );
   if (unknown !== undefined) {
-    return { error: `Unknown environment variable ${unknown}.${didYouMean(unknown, names)}` };
+    const meant = closestName(unknown, names);
+    return { error: `Unknown environment variable ${unknown}.${meant === undefined ? '' : ` Did you mean ${meant}?`}` };
   }
   const read = (name: keyof typeof environmentVariables): string | undefined =>
     environment[name] === '' ? undefined : environment[name];

@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { decodeText } from '../../base/decode-text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { TlsFiles } from './cluster-config.ts';
 import { describeReadError } from '../system/system-errors.ts';
@@ -20,7 +21,7 @@ export async function readTlsFiles(
   const pathOf = (name: keyof TlsFiles): string => files[name].replaceAll('{id}', id);
   for (const name of ['cert', 'ca', 'key'] as const) {
     try {
-      tls[name] = await readFile(pathOf(name), 'utf8');
+      tls[name] = decodeText(await readFile(pathOf(name))).text;
     } catch (error) {
       return { error: `Invalid tls.${name}: ${describeReadError(pathOf(name), error)}` };
     }

@@ -168,7 +168,7 @@ describe('A node whose certificate is renewed', () => {
       nodes: { n1: [`127.0.0.1:${port}`, `127.0.0.2:${port}`] },
       tls: { cert: 'own.pem', key: 'own.pem', ca: 'own.pem' },
     };
-    const read = buildConfig(settings, folder, {}, () => '');
+    const read = buildConfig(settings, folder);
     if ('error' in read) throw new Error(read.error);
     const altNames = ['127.0.0.1', '127.0.0.2'].map((ip) => ({ type: 7 as const, ip }));
     const { cert, private: key } = await generate([{ name: 'commonName', value: 'n1' }], {

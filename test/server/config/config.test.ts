@@ -109,7 +109,7 @@ describe('cluster.yml', () => {
     expect(parseInvalid('nodes:\n  n1: 127.0.0.1\n')).toBe(
       'cluster.yml:2:7: nodes.n1.address must be an address such as 127.0.0.1:4101, but is "127.0.0.1".',
     );
-    expect(parseInvalid('nodes:\n  one: 127.0.0.1:4101\n')).toContain('cluster.yml:2:8: nodes.one');
+    expect(parseInvalid('nodes:\n  one: 127.0.0.1:4101\n')).toContain('cluster.yml:2:3: nodes.one');
     expect(parseInvalid(`${nodes}members: [n1, n7]\n`)).toBe(
       'cluster.yml:4:15: members names n7, which is not among the nodes.',
     );
@@ -139,9 +139,42 @@ describe('cluster.yml', () => {
     expect(parseInvalid(`${nodes}colour: blue\n`)).toBe('cluster.yml:4:1: colour is not a known field.');
   });
 
+  it('lists all faults at once, in the order of the file', () => {
+    const text = `${nodes}members: [n1, n7]\nhearbeatMs: 5\nprevote: true\nfaults: 3\nlimits: [1]\n`;
+    expect(parseInvalid(text).split('\n')).toEqual([
+      'cluster.yml:4:15: members names n7, which is not among the nodes.',
+      'cluster.yml:5:1: hearbeatMs is not a known field. Did you mean heartbeatMs?',
+      'cluster.yml:6:1: prevote is not a known field. Did you mean preVote?',
+      'cluster.yml:7:9: faults must be true or false, but is 3.',
+      'cluster.yml:8:9: limits must be an object, but is a list.',
+    ]);
+    expect(parseInvalid('node:\n  n1: a:1\nmembers: [n2]')).toBe(
+      'cluster.yml:1:1: node is not a known field. Did you mean nodes?',
+    );
+  });
+
+  it('takes a number as it was typed where a text is meant', () => {
+    const read = parseValid(`${nodes}cluster: 1.10\ntoken: 00123456789012345678901\n`);
+    expect(read).toMatchObject({ cluster: '1.10', token: '00123456789012345678901' });
+  });
+
+  it('is read in UTF-16 and with any line ends, and has other bytes than UTF-8 only in comments', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'whitewater-config-'));
+    const path = join(folder, 'cluster.yml');
+    const read = async (bytes: Buffer) => writeFile(path, bytes).then(() => readConfigFile(path, {}));
+    const clean = await read(Buffer.from(nodes));
+    expect(clean).toHaveProperty('config');
+    expect(await read(Buffer.from(`\uFEFF${nodes.replaceAll('\n', '\r\n')}`, 'utf16le'))).toEqual(clean);
+    expect(await read(Buffer.from(`# café\r${nodes.replaceAll('\n', '\r')}`, 'latin1'))).toEqual(clean);
+    expect(await read(Buffer.from(`${nodes}data: café`, 'latin1'))).toEqual({
+      error: `${path}:4:7: data has bytes that are not UTF-8. Save the file as UTF-8.`,
+    });
+    await rm(folder, { recursive: true });
+  });
+
   it('refuses appends that might not fit into a frame', () => {
     expect(parseInvalid(`${nodes}maxBytesPerAppend: 4194305\n`)).toBe(
-      'cluster.yml:4:20: maxBytesPerAppend must be at most 4194304, so that an append fits into a frame.',
+      'cluster.yml:4:20: maxBytesPerAppend must be at most 4194304, so that an append fits into a frame, but is 4194305.',
     );
   });
 
@@ -156,7 +189,7 @@ describe('cluster.yml', () => {
       .split('')
       .map((name, at) => `${name}: &${name} [${`*${'abcdefgh'[at] ?? ''},`.repeat(9)}]\n`)
       .join('')}`;
-    expect(parseInvalid(`${nodes}${bomb}`)).toBe('cluster.yml: too many YAML aliases.');
+    expect(parseInvalid(`${nodes}${bomb}`)).toBe('cluster.yml:7:8: The aliases expand to more than the limit of 100.');
   });
 
   it('is refused if it is missing, larger than the limit or a folder', async () => {

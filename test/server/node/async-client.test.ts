@@ -211,7 +211,7 @@ describe('localClient', () => {
     ['n1', ['read-index', 'lease', 'follower', 'stale']],
     ['n2', ['follower', 'follower', 'follower', 'stale']],
   ] as const)('asks n1 only for read modes that it can serve if %s leads', (leader: NodeId, modes) => {
-    const read = buildConfig({ nodes: { n1: '127.0.0.1:4101' }, reads: 'read-index' }, '/', {}, () => '');
+    const read = buildConfig({ nodes: { n1: '127.0.0.1:4101' }, reads: 'read-index' }, '/');
     if ('error' in read) throw new Error(read.error);
     const sent: (ClientRequest | ClientRead)[] = [];
     const core = { leader, log: undefined as never };

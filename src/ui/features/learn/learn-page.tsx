@@ -1,6 +1,8 @@
 import { Check, FileUp } from 'lucide-react';
 import { useRef, useState } from 'react';
-import { parseStory, storyFiles } from '../../../cluster/stories/story.ts';
+import { decodeText } from '../../../base/decode-text.ts';
+import { storyFiles } from '../../../cluster/stories/library.ts';
+import { MAX_STORY_BYTES, parseStory, STORY_TOO_LARGE } from '../../../cluster/stories/story.ts';
 import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
 import { openPlace } from '../../shell/places.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -15,9 +17,6 @@ import './learn.css';
 
 /** The key under which the browser remembers the titles of opened stories and challenges. */
 const MEMORY = 'learned';
-
-/** A larger file is no story. */
-const MAX_STORY_BYTES = 100_000;
 
 const stories = Object.entries(storyFiles).map(([path, yaml]) => ({
   yaml,
@@ -121,11 +120,17 @@ function StoryPicker({ open }: { readonly open: (yaml: string) => Promise<void> 
   const [problem, setProblem] = useState<string>();
   const read = async (file: File): Promise<void> => {
     setProblem(undefined);
+    let invalidLine: number | undefined;
     try {
-      await open(await file.slice(0, MAX_STORY_BYTES).text());
+      if (file.size > MAX_STORY_BYTES) throw new Error(STORY_TOO_LARGE);
+      const decoded = decodeText(new Uint8Array(await file.arrayBuffer()));
+      ({ invalidLine } = decoded);
+      await open(decoded.text);
       openPlace('play');
     } catch (error) {
-      setProblem(`${file.name}: ${errorMessage(error)}`);
+      const encoding =
+        invalidLine === undefined ? '' : `\nLine ${invalidLine} is not UTF-8 text. Save the file as UTF-8.`;
+      setProblem(`${file.name} does not open.\n${errorMessage(error)}${encoding}`);
     }
   };
   return (

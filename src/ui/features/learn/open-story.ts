@@ -1,4 +1,5 @@
-import { parseStory, playStory } from '../../../cluster/stories/story.ts';
+import { playStory } from '../../../cluster/stories/play-story.ts';
+import { parseStory } from '../../../cluster/stories/story.ts';
 import type { PlaygroundContextValue } from '../../shell/hooks.ts';
 import { showBeside } from '../../shell/runs/links.ts';
 import type { Playground } from '../../shell/store.ts';

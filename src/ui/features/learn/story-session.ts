@@ -1,6 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import { type ClusterControl, DEFAULT_SPEED } from '../../../cluster/cluster-control.ts';
-import type { PlayedStory, Story } from '../../../cluster/stories/story.ts';
+import type { PlayedStory } from '../../../cluster/stories/play-story.ts';
+import type { Story } from '../../../cluster/stories/story.ts';
 
 /** A story that a person follows. */
 export interface StorySession {

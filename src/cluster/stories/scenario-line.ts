@@ -1,0 +1,91 @@
+import { closestWord } from '../../base/closest-word.ts';
+import { countOf, oneLine } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { MessageChange } from '../../timeline/run/action.ts';
+import { splitWords } from '../commands/arguments.ts';
+import { commandHelp } from '../commands/help.ts';
+import { type Command, findCommand, parseCommandLine } from '../commands/parse.ts';
+
+/** The longest `wait`, virtual milliseconds. The player keeps all events. */
+const MAX_WAIT_MS = 3_600_000;
+
+/**
+ * A line of a scenario or a story.
+ *
+ * - `wait 100ms`: time passes.
+ * - `until …`: time passes until the condition is true, see `parseCondition`.
+ * - `show …`: nothing. Tests print a table.
+ * - `drop append-entries 1>2`, `delay … by 40`, `duplicate … by 40`: changes the oldest such message in flight on that link.
+ * - `c2: x=5`: a request by client c2, by default c1. The next step does not wait for its outcome.
+ * - Anything else is a line of the command language.
+ */
+export type ScenarioLine =
+  | { readonly type: 'show' }
+  | { readonly type: 'wait'; readonly ms: number }
+  | { readonly type: 'until'; readonly condition: string }
+  | {
+      readonly type: 'change-message';
+      readonly messageType: string;
+      readonly from: NodeId;
+      readonly to: NodeId;
+      readonly change: MessageChange;
+    }
+  | { readonly type: 'command'; readonly client: string; readonly command: string };
+
+/** Finds the kind of a line. The arguments of a command depend on the cluster, so `parseScenarioCommand` reads them. */
+export function parseScenarioLine(line: string): ScenarioLine | { readonly error: string } {
+  const [word = ''] = line.split(/\s/, 1);
+  const rest = line.slice(word.length).trim();
+  if (word === 'show') return { type: 'show' };
+  if (word === 'until') return { type: 'until', condition: rest };
+  if (word === 'wait') {
+    const ms = Number(/^(\d+) ?ms$/.exec(rest)?.[1]);
+    if (ms <= MAX_WAIT_MS) return { type: 'wait', ms };
+    return {
+      error: `wait needs a duration such as 100ms, up to ${countOf(MAX_WAIT_MS)} ms, but has “${oneLine(rest)}”.`,
+    };
+  }
+  const [, type, messageType = '', sender, receiver, by] =
+    /^(drop|delay|duplicate) ([a-z-]+) (\d+)>(\d+)(?: by (\d+))?$/.exec(line) ?? [];
+  if (type === 'drop' || (type !== undefined && by !== undefined)) {
+    const change: MessageChange =
+      type === 'drop' ? { type } : { type: type === 'delay' ? type : 'duplicate', byMs: Number(by) };
+    return { type: 'change-message', messageType, from: `n${sender}`, to: `n${receiver}`, change };
+  }
+  const [, client = 'c1', command = line] = /^(c\d+): (.*)$/.exec(line) ?? [];
+  const split = splitWords(command);
+  if ('error' in split) return split;
+  const [name = '', second] = split.words.map(({ text }) => text);
+  if (type === undefined && (second === '=' || findCommand(name) !== undefined)) {
+    return { type: 'command', client, command };
+  }
+  if (['drop', 'delay', 'duplicate'].includes(word)) {
+    const example = `${word} append-entries 1>2${word === 'drop' ? '' : ' by 40'}`;
+    return { error: `“${oneLine(line)}” must have the form “${example}”.` };
+  }
+  const meant = closestWord(name, ['wait', 'until', 'drop', 'delay', ...commandHelp.map((help) => help.name)]);
+  const hint = meant === undefined || meant === name ? '' : ` Did you mean ${meant}?`;
+  return { error: `“${oneLine(name)}” is not a known command.${hint}` };
+}
+
+const playableTypes = ['action', 'transfer', 'add-node', 'membership', 'operation'] as const;
+
+/** The commands that act on a cluster. The others control the page. */
+type ScenarioCommand = Extract<Command, { readonly type: (typeof playableTypes)[number] }>;
+
+/** Parses a line of the command language, in which `follower` means that node. */
+export function parseScenarioCommand(
+  text: string,
+  nodes: readonly NodeId[],
+  leader?: NodeId,
+  follower = 'follower',
+): ScenarioCommand | { readonly error: string } {
+  const parsed = parseCommandLine(text.replaceAll(/(?<!via )follower/g, follower), nodes, leader);
+  if ('error' in parsed) return parsed;
+  const { command } = parsed;
+  return isPlayable(command) ? command : { error: `“${oneLine(text)}” controls the page, so a story cannot use it.` };
+}
+
+function isPlayable(command: Command): command is ScenarioCommand {
+  return playableTypes.some((type) => type === command.type);
+}

@@ -1,0 +1,51 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { TextLine } from '../../yaml/yaml-file.ts';
+import { parseCondition } from './conditions.ts';
+import { parseScenarioCommand, parseScenarioLine } from './scenario-line.ts';
+
+/** What happens in a part of a story. */
+export interface Script {
+  /** See `ScenarioLine`. */
+  readonly do: readonly TextLine[];
+  /** Conditions that are true afterwards. They protect the words of the next step. */
+  readonly check: readonly TextLine[];
+}
+
+export interface StoryFault {
+  readonly line: number;
+  readonly message: string;
+}
+
+/**
+ * Finds the invalid commands and conditions of a story without playing it. Arguments that depend on the run are left to the
+ * player: the leader, a follower, and all nodes after a change of members or if `firstNodes` is undefined.
+ */
+export function findScriptFaults(
+  scripts: readonly Script[],
+  firstNodes: readonly NodeId[] | undefined,
+): readonly StoryFault[] {
+  let nodes = firstNodes;
+  const checkLine = (text: string): string | undefined => {
+    const line = parseScenarioLine(text);
+    if ('error' in line) return line.error;
+    if (line.type === 'until') return checkCondition(line.condition);
+    if (line.type !== 'command' || nodes === undefined) return undefined;
+    const command = parseScenarioCommand(line.command, nodes, nodes[0], nodes.at(-1));
+    if ('error' in command && !/leader|follower/i.test(text)) return command.error;
+    if ('error' in command || command.type === 'add-node' || command.type === 'membership') nodes = undefined;
+    return undefined;
+  };
+  return scripts.flatMap((script) => [...faultsOf(script.do, checkLine), ...faultsOf(script.check, checkCondition)]);
+}
+
+function checkCondition(text: string): string | undefined {
+  const condition = parseCondition(text, { leader: undefined, events: 0 });
+  return 'error' in condition ? condition.error : undefined;
+}
+
+function faultsOf(lines: readonly TextLine[], check: (text: string) => string | undefined): readonly StoryFault[] {
+  return lines.flatMap(({ text, line }) => {
+    const message = check(text);
+    return message === undefined ? [] : [{ line, message }];
+  });
+}

@@ -1,0 +1,43 @@
+import { Composer, CST, type Document, Lexer, type LineCounter, Parser } from 'yaml';
+
+/** The most lists and objects inside each other. */
+const MAX_DEPTH = 32;
+
+/** A fault at an offset of the text. */
+export interface SyntaxFault {
+  readonly offset: number;
+  readonly message: string;
+}
+
+export type ParsedDocument =
+  | { readonly document: Document.Parsed; readonly warnings: readonly SyntaxFault[] }
+  | { readonly faults: readonly SyntaxFault[] };
+
+/** Parses the only document of a text, and tells `lines` where the lines start. Repeated keys are not faults here. */
+export function parseDocument(text: string, lines: LineCounter): ParsedDocument {
+  const parser = new Parser(lines.addNewLine);
+  const tokens: CST.Token[] = [];
+  lines.addNewLine(0);
+  // The parser gets one token at a time, so that it stops at the limit and not at the end of the call stack.
+  for (const lexeme of new Lexer().lex(text)) {
+    const { offset, stack } = parser;
+    tokens.push(...parser.next(lexeme));
+    if (stack.length > MAX_DEPTH && stack.filter(CST.isCollection).length > MAX_DEPTH) {
+      return { faults: [{ offset, message: `Lists and objects are nested deeper than the limit of ${MAX_DEPTH}.` }] };
+    }
+  }
+  tokens.push(...parser.end());
+  // The library compares each key with all earlier ones, which takes quadratic time.
+  const [document, second] = new Composer({ uniqueKeys: false, logLevel: 'error' }).compose(tokens, true, text.length);
+  if (document === undefined) throw new Error('The composer returned no document.');
+  const faults = document.errors.map(describeError);
+  if (second !== undefined) {
+    faults.push({ offset: second.range[0], message: 'A second YAML document starts here. A file can have only one.' });
+  }
+  return faults.length > 0 ? { faults } : { document, warnings: document.warnings.map(describeError) };
+}
+
+function describeError({ pos, code, message }: Document['errors'][number]): SyntaxFault {
+  const hint = code === 'BLOCK_AS_IMPLICIT_KEY' ? ' Put a text that contains ": " in quotes.' : '';
+  return { offset: pos[0], message: `invalid YAML: ${message.slice(0, 200)}.${hint}` };
+}
