@@ -98,8 +98,12 @@ describe('A cluster of etcd on this machine', () => {
     const [timeline] = timelines;
     if (timeline === undefined) throw new Error('The page has no timeline.');
     for (const format of formatNames) {
-      const text = [...exportTimeline(timeline, { format, seed: 0 })].map((piece) => piece.text).join('');
-      expect(text, format).toContain(format === 'jepsen' ? 'exported' : 'n1');
+      const text = [
+        ...exportTimeline(timeline, { format, seed: 0, filter: format === 'knossos' ? { key: 'exported' } : {} }),
+      ]
+        .map((piece) => piece.text)
+        .join('');
+      expect(text, format).toContain(format === 'jepsen' ? 'exported' : format === 'knossos' ? ':f :write' : 'n1');
     }
   });
 

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { InvalidArgumentError, Option } from 'commander';
 import { type EventKind, eventKinds } from '../../timeline/describe/describe.ts';
-import { type FormatName, formatNames, formatOf, exportTimeline } from '../../timeline/export/formats.ts';
+import { type FormatName, formatNames, formatOf, prepareExport } from '../../timeline/export/formats.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import type { ReadOptions } from '../../check/traces/trace.ts';
 import { readInputFile, recordingOf, timeUnitOption } from '../recording.ts';
@@ -22,6 +22,7 @@ interface ExportFlags extends OutputOptions, ReadOptions {
   readonly actors?: readonly string[];
   readonly kinds?: readonly EventKind[];
   readonly heartbeats?: boolean;
+  readonly key?: string;
 }
 
 const help = `
@@ -47,6 +48,7 @@ export const addExportCommand: AddCommand = (program, terminal, exit) => {
     .option('--kinds <names>', 'only events of these kinds (default: those that suit the format)', parseKinds)
     .option('--heartbeats', 'include heartbeats and timers (default: if they suit the format)')
     .option('--no-heartbeats', 'leave them out')
+    .option('--key <key>', 'key for the format knossos (default: that with the most requests and no append)')
     .addOption(timeUnitOption())
     .option('--json', 'print the result as JSON; needs --output')
     .addHelpText('after', helpText(help))
@@ -64,11 +66,12 @@ const refusals = {
 } as const;
 
 async function exportFile(file: string, flags: ExportFlags, terminal: Terminal): Promise<number> {
-  const { format, output, from, to, actors, kinds, heartbeats } = flags;
+  const { format, output, from, to, actors, kinds, heartbeats, key } = flags;
   const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
   if (flags.json === true && output === undefined) {
     return fail('--json needs --output, because the export itself goes to standard output.');
   }
+  if (key !== undefined && formatOf(format).hasOneKey !== true) return fail('--key needs --format knossos.');
   const read = await readInputFile(file, flags, terminal);
   if (read.type === 'error') return fail(read.error);
   if ('text' in read) return fail(refusals[read.type]);
@@ -82,11 +85,14 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
     timeline.append(part);
     if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) break;
   }
-  const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats };
+  const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats, key };
+  const prepared = prepareExport(timeline, { format, seed: recording.seed, filter });
+  if ('error' in prepared) return fail(prepared.error);
+  if (prepared.remark !== undefined) terminal.note(`Note: ${prepared.remark}\n`);
   let events = 0;
   let bytes = 0;
   const texts = function* (): Generator<string, void, void> {
-    for (const piece of exportTimeline(timeline, { format, seed: recording.seed, filter })) {
+    for (const piece of prepared.pieces) {
       ({ events } = piece);
       bytes += Buffer.byteLength(piece.text);
       yield piece.text;

@@ -17,6 +17,8 @@ export interface ExportFilter {
   readonly kinds?: readonly EventKind[] | undefined;
   /** Left out: without heartbeats, their replies and timers. */
   readonly heartbeats?: boolean | undefined;
+  /** Only the beginnings and ends of the requests for this key. */
+  readonly key?: string | undefined;
 }
 
 /** A stretch of a timeline to export. It does not change while the timeline grows. */
@@ -98,12 +100,23 @@ export function isActorExported({ actors }: ExportFilter, actor: ActorId): boole
 }
 
 function createMatcher(filter: ExportFilter): (event: TimelineEvent, before: View) => boolean {
-  const { kinds, heartbeats = false } = filter;
+  const { kinds, heartbeats = false, key } = filter;
+  if (key !== undefined) return createKeyMatcher(key);
   const chosenKinds = kinds && new Set(kinds);
   return ({ actor, event }, before) =>
     isActorExported(filter, actor) &&
     chosenKinds?.has(kindOf(event)) !== false &&
     (heartbeats || !isNoise(event, before));
+}
+
+function createKeyMatcher(key: string): (event: TimelineEvent) => boolean {
+  const open = new Set<string>();
+  return ({ event }) => {
+    if (event.type === 'request-ended') return open.delete(event.requestId);
+    if (event.type !== 'request-submitted' || event.operation.key !== key) return false;
+    open.add(event.requestId);
+    return true;
+  };
 }
 
 /** The ids of the messages that were received. A message that was sent and is not among them was lost, or is still in flight. */

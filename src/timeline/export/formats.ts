@@ -1,6 +1,7 @@
 import type { EventKind } from '../describe/describe.ts';
 import type { Timeline } from '../timeline.ts';
 import { writeChromeTrace } from './chrome-trace.ts';
+import { writeCsv } from './csv.ts';
 import {
   type ExportFilter,
   describeRow,
@@ -11,10 +12,11 @@ import {
   type Row,
   rowsOf,
 } from './excerpt.ts';
-import { writeHistory } from './history.ts';
+import { writeHistory, writeRegisterHistory } from './history.ts';
 import { writeHtml } from './html.ts';
 import { writeNdjson } from './ndjson.ts';
 import { writeRaftTrace } from './raft-trace.ts';
+import { chooseRegisterKey } from './register-key.ts';
 import type { ActorId, EventBody } from '../events/event.ts';
 import { describeMessage } from '../describe/describe-message.ts';
 import { pluralize } from '../../base/text.ts';
@@ -32,6 +34,8 @@ interface ExportFormat {
   readonly heartbeats?: true;
   /** Contains the requests of all clients since the run began, because a checker needs them all. */
   readonly isHistory?: true;
+  /** Contains the requests of only one key. */
+  readonly hasOneKey?: true;
   /** With more events, the tool that opens the file takes very long. */
   readonly slowFrom?: number;
 }
@@ -86,11 +90,20 @@ const exportFormats = {
   },
   jepsen: {
     label: 'Client history (EDN)',
-    hint: 'For Jepsen’s checkers and whitewater check.',
+    hint: 'All keys, for whitewater check and for checkers that split a history by key.',
     extension: 'history.edn',
     mediaType: 'application/edn',
     write: writeHistory,
     isHistory: true,
+  },
+  knossos: {
+    label: 'Key history (EDN)',
+    hint: 'One key with plain values, for the cas-register of Knossos and whitewater check.',
+    extension: 'register.edn',
+    mediaType: 'application/edn',
+    write: writeRegisterHistory,
+    isHistory: true,
+    hasOneKey: true,
   },
   raft: {
     label: 'Raft trace (NDJSON)',
@@ -111,12 +124,25 @@ export function formatOf(name: FormatName): ExportFormat {
   return exportFormats[name];
 }
 
-/** The export of a timeline in pieces, each with the number of chosen events so far. The timeline may grow meanwhile. */
-export function* exportTimeline(
-  timeline: Timeline,
-  { format, seed, filter = {} }: { readonly format: FormatName; readonly seed: number; readonly filter?: ExportFilter },
-): Generator<{ readonly text: string; readonly events: number }, void, void> {
-  const { write, kinds, heartbeats = false, isHistory = false } = formatOf(format);
+interface ExportRequest {
+  readonly format: FormatName;
+  readonly seed: number;
+  readonly filter?: ExportFilter;
+}
+
+interface ExportPiece {
+  readonly text: string;
+  /** The number of chosen events so far. */
+  readonly events: number;
+}
+
+/** `remark` says what the file leaves out or changes. `error` says why the format cannot express the chosen events. */
+type PreparedExport =
+  { readonly pieces: Generator<ExportPiece, void, void>; readonly remark?: string } | { readonly error: string };
+
+/** Chooses the events of an export. The timeline may grow while the pieces are written. */
+export function prepareExport(timeline: Timeline, { format, seed, filter = {} }: ExportRequest): PreparedExport {
+  const { write, kinds, heartbeats = false, isHistory = false, hasOneKey = false } = formatOf(format);
   const { toUs } = filter;
   const excerpt = excerptOf(
     timeline,
@@ -125,6 +151,21 @@ export function* exportTimeline(
       ? { toUs, kinds: ['client'] }
       : { ...filter, kinds: filter.kinds ?? kinds, heartbeats: filter.heartbeats ?? heartbeats },
   );
+  if (!hasOneKey) return { pieces: writePieces(excerpt, write) };
+  const choice = chooseRegisterKey(excerpt.events, filter.key);
+  if ('error' in choice) return choice;
+  const { key, remark } = choice;
+  return { pieces: writePieces({ ...excerpt, filter: { ...excerpt.filter, key } }, write), remark };
+}
+
+/** The export of a timeline in pieces. Throws if the format cannot express the chosen events. */
+export function exportTimeline(timeline: Timeline, request: ExportRequest): Generator<ExportPiece, void, void> {
+  const prepared = prepareExport(timeline, request);
+  if ('error' in prepared) throw new Error(prepared.error);
+  return prepared.pieces;
+}
+
+function* writePieces(excerpt: Excerpt, write: ExportFormat['write']): Generator<ExportPiece, void, void> {
   let events = 0;
   const counted = function* (): Generator<readonly Row[], void, void> {
     for (const rows of rowsOf(excerpt)) {
@@ -201,7 +242,9 @@ type Clock = Readonly<Record<ActorId, number>>;
  * A log for ShiViz: two lines per event, its text and then its host with a vector clock. ShiViz refuses a host whose own count leaves
  * out a number, so only chosen events count. A message passes on the clock of its sender, whether or not its events are chosen.
  */
-export function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
+function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
+  // ShiViz takes the first two lines of a file for its parser expression and its delimiter. Empty lines choose the defaults.
+  yield '\n\n';
   const clocks = new Map<ActorId, Clock>();
   const carried = new Map<string, Clock>();
   for (const rows of pieces) {
@@ -235,27 +278,4 @@ function latestOf(one: Clock, other: Clock): Clock {
  */
 function textOf(row: Row): string {
   return describeRow(row).text.replace(/^(\S*) \{/, '$1  {');
-}
-
-const HEADER = ['index', 'time_us', 'actor', 'kind', 'type', 'text'];
-
-/** A table with a row per event (RFC 4180). */
-function* writeCsv(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
-  yield `${HEADER.join(',')}\r\n`;
-  for (const rows of pieces) {
-    yield rows.map((row) => (row.isExported ? lineOf(row) : '')).join('');
-  }
-}
-
-function lineOf(row: Row): string {
-  const { index, event } = row;
-  const { text, kind } = describeRow(row);
-  return `${[index, event.atUs, event.actor, kind, event.event.type, text].map(cellOf).join(',')}\r\n`;
-}
-
-function cellOf(value: string | number): string {
-  if (typeof value === 'number') return String(value);
-  // A spreadsheet takes a text that starts like this for a formula, and executes it.
-  const text = /^[=+\-@\t\r]/.test(value) ? `'${value}` : value;
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

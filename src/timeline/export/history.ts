@@ -16,21 +16,54 @@ interface Step {
   readonly error?: string;
 }
 
+/** How a history writes an operation, given the EDN of its value. */
+type Notation = (operation: Operation, value: string) => string;
+
+/** The client history of all keys. The value of an operation is a pair of the key and the value. */
+export function writeHistory(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
+  return writeOperations(
+    excerpt,
+    pieces,
+    ({ type, key }, value) => `:f ${functions[type]}, :value [${edn(key)} ${value}]`,
+  );
+}
+
+/** The history of the key of the filter, which has no appends, with the plain values that the cas-register of Knossos takes. */
+export function* writeRegisterHistory(
+  excerpt: Excerpt,
+  pieces: Iterable<readonly Row[]>,
+): Generator<string, void, void> {
+  const { key } = excerpt.filter;
+  yield key === undefined
+    ? '; The clients made no request.\n'
+    : `; The history of the key ${edn(key)}. A delete is a write of nil.\n`;
+  yield* writeOperations(
+    excerpt,
+    pieces,
+    ({ type }, value) => `:f ${functions[type === 'delete' ? 'set' : type]}, :value ${value}`,
+  );
+}
+
 /**
- * The client history in EDN, as Jepsen writes it: one operation per line, and its value is a pair of the key and the value. A process
- * has one operation at a time, and none after one that ended with `:info`. So a client with several requests at a time is several
- * processes.
+ * A history in EDN, as Jepsen writes it: one operation per line. A process has one operation at a time, and none after one that ended
+ * with `:info`. So a client with several requests at a time is several processes.
  */
-export function* writeHistory(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
+function* writeOperations(
+  excerpt: Excerpt,
+  pieces: Iterable<readonly Row[]>,
+  notation: Notation,
+): Generator<string, void, void> {
   const { config, dropped } = excerpt;
-  const history = new HistoryWriter(config);
+  const history = new HistoryWriter(config, notation);
   if (dropped > 0) yield `; The first ${dropped} events are missing, so keys can hold values that no process wrote.\n`;
-  for (const rows of pieces) yield rows.map(({ event }) => history.lineOf(event)).join('');
+  for (const rows of pieces)
+    yield rows.map(({ event, isExported }) => (isExported ? history.lineOf(event) : '')).join('');
   if (history.stale > 0) yield `; ${history.stale} stale reads are left out, because they need not be linearizable.\n`;
 }
 
 class HistoryWriter {
   readonly #config: RunConfig;
+  readonly #notation: Notation;
   readonly #open = new Map<string, Invocation>();
   readonly #idle = new Map<ActorId, number[]>();
   #processes = 0;
@@ -38,8 +71,9 @@ class HistoryWriter {
   /** How many stale reads were left out. A checker would say that they are wrong. */
   stale = 0;
 
-  constructor(config: RunConfig) {
+  constructor(config: RunConfig, notation: Notation) {
     this.#config = config;
+    this.#notation = notation;
   }
 
   /** Empty if the event is no operation of a client. */
@@ -66,7 +100,7 @@ class HistoryWriter {
     const fields = `:index ${this.#index}, :time ${Math.round(atUs * 1_000)}, :process ${process}, :type ${type}`;
     this.#index += 1;
     const reason = error === undefined ? '' : `, :error ${error}`;
-    return `{${fields}, :f ${functions[operation.type]}, :value [${edn(operation.key)} ${value}]${reason}}\n`;
+    return `{${fields}, ${this.#notation(operation, value)}${reason}}\n`;
   }
 }
 

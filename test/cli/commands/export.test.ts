@@ -39,7 +39,7 @@ describe('whitewater export', () => {
   });
 
   it('writes files that whitewater check reads', async () => {
-    for (const format of ['ndjson', 'raft', 'jepsen', 'shiviz']) {
+    for (const format of ['ndjson', 'raft', 'jepsen', 'knossos', 'shiviz']) {
       const output = join(folder, format);
       const written = await run(['export', path, '--format', format, '--output', output, '--json']);
       const { bytes } = JSON.parse(written.out) as { readonly bytes: number };
@@ -66,6 +66,8 @@ describe('whitewater export', () => {
     const failures = [
       [['export', text, '--format', 'csv'], 'The file is neither a run, a timeline, a Raft trace nor a ShiViz log.'],
       [['export', join(folder, 'none'), '--format', 'csv'], `There is no file ${join(folder, 'none')}.`],
+      [['export', path, '--format', 'csv', '--key', 'x'], '--key needs --format knossos.'],
+      [['export', path, '--format', 'knossos', '--key', 'y'], 'No request has the key y.'],
       [['export', path, '--format', 'csv', '--kinds', 'x'], 'It must be a list of election,'],
       [['export', path, '--format', 'csv', '--actors', 'a;b'], 'It must be a list such as n1,n2,clients.'],
     ] as const;

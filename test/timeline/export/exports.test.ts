@@ -16,7 +16,9 @@ import {
   exportTimeline,
   type FormatName,
   formatNames,
+  formatOf,
   MAX_MERMAID_CHARACTERS,
+  prepareExport,
 } from '../../../src/timeline/export/formats.ts';
 import { exportRealHtml } from '../../../src/timeline/export/html.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
@@ -76,7 +78,7 @@ describe('Every export', () => {
     );
     const pieces = [...exportTimeline(many, { format, seed: 1 })];
     expect(pieces.length).toBeGreaterThanOrEqual(5);
-    expect(pieces.at(-1)?.events).toBe(format === 'jepsen' ? 0 : 2_500);
+    expect(pieces.at(-1)?.events).toBe(formatOf(format).isHistory === true ? 0 : 2_500);
   });
 
   it('does not change while the timeline grows and drops its oldest events', () => {
@@ -229,12 +231,29 @@ describe('The CSV export', () => {
       for (const cell of cells) expect(cell).not.toMatch(/^"?[=+@]/);
     }
   });
+
+  const writeNote = (text: string): string =>
+    write('csv', {}, timelineOf([{ atUs: 1, actor: 'n1', event: { type: 'note', text } }]));
+
+  it.each([';', '\t', '|'])('has no formulas for a spreadsheet that splits at %j', (separator) => {
+    const csv = writeNote(['a', '=1+1', '+1', '-1', '@A1', ' =1', '"=1', 'b'].join(separator));
+    const cells = csv.split(separator);
+    expect(cells.length).toBeGreaterThan(separator === '\t' ? 0 : 7);
+    for (const cell of cells) expect(cell).not.toMatch(/^[ "]*[=+\-@]/);
+  });
+
+  it('quotes a cell with a further separator, and changes only text that starts a formula', () => {
+    expect(writeNote('a;=1+1;b')).toMatch(/,"[^"]*a;'=1\+1;b"\r\n$/);
+    expect(writeNote('a =1; b-c')).toMatch(/,"[^"']*a =1; b-c"\r\n$/);
+  });
 });
 
-/** Reads a log as ShiViz does, and refuses what it refuses (commit of November 2021). */
+/** Reads a chosen file as ShiViz does, and refuses what it refuses (commit of November 2021). */
 function parseShiviz(
   text: string,
 ): readonly { readonly event: string; readonly host: string; readonly clock: object }[] {
+  const [expression, delimiter] = text.split('\n', 2);
+  expect({ expression, delimiter }).toEqual({ expression: '', delimiter: '' });
   const parsed = [...text.matchAll(/(?<event>.*)\n(?<host>\S*) (?<clock>\{.*\})/g)].map(({ groups }) => ({
     event: groups?.['event'] ?? '',
     host: groups?.['host'] ?? '',
@@ -265,6 +284,12 @@ describe('The ShiViz export', () => {
     const parsed = parseShiviz(pieces.map(({ text }) => text).join(''));
     expect(parsed.length).toBeGreaterThan(5);
     expect(parsed).toHaveLength(pieces.at(-1)?.events ?? 0);
+  });
+
+  it('is read back as the same events, also without the two empty lines at its start', () => {
+    const text = write('shiviz');
+    expect(read(text).events.length).toBeGreaterThan(100);
+    expect(read(text).events).toEqual(read(text.slice(2)).events);
   });
 
   it('keeps a text that looks like a clock apart from the clocks', () => {
@@ -401,5 +426,54 @@ describe('The client history', () => {
 
   it('contains the requests before the chosen time, because a checker needs them', () => {
     expect(write('jepsen', { fromUs: 1_900_000 })).toBe(text);
+  });
+});
+
+describe('The history of one key', () => {
+  const operations: readonly Operation[] = [
+    { type: 'set', key: 'x', value: '1' },
+    { type: 'compare-and-set', key: 'x', expected: '1', value: '2' },
+    { type: 'get', key: 'x' },
+    { type: 'set', key: 'y', value: '7' },
+    { type: 'delete', key: 'x' },
+    { type: 'get', key: 'x' },
+    ...Array.from({ length: 6 }, (): Operation => ({ type: 'append', key: 'y', value: '8' })),
+  ];
+  const actions = operations.map((operation, place) => request(`r${place}`, 900_000 + place * 200_000, operation));
+  const run = timelineOf(
+    playRun({ format: 'whitewater-run', version: 2, seed: 3, config, actions, untilUs: 3_200_000 }),
+  );
+  const prepare = (filter: ExportFilter): unknown => prepareExport(run, { format: 'knossos', seed: 3, filter });
+  const succeeded = (text: string): readonly string[] => text.match(/(?<=:type :ok, ).*(?=\})/g) ?? [];
+
+  it('has the plain values of the busiest key without appends, and a write of nil for a delete', () => {
+    expect(succeeded(write('knossos', {}, run))).toEqual([
+      ':f :write, :value "1"',
+      ':f :cas, :value ["1" "2"]',
+      ':f :read, :value "2"',
+      ':f :write, :value nil',
+      ':f :read, :value nil',
+    ]);
+    expect(prepare({})).toMatchObject({
+      remark:
+        'This is the history of the key x, without 1 other key. A register has no delete, so each is a write of nil.',
+    });
+  });
+
+  it('is a linearizable register for whitewater check', () => {
+    const result = readHistory(write('knossos', {}, run), { model: undefined, initial: undefined, fail: 'no-effect' });
+    if ('error' in result) throw new Error(result.error);
+    const { model, operations: all, initial } = result.history;
+    expect({ model, count: all.length }).toEqual({ model: 'register', count: 5 });
+    expect(checkHistory(all, { initial, limits: DEFAULT_SEARCH_LIMITS }).type).toBe('linearizable');
+  });
+
+  it('refuses a key with an append before the chosen end, and a key without requests', () => {
+    expect(prepare({ key: 'y' })).toEqual({
+      error:
+        'A register cannot express an append, and the key y has one at 2100 ms. Choose another key or an earlier end, or export the client history of all keys.',
+    });
+    expect(succeeded(write('knossos', { key: 'y', toUs: 2_000_000 }, run))).toEqual([':f :write, :value "7"']);
+    expect(prepare({ key: 'z' })).toEqual({ error: 'No request has the key z.' });
   });
 });

@@ -1,5 +1,5 @@
 import { SlidersHorizontal } from 'lucide-react';
-import { type SyntheticEvent, useState } from 'react';
+import { type SyntheticEvent, useId, useState } from 'react';
 import { eventKinds } from '../../../timeline/describe/describe.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
 import { type FormatName, formatOf } from '../../../timeline/export/formats.ts';
@@ -18,10 +18,11 @@ interface EventFilterProps {
   readonly onChange: (filter: ExportFilter) => void;
 }
 
-/** The time, the kinds of events and the nodes to export. */
+/** The time, the kinds of events, the nodes or the key to export. */
 export function EventFilter({ format, nodes, filter, onChange }: EventFilterProps) {
   const [isOpen, setOpen] = useState(false);
-  const { kinds, heartbeats = false, isHistory = false } = formatOf(format);
+  const { kinds, heartbeats = false, isHistory = false, hasOneKey = false } = formatOf(format);
+  const keyId = useId();
   const readTimes = ({ currentTarget }: SyntheticEvent): void => {
     const form = currentTarget.closest('form');
     if (form === null) return;
@@ -36,6 +37,20 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
         <Button icon={SlidersHorizontal} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           {isHistory ? 'Choose the end' : 'Choose time, events and nodes'}
         </Button>
+        {hasOneKey && (
+          <div className="share-option">
+            <label htmlFor={keyId}>Key</label>
+            <input
+              id={keyId}
+              className="field-input"
+              placeholder="most used"
+              autoCapitalize="none"
+              spellCheck={false}
+              value={filter.key ?? ''}
+              onChange={({ target: { value } }) => onChange({ ...filter, key: value === '' ? undefined : value })}
+            />
+          </div>
+        )}
         {!isHistory && (
           <Checkbox
             checked={filter.heartbeats ?? heartbeats}

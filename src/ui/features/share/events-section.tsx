@@ -18,7 +18,7 @@ export function EventsSection({ playground }: SectionProps) {
   const [options, setOptions] = useState<ExportOptions>({ format: 'html', filter: {} });
   const { format, filter } = options;
   const { extension, mediaType, hint, slowFrom = Infinity } = formatOf(format);
-  const { events, bytes, start, pieces, problem } = useExport(playground, options);
+  const { events, bytes, start, pieces, remark, problem } = useExport(playground, options);
   const name = `whitewater-${playground.seed}.${extension}`;
   const size = `${pluralize(events, 'event')}, ${byteCount(bytes)}${pieces === undefined ? ' so far…' : '.'}`;
   const warning = events > slowFrom ? ' The tool can take very long to open that many. Choose a shorter time.' : '';
@@ -32,7 +32,7 @@ export function EventsSection({ playground }: SectionProps) {
       icon={Download}
       perform={pieces && (() => save(pieces))}
       subject={options}
-      remark={problem ?? size + warning}
+      remark={problem ?? (remark === undefined ? size + warning : `${size} ${remark}`)}
     >
       <RadioGroup.Root
         className="export-formats"

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react';
 import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
-import { exportTimeline, type FormatName } from '../../../timeline/export/formats.ts';
+import { type FormatName, prepareExport } from '../../../timeline/export/formats.ts';
 import type { Playground } from '../../shell/store.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';
 import { errorMessage } from '../../../base/errors.ts';
@@ -18,6 +18,8 @@ interface Written {
   readonly start: string;
   /** The whole file, when it is complete. */
   readonly pieces?: readonly Blob[];
+  /** What the file leaves out or changes. */
+  readonly remark?: string | undefined;
   readonly problem?: string;
 }
 
@@ -34,10 +36,12 @@ export function useExport({ timeline, seed }: Playground, options: ExportOptions
     let isWanted = true;
     const publish = (written: Written): void => setLast({ options, written });
     const write = async (): Promise<void> => {
+      const prepared = prepareExport(timeline, { ...options, seed });
+      if ('error' in prepared) return publish({ ...nothing, problem: prepared.error });
       const pieces: Blob[] = [];
       let [bytes, events, start] = [0, 0, ''];
       let untilMs = performance.now() + SLICE_MS;
-      for (const piece of exportTimeline(timeline, { ...options, seed })) {
+      for (const piece of prepared.pieces) {
         const blob = new Blob([piece.text]);
         pieces.push(blob);
         bytes += blob.size;
@@ -49,7 +53,7 @@ export function useExport({ timeline, seed }: Playground, options: ExportOptions
         if (!isWanted) return;
         untilMs = performance.now() + SLICE_MS;
       }
-      publish({ events, bytes, start, pieces });
+      publish({ events, bytes, start, pieces, remark: prepared.remark });
     };
     write().catch((error: unknown) => publish({ ...nothing, problem: errorMessage(error) }));
     return () => {
