@@ -3,6 +3,10 @@ import { type AddCommand, EXIT } from '../terminal.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { commandFile } from '../../server/system/installation.ts';
 import { helpText } from '../help-text.ts';
+import { parsePositiveInteger } from '../option-parsers.ts';
+
+/** The clients of lin-kv wait one second, or ten times the mean latency. They take a later definite error for an unknown outcome. */
+const DEFAULT_DEADLINE_MS = 900;
 
 function quoteForShell(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
@@ -34,9 +38,15 @@ export const addMaelstromCommand: AddCommand = (program, terminal, exit) => {
     .command('maelstrom')
     .description('Run a node for the Maelstrom workload lin-kv, on standard input and output')
     .option('--data <folder>', 'data folder, with a folder per node (default: in memory)')
+    .option(
+      '--deadline <ms>',
+      'time until a request gets an error; keep it below the timeout of the clients',
+      parsePositiveInteger,
+      DEFAULT_DEADLINE_MS,
+    )
     .option('--json', 'no effect: the output is always JSON')
     .addHelpText('after', helpText(help))
-    .action(async ({ data }: { readonly data?: string }) => {
+    .action(async ({ data, deadline }: { readonly data?: string; readonly deadline: number }) => {
       const { MaelstromSession } = await import('../../tools/maelstrom/maelstrom.ts');
       const lines = createInterface({ input: process.stdin });
       let code: number = EXIT.ok;
@@ -47,6 +57,7 @@ export const addMaelstromCommand: AddCommand = (program, terminal, exit) => {
       };
       const session = new MaelstromSession({
         data,
+        deadlineMs: deadline,
         out: (line) => terminal.out(`${line}\n`),
         onFailure: (message) => stop(EXIT.stopped, message),
       });

@@ -15,20 +15,23 @@ import type { Operation, OperationResult } from '../../kv/command.ts';
 import { checkOperation } from '../../kv/limits.ts';
 import { parseLinkMessage } from '../../host/link-message.ts';
 
-/** The deadline is below the five seconds after which Maelstrom's clients give up, so that they learn the outcome. */
-const maelstromConfig: RunConfig = {
-  ...defaultRunConfig,
-  electionTimeoutMs: { min: 300, max: 600 },
-  heartbeatMs: 60,
-  preVote: true,
-  checkQuorum: true,
-  eagerCommit: true,
-  client: { attemptTimeoutMs: 1_000, deadlineMs: 4_000, retryDelayMs: 50 },
-};
+function configWith(deadlineMs: number): RunConfig {
+  return {
+    ...defaultRunConfig,
+    electionTimeoutMs: { min: 300, max: 600 },
+    heartbeatMs: 60,
+    preVote: true,
+    checkQuorum: true,
+    eagerCommit: true,
+    client: { attemptTimeoutMs: Math.min(1_000, Math.ceil(deadlineMs / 2)), deadlineMs, retryDelayMs: 50 },
+  };
+}
 
 export interface MaelstromSessionOptions {
   /** The data folder, with a folder per node. Undefined: in memory. */
   readonly data: string | undefined;
+  /** A request without an outcome gets an error after this time. */
+  readonly deadlineMs: number;
   readonly out: (line: string) => void;
   /** Called when the node has stopped itself. */
   readonly onFailure: (message: string) => void;
@@ -72,10 +75,10 @@ export class MaelstromSession {
     const { node_id: id, node_ids: members } = parsed.output;
     if (this.#id === undefined) {
       this.#id = id;
-      const { onFailure } = this.#options;
+      const { deadlineMs, onFailure } = this.#options;
       const storage = await this.#storage(id);
       const send = (dest: string, sent: MaelstromBody): void => this.#send(dest, sent);
-      this.#node = await MaelstromNode.start({ id, members, config: maelstromConfig, storage, send, onFailure });
+      this.#node = await MaelstromNode.start({ id, members, config: configWith(deadlineMs), storage, send, onFailure });
     }
     reply({ type: 'init_ok' });
   }
@@ -233,7 +236,9 @@ function parseOperation(body: MaelstromBody): Operation | ErrorBody {
   if (fields === undefined) return createError(errorCodes.notSupported, `Unknown request ${type.slice(0, 60)}.`);
   const missing = fields.find((field) => body[field] === undefined);
   if (missing !== undefined) return createError(errorCodes.malformedRequest, `${type} needs ${missing}.`);
-  const [key = '', first = '', second = ''] = fields.map((field) => JSON.stringify(body[field]));
+  const texts = canonicalTexts(fields.map((field) => body[field]));
+  if (texts === undefined) return createError(errorCodes.malformedRequest, 'A key or value is nested too deeply.');
+  const [key = '', first = '', second = ''] = texts;
   const operation: Operation =
     type === 'read'
       ? { type: 'get', key }
@@ -242,6 +247,19 @@ function parseOperation(body: MaelstromBody): Operation | ErrorBody {
         : { type: 'compare-and-set', key, expected: first, value: second };
   const invalid = checkOperation(operation);
   return invalid === undefined ? operation : createError(errorCodes.malformedRequest, invalid);
+}
+
+/** Writes JSON with sorted fields, so that equal values have equal texts. Returns undefined if the stack is too small for a value. */
+function canonicalTexts(values: readonly unknown[]): readonly string[] | undefined {
+  const sortFields = (_: string, value: unknown): unknown =>
+    typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
+      : value;
+  try {
+    return values.map((value) => JSON.stringify(value, sortFields));
+  } catch {
+    return undefined;
+  }
 }
 
 function createReply(type: string, result: OperationResult): MaelstromBody {

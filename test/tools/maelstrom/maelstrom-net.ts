@@ -13,6 +13,7 @@ export interface NetOptions {
   readonly nodes: number;
   readonly seed: number;
   readonly data?: string;
+  readonly deadlineMs?: number;
   /** How long a client waits for a reply, milliseconds. Default: as long as Maelstrom's clients. */
   readonly timeoutMs?: number;
 }
@@ -49,8 +50,12 @@ export class MaelstromNet {
   }
 
   async start(id: string): Promise<void> {
-    const { data } = this.#options;
-    const child = spawn(process.execPath, [program, 'maelstrom', ...(data === undefined ? [] : [`--data=${data}`])]);
+    const { data, deadlineMs } = this.#options;
+    const flags = [
+      ...(data === undefined ? [] : [`--data=${data}`]),
+      ...(deadlineMs === undefined ? [] : [`--deadline=${deadlineMs}`]),
+    ];
+    const child = spawn(process.execPath, [program, 'maelstrom', ...flags]);
     this.#processes.set(id, child);
     createInterface({ input: child.stdout }).on('line', (line) => this.#carry(id, line));
     child.stderr.setEncoding('utf8').on('data', (text: string) => this.notes.push(text));

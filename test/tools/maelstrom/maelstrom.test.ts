@@ -21,7 +21,7 @@ afterEach(async () => {
 describe('whitewater maelstrom', () => {
   it('answers each request, and uses definite errors only for requests that had no effect', async () => {
     // The client waits for each answer, however busy the machine is.
-    net = new MaelstromNet({ nodes: 3, seed: 1, timeoutMs: 60_000 });
+    net = new MaelstromNet({ nodes: 3, seed: 1, timeoutMs: 60_000, deadlineMs: 4_000 });
     await net.startAll();
     const started = net;
     const request = (node: string, body: MaelstromBody): Promise<MaelstromBody | undefined> =>
@@ -37,6 +37,9 @@ describe('whitewater maelstrom', () => {
     expect(await request('n2', { type: 'cas', key: 1, from: 5, to: 6 })).toMatchObject({ type: 'error', code: 22 });
     expect(await request('n2', { type: 'cas', key: 2, from: 5, to: 6 })).toMatchObject({ type: 'error', code: 20 });
     expect(await request('n1', { type: 'read', key: '1' })).toMatchObject({ type: 'error', code: 20 });
+    await request('n0', { type: 'write', key: { k: 1, j: 2 }, value: { a: 1, b: [{ c: 2, d: 3 }] } });
+    const reordered = { type: 'cas', key: { j: 2, k: 1 }, from: { b: [{ d: 3, c: 2 }], a: 1 }, to: 6 };
+    expect(await request('n2', reordered)).toMatchObject({ type: 'cas_ok' });
     expect(await request('n1', { type: 'txn' })).toMatchObject({ type: 'error', code: 10 });
     expect(await request('n1', { type: 'write', key: 1 })).toMatchObject({ type: 'error', code: 12 });
     expect(await request('n1', { type: 'write', key: 'k'.repeat(300), value: 1 })).toMatchObject({ code: 12 });
@@ -47,6 +50,15 @@ describe('whitewater maelstrom', () => {
     expect(answers.some((answer) => answer?.['code'] === 0)).toBe(true);
     expect(await net.end()).toEqual([0, 0, 0]);
     net = undefined;
+  });
+
+  it('gives a definite error before the clients of lin-kv give up after a second', async () => {
+    net = new MaelstromNet({ nodes: 3, seed: 1, timeoutMs: 60_000 });
+    await net.start('n0');
+    expect(await net.request('c1', 'n0', { type: 'write', key: 1, value: 1 })).toMatchObject({
+      code: 11,
+      text: expect.stringContaining('within 900 ms') as string,
+    });
   });
 
   it('keeps the history linearizable under lost lines, delays, partitions and a killed process', async () => {
