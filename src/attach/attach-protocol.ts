@@ -187,8 +187,8 @@ export function readFrame<Frame>(schema: v.GenericSchema<unknown, Frame>, data: 
 const schemes: Readonly<Record<string, string>> = { 'ws:': 'ws', 'http:': 'ws', 'wss:': 'wss', 'https:': 'wss' };
 
 /**
- * Normalizes what a person enters to `ws://host:port` or `wss://host:port`. It can be the address of a page with the token behind
- * `#token=`. `error` is a sentence, and never contains the token.
+ * Normalizes what a person enters to `ws://host:port` or `wss://host:port`, followed by the path under which a proxy offers the
+ * node. It can be the address of a page with the token behind `#token=`. `error` is a sentence, and never contains the token.
  */
 export function attachAddress(
   text: string,
@@ -203,7 +203,8 @@ export function attachAddress(
     return { error: `“${trimmed.slice(0, 60)}” is not the address of a node, ${examples}.` };
   }
   const { token } = splitFragment(fragment);
-  return { address: `${scheme}://${url.host}`, ...(token !== undefined && { token }) };
+  const prefix = url.pathname.replace(/\/(?:index\.html|attach)?$/, '');
+  return { address: `${scheme}://${url.host}${prefix}`, ...(token !== undefined && { token }) };
 }
 
 /** The values that both sides know during one attempt to attach. */

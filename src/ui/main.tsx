@@ -9,7 +9,7 @@ import { startTransition, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import type { ClusterControl, AttachedCluster } from '../cluster/cluster-control.ts';
 import { REPORT_PAGE_MARK } from '../attach/served-page-mark.ts';
-import { isServedPage, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
+import { isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';
 import { recall, remember } from './widgets/memory.ts';
@@ -90,7 +90,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   /** A link can hold a run or a token. It can also be pasted into the address of an open page. */
   const openLink = (): void => {
     if (takeTokenFromAddress() && isServedPage()) {
-      playground.actions.attempt(() => playground.actions.clusters.attach(location.origin));
+      playground.actions.attempt(() => playground.actions.clusters.attach(servedAddress()));
     }
     if (location.hash === '' && !recall('story', 'sessionStorage')) return;
     playground.actions.attempt(async () => (await import('./shell/runs/open-link.ts')).openLink(playground));
@@ -112,7 +112,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
 async function startServed(): Promise<void> {
   try {
     const { attachFromPage } = await import('../cluster/remote/attach-from-page.ts');
-    const real = await attachFromPage(location.origin);
+    const real = await attachFromPage(servedAddress());
     start(real, { real });
   } catch (error) {
     const { actions } = start(createWorkerCluster());

@@ -7,6 +7,9 @@ describe('attachAddress', () => {
     [' localhost:4101 ', 'ws://localhost:4101'],
     ['ws://[::1]:4101/', 'ws://[::1]:4101'],
     ['http://10.0.0.1:4101/index.html', 'ws://10.0.0.1:4101'],
+    ['ws://10.0.0.1:4101/attach', 'ws://10.0.0.1:4101'],
+    ['https://proxy.example/raft/n1/', 'wss://proxy.example/raft/n1'],
+    ['proxy.example/raft/index.html', 'ws://proxy.example/raft'],
     ['https://node.example', 'wss://node.example'],
     ['WSS://node.example:1', 'wss://node.example:1'],
   ])('converts %s to %s', (text, address) => {

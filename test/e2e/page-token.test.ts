@@ -1,5 +1,8 @@
+import { once } from 'node:events';
+import { createServer, request as sendRequest } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startCluster, type StartedCluster } from '../cli/run-whitewater.ts';
 import { openPage } from './browser.ts';
 import { getEvents, getRun, runCommand, saveExport, waitForStatus } from './playground.ts';
@@ -72,6 +75,47 @@ describe('The token in the address of a page', () => {
     await page.goto((cluster.pages[0] ?? '').replace('127.0.0.1', 'node.example'));
     expect(await page.evaluate(() => isSecureContext)).toBe(false);
     await waitForStatus(page, 'a node leads', ({ leader }) => leader !== undefined);
+    expect(pageErrors).toEqual([]);
+  });
+});
+
+/** Starts a reverse proxy that offers a node only under /raft. Returns its host and port. */
+async function startProxy(nodeUrl: string): Promise<string> {
+  const { hostname: host, port } = new URL(nodeUrl);
+  const pathOf = (url = ''): string | undefined => /^\/raft(\/.*)$/.exec(url)?.[1];
+  const proxy = createServer((request, response) => {
+    const { url, method, headers } = request;
+    const path = pathOf(url);
+    if (path === undefined) return void response.writeHead(404).end();
+    const forwarded = sendRequest({ host, port, path, method, headers }, (answer) => {
+      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+    });
+    request.pipe(forwarded.on('error', () => response.destroy()));
+  });
+  proxy.on('upgrade', ({ url, headers }, socket) => {
+    const path = pathOf(url);
+    if (path === undefined) return void socket.end('HTTP/1.1 404 Not Found\r\n\r\n');
+    const node = connect(Number(port), host).on('error', () => socket.destroy());
+    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${String(value)}\r\n`);
+    node.write(`GET ${path} HTTP/1.1\r\n${lines.join('')}\r\n`);
+    socket.on('error', () => node.destroy());
+    socket.pipe(node).pipe(socket);
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => proxy.close().closeAllConnections());
+  return `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+}
+
+describe('A page behind a proxy with a path prefix', () => {
+  it('offers that path in the form, attaches under it, and keeps its token', async () => {
+    const proxy = await startProxy(cluster.urls[0] ?? '');
+    const { page, pageErrors } = await openPage({ path: `http://${proxy}/raft/` });
+    await page.getByText('This cluster requires a token.').waitFor();
+    expect(await page.getByLabel('Address of any node').inputValue()).toBe(`${proxy}/raft`);
+    await page.goto(`http://${proxy}/raft/#token=${cluster.token}`);
+    await waitUntilAttached(page);
+    await page.reload();
+    await waitUntilAttached(page);
     expect(pageErrors).toEqual([]);
   });
 });

@@ -7,6 +7,11 @@ export function isServedPage(): boolean {
   return document.querySelector(`meta[name="${SERVED_PAGE_MARK}"]`) !== null;
 }
 
+/** The address of the server of this page, such as `ws://127.0.0.1:4101`. Behind a proxy it ends with the path of the page's folder. */
+export function servedAddress(): string {
+  return new URL('.', location.origin + location.pathname).href.replace(/^http/, 'ws').slice(0, -1);
+}
+
 /** The prefix of the session storage keys for tokens. Other tabs, and later sessions, cannot read session storage. */
 const PREFIX = 'whitewater.token.';
 
@@ -28,6 +33,6 @@ export function takeTokenFromAddress(): boolean {
   const { token, rest } = splitFragment(location.hash);
   if (token === undefined) return false;
   history.replaceState(history.state, '', `${location.pathname}${location.search}${rest === '' ? '' : `#${rest}`}`);
-  savePageToken(location.origin.replace(/^http/, 'ws'), token);
+  savePageToken(servedAddress(), token);
   return true;
 }

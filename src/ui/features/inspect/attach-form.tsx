@@ -1,6 +1,6 @@
 import { Plug } from 'lucide-react';
 import { type SyntheticEvent, useRef, useState } from 'react';
-import { isServedPage } from '../../../cluster/remote/served-page.ts';
+import { isServedPage, servedAddress } from '../../../cluster/remote/served-page.ts';
 import { useActions, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
 import { openPlace } from '../../shell/places.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -10,7 +10,9 @@ import { errorMessage } from '../../../base/errors.ts';
 export function AttachForm() {
   const actions = useActions();
   const store = usePlaygroundStore();
-  const [address, setAddress] = useState(() => (isServedPage() ? location.host : '127.0.0.1:4101'));
+  const [address, setAddress] = useState(() =>
+    isServedPage() ? servedAddress().replace('ws://', '') : '127.0.0.1:4101',
+  );
   const [token, setToken] = useState('');
   const [problem, setProblem] = useState<string>();
   const [isAttaching, setAttaching] = useState(false);

@@ -1,7 +1,7 @@
 import { createStore } from 'zustand/vanilla';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
 import { type DroppedFile, type Explained, explainFiles, hasOwnReader } from '../../../cluster/files/open-file.ts';
-import { readPageToken } from '../../../cluster/remote/served-page.ts';
+import { readPageToken, servedAddress } from '../../../cluster/remote/served-page.ts';
 import { openPlace } from '../../shell/places.ts';
 import { openFile } from '../../shell/runs/files.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
@@ -44,7 +44,7 @@ interface FollowedReport {
 
 /** Shows each report of the `whitewater open --follow` that serves this page. Rejects with a {@link ClusterError} when that ends. */
 export async function followReports(store: PlaygroundStore, actions: PlaygroundActions): Promise<void> {
-  const token = readPageToken(location.origin.replace(/^http/, 'ws')) ?? '';
+  const token = readPageToken(servedAddress()) ?? '';
   for (let version = 0; ;) {
     const response = await fetch(`report?after=${version}`, { headers: { authorization: `Bearer ${token}` } }).catch(
       () => {
