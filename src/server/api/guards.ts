@@ -33,7 +33,7 @@ export function addGuards(
     if (isPublic) return undefined;
     const unauthorized = checkCaller(request.raw, rules);
     if (unauthorized !== undefined) return unauthorized;
-    if (limiter.take(request.raw, reply.raw)) return undefined;
+    if (limiter.take(request.raw, reply.raw)) return checkWriteHeaders(request.raw);
     reply.header('connection', 'close');
     return tooManyConnections(rules.limits.connections);
   };
@@ -56,6 +56,21 @@ export function addGuards(
     if (problem.type === 'unauthorized') reply.header('www-authenticate', 'Bearer realm="whitewater"');
     return sendProblem(reply, problem);
   });
+}
+
+/**
+ * Returns a problem if a write is conditional or partial. Keys have no entity tags or ranges, and a write that ignored the header
+ * would overwrite what the client wants to keep (RFC 9110, 13.1 and 14.5).
+ */
+function checkWriteHeaders({ method, headers }: IncomingMessage): Problem | undefined {
+  if (method === 'GET' || method === 'HEAD') return undefined;
+  const refuse = (name: string, advice: string): Problem =>
+    new Problem('bad-request', `The header ${name} is not supported; nothing was changed. ${advice}`);
+  const conditionAdvice = 'For a conditional write, use POST /kv/{key}/compare-and-set.';
+  if (headers['if-match'] !== undefined) return refuse('If-Match', conditionAdvice);
+  if (headers['if-none-match'] !== undefined) return refuse('If-None-Match', conditionAdvice);
+  if (headers['content-range'] === undefined) return undefined;
+  return refuse('Content-Range', 'Send the whole value, or use POST /kv/{key}/append.');
 }
 
 export function logFailure(log: FastifyBaseLogger, error: unknown, route: string | undefined): void {

@@ -54,6 +54,26 @@ describe('/kv/{key}', () => {
     expect((await swap(null)).status).toBe(204);
   });
 
+  it.each([
+    ['If-None-Match', '*', 'compare-and-set'],
+    ['If-Match', '"1"', 'compare-and-set'],
+    ['Content-Range', 'bytes 0-2/9', 'append'],
+  ])('refuses a write with the header %s, and keeps the value', async (name, value, advice) => {
+    const headers = { [name]: value };
+    await requestKey('kept', { method: 'PUT', body: 'old' });
+    for (const [method, more] of [
+      ['PUT', ''],
+      ['DELETE', ''],
+      ['POST', '/append'],
+    ] as const) {
+      const { status, detail } = await parseProblem(await requestKey('kept', { method, headers, body: 'new' }, more));
+      expect(status).toBe(400);
+      expect(detail).toContain(`The header ${name} is not supported; nothing was changed.`);
+      expect(detail).toContain(`POST /kv/{key}/${advice}`);
+    }
+    expect(await (await requestKey('kept', { headers })).text()).toBe('old');
+  });
+
   it('accepts any text as key and value', async () => {
     for (const key of ['a/b', 'ü?#%', ' ', 'x'.repeat(256), '../status', '\u0000', '𝄞']) {
       const value = `${key}\r\n\u0000 value`;
