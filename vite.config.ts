@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import react from '@vitejs/plugin-react';
-import { defineConfig, type Plugin } from 'vite';
+import { defineConfig, normalizePath, type Plugin } from 'vite';
 import { keepByteOrderMarks } from './scripts/byte-order-mark.mjs';
 import { completeLicenses } from './scripts/licenses.mjs';
 import { linkPreview } from './scripts/link-preview.mjs';
@@ -31,7 +31,7 @@ const firstModules = new Set<string>();
 /** Names the file for a module, or null if the page loads it later. */
 function nameFirstFile(id: string, graph: ModuleGraph): string | null {
   if (firstModules.size === 0) {
-    firstModules.add(`${import.meta.dirname}/index.html`);
+    firstModules.add(normalizePath(`${import.meta.dirname}/index.html`));
     // The loop also visits the modules that it adds.
     for (const known of firstModules) {
       for (const imported of graph.getModuleInfo(known)?.importedIds ?? []) firstModules.add(imported);

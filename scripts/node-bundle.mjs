@@ -1,5 +1,5 @@
 import { mkdir, readdir, readFile, rename, rm, utimes, writeFile } from 'node:fs/promises';
-import { relative } from 'node:path';
+import nodePath from 'node:path';
 import { keepByteOrderMarks } from './byte-order-mark.mjs';
 import { lastModifiedMs } from './last-modified.mjs';
 import { completeLicenses } from './licenses.mjs';
@@ -24,7 +24,7 @@ export async function isBundleFresh() {
   return modifiedMs.every((ms) => ms > 0 && ms <= builtMs);
 }
 
-/** Packages with native code cannot be bundled. They are installed as dependencies. */
+/** Packages with native code cannot be bundled. They are optional dependencies, so the build must not need them. */
 const external = ['classic-level'];
 
 /** The file with the licences of the bundled packages. */
@@ -62,6 +62,7 @@ async function buildChunks(input) {
       minify: false,
       rolldownOptions: {
         input,
+        external,
         // Each node keeps the whole text in memory.
         output: {
           entryFileNames: '[name].mjs',
@@ -120,6 +121,20 @@ async function storeDeclarations() {
 }
 
 /**
+ * Returns the project's own files among the modules, relative to its folder. Vite's ids have slashes also on Windows.
+ *
+ * @param {readonly string[]} ids
+ * @param {string} projectFolder
+ * @param {Pick<typeof nodePath, 'isAbsolute' | 'relative' | 'sep'>} paths
+ */
+export function sourcesAmong(ids, projectFolder, paths = nodePath) {
+  return ids
+    .filter((id) => paths.isAbsolute(id))
+    .map((id) => paths.relative(projectFolder, id).replaceAll(paths.sep, '/'))
+    .filter((path) => !paths.isAbsolute(path) && !/^\.\.\/|(?:^|\/)node_modules\//.test(path));
+}
+
+/**
  * Bundles the command and the module that programs import to plain JavaScript, so that they need no loader. Writes the entry modules
  * last, so that two processes can build at once.
  */
@@ -130,7 +145,6 @@ export async function buildBundle() {
     'raft-store': root + storeModule,
   });
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds);
-  const sources = modules.filter((id) => id.startsWith(root) && !id.includes('/node_modules/'));
   await mkdir(folder, { recursive: true });
   const write = async (/** @type {string} */ name, /** @type {string} */ text) => {
     const part = `${folder}/${name}.${process.pid}.part`;
@@ -146,7 +160,7 @@ export async function buildBundle() {
   await write('raft-store.cjs', "module.exports = require('./raft-store.mjs');\n");
   await write(licenseFile, licenses);
   for (const { fileName, code, isEntry } of chunks) if (!isEntry) await write(fileName, code);
-  await write('sources.json', JSON.stringify([...sources.map((id) => relative(root, id)), ...buildFiles]));
+  await write('sources.json', JSON.stringify([...sourcesAmong(modules, root), ...buildFiles]));
   for (const { fileName, code, isEntry } of chunks) if (isEntry) await write(fileName, code);
   const names = new Set(chunks.map(({ fileName }) => fileName));
   for (const name of await readdir(folder)) {

@@ -7,6 +7,7 @@ import { LOCAL_CLUSTER } from '../tools/supervisor/cluster-folder.ts';
 import { CommandError } from './connection.ts';
 import { isPresent } from '../server/system/files.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
+import { loadLevel } from '../server/disk/load-level.ts';
 import { buildStore, type Choice, compareLogs, estimateLosses } from '../tools/recovery/compare-logs.ts';
 import {
   findNodeFolders,
@@ -91,6 +92,9 @@ export function restore(path: string, flags: RestoreFlags, terminal: Terminal): 
 /** Reports a CommandError, and returns the exit code. */
 async function withReports(terminal: Terminal, flags: OutputOptions, run: () => Promise<void>): Promise<number> {
   try {
+    await loadLevel().catch((error: unknown) => {
+      throw new CommandError(errorMessage(error), EXIT.invalid);
+    });
     await run();
     return EXIT.ok;
   } catch (error) {

@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { posix, win32 } from 'node:path';
 import { expect, it } from 'vitest';
-import { bundleFile } from '../../scripts/node-bundle.mjs';
+import { bundleFile, sourcesAmong } from '../../scripts/node-bundle.mjs';
 
 it('the bundled decoder keeps the byte order mark of a long text, without the native module of msgpackr', async () => {
   const { code } = await bundleFile('src/server/peers/frame.ts');
@@ -17,4 +18,11 @@ it('the bundle does not load the native module of msgpackr, even if a program de
   const folder = JSON.stringify(realpathSync('node_modules/msgpackr-extract'));
   const input = `globalThis.__dirname = ${folder};\n${code}\nconsole.log(isNativeAccelerationEnabled);`;
   expect(String(execFileSync(process.execPath, ['--input-type=module'], { input, env: {} }))).toBe('false\n');
+});
+
+it('the list of sources has the files of the project, also with the paths of Windows', () => {
+  const ids = ['/work/app/src/cli/main.ts', '/work/app/node_modules/ws/index.js', '/work/other.js'];
+  expect(sourcesAmong([...ids, '\0runtime'], '/work/app/', posix)).toEqual(['src/cli/main.ts']);
+  const onWindows = [...ids.map((id) => `C:${id}`), 'D:/work/app/other.js'];
+  expect(sourcesAmong(onWindows, 'C:\\work\\app\\', win32)).toEqual(['src/cli/main.ts']);
 });

@@ -27,7 +27,8 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true }));
 
 interface PackageFile {
-  readonly dependencies: Readonly<Record<string, string>>;
+  readonly dependencies?: unknown;
+  readonly optionalDependencies: Readonly<Record<string, string>>;
 }
 
 interface LockFile {
@@ -73,7 +74,9 @@ describe('The npm package', () => {
 
   it('depends on nothing but the packages that it loads, and contains the licences of all others', async () => {
     const installed = join(folder, 'node_modules/whitewater');
-    const { dependencies } = JSON.parse(await readFile(join(installed, 'package.json'), 'utf8')) as PackageFile;
+    const { dependencies, optionalDependencies } = JSON.parse(
+      await readFile(join(installed, 'package.json'), 'utf8'),
+    ) as PackageFile;
     const names = await readdir(join(installed, 'dist-node'));
     const modules = await Promise.all(
       names.filter((name) => name.endsWith('.mjs')).map((name) => readFile(join(installed, 'dist-node', name), 'utf8')),
@@ -82,7 +85,10 @@ describe('The npm package', () => {
       [...text.matchAll(/^import .*?["']([^"'.][^"']*)["'];$/gm)].map(([, name = '']) => name),
     );
     const isBuiltin = (name: string): boolean => name.startsWith('node:') || builtinModules.includes(name);
-    expect([...new Set(imported)].filter((name) => !isBuiltin(name))).toEqual(Object.keys(dependencies));
+    // npm cannot install LevelDB on every system, so it is loaded only when a disk needs it.
+    expect(imported.filter((name) => !isBuiltin(name))).toEqual([]);
+    expect(dependencies).toBeUndefined();
+    expect(Object.keys(optionalDependencies)).toEqual(['classic-level']);
     const licenses = await readFile(join(installed, 'dist-node/licenses.md'), 'utf8');
     for (const name of ['fastify', 'pino', 'ws', 'yaml']) expect(licenses).toContain(`## ${name} - `);
     for (const section of licenses.split(/^(?=## )/m).slice(1)) expect(section).toMatch(/copyright/i);

@@ -9,7 +9,7 @@ import type { NodeStateReport, TimelineEvent } from '../../timeline/events/event
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { ClusterNode } from '../node/cluster-node.ts';
 import type { ReplyListener } from '../node/pending-requests.ts';
-import type { Supervision, SupervisionVerb } from '../node/supervised-process.ts';
+import { type Supervision, type SupervisionVerb, unsupportedVerbs } from '../node/supervised-process.ts';
 import type { FaultLayer } from '../peers/fault-layer.ts';
 import type { OpenedLink } from '../peers/transport.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -66,7 +66,9 @@ export class AttachableClusterNode implements AttachableNode {
     this.#node = node;
     this.#supervision = supervision;
     ({ id: this.id, cluster: this.cluster, config: this.config } = node);
+    const others = unsupportedVerbs();
     this.unsupported = {
+      ...(Object.keys(others).length > 0 && { others }),
       ...(supervision === undefined && {
         processes: NOT_SUPERVISED,
         starts: 'No process can be started from here. Start one with whitewater serve.',

@@ -11,8 +11,9 @@ import type { Snapshot } from '../../raft/types.ts';
 import type { Identity } from '../../storage/codec.ts';
 import { LevelStorage, type WriteOptions } from '../../storage/level-storage.ts';
 import { toStorageError } from '../../storage/storage-failure.ts';
-import { ClassicLevel } from 'classic-level';
+import type { ClassicLevel } from 'classic-level';
 import { JournaledDatabase } from './journaled-database.ts';
+import { loadLevel } from './load-level.ts';
 import { describeLockHolder, findLockHolder, lockFolder } from '../system/locks.ts';
 import { restrictToUser } from '../system/permissions.ts';
 import { syncFolder } from '../system/durable-writes.ts';
@@ -66,6 +67,8 @@ export class NodeDisk implements NodeStorage {
   /** Creates the folder if it does not exist. Rejects with a StorageError. */
   static async open(folder: string, identity: Identity): Promise<NodeDisk> {
     const { node } = identity;
+    // Comes first, because the folder is not to blame if it fails.
+    await loadLevel();
     let unlock: (() => void) | undefined;
     try {
       await checkFolder(folder, node);
@@ -103,7 +106,7 @@ export class NodeDisk implements NodeStorage {
 
   static async #openDatabase(folder: string, identity: Identity): Promise<NodeDisk> {
     const { node } = identity;
-    const database = createDatabase(join(folder, DATABASE));
+    const database = createDatabase(await loadLevel(), join(folder, DATABASE));
     // A new disk gets this name. An existing one keeps its own.
     const storage = await LevelStorage.open(database, { disk: randomUUID(), ...identity });
     let marker: DurabilityMarker | undefined;
@@ -231,7 +234,7 @@ export class NodeDisk implements NodeStorage {
   }
 
   async #copyAndClose(path: string): Promise<void> {
-    const copy = createLevel(path);
+    const copy = createLevel(await loadLevel(), path);
     try {
       await this.#database.copyTo(copy);
     } finally {
@@ -244,18 +247,18 @@ export class NodeDisk implements NodeStorage {
 /** A disk has lost a file while it was open, and its content could not be written anew. */
 export class UnsavedDataError extends Error {}
 
-function createLevel(path: string): ClassicLevel<string, Uint8Array> {
-  return new ClassicLevel(path, { valueEncoding: 'view', maxFileSize: TABLE_BYTES });
+function createLevel(Level: typeof ClassicLevel, path: string): ClassicLevel<string, Uint8Array> {
+  return new Level(path, { valueEncoding: 'view', maxFileSize: TABLE_BYTES });
 }
 
-function createDatabase(path: string): JournaledDatabase {
-  return new JournaledDatabase(createLevel(path), path);
+function createDatabase(Level: typeof ClassicLevel, path: string): JournaledDatabase {
+  return new JournaledDatabase(createLevel(Level, path), path);
 }
 
 /**
  * A node's disk in a LevelDB database. Creates its directory, whose parent must exist. Only one process at a time can open it. A
  * write resolves when the operating system has synced it. Rejects with a StorageError if the database cannot be opened.
  */
-export function openDirectoryStorage(path: string, identity: Identity): Promise<LevelStorage> {
-  return LevelStorage.open(createDatabase(path), identity);
+export async function openDirectoryStorage(path: string, identity: Identity): Promise<LevelStorage> {
+  return LevelStorage.open(createDatabase(await loadLevel(), path), identity);
 }

@@ -1,6 +1,6 @@
-import { ClassicLevel } from 'classic-level';
 import type { Decoded } from '../../kv/record.ts';
 import { JournaledDatabase } from './journaled-database.ts';
+import { loadLevel } from './load-level.ts';
 import { decodeIdentity, type Identity, IDENTITY_KEY } from '../../storage/codec.ts';
 import { LevelStorage } from '../../storage/level-storage.ts';
 import { toStorageError } from '../../storage/storage-failure.ts';
@@ -17,7 +17,8 @@ export async function readDiskOwner(path: string): Promise<Decoded<Identity> | u
 
 /** All records of a copy of a disk, by key. If its journal is damaged, those before the damage. */
 export async function readRecords(path: string): Promise<ReadonlyMap<string, Uint8Array>> {
-  const database = new ClassicLevel<string, Uint8Array>(path, { valueEncoding: 'view', createIfMissing: false });
+  const Level = await loadLevel();
+  const database = new Level<string, Uint8Array>(path, { valueEncoding: 'view', createIfMissing: false });
   const storage = await LevelStorage.open(new JournaledDatabase(database, path, { isRescue: true }), {
     cluster: '',
     node: '',
@@ -31,7 +32,8 @@ export async function readRecords(path: string): Promise<ReadonlyMap<string, Uin
 
 /** Creates an empty database to take the lock of its file LOCK. Returns undefined if another process has that lock. */
 export async function openLock(path: string): Promise<{ close(): Promise<void> } | undefined> {
-  const database = new ClassicLevel(path);
+  const Level = await loadLevel();
+  const database = new Level(path);
   try {
     await database.open();
   } catch (error) {

@@ -21,6 +21,12 @@ export interface SupervisedNode {
 export const supervisionVerbs = [...processVerbs, 'start'] as const;
 export type SupervisionVerb = (typeof supervisionVerbs)[number];
 
+/** The verbs that this operating system lacks, with the reasons. */
+export function unsupportedVerbs(): Readonly<Record<string, string>> {
+  const reason = 'Windows cannot pause a process, because it has no SIGSTOP. Kill the node or cut its links instead.';
+  return process.platform === 'win32' ? { pause: reason, resume: reason } : {};
+}
+
 /** The supervisor of a cluster's processes. Each verb resolves when it is done, and a started node listens. */
 export interface Supervision extends Readonly<Record<SupervisionVerb, (node: NodeId) => Promise<void>>> {
   states(): readonly SupervisedNode[];

@@ -1,4 +1,4 @@
-import { constants, copyFile, mkdir, readdir, realpath, rm, stat, symlink } from 'node:fs/promises';
+import { constants, copyFile, mkdir, readdir, realpath, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import type { Recovered } from '../../host/ports.ts';
 import { readSnapshot } from '../../kv/store-snapshot.ts';
@@ -7,17 +7,17 @@ import type { Identity } from '../../storage/codec.ts';
 import { NodeDisk } from '../../server/disk/node-disk.ts';
 import { recoverIntactPart } from '../../storage/recover.ts';
 import { toStorageError } from '../../storage/storage-failure.ts';
-import { isPresent } from '../../server/system/files.ts';
 import { type DiskState, isInGap, PEER_DISKS, PeerDisks } from '../../server/node/peer-disks.ts';
 import type { WriteGap } from '../../server/peers/handshake.ts';
 import { isNodeName } from '../../server/config/cluster-config.ts';
 import type { SurvivingDisk } from './compare-logs.ts';
+import { lockDisk } from './lock-disk.ts';
 import { shown } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { describeReadError, isSystemError } from '../../server/system/system-errors.ts';
 import { describeLockHolder, findLockHolder } from '../../server/system/locks.ts';
 import { DATABASE, EARLIER_MARKER, MARKER } from '../../server/disk/node-folder.ts';
-import { openLock, readDiskOwner, readRecords } from '../../server/disk/offline-disk.ts';
+import { readDiskOwner, readRecords } from '../../server/disk/offline-disk.ts';
 import { legacyClusterId } from '../../server/node/unnamed-cluster.ts';
 
 /** A disk that could be read. */
@@ -31,7 +31,7 @@ export interface FoundDisk extends SurvivingDisk {
 export interface LeftOut {
   readonly folder: string;
   readonly reason: string;
-  /** A node uses it, so it may hold more than all others. */
+  /** A node uses it, or that cannot be checked. So it may hold more than all others. */
   readonly isInUse?: true;
 }
 
@@ -71,7 +71,7 @@ export async function readDisk(folder: string, scratch: string): Promise<FoundDi
   try {
     await mkdir(scratch);
     const lock = await lockDisk(join(folder, DATABASE), join(scratch, 'lock'));
-    if (lock === undefined) return { folder, reason: 'It is in use by another process.', isInUse: true };
+    if ('refusal' in lock) return { folder, reason: lock.refusal, isInUse: true };
     try {
       const copy = join(scratch, 'copy');
       await copyDisk(folder, copy);
@@ -169,18 +169,6 @@ async function copyDisk(from: string, to: string): Promise<void> {
   for (const name of names) {
     await copyFile(join(from, name), join(to, name), constants.COPYFILE_FICLONE);
   }
-}
-
-/**
- * Locks a database as its node does, so that its files do not change, until the result is closed. Returns undefined if another process
- * uses it. Where the lock cannot be taken, such as on a read-only disk, the database stays unlocked.
- */
-async function lockDisk(path: string, scratch: string): Promise<{ close(): Promise<void> } | undefined> {
-  const file = resolve(path, 'LOCK');
-  await mkdir(scratch);
-  // Without a file, LevelDB would create one.
-  if (await isPresent(file)) await symlink(file, join(scratch, 'LOCK')).catch(() => undefined);
-  return openLock(scratch);
 }
 
 /** The disks of one cluster. */

@@ -8,6 +8,7 @@ import {
   type SupervisedNode,
   type Supervision,
   type SupervisionVerb,
+  unsupportedVerbs,
 } from '../../server/node/supervised-process.ts';
 import { errorMessage } from '../../base/errors.ts';
 
@@ -263,6 +264,8 @@ export class Supervisor implements Supervision {
   }
 
   #setPaused(node: NodeId, isPaused: boolean): void {
+    const refusal = unsupportedVerbs()[isPaused ? 'pause' : 'resume'];
+    if (refusal !== undefined) throw new Error(refusal);
     const running = this.#requireRunning(node);
     // A paused node would not notice that its supervisor has gone.
     if (isPaused && !running.wasPaused) signalAfterExit(running.child, 'CONT');

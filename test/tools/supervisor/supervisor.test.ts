@@ -41,6 +41,16 @@ describe('A supervisor', () => {
     expect(ended).toEqual([]);
   });
 
+  it('refuses to pause a process on Windows, and says why', async () => {
+    createSupervisor();
+    await supervisor.launch('n1');
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+    const pausing = supervisor.pause('n1');
+    platform.mockRestore();
+    await expect(pausing).rejects.toThrow('Windows cannot pause a process, because it has no SIGSTOP.');
+    expect(states()).toEqual(['n1 up']);
+  });
+
   it('does not pass on the variables that would replace the folder, name or certificates of its cluster', async () => {
     const names = ['DATA', 'CLUSTER', 'TLS_CERT', 'TLS_KEY', 'TLS_CA', 'TOKEN'];
     for (const name of names) vi.stubEnv(`WHITEWATER_${name}`, 'set');
