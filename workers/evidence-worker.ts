@@ -1,5 +1,6 @@
 import type { EvidenceFile } from '../src/postmortem/evidence.ts';
 import { explain, type Explained } from '../src/postmortem/explain.ts';
+import { describeLeftOut, type LeftOut } from '../src/postmortem/left-out.ts';
 import { readEvidence } from '../src/postmortem/report.ts';
 import { unpack } from '../src/postmortem/unpack.ts';
 import { errorMessage } from '../src/base/errors.ts';
@@ -25,22 +26,23 @@ addEventListener('message', ({ data }: MessageEvent<readonly DroppedFile[]>) => 
 async function read(dropped: readonly DroppedFile[]): Promise<void> {
   try {
     const files: EvidenceFile[] = [];
-    const unread: string[] = [];
+    const unopened: LeftOut[] = [];
     for (const { path, file } of dropped) {
       try {
-        files.push(...(await unpack(fileOf(path, file), (message) => unread.push(message))));
+        files.push(...(await unpack(fileOf(path, file), (inner) => unopened.push(inner))));
       } catch (error) {
-        unread.push(`${path} is left out: it cannot be read (${errorMessage(error).replace(/\.$/, '')}).`);
+        unopened.push({ path, reason: 'unreadable', detail: errorMessage(error) });
       }
     }
     let toldMs = performance.now();
-    const evidence = readEvidence(files, (share) => {
+    const tellProgress = (share: number): void => {
       if (performance.now() - toldMs < PROGRESS_MS) return;
       toldMs = performance.now();
       answer({ share });
-    });
-    if (evidence === undefined && unread.length > 0) throw new Error(unread.join(' '));
-    answer({ explained: evidence && explain(evidence, unread) });
+    };
+    const evidence = readEvidence(files, tellProgress, unopened);
+    if (evidence === undefined && unopened.length > 0) throw new Error(describeLeftOut(unopened).join(' '));
+    answer({ explained: evidence && explain(evidence) });
   } catch (error) {
     answer({ error: errorMessage(error) });
   }

@@ -3,6 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { errorMessage } from '../base/errors.ts';
 import type { EvidenceFile } from '../postmortem/evidence.ts';
+import type { LeftOut } from '../postmortem/left-out.ts';
 import { unpack } from '../postmortem/unpack.ts';
 
 /** A file as it was found. It can grow afterwards. */
@@ -12,6 +13,8 @@ interface FoundFile {
   readonly name: string;
   readonly sizeBytes: number;
   readonly changedMs: number;
+  /** False for a pipe, a socket or a device. */
+  readonly isRegular: boolean;
 }
 
 /** Finds the files at the paths and below them. Rejects if a path does not exist. */
@@ -22,26 +25,27 @@ export async function findFiles(paths: readonly string[]): Promise<readonly Foun
     if (found.isDirectory()) {
       const entries = await readdir(path);
       for (const entry of entries.sort()) await collect(join(path, entry), `${name}/${entry}`);
-    } else if (found.isFile()) files.push({ path, name, sizeBytes: found.size, changedMs: found.mtimeMs });
+    } else files.push({ path, name, sizeBytes: found.size, changedMs: found.mtimeMs, isRegular: found.isFile() });
   };
   for (const path of paths) await collect(resolve(path), basename(resolve(path)));
   return files;
 }
 
-/** Unpacks archives. `onUnread` is told which files are left out, or read only in part. */
+/** Unpacks archives. `unopened` are the files that cannot be read, or only in part. */
 export async function openFiles(
   found: readonly FoundFile[],
-  onUnread: (message: string) => void,
-): Promise<readonly EvidenceFile[]> {
+): Promise<{ readonly files: readonly EvidenceFile[]; readonly unopened: readonly LeftOut[] }> {
   const files: EvidenceFile[] = [];
+  const unopened: LeftOut[] = [];
   for (const file of found) {
     try {
-      files.push(...(await unpack(fileOnDisk(file), onUnread)));
+      if (!file.isRegular) throw new Error('it is a pipe, a socket or a device');
+      files.push(...(await unpack(fileOnDisk(file), (inner) => unopened.push(inner))));
     } catch (error) {
-      onUnread(`${file.name} is left out: it cannot be read (${errorMessage(error)}).`);
+      unopened.push({ path: file.name, reason: 'unreadable', detail: errorMessage(error) });
     }
   }
-  return files;
+  return { files, unopened };
 }
 
 function fileOnDisk({ path, name, sizeBytes }: FoundFile): EvidenceFile {

@@ -5,6 +5,7 @@ import { onStopSignal } from './signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
 import { describeEvidence, nameOfGroup } from '../postmortem/describe-report.ts';
 import { explain } from '../postmortem/explain.ts';
+import { describeLeftOut, leftOutField } from '../postmortem/left-out.ts';
 import { redact } from '../postmortem/redact.ts';
 import { readEvidence } from '../postmortem/report.ts';
 import { summaryOf } from '../postmortem/summary.ts';
@@ -47,17 +48,22 @@ export async function followFiles(
     const found = await findFiles(paths).catch(() => []);
     const state = JSON.stringify(found);
     if (state !== known) {
-      const unread: string[] = [];
-      const read = readEvidence(await openFiles(found, (message) => unread.push(message)));
+      const { files, unopened } = await openFiles(found);
+      const read = readEvidence(files, undefined, unopened);
       const report = read !== undefined && options.redact === true ? redact(read) : read;
-      const text = report === undefined ? 'The files tell nothing about Raft yet.' : describeEvidence(report);
+      const nothing = [
+        'The files tell nothing about Raft yet.',
+        ...(options.redact === true ? [] : describeLeftOut(unopened)),
+      ];
+      const text = report === undefined ? nothing.join('\n') : describeEvidence(report);
       if (text !== shown) {
         const summary = report === undefined ? undefined : summaryOf(report);
-        printResult(terminal, options, { type: 'report', summary }, `\n${new Date().toLocaleTimeString()}\n${text}\n`);
+        const result = { type: 'report', summary, ...leftOutField(report?.leftOut ?? []) };
+        printResult(terminal, options, result, `\n${new Date().toLocaleTimeString()}\n${text}\n`);
         if (report !== undefined) {
           // It can have a pseudonym.
           const drawn = report.groups[read?.groups.findIndex(({ group }) => group === options.group) ?? -1];
-          server.show(explain(report, options.redact === true ? [] : unread), drawn && nameOfGroup(drawn));
+          server.show(explain(report), drawn && nameOfGroup(drawn));
         }
       }
       [known, shown] = [state, text];

@@ -11,6 +11,7 @@ import {
   type SystemReader,
 } from './evidence.ts';
 import { type LeaderlessTime, leaderlessTimes } from './leader-ends.ts';
+import { describeLeftOut } from './left-out.ts';
 import { plain } from './plain.ts';
 import { type GroupReport, hasDisk, type Report } from './report.ts';
 import { describeSign } from './troubles.ts';
@@ -19,11 +20,6 @@ import { describeSign } from './troubles.ts';
 export function nameOfGroup({ group = '', subject }: Evidence): string {
   return subject === undefined ? group : `${group} (${subject})`;
 }
-
-/** The most logs without Raft that are named. */
-const MAX_UNREAD = 5;
-/** The most characters of a line that are shown. */
-const MAX_QUOTED = 200;
 
 /** Answers the questions of an operator, the most urgent first. */
 export function describeEvidence(report: Report): string {
@@ -38,7 +34,7 @@ export function answersOf({
   groups,
   otherSystems = [],
   signs,
-  unread,
+  leftOut,
 }: Report): readonly (readonly string[])[] {
   const hasDisks = groups.some(hasDisk);
   const parts = [
@@ -69,12 +65,7 @@ export function answersOf({
       ),
     ],
     system.caution === undefined ? [] : [system.caution],
-    unread
-      .slice(0, MAX_UNREAD)
-      .map(
-        ({ path, firstLine }) =>
-          `No line about Raft was understood in ${path}.${firstLine === '' ? '' : ` It begins with: ${firstLine.slice(0, MAX_QUOTED)}`}`,
-      ),
+    leftOut.length === 0 ? [] : ['Left out:', ...describeLeftOut(leftOut).map((line) => `  ${line}`)],
     [
       ...(hasDisks || system === plain
         ? []

@@ -20,8 +20,6 @@ export interface LogFile {
   readonly label: string;
   /** The first lines, all that hold one of the `words` of any reader, and the last line. */
   readonly lines: readonly LogLine[];
-  /** How many lines after the first ones are left out, because there are too many. */
-  readonly omittedLines?: number;
 }
 
 export interface EvidenceFiles {
@@ -146,6 +144,10 @@ export interface SystemReader {
   readonly words: readonly string[];
   /** Returns the facts of each Raft group. Returns an empty array if no file is of this system. Ignores the files of others. */
   readonly read: (files: EvidenceFiles) => readonly Evidence[];
+  /** Returns true for a data file that `read` uses without reading it whole. The answer lists other such files as left out. */
+  readonly isReadInParts?: (file: EvidenceFile) => boolean;
+  /** A line about a new leader that ends before its term, so that `read` cannot use it. */
+  readonly cutElection?: RegExp;
   /** Undefined if the system does not log them. */
   readonly leaderEnds?: LeaderEndPatterns;
   readonly troubles?: readonly Trouble[];
@@ -242,7 +244,7 @@ export function labelsOf(paths: readonly string[]): (path: string) => string {
 }
 
 /** Returns the first folder in `path` that one of the others does not have at this place. */
-export function folderThatDiffers(path: string, others: readonly string[]): string | undefined {
+function folderThatDiffers(path: string, others: readonly string[]): string | undefined {
   const folders = path.split('/').slice(0, -1);
   return folders.find((name, at) => others.some((other) => other.split('/')[at] !== name));
 }
@@ -256,7 +258,9 @@ export function groupByFolder(files: readonly EvidenceFile[]): readonly (readonl
   const folders = new Map<string, EvidenceFile[]>();
   for (const file of files) {
     const folder = folderOf(file.path);
-    folders.set(folder, [...(folders.get(folder) ?? []), file]);
+    const own = folders.get(folder) ?? [];
+    folders.set(folder, own);
+    own.push(file);
   }
   return [...folders.values()];
 }

@@ -16,16 +16,15 @@ export interface Explained extends Explanation {
   readonly redacted: Explanation;
 }
 
-/** Prepares a report for the page. `unread` says in a sentence each which files were left out, or read only in part. */
-export function explain(report: Report, unread: readonly string[]): Explained {
-  const hidden = unread.map(() => 'A file could not be read, or only in part.');
-  return { ...explainOnce(report, unread), redacted: explainOnce(redact(report), hidden) };
+/** Prepares a report for the page. */
+export function explain(report: Report): Explained {
+  return { ...explainOnce(report), redacted: explainOnce(redact(report)) };
 }
 
-function explainOnce(report: Report, unread: readonly string[]): Explanation {
+function explainOnce(report: Report): Explanation {
   return {
-    report: [describeEvidence(report), ...unread].join('\n\n'),
-    html: htmlReport(report, unread),
+    report: describeEvidence(report),
+    html: htmlReport(report),
     groups: report.groups.map((group) => ({ name: nameOfGroup(group), trace: traceOf(group) })),
   };
 }

@@ -34,16 +34,11 @@ th, td { padding: 3px 12px; border: 1px solid var(--line); text-align: left; }
 .sources { font: 12px/1.5 ui-monospace, monospace; }
 `;
 
-/**
- * Writes the report as one HTML page that needs no script and loads nothing. All texts of the files are escaped. `unread` says in a
- * sentence each which files were left out, or read only in part.
- */
-export function htmlReport(report: Report, unread: readonly string[] = []): string {
+/** Writes the report as one HTML page that needs no script and loads nothing. All texts of the files are escaped. */
+export function htmlReport(report: Report): string {
   const { groups } = report;
   const sources = sourcesOf(report);
-  const answers = [...answersOf(report), ...unread.map((message) => [message])].map((lines) =>
-    answerHtml(lines, sources),
-  );
+  const answers = answersOf(report).map((lines) => answerHtml(lines, sources));
   const logs = groups.flatMap((group) => {
     const heading = groups.length > 1 ? ` of Raft group ${escapeHtml(group.group ?? '')}` : '';
     const tables = [membersHtml(group), logsHtml(group)];

@@ -6,7 +6,7 @@ import { secondsIn } from './troubles.ts';
  * Replaces the names of members and files, the IDs and the keys, so that the report can be shown to others. The same value gets the same
  * pseudonym everywhere. Times, terms and indexes stay.
  */
-export function redact({ system, groups, otherSystems, signs, unread }: Report): Report {
+export function redact({ system, groups, otherSystems, signs, leftOut }: Report): Report {
   const member = pseudonyms('member');
   const file = pseudonyms('file');
   const key = pseudonyms('key');
@@ -60,7 +60,11 @@ export function redact({ system, groups, otherSystems, signs, unread }: Report):
     ...(otherSystems !== undefined && { otherSystems }),
     groups: groups.map(redactGroup),
     textAt: () => undefined,
-    unread: unread.map(({ path }) => ({ path: file(path), firstLine: '' })),
+    leftOut: leftOut.map(({ path, reason, lines }) => ({
+      path: file(path),
+      reason,
+      ...(lines !== undefined && { lines }),
+    })),
     signs: signs.map(({ subject, path, ...sign }) => ({
       ...sign,
       path: file(path),

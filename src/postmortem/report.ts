@@ -1,18 +1,14 @@
-import {
-  type Evidence,
-  type EvidenceFile,
-  type EvidenceFiles,
-  type LogFile,
-  type SystemReader,
-  timeIn,
-} from './evidence.ts';
+import type { Evidence, EvidenceFile, EvidenceFiles, SystemReader } from './evidence.ts';
+import { findLeftOut, type Scan } from './find-left-out.ts';
 import { splitByGroup } from './group-logs.ts';
 import { findLeaderEnds, type LeaderEnd } from './leader-ends.ts';
+import type { LeftOut } from './left-out.ts';
+import { nameByFolder } from './name-logs.ts';
 import { plain } from './plain.ts';
-import { BYTE_LIST_WORD, nameByFolder, scanLog, WordSearch } from './scan-log.ts';
+import { BYTE_LIST_WORD, scanLog, WordSearch } from './scan-log.ts';
 import { splitLog } from './split-log.ts';
 import { systems } from './systems/systems.ts';
-import { commonTroubles, commonWords, findOmissions, findSigns, type Sign } from './troubles.ts';
+import { commonTroubles, commonWords, findSigns, type Sign } from './troubles.ts';
 
 /** The facts about a Raft group with their explanation. `ends` says how each leadership ended, in the order of the elections. */
 export interface GroupReport extends Evidence {
@@ -26,55 +22,67 @@ export interface Report {
   /** Systems whose data files are here, too. They are not explained. */
   readonly otherSystems?: readonly SystemReader[];
   readonly signs: readonly Sign[];
-  /** Logs in which no line was understood, with their first line. */
-  readonly unread: readonly UnreadLog[];
+  /** The files and lines that the answer does not use. */
+  readonly leftOut: readonly LeftOut[];
   /** Returns a line that the report cites. Undefined if it is hidden. */
   readonly textAt: (path: string, line: number) => string | undefined;
 }
 
-export interface UnreadLog {
-  readonly path: string;
-  readonly firstLine: string;
-}
-
 /**
  * Finds out which system the files are from, by their content, and reads them. Undefined if they tell nothing about Raft. `onProgress` gets
- * the share that is done, from 0 to 1.
+ * the share that is done, from 0 to 1. `unopened` are the files that could not be opened or unpacked.
  */
 export function readEvidence(
   files: readonly EvidenceFile[],
   onProgress: (share: number) => void = () => undefined,
+  unopened: readonly LeftOut[] = [],
 ): Report | undefined {
   const totalBytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   let passedBytes = 0;
-  const scan = (words: readonly string[]): EvidenceFiles => {
+  const scan = (words: readonly string[]): EvidenceFiles & { readonly scans: readonly Scan[] } => {
     const search = new WordSearch([BYTE_LIST_WORD, ...commonWords, ...words]);
-    const logs = files.flatMap((file) => {
+    const scans = files.map((file) => {
       // Files of no known system are read twice.
       const log = scanLog(file, search, (bytes) => onProgress((passedBytes + bytes) / (2 * totalBytes)));
       passedBytes += file.sizeBytes;
-      return log ?? [];
+      return { file, log };
     });
-    return { files, logs: nameByFolder(logs).flatMap(splitLog) };
+    const logs = scans.flatMap(({ log }) => (typeof log === 'string' ? [] : [log]));
+    return { files, scans, logs: nameByFolder(logs).flatMap(splitLog) };
   };
   const found = scan(systems.flatMap(({ words }) => words));
   const [best, ...rest] = systems
     .flatMap((system) => readSystem(system, found) ?? [])
     .sort((one, other) => weightOf(other) - weightOf(one));
-  const { logs } = best === undefined ? scan(plain.words) : found;
-  const report = best ?? readSystem(plain, { files, logs });
-  if (report === undefined) return undefined;
-  const signs = [...report.signs, ...findSigns(commonTroubles, logs), ...findOmissions(logs)];
+  const { logs, scans } = best === undefined ? scan(plain.words) : found;
+  const reading = best ?? readSystem(plain, { files, logs });
+  if (reading === undefined) return undefined;
+  const { dataPaths, ...report } = reading;
+  const signs = [...report.signs, ...findSigns(commonTroubles, logs)];
   const otherSystems = rest.filter(({ groups }) => groups.some(hasDisk)).map(({ system }) => system);
-  return { ...report, otherSystems, signs, unread: findUnread(report.groups, signs, logs) };
+  const leftOut = findLeftOut(report.system, scans, dataPaths, findCitedPaths(report.groups, signs));
+  return { ...report, otherSystems, signs, leftOut: [...unopened, ...leftOut] };
+}
+
+/** What the reader of one system finds. `dataPaths` are the files that it has read whole, so it knows them as its data. */
+interface Reading extends Omit<Report, 'leftOut'> {
+  readonly dataPaths: ReadonlySet<string>;
 }
 
 export const hasDisk = ({ members }: Evidence): boolean => members.some(({ disk }) => disk !== undefined);
 
 /** Returns undefined if no file is of this system. */
-function readSystem(system: SystemReader, files: EvidenceFiles): Report | undefined {
+function readSystem(system: SystemReader, files: EvidenceFiles): Reading | undefined {
   const signs = findSigns(system.troubles ?? [], files.logs);
-  const read = system.read(files);
+  const dataPaths = new Set<string>();
+  const watch = (file: EvidenceFile): EvidenceFile => ({
+    ...file,
+    read: (from, to, buffer) => {
+      if (to === undefined) dataPaths.add(file.path);
+      return file.read(from, to, buffer);
+    },
+  });
+  const read = system.read({ files: files.files.map(watch), logs: files.logs });
   // A few pasted lines can tell nothing but a trouble.
   const found = read.length === 0 && signs.length > 0 ? [{ members: [], elections: [], events: [] }] : read;
   if (found.length === 0) return undefined;
@@ -93,35 +101,21 @@ function readSystem(system: SystemReader, files: EvidenceFiles): Report | undefi
     const logs = files.logs.filter((log) => log.path === path);
     return logs.flatMap(({ lines }) => lines.find(({ number }) => number === line) ?? [])[0]?.text;
   };
-  return { system, groups, signs, unread: [], textAt };
+  return { system, groups, signs, dataPaths, textAt };
 }
 
-/** Data files can be text with times, too. */
-const LOG_NAME = /\.(?:log|txt|out)\b[^/]*$|(?:^|\/)[^./]+$/;
-
-function findUnread(
-  groups: readonly GroupReport[],
-  signs: readonly Sign[],
-  logs: readonly LogFile[],
-): readonly UnreadLog[] {
-  const read = new Set([
+function findCitedPaths(groups: readonly GroupReport[], signs: readonly Sign[]): ReadonlySet<string | undefined> {
+  return new Set([
     ...signs.map(({ path }) => path),
     ...groups.flatMap(({ elections, events }) => [
       ...elections.map(({ seen }) => seen?.path),
       ...events.map(({ path }) => path),
     ]),
   ]);
-  const paths = new Map(logs.map((log) => [log.path, log]));
-  return [...paths.values()].flatMap(({ path, lines }) => {
-    const [first] = lines;
-    if (first === undefined || read.has(path) || !LOG_NAME.test(path)) return [];
-    if (lines.every(({ text }) => timeIn(text) === undefined)) return [];
-    return [{ path, firstLine: first.text }];
-  });
 }
 
 /** If lines look like those of several systems, the system with the most facts is chosen. */
-function weightOf({ groups, signs }: Report): number {
+function weightOf({ groups, signs }: Reading): number {
   const countOfAll = (count: (group: GroupReport) => number): number =>
     groups.reduce((sum, group) => sum + count(group), 0);
   return (

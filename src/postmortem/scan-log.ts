@@ -1,62 +1,70 @@
-import { type EvidenceFile, folderThatDiffers, labelOf, type LogFile, type LogLine } from './evidence.ts';
+import { type EvidenceFile, labelOf, type LogFile, type LogLine } from './evidence.ts';
+import { convertText, findText, type LogText } from './log-text.ts';
 
 /** A browser needs some milliseconds for each part of a file, however small it is. */
 const CHUNK_BYTES = 16 * 1024 * 1024;
 /** The rest of a longer line is skipped. */
 const MAX_LINE_BYTES = 64 * 1024;
 /** The first lines are always kept, because they show what kind of file it is. */
-const FIRST_LINES = 20;
+export const FIRST_LINES = 20;
 /** Of a log with more lines about Raft, at least the last ones are kept. A member that is alone for a week writes millions. */
 const MAX_LINES = 100_000;
 const NEWLINE = 10;
 
+export interface ScannedLog extends LogFile {
+  /** How many lines after the first ones are left out, because there are too many. */
+  readonly omittedLines: number;
+  /** How many lines were too long to read a part that can be about Raft. */
+  readonly longLines: number;
+}
+
 /**
- * Reads a log once, in parts, and keeps only the lines that `search` finds. Returns undefined if the file is no text. `onRead` is told how
- * many bytes have been read.
+ * Reads a log once, in parts, and keeps only the lines that `search` finds. Returns the reason if the file has no text. `onRead` is told
+ * how many bytes have been read.
  */
 export function scanLog(
   file: EvidenceFile,
   search: WordSearch,
   onRead: (bytes: number) => void = () => undefined,
-): LogFile | undefined {
-  const start = file.read(0, 512);
-  // In an export of journald, an empty line ends a record, and each of its lines is a field. Fields can have bytes of any value.
-  const isExport = new TextDecoder().decode(start).startsWith('__CURSOR=');
-  if (start.includes(0) && !isExport) return undefined;
-  const scanner = new LogScanner(search, isExport);
+): ScannedLog | 'empty' | 'binary' {
+  const text = findText(file);
+  if (typeof text === 'string') return text;
+  const scanner = new LogScanner(search, text.isExport);
+  if (text.encoding === 'utf-8' && !text.hasOtherLineEnds) scanBytes(file, text.from, scanner, onRead);
+  else scanConverted(file, text, scanner, onRead);
+  const { lines, omittedLines, longLines } = scanner;
+  return { path: file.path, label: labelOf(file.path), lines, omittedLines, longLines };
+}
+
+/** Searches the bytes as they are, which is several times as fast as decoding them. */
+function scanBytes(file: EvidenceFile, from: number, scanner: LogScanner, onRead: (bytes: number) => void): void {
   const buffer = new Uint8Array(Math.min(CHUNK_BYTES, file.sizeBytes));
-  for (let at = 0; at < file.sizeBytes;) {
+  for (let at = from; at < file.sizeBytes;) {
     const bytes = file.read(at, at + CHUNK_BYTES, buffer);
     // The file has become shorter.
     if (bytes.length === 0) break;
     at += scanner.add(bytes, at + bytes.length >= file.sizeBytes);
     onRead(at);
   }
-  const { lines, omittedLines } = scanner;
-  return { path: file.path, label: labelOf(file.path), lines, omittedLines };
 }
 
-/** Servers often give their logs the same name. Then the first folder that differs names the member. */
-export function nameByFolder(logs: readonly LogFile[]): readonly LogFile[] {
-  // A second copy of a log starts like the first one.
-  const startOf = ({ lines }: LogFile): string =>
-    lines
-      .slice(0, FIRST_LINES)
-      .map(({ text }) => text)
-      .join('\n');
-  return logs.map((log) => {
-    const others = logs.filter(({ label }) => label === log.label).filter((other) => startOf(other) !== startOf(log));
-    const folder = folderThatDiffers(
-      log.path,
-      others.map(({ path }) => path),
-    );
-    return folder === undefined ? log : { ...log, label: folder };
-  });
+function scanConverted(file: EvidenceFile, text: LogText, scanner: LogScanner, onRead: (bytes: number) => void): void {
+  let rest = new Uint8Array();
+  for (const { bytes, readBytes, isLast } of convertText(file, text)) {
+    const joined = new Uint8Array(rest.length + bytes.length);
+    joined.set(rest);
+    joined.set(bytes, rest.length);
+    rest = joined;
+    // A short rest is an unfinished line, which waits for the next part.
+    while (rest.length > (isLast ? 0 : 2 * MAX_LINE_BYTES)) rest = rest.subarray(scanner.add(rest, isLast));
+    onRead(readBytes);
+  }
 }
 
 class LogScanner {
   readonly lines: LogLine[] = [];
   omittedLines = 0;
+  longLines = 0;
   readonly #search: WordSearch;
   /** How many newlines end what is kept as one line. */
   readonly #newlines: 1 | 2;
@@ -81,9 +89,13 @@ class LogScanner {
       return end;
     }
     const end = isLast ? bytes.length : this.#findLastEnd(bytes, bytes.length);
-    this.#scan(end === 0 ? bytes : bytes.subarray(0, end), isLast);
-    if (end > 0) return end;
+    // A line can begin after a stretch of NUL bytes, however long that is.
+    const used = end > 0 ? end : bytes.lastIndexOf(0) + 1;
+    const { longLines } = this;
+    this.#scan(used === 0 ? bytes : bytes.subarray(0, used), isLast);
+    if (used > 0) return used;
     this.#isSkipping = true;
+    this.longLines = longLines + 1;
     return bytes.length;
   }
 
@@ -108,16 +120,29 @@ class LogScanner {
       while (newline !== -1 && !endsRecord(bytes, newline + 1)) newline = bytes.indexOf(NEWLINE, newline + 1);
     }
     const end = newline === -1 ? bytes.length : newline;
-    const text = this.#decoder.decode(bytes.subarray(start, Math.min(end, start + MAX_LINE_BYTES)));
-    const line = BYTE_LIST.test(text) ? this.#readByteList(text) : text;
-    if (line !== undefined) this.lines.push({ number: this.#count + 1, text: line });
-    if (this.lines.length === 2 * MAX_LINES) {
+    for (const text of this.#decodeLine(bytes.subarray(start, end))) {
+      const line = BYTE_LIST.test(text) ? this.#readByteList(text) : text;
+      if (line !== undefined) this.lines.push({ number: this.#count + 1, text: line });
+    }
+    if (this.lines.length >= 2 * MAX_LINES) {
       this.lines.splice(FIRST_LINES, MAX_LINES);
       this.omittedLines += MAX_LINES;
     }
     const next = Math.min(bytes.length, end + this.#newlines);
     this.#pass(bytes, start, next);
     return next;
+  }
+
+  /** Returns several texts if a stray CR, or the NUL bytes that a crash leaves, are in the place of a line end. */
+  #decodeLine(line: Uint8Array): readonly string[] {
+    const bytes = line.length > MAX_LINE_BYTES ? shortenNuls(line) : line;
+    if (bytes.length > MAX_LINE_BYTES && this.#search.find(bytes, MAX_LINE_BYTES - WORD_BYTES) !== -1) {
+      this.longLines += 1;
+    }
+    const text = this.#decoder.decode(bytes.subarray(0, MAX_LINE_BYTES));
+    if (this.#newlines === 2 || !(text.includes('\r') || text.includes('\0'))) return [text];
+    const texts = text.split(/[\r\0]+/).filter((part) => part !== '');
+    return texts.length === 0 ? [''] : texts;
   }
 
   /** Writes the message in a record as text. Returns undefined if the record is not needed. */
@@ -148,6 +173,21 @@ class LogScanner {
     }
     return newline + 1;
   }
+}
+
+/** A word that begins this close to the limit of a line can be cut off, with the numbers after it. */
+const WORD_BYTES = 64;
+
+/** Shortens the first stretch of NUL bytes to one byte, so that the text after it fits into a line. */
+function shortenNuls(line: Uint8Array): Uint8Array {
+  const start = line.indexOf(0) + 1;
+  if (start === 0) return line;
+  let end = start;
+  while (line[end] === 0) end += 1;
+  const bytes = new Uint8Array(line.length - (end - start));
+  bytes.set(line.subarray(0, start));
+  bytes.set(line.subarray(end), start);
+  return bytes;
 }
 
 /** journald writes a message that has colours as a list of its bytes. */

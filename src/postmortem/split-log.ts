@@ -26,7 +26,7 @@ const prefixes = [
  * Splits a file that holds the lines of several servers, and takes the messages out of the records of journald and Docker. Puts lines into
  * the order of time if the newest comes first.
  */
-export function splitLog({ path, label, lines, omittedLines = 0 }: LogFile): readonly LogFile[] {
+export function splitLog({ path, label, lines }: LogFile): readonly LogFile[] {
   const found = lines.map(unwrap);
   const members = new Map<string, { readonly source: Source; readonly lines: LogLine[] }>();
   let last: LogLine[] | undefined;
@@ -41,20 +41,25 @@ export function splitLog({ path, label, lines, omittedLines = 0 }: LogFile): rea
     last?.push(line);
   }
   const sources = [...members.values()];
-  const isSplit = sources.length > 1 && found.filter(({ source }) => source !== undefined).length * 2 > found.length;
-  if (!isSplit) return [{ path, label, lines: inOrder(found), omittedLines }];
+  const first = found.findIndex(({ source }) => source !== undefined);
+  // A title or a banner has no time, and does not tell whether the lines of the servers have prefixes.
+  const before = found.slice(0, Math.max(0, first)).filter(({ text }) => timeIn(text) !== undefined);
+  const sourced = found.filter(({ source }) => source !== undefined).length;
+  const isSplit = sources.length > 1 && sourced * 2 > before.length + found.length - first;
+  if (!isSplit) return [{ path, label, lines: inOrder(found) }];
   const isUnique = (name: (source: Source) => string | undefined): boolean =>
     new Set(sources.map(({ source }) => name(source))).size === sources.length;
   const [hasHosts, hasUnits] = [isUnique(({ host }) => host), isUnique(({ unit }) => unit)];
-  return sources.map(({ source: { host, unit }, lines: own }) => {
+  const split = sources.map(({ source: { host, unit }, lines: own }) => {
     const both = [host, unit].filter(Boolean).join('/');
     return { path, label: (hasHosts ? host : hasUnits ? unit : undefined) ?? both, lines: inOrder(own) };
   });
+  return before.length === 0 ? split : [{ path, label, lines: inOrder(before) }, ...split];
 }
 
 function unwrap({ number, text: raw }: LogLine): SourcedLine {
-  const text = raw.replaceAll(COLOUR, '').replace(/\r$/, '');
-  if (text.startsWith('__CURSOR=')) return unwrapExport(number, text);
+  const text = raw.replaceAll(COLOUR, '');
+  if (text.startsWith('__CURSOR=') || text.includes('\n__CURSOR=')) return unwrapExport(number, text);
   if (/^\{.*"(?:MESSAGE|log)" ?:/.test(text)) return unwrapJson(number, text);
   for (const prefix of prefixes) {
     const source = prefix.exec(text)?.groups;

@@ -20,16 +20,6 @@ export const commonTroubles: readonly Trouble[] = [
 /** The parts of lines that {@link commonTroubles} need, as in `SystemReader`. */
 export const commonWords: readonly string[] = ['space left on device'];
 
-/** Says which logs were too long to read all their lines about Raft. */
-export function findOmissions(logs: readonly LogFile[]): readonly Sign[] {
-  return logs.flatMap(({ path, omittedLines = 0, lines }) => {
-    if (omittedLines === 0) return [];
-    const describe = (): string =>
-      `This log has too many lines about Raft. The first ${countOf(omittedLines)} are left out, so leaders can be missing.`;
-    return [{ trouble: { pattern: /^/, describe }, subject: '', path, line: lines[0]?.number ?? 1, count: 1 }];
-  });
-}
-
 /** Finds the signs of troubles in the logs, in the order of their first lines. */
 export function findSigns(troubles: readonly Trouble[], logs: readonly LogFile[]): readonly Sign[] {
   const signs = new Map<string, Sign>();

@@ -1,6 +1,7 @@
 import { Gunzip, Unzip, UnzipInflate, type Unzipped, unzipSync } from 'fflate';
 import { unpackTar } from 'modern-tar';
 import { type EvidenceFile, memoryFile } from './evidence.ts';
+import type { LeftOut } from './left-out.ts';
 import { byteCount, countOf } from '../base/text.ts';
 import { errorMessage } from '../base/errors.ts';
 
@@ -11,12 +12,12 @@ const MAX_LEVELS = 4;
 
 /**
  * Returns the files in an archive (gzip, tar or zip, also within each other), or the file itself if it is none. If the end of an archive
- * is missing or damaged, returns what comes before, and tells `onDamage` in a sentence where that ends. Throws an Error that says why an
+ * is missing or damaged, returns what comes before, and tells `onLeftOut` where that ends. Throws an Error that says why an
  * archive cannot be unpacked at all.
  */
 export async function unpack(
   file: EvidenceFile,
-  onDamage: (message: string) => void,
+  onLeftOut: (file: LeftOut) => void,
   levels = MAX_LEVELS,
 ): Promise<readonly EvidenceFile[]> {
   const inside = levels === 0 ? undefined : await contentsOf(file);
@@ -27,21 +28,22 @@ export async function unpack(
   const files: EvidenceFile[] = [];
   // An archive within this one says more exactly where the damage is.
   let isTold = !inside.isDamaged;
-  const onInnerDamage = (message: string): void => {
+  const onInner = (inner: LeftOut): void => {
     isTold = true;
-    onDamage(message);
+    onLeftOut(inner);
   };
+  for (const path of inside.links ?? []) onLeftOut({ path, reason: 'unreadable', detail: 'it is only a link' });
   for (const one of inside.files) {
     try {
-      files.push(...(await unpack(one, onInnerDamage, levels - 1)));
+      files.push(...(await unpack(one, onInner, levels - 1)));
     } catch (error) {
-      onInnerDamage(`${one.path} is left out: it cannot be read (${errorMessage(error)}).`);
+      onInner({ path: one.path, reason: 'unreadable', detail: errorMessage(error) });
     }
   }
   const last = inside.files.at(-1);
   if (!isTold && last !== undefined) {
     const end = `byte ${countOf(last.sizeBytes)} of ${last.path}`;
-    onDamage(`${file.path} is damaged or cut off: it could be unpacked only up to ${end}.`);
+    onLeftOut({ path: file.path, reason: 'damaged-archive', detail: end });
   }
   return files.length === 0 ? [memoryFile(file.path, new Uint8Array())] : files;
 }
@@ -52,12 +54,24 @@ interface Contents {
   readonly files: readonly EvidenceFile[];
   /** True if the archive is damaged after the last of the files. */
   readonly isDamaged: boolean;
+  /** The paths of links, which have no content. */
+  readonly links?: readonly string[];
 }
+
+/** The first bytes of the archives that cannot be unpacked here. */
+const otherFormats = {
+  xz: [0xfd, 0x37, 0x7a, 0x58, 0x5a, 0],
+  zstd: [0x28, 0xb5, 0x2f, 0xfd],
+  bzip2: [0x42, 0x5a, 0x68, 0x39, 0x31, 0x41],
+  '7-Zip': [0x37, 0x7a, 0xbc, 0xaf, 0x27, 0x1c],
+};
 
 async function contentsOf(file: EvidenceFile): Promise<Contents | undefined> {
   const { path } = file;
   const start = file.read(0, 512);
   const startsWith = (...bytes: readonly number[]): boolean => bytes.every((byte, at) => start[at] === byte);
+  const [format] = Object.entries(otherFormats).find(([, bytes]) => startsWith(...bytes)) ?? [];
+  if (format !== undefined) throw new Error(`it is packed with ${format}; unpack it first`);
   // As if the archive had been unpacked into a folder of its name.
   const folder = path.replace(/\.(?:tar|tgz|zip)$/i, '');
   if (startsWith(0x1f, 0x8b)) {
@@ -80,10 +94,12 @@ async function contentsOf(file: EvidenceFile): Promise<Contents | undefined> {
   const packed = file.read();
   const whole = await unpackTar(packed, { strict: true }).catch(() => undefined);
   const entries = whole ?? (await unpackTar(packed));
+  const pathOf = (name: string): string => `${folder}/${name.replace(/^\.\//, '')}`;
+  const links = entries.filter(({ header }) => header.type === 'symlink' || header.type === 'link');
   const files = entries.flatMap(({ header, data }) =>
-    data === undefined ? [] : [memoryFile(`${folder}/${header.name.replace(/^\.\//, '')}`, data)],
+    data === undefined ? [] : [memoryFile(pathOf(header.name), data)],
   );
-  return { files, isDamaged: whole === undefined };
+  return { files, isDamaged: whole === undefined, links: links.map(({ header }) => pathOf(header.name)) };
 }
 
 async function gunzip(bytes: Uint8Array): Promise<Uint8Array> {

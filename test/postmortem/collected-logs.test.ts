@@ -55,6 +55,23 @@ it.each(Object.entries(forms))('tells the members apart that %s puts into one fi
   expect(cited.every((line) => line.includes('entering leader state') || line.includes(list))).toBe(true);
 });
 
+it.each(Object.entries(forms))('reads what %s writes after other lines, and with other line ends', (_, format) => {
+  const text = `${'Collected for the ticket\n'.repeat(25)}${messages.map(([member, message], at) => format(member, message, at)).join('')}`;
+  for (const end of ['\n', '\r\n', '\r']) {
+    const report = readEvidence([memoryFile('cluster.log', Buffer.from(text.replaceAll('\n', end), 'latin1'))]);
+    expect(report && summaryOf(report)).toMatchObject({ leaders: { 4: ['s1'], 5: ['s2'] } });
+  }
+});
+
+it('tells logs of the same name apart that start with the same banner', () => {
+  const files = ['s1', 's2'].map((server) => {
+    const lines = messages.flatMap(([member, message]) => (member === server ? [message] : []));
+    return memoryFile(`${server}/consul.log`, Buffer.from(`${'Welcome\n'.repeat(25)}${lines.join('\n')}`));
+  });
+  const report = readEvidence(files);
+  expect(report && summaryOf(report)).toMatchObject({ leaders: { 4: ['s1'], 5: ['s2'] } });
+});
+
 it('reads a log whose newest line comes first', () => {
   const text = messages
     .filter(([member]) => member === 's1')

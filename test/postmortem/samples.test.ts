@@ -334,6 +334,32 @@ describe('What real servers left behind', () => {
     expect(termsOf(shifted)).toEqual(termsOf(logsOf(sample)));
   });
 
+  const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
+  const savedForms: Readonly<Record<string, (text: string) => Buffer>> = {
+    'UTF-16 LE with CRLF': (text) => utf16(`\uFEFF${text.replaceAll('\n', '\r\n')}`),
+    'UTF-16 BE': (text) => utf16(`\uFEFF${text}`).swap16(),
+    'truncated UTF-16 BE': (text) => utf16(`\0\0${text}`).swap16(),
+    'UTF-8 with a mark': (text) => Buffer.from(`\uFEFF${text}`),
+    CRLF: (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
+    CR: (text) => Buffer.from(text.replaceAll('\n', '\r')),
+    'NUL bytes first': (text) => Buffer.concat([Buffer.alloc(1_001), Buffer.from(text)]),
+    'NUL bytes after the mark': (text) => utf16(`\uFEFF${'\0'.repeat(1_001)}${text}`),
+  };
+
+  it.each(samples)('%s gives the same answer however its logs are saved', (sample) => {
+    const answer = (save: (text: string) => Buffer): string | undefined => {
+      const report = readEvidence(
+        logsOf(sample).map(({ path, read }) => memoryFile(path, save(new TextDecoder().decode(read())))),
+      );
+      return report && describeEvidence(report);
+    };
+    const clean = answer((text) => Buffer.from(text));
+    for (const [form, save] of Object.entries(savedForms)) expect([form, answer(save)]).toEqual([form, clean]);
+    const titled = answer((text) => Buffer.from(`${'$ cat server.log\n\n'.repeat(15)}${text}`));
+    const withoutPlaces = (text = ''): string => text.replaceAll(/:\d+(?=[),])|It begins with.*/g, '');
+    expect(withoutPlaces(titled)).toBe(withoutPlaces(clean));
+  });
+
   it.each(samples)('%s tells no false term if lines are cut at the edge of a window', (sample) => {
     const terms = (files: readonly EvidenceFile[]): readonly (number | undefined)[] =>
       readEvidence(files)?.groups.flatMap(({ elections }) => elections.map(({ term }) => term)) ?? [];
@@ -372,7 +398,7 @@ function groupOf(logs: Logs): GroupReport {
 }
 
 const describeGroups = (groups: readonly GroupReport[]): string =>
-  describeEvidence({ system: hashicorp, groups, signs: [], unread: [], textAt: () => undefined });
+  describeEvidence({ system: hashicorp, groups, signs: [], leftOut: [], textAt: () => undefined });
 
 it('does not count the entries as lost that a snapshot replaced', () => {
   // The first member installed a snapshot up to entry 5, and still has older entries.

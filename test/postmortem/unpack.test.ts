@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync, strToU8, zipSync } from 'fflate';
 import { afterAll, expect, it } from 'vitest';
 import { memoryFile } from '../../src/postmortem/evidence.ts';
+import { describeLeftOut } from '../../src/postmortem/left-out.ts';
 import { unpack } from '../../src/postmortem/unpack.ts';
 import { below, createRandom } from '../../src/raft/random.ts';
 import { countOf } from '../../src/base/text.ts';
@@ -20,7 +21,7 @@ async function namesIn(
   bytes: Uint8Array,
   onDamage = (message: string): void => expect(message).toBe(''),
 ): Promise<readonly string[]> {
-  const files = await unpack(memoryFile(path, bytes), onDamage);
+  const files = await unpack(memoryFile(path, bytes), (file) => onDamage(describeLeftOut([file]).join('')));
   return files.map((file) => `${file.path}: ${new TextDecoder().decode(file.read())}`).sort();
 }
 
@@ -54,6 +55,14 @@ it('keeps the other files of an archive if one cannot be unpacked', async () => 
   const messages: string[] = [];
   expect(await namesIn('logs.zip', zip, (message) => messages.push(message))).toEqual(['logs/n1.log: one']);
   expect(messages).toEqual(['logs/db.gz is left out: it cannot be read (its beginning is damaged).']);
+});
+
+it('names the links in an archive, and the format of an archive that it cannot unpack', async () => {
+  symlinkSync('/var/log/pods/0.log', join(folder, 'link.log'));
+  const messages: string[] = [];
+  await namesIn('a.tar', execFileSync('tar', ['-C', folder, '-cf', '-', 'link.log']), (text) => messages.push(text));
+  expect(messages).toEqual(['a/link.log is left out: it cannot be read (it is only a link).']);
+  await expect(namesIn('n1.log.zst', Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0))).rejects.toThrow('packed with zstd');
 });
 
 it('unpacks an archive up to where it is cut off, and says where that is', async () => {

@@ -1,11 +1,13 @@
 import { writeFile } from 'node:fs/promises';
 import type { EvidenceFile } from '../../postmortem/evidence.ts';
 import { htmlReport } from '../../postmortem/html-report.ts';
+import { describeLeftOut, type LeftOut, leftOutField } from '../../postmortem/left-out.ts';
+import { findText } from '../../postmortem/log-text.ts';
 import { redact } from '../../postmortem/redact.ts';
 import { readEvidence } from '../../postmortem/report.ts';
 import { traceOf } from '../../postmortem/trace.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../terminal.ts';
-import { listed, pluralize } from '../../base/text.ts';
+import { listed, oneLine, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { summaryOf } from '../../postmortem/summary.ts';
 import { describeEvidence } from '../../postmortem/describe-report.ts';
@@ -28,6 +30,7 @@ and nothing leaves this machine.
 
 With --json, prints {"summary":{"system","members","leaders","recoverFrom"}}. A key is left out if the files do not tell it.
 If there are several Raft groups, "groups" has all but the system of each, by its name.
+If files or lines are left out, "leftOut" beside "summary" has {"reason","fileCount","lineCount","files"} for each reason.
 
 With --follow, name the folder of the logs, so that rotated ones stay in the report.
 
@@ -53,9 +56,6 @@ export const addOpenCommand: AddCommand = (program, terminal, exit) => {
     });
 };
 
-/** The most of a line that is shown. */
-const MAX_QUOTED_BYTES = 200;
-
 interface OpenOptions extends ReportOptions {
   readonly html?: string;
   readonly trace?: string;
@@ -68,33 +68,26 @@ async function open(paths: readonly string[], options: OpenOptions, terminal: Te
     return reportError(terminal, options, '--follow writes no files. Save the report on the page.', EXIT.invalid);
   }
   let files: readonly EvidenceFile[];
-  const unread: string[] = [];
+  let unopened: readonly LeftOut[];
   try {
     const found = await findFiles(paths);
     if (found.length === 0) {
       return reportError(terminal, options, `There is no file in ${listed(paths)}.`, EXIT.invalid);
     }
-    files = await openFiles(found, (message) => {
-      unread.push(message);
-      terminal.note(`${message}\n`);
-    });
-    if (files.length === 0) return reportError(terminal, options, 'No file could be read.', EXIT.invalid);
+    ({ files, unopened } = await openFiles(found));
   } catch (error) {
     return reportError(terminal, options, errorMessage(error), EXIT.invalid);
   }
   let shown = 0;
-  const read = readEvidence(files, (share) => {
+  const showProgress = (share: number): void => {
     const percent = Math.round(share * 100);
     if (percent > shown) terminal.progress(`Reading the files: ${percent} %`);
     shown = percent;
-  });
+  };
+  const read = readEvidence(files, showProgress, unopened);
   terminal.progress('');
   if (read === undefined) {
-    const [first] = files;
-    const [line = ''] = new TextDecoder().decode(first?.read(0, MAX_QUOTED_BYTES)).split('\n');
-    const start = first === undefined || /[\0\uFFFD]/.test(line) ? '' : ` ${first.path} begins with: ${line}`;
-    const subject = files.length === 1 ? (first?.path ?? '') : `these ${pluralize(files.length, 'file')}`;
-    const message = `No line or data of a known Raft system is in ${subject}. whitewater open --help lists the known systems.${start}`;
+    const message = [...describeLeftOut(unopened), describeUnknownFiles(files)].join('\n');
     return reportError(terminal, options, message, EXIT.invalid);
   }
   const evidence = options.redact === true ? redact(read) : read;
@@ -107,8 +100,7 @@ async function open(paths: readonly string[], options: OpenOptions, terminal: Te
   try {
     // Never over another file: it could be one of the logs.
     if (options.html !== undefined) {
-      const html = htmlReport(evidence, options.redact === true ? [] : unread);
-      await writeFile(options.html, html, { flag: 'wx' });
+      await writeFile(options.html, htmlReport(evidence), { flag: 'wx' });
     }
     if (options.trace !== undefined) {
       await writeFile(options.trace, traceOf(drawn), { flag: 'wx' });
@@ -116,6 +108,17 @@ async function open(paths: readonly string[], options: OpenOptions, terminal: Te
   } catch (error) {
     return reportError(terminal, options, errorMessage(error), EXIT.invalid);
   }
-  printResult(terminal, options, { summary: summaryOf(evidence) }, `${describeEvidence(evidence)}\n`);
+  const result = { summary: summaryOf(evidence), ...leftOutField(evidence.leftOut) };
+  printResult(terminal, options, result, `${describeEvidence(evidence)}\n`);
   return EXIT.ok;
+}
+
+function describeUnknownFiles(files: readonly EvidenceFile[]): string {
+  const [first] = files;
+  if (first === undefined) return 'No file could be read.';
+  const text = findText(first);
+  const line = typeof text === 'string' ? '' : oneLine(text.start.trimStart().split(/[\r\n]/, 1)[0] ?? '');
+  const start = line === '' || line.includes('\uFFFD') ? '' : ` ${first.path} begins with: ${line}`;
+  const subject = files.length === 1 ? first.path : `these ${pluralize(files.length, 'file')}`;
+  return `No line or data of a known Raft system is in ${subject}. whitewater open --help lists the known systems.${start}`;
 }

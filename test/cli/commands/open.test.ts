@@ -1,6 +1,7 @@
 import { appendFile, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { RunningCommand, runWhitewater } from '../run-whitewater.ts';
@@ -38,6 +39,17 @@ it('follows a log that grows, is rotated and truncated, and serves each report o
   expect((await ask('guess')).status).toBe(401);
   expect(await (await ask(hash.replace('#token=', ''))).text()).toContain('term 4: ');
   expect((await command.end()).code).toBe(0);
+});
+
+it('reads logs in UTF-16 and after megabytes of NUL bytes, also packed, and names the file that it leaves out', async () => {
+  await writeFile(join(folder, 'n1.log'), Buffer.concat([Buffer.alloc(5_000_001), Buffer.from(elected(2))]));
+  await writeFile(join(folder, 'n2.log.gz'), gzipSync(Buffer.from(`\uFEFF${elected(3)}`, 'utf16le')));
+  await writeFile(join(folder, 'n3.log'), '');
+  const { out } = await runWhitewater(['open', folder, '--json']);
+  expect(JSON.parse(out)).toMatchObject({
+    summary: { leaders: { 2: ['a1'], 3: ['a1'] } },
+    leftOut: [{ reason: 'empty', fileCount: 1, files: [`${basename(folder)}/n3.log`] }],
+  });
 });
 
 it('never writes a report over another file', async () => {

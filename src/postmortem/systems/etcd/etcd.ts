@@ -31,8 +31,8 @@ interface Known {
 const LEADER = /\b([0-9a-f]{1,16}) became leader at term (\d+)/;
 /** The first line of a member's Raft state after a start, so it names the member whose log this is. */
 const START = /\bnewRaft ([0-9a-f]{1,16}) \[peers:/;
-/** A line of etcd that is not about Raft, for a few pasted lines. */
-const OTHER_LINE = /\b(?:rafthttp|etcdserver|etcdmain|wal)(?:: |\/\w+\.go:)/;
+/** A line of etcd that is not about Raft, for a few pasted lines. RabbitMQ writes `wal:` too, after the ID of a process. */
+const OTHER_LINE = /\b(?:rafthttp|etcdserver|etcdmain|(?<!> )wal)(?:: |\/\w+\.go:)/;
 const REMOVED = /removed member ([0-9a-f]+) from cluster|"removed member".*"removed-remote-peer-id":"([0-9a-f]+)"/;
 const OWN_NAME = /embed: name = (\S+)|"msg":"starting an etcd server".*?"name":"([^"]+)"/;
 
@@ -68,6 +68,8 @@ export const etcd: SystemReader = {
     ') is out of range',
   ],
   read,
+  isReadInParts: isDatabase,
+  cutElection: /\b[0-9a-f]{1,16} became leader(?! at term \d)/,
   leaderEnds: {
     transferred: /starts to transfer leadership to/,
     stopped: /received (?:\w+ )?signal|received signal; shutting down/,
@@ -372,10 +374,14 @@ interface ReadDatabase {
 
 const memberSchema = v.pipe(v.string(), v.parseJson(), v.object({ name: v.optional(v.string(), '') }));
 
+function isDatabase(file: EvidenceFile): boolean {
+  const buckets = bucketsIn(file);
+  return buckets.includes('key') && buckets.includes('meta');
+}
+
 /** Returns undefined if the file is something else. */
 function readDatabase(file: EvidenceFile): ReadDatabase | undefined {
-  const buckets = bucketsIn(file);
-  if (!buckets.includes('key') || !buckets.includes('meta')) return undefined;
+  if (!isDatabase(file)) return undefined;
   const names = new Map<string, string>();
   const meta = new Map<string, number>();
   let problem: MemberDisk['problem'];

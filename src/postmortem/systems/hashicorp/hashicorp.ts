@@ -60,6 +60,7 @@ export const hashicorp: SystemReader = {
     'ailed to contact',
   ],
   read,
+  isReadInParts: (file) => /(?:^|\/)vault\.db$/.test(file.path) && bucketsIn(file).includes('config'),
   leaderEnds: {
     transferred: /starting leadership transfer/,
     stopped: /removed ourself|gracefully shutting down|requesting shutdown|pre-seal teardown starting/i,

@@ -18,6 +18,7 @@ export const rabbitmq: SystemReader = {
   title: 'RabbitMQ quorum queues',
   words: [
     ' in term: ',
+    'candidate -> leader',
     'detected a new leader',
     'granting vote',
     'rabbit on node',
@@ -28,6 +29,7 @@ export const rabbitmq: SystemReader = {
     'Forcing cluster change',
   ],
   read,
+  cutElection: /: candidate -> leader(?! in term: \d)/,
   leaderEnds: {
     transferred: /transfer leadership to .* requested/,
     stopped: /RabbitMQ is asked to stop/,
