@@ -11,7 +11,7 @@ it('explains the logs of another system that are dropped on the page', async () 
   const { page, consoleErrors, pageErrors } = await openPlayground();
   const dropped = await page.evaluateHandle((text) => {
     const transfer = new DataTransfer();
-    transfer.items.add(new File([text], 'n1.log'));
+    transfer.items.add(new File([Uint16Array.from(`\uFEFF${text}`, (character) => character.charCodeAt(0))], 'n1.log'));
     transfer.items.add(new File(['an unrelated note'], 'note.txt'));
     // The start of a gzip file, without the rest.
     transfer.items.add(new File([Uint8Array.of(0x1f, 0x8b, 8, 0)], 'old.log.gz'));
@@ -21,6 +21,7 @@ it('explains the logs of another system that are dropped on the page', async () 
   const report = page.getByRole('region', { name: 'What happened to this cluster' });
   await report.getByText('term 2: n1, 2026-01-02T03:04:06.200000Z (seen: n1.log:2)').waitFor();
   await report.getByText('old.log.gz is left out').waitFor();
+  await report.getByText('No line about Raft was understood in note.txt').waitFor();
   await report.getByRole('button', { name: 'Show on the stage' }).click();
   await page.getByRole('heading', { name: 'The logs and disks of the servers' }).waitFor();
   await page.locator('.stage [data-node=n1]').getByText('term 2', { exact: true }).waitFor();

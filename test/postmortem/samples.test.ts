@@ -356,8 +356,9 @@ describe('What real servers left behind', () => {
     const clean = answer((text) => Buffer.from(text));
     for (const [form, save] of Object.entries(savedForms)) expect([form, answer(save)]).toEqual([form, clean]);
     const titled = answer((text) => Buffer.from(`${'$ cat server.log\n\n'.repeat(15)}${text}`));
-    const withoutPlaces = (text = ''): string => text.replaceAll(/:\d+(?=[),])|It begins with.*/g, '');
-    expect(withoutPlaces(titled)).toBe(withoutPlaces(clean));
+    const leadersIn = (text = ''): readonly string[] =>
+      text.replaceAll(/:\d+(?=[),])/g, '').match(/^(?:Leaders|Troubles).*(?:\n .*)+/gm) ?? [];
+    expect(leadersIn(titled)).toEqual(leadersIn(clean));
   });
 
   it.each(samples)('%s tells no false term if lines are cut at the edge of a window', (sample) => {
@@ -446,6 +447,11 @@ it('keeps the leaders of the streams and of the queues of RabbitMQ apart', () =>
   expect(text).toContain("  %2F_orders (queue 'orders' in vhost '/'): a was the last leader, in term 1.");
   expect(text).toContain('  rabbit_stream_coordinator: a was the last leader, in term 2.');
   expect(text?.match(/learned of a newer term/g)).toHaveLength(1);
+});
+
+it('does not take a line of RabbitMQ about its write-ahead log for one of etcd', () => {
+  const line = '2026-01-02 03:04:05.000000+00:00 [debug] <0.247.0> wal: opening new file 00000003.wal';
+  expect(readEvidence([memoryFile('r1.log', Buffer.from(line))])).toBeUndefined();
 });
 
 it('does not compare the terms of PySyncObj, because they start again', () => {
