@@ -55,8 +55,9 @@ it('says in the text and in HTML what is left out, without names after redaction
       [{ path: 'secret.tar', reason: 'damaged-archive', detail: 'byte 5 of secret/n2.log' }],
     ),
   );
-  for (const text of [whole.report, whole.html])
+  for (const text of [whole.report, whole.html]) {
     expect(text).toMatch(/secret\.tar is damaged.*secret start.*secret\.bin/s);
+  }
   for (const text of [redacted.report, redacted.html]) {
     expect(text).toMatch(/only in part: file-\d.*understood in file-\d.*NUL bytes: file-\d/s);
     expect(text).not.toContain('secret');
