@@ -60,7 +60,7 @@ describe('A dropped file', () => {
 
   it('that is damaged is named with its first wrong line, and changes nothing', async () => {
     const line = '{"time":1,"node":"a","term":1}\n';
-    await drop('huge.ndjson', `${line.repeat(400_000)}{"time":`);
+    await drop('huge.ndjson', `${line.repeat(400_000)}{"time":,"node":"a"}`);
     await page.getByText('huge.ndjson: Line 400001 is not valid JSON at column 9.').waitFor();
     expect(await getRun(page)).toBeDefined();
   });

@@ -1,457 +1,103 @@
-import { configurationOf, type Entry, type NodeId, type Role } from '../../raft/types.ts';
-import type { Action } from '../../timeline/run/action.ts';
-import type { AnyMessage, EventBody, TimelineEvent } from '../../timeline/events/event.ts';
-import { defaultRunConfig } from '../../timeline/run/run.ts';
-import type { InvariantName } from '../invariants/invariant-catalog.ts';
-import {
-  jsonLinesOf,
-  linesOf,
-  type NamedNodes,
-  nameNodes,
-  readOrFail,
-  type Trace,
-  TraceError,
-  type TraceReader,
-} from './trace.ts';
-import * as v from 'valibot';
-import { anyText, whole, yesOrNo } from '../../timeline/events/message-schema.ts';
-import { faultOf } from '../../timeline/run/run-schema.ts';
-import { countOf, pluralize } from '../../base/text.ts';
-
-const name = v.pipe(anyText, v.minLength(1, 'must not be empty'), v.maxLength(200, 'must have at most 200 characters'));
-const entries = v.array(
-  v.strictObject({ term: whole, command: v.optional(v.unknown()) }, 'must be an object'),
-  'must be a list',
-);
-const object = 'must be an object';
-const messageId = v.pipe(v.union([name, whole], 'must be a text or a number'), v.transform(String));
-/** Without these the time cannot be counted in microseconds. */
-const MAX_TIME_MS = Number.MAX_SAFE_INTEGER / 2_000;
-
-/** An array can have 2^32 - 1 places, and entries follow. */
-const MAX_FIRST_INDEX = 4_000_000_000;
-
-/** The fields of a message are the arguments and results of Figure 2. */
-const sendSchema = v.strictObject(
-  {
-    id: messageId,
-    to: name,
-    type: name,
-    term: v.exactOptional(whole),
-    lastLogIndex: v.exactOptional(whole),
-    lastLogTerm: v.exactOptional(whole),
-    voteGranted: v.exactOptional(yesOrNo),
-    prevLogIndex: v.exactOptional(whole),
-    prevLogTerm: v.exactOptional(whole),
-    entries: v.exactOptional(entries),
-    leaderCommit: v.exactOptional(whole),
-    success: v.exactOptional(yesOrNo),
-  },
-  object,
-);
-
-const lineSchema = v.strictObject(
-  {
-    time: v.pipe(
-      v.number('must be a number'),
-      v.minValue(0, 'must be 0 or more'),
-      v.maxValue(MAX_TIME_MS, 'must be a number of milliseconds'),
-    ),
-    node: name,
-    running: v.exactOptional(yesOrNo),
-    term: v.exactOptional(whole),
-    role: v.exactOptional(
-      v.picklist(['follower', 'candidate', 'leader'], 'must be "follower", "candidate" or "leader"'),
-    ),
-    vote: v.exactOptional(v.nullable(name)),
-    log: v.exactOptional(
-      v.strictObject(
-        {
-          from: v.pipe(
-            whole,
-            v.minValue(1, 'must be 1 or more'),
-            v.maxValue(MAX_FIRST_INDEX, `must be ${countOf(MAX_FIRST_INDEX)} or less`),
-          ),
-          previousTerm: v.exactOptional(whole),
-          entries,
-        },
-        object,
-      ),
-    ),
-    commit: v.exactOptional(whole),
-    send: v.exactOptional(sendSchema),
-    receive: v.exactOptional(messageId),
-    note: v.exactOptional(anyText),
-  },
-  object,
-);
-
-/** A line that a node printed. Fields other than the time and the node are set only if they changed. */
-type TraceLine = v.InferOutput<typeof lineSchema> & { readonly number: number };
-type SentMessage = v.InferOutput<typeof sendSchema>;
-
-function parseTraceLine(value: unknown, number: number): TraceLine {
-  const parsed = v.safeParse(lineSchema, value, { abortEarly: true });
-  if (!parsed.success) throw new TraceError(number, `: ${faultOf(parsed.issues, 'The line')}`);
-  return { ...parsed.output, number };
-}
+import { countOf, listed, pluralize, shown } from '../../base/text.ts';
+import { outputLinesOf } from './output-lines.ts';
+import { LineParser, type PrintedLine } from './raft-trace-fields.ts';
+import { TraceInterpreter } from './raft-trace-interpreter.ts';
+import { type Finding, findTraceLines } from './raft-trace-lines.ts';
+import { orderByTime } from './raft-trace-times.ts';
+import { removeZeroValues } from './raft-trace-zero-values.ts';
+import { readOrFail, type ReadOptions, type Trace, TraceError, type TraceReader } from './trace.ts';
 
 /** The trace format of docs/reference/trace-format.md, which any implementation of Raft can print. */
 export const raftTraceReader: TraceReader = {
-  accepts: (text) =>
-    /^\s*\{[^\n]*"(?:time|node)"\s*:/.test(text) ||
-    [...linesOf(text)].some(({ line }) => /"time\\?"\s*:/i.test(line) && /"node\\?"\s*:/i.test(line)),
-  read: (text) =>
-    readOrFail(() => {
-      const lines = [...jsonLinesOf(text)].map(({ value, number }) => parseTraceLine(value, number));
-      // The nodes may have written files of their own, which were put one after the other.
-      return new TraceInterpreter(lines.sort((one, other) => one.time - other.time)).trace();
-    }),
+  accepts: hasTraceLine,
+  read: (text, options) => readOrFail(() => readRaftTrace(text, options)),
 };
 
-/** How long a lost message is drawn, microseconds. */
-const LOST_AFTER_US = 5_000;
+/** The most lines or fields that a note names. */
+const MAX_NAMED = 5;
 
-interface TracedNode {
-  readonly id: NodeId;
-  isRunning: boolean;
-  term: number;
-  role: Role;
-  vote: NodeId | undefined;
-  readonly log: Entry[];
-  /**
-   * The last entry that a snapshot had replaced when the trace began. In `log` it is only a placeholder, and those before it are missing.
-   */
-  base: number;
-  commit: number;
-  writes: number;
-  /** The last AppendEntries that it received from each node, to which it replies. */
-  readonly appends: Map<NodeId, Extract<AnyMessage, { readonly type: 'append-entries' }>>;
+/** A line that lacks the time or the node counts only at the start of the text, because other formats have such objects too. */
+function hasTraceLine(text: string): boolean {
+  let isFirst = /^\s*\{/.test(text);
+  if (!isFirst && !/node\\*["']/i.test(text)) return false;
+  for (const line of outputLinesOf(text)) {
+    for (const finding of findTraceLines(line.text)) {
+      const lacksField = finding.type === 'incomplete' || (finding.type === 'cut-off' && finding.node === undefined);
+      if (isFirst || !lacksField) return true;
+    }
+    isFirst = false;
+  }
+  return false;
 }
 
-interface SentLine {
-  readonly from: NodeId;
-  readonly atUs: number;
-  readonly message: AnyMessage;
+function readRaftTrace(text: string, { timeUnit }: ReadOptions = {}): Trace {
+  const printed = readLines(text);
+  // The nodes may have written files of their own, which were put one after the other.
+  const { lines, note } = orderByTime(printed.lines, timeUnit);
+  const zeroNotes = removeZeroValues(lines);
+  const trace = new TraceInterpreter(lines).trace();
+  const notes = [...printed.notes, note, ...zeroNotes, trace.remark].filter((one) => one !== undefined);
+  return notes.length === 0 ? trace : { ...trace, remark: notes.join(' ') };
 }
 
-/** Turns the lines of a Raft trace into timeline events: what each node printed, compared with what it had printed before. */
-class TraceInterpreter {
-  readonly #lines: readonly TraceLine[];
-  readonly #named: NamedNodes;
-  readonly #nodes = new Map<NodeId, TracedNode>();
-  readonly #events: TimelineEvent[] = [];
-  readonly #sent = new Map<string, SentLine>();
-  /** When each message was received, microseconds. */
-  readonly #received = new Map<string, number>();
-  /** The entries that a node has committed, from which a snapshot was made. */
-  readonly #committed: Entry[] = [];
-  /** The node that was last elected in the highest term. */
-  #leader: { readonly id: NodeId; readonly term: number } | undefined;
-  #backwards = 0;
-  #nowUs = 0;
-
-  constructor(lines: readonly TraceLine[]) {
-    this.#lines = lines;
-    const mentioned = lines.flatMap(({ node, vote, send }) => [
-      node,
-      ...(vote ? [vote] : []),
-      ...(send ? [send.to] : []),
-    ]);
-    this.#named = nameNodes(mentioned, lines[0]?.number ?? 1);
-    for (const line of lines) {
-      if (line.receive !== undefined) this.#received.set(line.receive, this.#timeOf(line));
-    }
-  }
-
-  trace(): Trace {
-    const { names } = this.#named;
-    const ids = [...this.#named.ids.values()];
-    const configuration = configurationOf(ids);
-    for (const id of ids) {
-      const empty = { term: 0, votedFor: undefined, lastIndex: 0, lastTerm: 0 };
-      this.#emit(id, { type: 'started', ...empty, configuration, deadlineUs: 0 });
-    }
-    for (const line of this.#lines) {
-      this.#nowUs = this.#timeOf(line);
-      this.#read(line);
-    }
-    return {
-      format: 'a Raft trace',
-      seed: 0,
-      config: { ...defaultRunConfig, nodes: Math.max(1, ids.length) },
-      events: this.#events,
-      names,
-      invariants: this.#invariants(),
-      isPartial: false,
-      ...(this.#backwards > 0 && {
-        remark: `${pluralize(this.#backwards, 'message')} arrived before being sent, because the clocks of the nodes differ. They are not drawn.`,
-      }),
-    };
-  }
-
-  /** Nothing can be said about logs if a node prints its commit index, but never its log. */
-  #invariants(): readonly InvariantName[] {
-    const logs = new Set(this.#lines.flatMap(({ node, log }) => (log === undefined ? [] : [node])));
-    const hasLogs = this.#lines.every(({ node, commit = 0 }) => commit === 0 || logs.has(node));
-    const ofLogs = ['leader-append-only', 'log-matching', 'leader-completeness', 'state-machine-safety'] as const;
-    return ['election-safety', 'one-vote', ...(hasLogs ? ofLogs : []), 'monotonic'];
-  }
-
-  #read(line: TraceLine): void {
-    const node = this.#nodeOf(line.node);
-    if (line.receive !== undefined) this.#receive(node, line.receive);
-    if (line.running !== undefined) this.#startOrStop(node, line.running, line);
-    // A new leader has the log with which it was elected; a former one may lose entries.
-    const becomesLeader = line.role === 'leader' && node.role !== 'leader';
-    if (becomesLeader && line.log !== undefined) this.#changeLog(node, line.log, line.number);
-    this.#changeRole(node, line);
-    if (!becomesLeader && line.log !== undefined) this.#changeLog(node, line.log, line.number);
-    if (line.commit !== undefined && line.commit !== node.commit) this.#commit(node, line.commit);
-    if (line.send !== undefined) this.#send(node, line.send, line.number);
-    if (line.note !== undefined) this.#emit(node.id, { type: 'note', text: line.note });
-  }
-
-  #startOrStop(node: TracedNode, isRunning: boolean, { term = node.term, vote }: TraceLine): void {
-    if (!isRunning) {
-      if (!node.isRunning) return;
-      // A trace does not tell what is on disk, so the whole state counts as durable.
-      const { term: last, vote: votedFor, log } = node;
-      node.writes += 1;
-      const sequence = node.writes;
-      this.#emit(node.id, { type: 'disk-write-started', sequence, dueUs: this.#nowUs });
-      this.#emit(node.id, { type: 'durable', sequence, term: last, votedFor, durableIndex: log.length });
-      this.#act({ type: 'kill', node: node.id });
-      node.isRunning = false;
-      return;
-    }
-    if (node.isRunning && this.#isFirstLineOf(node)) return;
-    if (node.isRunning) this.#startOrStop(node, false, { time: 0, node: '', number: 0 });
-    this.#act({ type: 'revive', node: node.id });
-    const votedFor = vote === undefined ? node.vote : this.#idOf(vote);
-    Object.assign(node, { isRunning: true, role: 'follower', term, vote: votedFor, commit: 0 });
-    const last = node.log.at(-1);
-    this.#emit(node.id, {
-      type: 'started',
-      term,
-      votedFor,
-      lastIndex: last?.index ?? 0,
-      lastTerm: last?.term ?? 0,
-      configuration: configurationOf([...this.#named.ids.values()]),
-      deadlineUs: this.#nowUs,
-    });
-  }
-
-  #isFirstLineOf(node: TracedNode): boolean {
-    return node.term === 0 && node.log.length === 0 && node.vote === undefined;
-  }
-
-  #changeRole(node: TracedNode, line: TraceLine): void {
-    const { term = node.term } = line;
-    const role = line.role ?? node.role;
-    const vote = line.vote === undefined ? undefined : this.#idOf(line.vote);
-    const last = node.log.at(-1);
-    const [lastLogIndex, lastLogTerm] = [last?.index ?? 0, last?.term ?? 0];
-    const isNewTerm = term !== node.term;
-    // A candidate or leader that hears of a higher term can print that before it steps down.
-    const isCandidacy = line.role === 'candidate' || (node.role === 'candidate' && vote === node.id);
-    if (isCandidacy && (isNewTerm || node.role !== 'candidate')) {
-      this.#emit(node.id, { type: 'became-candidate', term, lastLogIndex, lastLogTerm, rule: 'election-timeout' });
-      Object.assign(node, { term, role, vote: node.id });
-    } else if (isNewTerm && term > node.term) {
-      this.#emit(node.id, { type: 'term-advanced', term, from: this.#originOf(term, node), rule: 'higher-term' });
-      Object.assign(node, { term, vote: undefined });
-    }
-    if (vote !== undefined && vote !== node.vote) this.#vote(node, vote);
-    if (line.role === 'leader' && (isNewTerm || node.role !== 'leader')) this.#elect(node, term);
-    else if (role === 'follower' && (node.role !== 'follower' || term < node.term)) {
-      this.#emit(node.id, { type: 'became-follower', term, leader: undefined, rule: 'higher-term' });
-    }
-    Object.assign(node, { role, term });
-  }
-
-  /** The node that was first in that term, from which the others heard of it. */
-  #originOf(term: number, { id }: TracedNode): NodeId {
-    const others = [...this.#nodes.values()].filter((other) => other.id !== id);
-    return others.find((other) => other.term >= term)?.id ?? others[0]?.id ?? id;
-  }
-
-  #vote(node: TracedNode, candidate: NodeId): void {
-    const logEnd = ({ log }: Pick<TracedNode, 'log'>): { readonly lastIndex: number; readonly lastTerm: number } => ({
-      lastIndex: log.at(-1)?.index ?? 0,
-      lastTerm: log.at(-1)?.term ?? 0,
-    });
-    this.#emit(node.id, {
-      type: 'vote-cast',
-      candidate,
-      term: node.term,
-      granted: true,
-      votedFor: candidate,
-      candidateLog: logEnd(this.#nodes.get(candidate) ?? { log: [] }),
-      ownLog: logEnd(node),
-      rule: 'vote-free',
-    });
-    node.vote = candidate;
-  }
-
-  #elect(node: TracedNode, term: number): void {
-    const peers = [...this.#named.ids.values()].filter((id) => id !== node.id);
-    const needed = Math.floor((peers.length + 1) / 2) + 1;
-    let votes = 1;
-    for (const voter of this.#nodes.values()) {
-      if (voter === node || voter.vote !== node.id || voter.term !== term) continue;
-      votes += 1;
-      this.#emit(node.id, { type: 'vote-counted', from: voter.id, granted: true, votes, needed, rule: 'vote-tally' });
-    }
-    this.#emit(node.id, { type: 'became-leader', term, lastIndex: node.log.length, peers, rule: 'majority' });
-    if (term >= (this.#leader?.term ?? 0)) this.#leader = { id: node.id, term };
-  }
-
-  /** From index `from` on, the log now has these entries and no others. */
-  #changeLog(node: TracedNode, { from, previousTerm, entries }: NonNullable<TraceLine['log']>, line: number): void {
-    const leader = this.#leader?.id;
-    const source = leader === node.id || node.role === 'leader' ? undefined : leader;
-    const { log } = node;
-    if (from > log.length + 1) {
-      // A snapshot has brought the entries between.
-      if (this.#committed.length < from - 1 && previousTerm !== undefined) {
-        this.#startAfter(node, from - 1, previousTerm);
-      } else if (this.#committed.length < from - 1) {
-        const name = this.#named.names[node.id] ?? node.id;
-        const gap = `so entries from index ${from} on leave a gap`;
-        throw new TraceError(line, `: the log of ${name} ends at index ${log.length}, ${gap}.`);
+/** The lines of the trace in the order of the file, and notes on everything else in it. */
+function readLines(text: string): { readonly lines: readonly PrintedLine[]; readonly notes: readonly string[] } {
+  const parser = new LineParser();
+  const lines: PrintedLine[] = [];
+  const others: number[] = [];
+  const cutOff = new Set<number>();
+  /** By node. A line is only cut off if its node prints nothing more, or starts again. */
+  const cuts = new Map<string | undefined, () => TraceError>();
+  let firstFault: TraceError | undefined;
+  for (const { number, text: output } of outputLinesOf(text)) {
+    const findings = findTraceLines(output);
+    if (findings.every(({ type }) => type === 'python-dict')) others.push(number);
+    for (const finding of findings) {
+      if ('value' in finding) {
+        const line = parser.parse(finding.value, finding.source, number);
+        const cut = cuts.get(line.node);
+        if (cut !== undefined && line.running !== true) throw cut();
+        cuts.delete(line.node);
+        lines.push(line);
+        continue;
       }
-      this.#append(node, this.#committed.slice(log.length, from - 1), source);
-    }
-    const next = entries.map((entry, position) => entryOf(entry, from + position));
-    const changed = next.findIndex((entry) => !isSame(entry, log[entry.index - 1]));
-    const kept = from - 1 + (changed === -1 ? next.length : changed);
-    if (kept < log.length) {
-      const range = { fromIndex: kept + 1, lastIndex: log.length };
-      this.#emit(node.id, { type: 'entries-truncated', ...range, by: source ?? node.id, rule: 'overwrite-conflict' });
-      log.length = kept;
-    }
-    this.#append(node, next.slice(kept + 1 - from), source);
-  }
-
-  /** The log begins after a snapshot, whose entries no node has printed. */
-  #startAfter(node: TracedNode, index: number, term: number): void {
-    this.#emit(node.id, { type: 'log-compacted', index, term, rule: 'snapshot' });
-    // The places before stay empty, because there can be billions.
-    node.log.length = index - 1;
-    node.log.push({ type: 'no-op', index, term });
-    node.base = index;
-  }
-
-  #append(node: TracedNode, entries: readonly Entry[], from: NodeId | undefined): void {
-    if (entries.length === 0) return;
-    this.#emit(node.id, { type: 'entries-appended', entries, from });
-    for (const entry of entries) node.log.push(entry);
-  }
-
-  #commit(node: TracedNode, commitIndex: number): void {
-    const rule = node.role === 'leader' ? 'commit-majority' : 'commit-from-leader';
-    this.#emit(node.id, { type: 'commit-advanced', commitIndex, from: node.commit, rule });
-    node.commit = commitIndex;
-    if (node.base > this.#committed.length) return;
-    for (const entry of node.log.slice(this.#committed.length, commitIndex)) this.#committed.push(entry);
-  }
-
-  #send(node: TracedNode, send: SentMessage, line: number): void {
-    const to = this.#idOf(send.to) ?? node.id;
-    if (this.#sent.has(send.id)) {
-      throw new TraceError(line, `: send.id is "${send.id}", which names a message above it already.`);
-    }
-    const message = messageOf(send, node, to);
-    this.#sent.set(send.id, { from: node.id, atUs: this.#nowUs, message });
-    const receivedUs = this.#received.get(send.id);
-    if (receivedUs !== undefined && receivedUs < this.#nowUs) {
-      this.#backwards += 1;
-      return;
-    }
-    // A trace without receipts says nothing about when messages arrive, or whether they do.
-    const isUntold = this.#received.size === 0;
-    const dueUs = isUntold ? this.#nowUs : (receivedUs ?? this.#nowUs + LOST_AFTER_US);
-    const delivery = receivedUs === undefined && !isUntold ? 'lost' : 'sent';
-    const flight = { messageId: send.id, to, dueUs, delivery, isDuplicate: false, message } as const;
-    this.#emit(node.id, { type: 'message-sent', ...flight });
-    if (isUntold) {
-      this.#emit(to, { type: 'message-received', messageId: send.id, from: node.id, messageType: message.type });
+      if (finding.type === 'invalid') throw syntaxError(number, finding);
+      firstFault ??= syntaxError(number, finding);
+      if (finding.type !== 'cut-off') continue;
+      cutOff.add(number);
+      cuts.set(finding.node, () => syntaxError(number, finding));
     }
   }
-
-  #receive(node: TracedNode, messageId: string): void {
-    const sent = this.#sent.get(messageId);
-    if (sent === undefined) return;
-    const { from, message } = sent;
-    if (message.type === 'append-entries') node.appends.set(from, message);
-    this.#emit(node.id, { type: 'message-received', messageId, from, messageType: message.type });
-  }
-
-  #timeOf({ time }: TraceLine): number {
-    return Math.round((time - (this.#lines[0]?.time ?? 0)) * 1_000);
-  }
-
-  #idOf(name: string | null): NodeId | undefined {
-    return name === null ? undefined : this.#named.ids.get(name);
-  }
-
-  #nodeOf(name: string): TracedNode {
-    const id = this.#idOf(name) ?? name;
-    const known = this.#nodes.get(id);
-    if (known !== undefined) return known;
-    const empty = {
-      isRunning: true,
-      term: 0,
-      role: 'follower',
-      vote: undefined,
-      base: 0,
-      commit: 0,
-      writes: 0,
-    } as const;
-    const node: TracedNode = { id, ...empty, log: [], appends: new Map() };
-    this.#nodes.set(id, node);
-    return node;
-  }
-
-  #act(action: Action): void {
-    this.#emit('cluster', { type: 'action', action });
-  }
-
-  #emit(actor: string, event: EventBody): void {
-    this.#events.push({ atUs: this.#nowUs, actor, event });
-  }
+  if (lines.length === 0)
+    throw firstFault ?? new TraceError(1, ' and all after it have no JSON object with time and node.');
+  return { lines, notes: describeLeftOut(others, [...cutOff], [...parser.ignoredFields]) };
 }
 
-function entryOf({ term, command }: { readonly term: number; readonly command?: unknown }, index: number): Entry {
-  if (command === undefined || command === null) return { type: 'no-op', index, term };
-  return { type: 'command', index, term, command: typeof command === 'string' ? command : JSON.stringify(command) };
+function syntaxError(number: number, { type, column }: Extract<Finding, { readonly column: number }>): TraceError {
+  const advice = type === 'python-dict' ? ': print it with json.dumps' : '';
+  return new TraceError(number, ` is not valid JSON at column ${column}${advice}.`);
 }
 
-function isSame(one: Entry, other: Entry | undefined): boolean {
-  if (one.term !== other?.term || one.type !== other.type) return false;
-  return one.type !== 'command' || other.type !== 'command' || one.command === other.command;
+function describeLeftOut(
+  others: readonly number[],
+  cutOff: readonly number[],
+  fields: readonly string[],
+): readonly string[] {
+  const notes: string[] = [];
+  if (others.length > 0) {
+    const where = `${others.length === 1 ? 'line' : 'lines'} ${firstOf(others, String)}`;
+    notes.push(
+      `${pluralize(others.length, 'other line')} skipped, without a JSON object that has time, node and a change: ${where}.`,
+    );
+  }
+  if (cutOff.length === 1) notes.push(`Line ${firstOf(cutOff, String)} is cut off and was left out.`);
+  if (cutOff.length > 1) notes.push(`Lines ${firstOf(cutOff, String)} are cut off and were left out.`);
+  if (fields.length > 0) notes.push(`${pluralize(fields.length, 'unknown field')} ignored: ${firstOf(fields, shown)}.`);
+  return notes;
 }
 
-/** A message with all arguments of Figure 2 is one of Raft. Of others only the name is known. */
-function messageOf(send: SentMessage, sender: TracedNode, to: NodeId): AnyMessage {
-  const { type, term = sender.term, lastLogIndex, lastLogTerm, prevLogIndex, prevLogTerm } = send;
-  const { entries, voteGranted, leaderCommit = 0, success } = send;
-  const request = sender.appends.get(to);
-  if (type === 'RequestVote' && lastLogIndex !== undefined && lastLogTerm !== undefined) {
-    return { type: 'request-vote', term, lastLogIndex, lastLogTerm };
-  }
-  if (type === 'RequestVoteReply' && voteGranted !== undefined) {
-    return { type: 'request-vote-reply', term, granted: voteGranted };
-  }
-  if (type === 'AppendEntries' && entries !== undefined && prevLogIndex !== undefined && prevLogTerm !== undefined) {
-    const listed = entries.map((entry, position) => entryOf(entry, prevLogIndex + 1 + position));
-    return { type: 'append-entries', term, prevLogIndex, prevLogTerm, entries: listed, leaderCommit };
-  }
-  if (type === 'AppendEntriesReply' && success !== undefined && request !== undefined) {
-    const matchIndex = success ? request.prevLogIndex + request.entries.length : 0;
-    const conflict = { conflictIndex: 0, conflictTerm: undefined };
-    return { type: 'append-entries-reply', term, success, matchIndex, prevLogIndex: request.prevLogIndex, ...conflict };
-  }
-  return { type: 'named', name: type, term };
+/** `1, 2, 3, 4, 5 and 7 more`. */
+function firstOf<Item>(items: readonly Item[], format: (item: Item) => string): string {
+  const rest = items.length > MAX_NAMED ? [`${countOf(items.length - MAX_NAMED)} more`] : [];
+  return listed([...items.slice(0, MAX_NAMED).map(format), ...rest]);
 }

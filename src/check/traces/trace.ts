@@ -21,7 +21,7 @@ export interface Trace {
   readonly invariants: readonly InvariantName[];
   /** The first events of the run are missing, so that some state is unknown. */
   readonly isPartial: boolean;
-  /** A sentence about what the file leaves out. */
+  /** Sentences about what the file lacks, and what the reader left out or assumed. */
   readonly remark?: string;
   /** The hues that terms had in the run, if these events do not suffice to find them. */
   readonly termHues?: readonly (readonly [term: number, hue: number])[];
@@ -59,19 +59,14 @@ interface Line {
 /** Reads one JSON value per line. Throws a {@link TraceError} at the first line that has none. */
 export function* jsonLinesOf(text: string): Generator<Line, void, void> {
   for (const { number, line } of linesOf(text)) {
-    if (line.length > MAX_LINE_LENGTH) {
-      const limit = countOf(MAX_LINE_LENGTH);
-      throw new TraceError(number, ` has ${countOf(line.length)} characters; the limit is ${limit}.`);
-    }
+    checkLength(line, number);
     let value: unknown;
     try {
       value = JSON.parse(line);
     } catch {
       throw new TraceError(number, ` is not valid JSON at column ${jsonFault(line).column}.`);
     }
-    if (isDeeper(value, MAX_DEPTH)) {
-      throw new TraceError(number, ` has more than ${MAX_DEPTH} levels of objects and lists.`);
-    }
+    checkDepth(value, number);
     yield { number, value };
   }
 }
@@ -87,6 +82,16 @@ export function* linesOf(text: string): Generator<{ readonly number: number; rea
     if (line !== '') yield { number, line };
     from = to + 1;
   }
+}
+
+export function checkLength(line: string, number: number): void {
+  if (line.length <= MAX_LINE_LENGTH) return;
+  throw new TraceError(number, ` has ${countOf(line.length)} characters; the limit is ${countOf(MAX_LINE_LENGTH)}.`);
+}
+
+export function checkDepth(value: unknown, number: number): void {
+  if (!isDeeper(value, MAX_DEPTH)) return;
+  throw new TraceError(number, ` has more than ${MAX_DEPTH} levels of objects and lists.`);
 }
 
 function isDeeper(value: unknown, levels: number): boolean {

@@ -194,11 +194,8 @@ describe('A Raft trace', () => {
 
   it.each([
     [{ time: 1 }, 'Line 1: node is missing.'],
-    [{ time: 1, node: 'a', commitIndex: 2 }, 'Line 1: commitIndex is not a known field.'],
-    [
-      { time: 1, node: 'a', role: 'Leader' },
-      'Line 1: role must be "follower", "candidate" or "leader", but is "Leader".',
-    ],
+    [{ time: 1, node: 'a', commit: -2 }, 'Line 1: commit must be 0 or more, but is -2.'],
+    [{ time: 1, node: 'a', role: 'Boss' }, 'Line 1: role must be "follower", "candidate" or "leader", but is "Boss".'],
     [
       { time: 1, node: 'a', log: { from: 3, entries: [] } },
       'Line 1: the log of a ends at index 0, so entries from index 3 on leave a gap.',
