@@ -58,6 +58,11 @@ export function* readBucket(file: Source, name: string): Generator<readonly [Uin
   }
 }
 
+/** Returns the number of the last transaction. Throws a RangeError if the file is damaged. */
+export function lastTransactionIn(file: Source): bigint {
+  return newestMeta(file).transaction;
+}
+
 /** The file has two metas, which are written in turn. */
 function newestMeta(file: Source): Meta {
   const pageSize = viewOf(file.read(0, HEADER + 12)).getUint32(HEADER + 8, true);
