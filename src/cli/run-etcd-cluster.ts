@@ -1,10 +1,10 @@
-import { constants } from 'node:fs';
-import { access, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { delimiter, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../base/errors.ts';
 import type { ClusterFlags } from './cluster-flags.ts';
+import { findProgram } from './find-program.ts';
 import { LocalTokens } from './local-tokens.ts';
 import { onStopSignal } from './signals.ts';
 import { EXIT, printResult, reportError, type Terminal } from './terminal.ts';
@@ -26,7 +26,7 @@ export async function runEtcdCluster(flags: ClusterFlags, terminal: Terminal): P
     const message = `etcd draws election timeouts between a time and twice that time: --election-timeout ${min}-${min * 2}`;
     return reportError(terminal, flags, message, EXIT.invalid);
   }
-  const etcd = flags.etcd === undefined ? await findOnPath('etcd') : resolve(flags.etcd);
+  const etcd = flags.etcd === undefined ? await findProgram('etcd') : resolve(flags.etcd);
   if (etcd === undefined) return reportError(terminal, flags, NO_ETCD, EXIT.invalid);
   const { stopped, signal } = onStopSignal();
   const print = (event: Readonly<Record<string, unknown>>, text: string): void =>
@@ -85,18 +85,6 @@ async function waitForLeader({ nodes }: LocalEtcdCluster, signal: AbortSignal): 
     const leader = nodes.find(({ state }) => state.role === 'leader' && !state.isNewLeader);
     if (leader !== undefined) return leader.id;
     await sleep(20);
-  }
-  return undefined;
-}
-
-async function findOnPath(name: string): Promise<string | undefined> {
-  for (const folder of (process.env['PATH'] ?? '').split(delimiter)) {
-    const path = join(folder, name);
-    const isFound = await access(path, constants.X_OK).then(
-      () => folder !== '',
-      () => false,
-    );
-    if (isFound) return path;
   }
   return undefined;
 }
