@@ -2,7 +2,9 @@ import * as v from 'valibot';
 import type { ClientReply } from '../kv/client-message.ts';
 import type { Operation, OperationResult } from '../kv/command.ts';
 import type { NodeId, Role } from '../raft/types.ts';
-import { HttpClient, type HttpClientOptions, type HttpResponse } from '../server/net/http-client.ts';
+import { HttpClient, type HttpClientOptions, type HttpResponse, NoResponseError } from '../server/net/http-client.ts';
+import { formatValue } from './byte-text.ts';
+import type { EtcdLogin, EtcdUser } from './etcd-login.ts';
 import type { RaftStatus } from './member-state.ts';
 
 /** etcd gives up a write without a leader after 7 s, with its default timeouts. */
@@ -10,8 +12,10 @@ const REQUEST_TIMEOUT_MS = 15_000;
 const STATUS_TIMEOUT_MS = 1_500;
 /** How often an append is tried again because another client has changed the key meanwhile. */
 const MAX_APPEND_TRIES = 100;
+/** How long a member that has rejected a new token causes no further login, milliseconds. */
+const LOGIN_PAUSE_MS = 60_000;
 
-/** A refusal of etcd. `message` is its own text. */
+/** A refusal of etcd. `message` is its own text, and advice if there is any. It has no final period. */
 export class EtcdError extends Error {
   /** The gRPC code. */
   readonly code: number;
@@ -22,9 +26,17 @@ export class EtcdError extends Error {
   }
 }
 
+const DEADLINE_EXCEEDED = 4;
+const UNAVAILABLE = 14;
 const UNAUTHENTICATED = 16;
+/** A JWT is out of date after each change of users or roles. */
+const OLD_TOKEN = /revision (?:of auth store|in header) is old/;
+const NO_USER = 'user name is empty';
+
 const NAMED_CERTIFICATE =
-  'While users need passwords, the JSON gateway of etcd accepts only client certificates without a CommonName. Use such a certificate.';
+  'While users need passwords, the JSON gateway of etcd accepts only client certificates without a CommonName. Use such a certificate';
+const NO_GATEWAY =
+  'The address has no JSON gateway of etcd (status 404). Name the port for clients. If etcd starts with --config-file, add enable-grpc-gateway: true to that file';
 
 const errorSchema = v.object({ message: v.string(), code: v.number() });
 /** Numbers of 64 bits are texts. Zeros are left out. */
@@ -87,6 +99,8 @@ const variablesSchema = v.object({
   }),
 });
 
+const identitySchema = v.object({ 'raft.status': v.object({ id: v.string(), lead: v.string() }) });
+
 interface EtcdAlarm {
   readonly member: string;
   readonly alarm: string;
@@ -113,8 +127,8 @@ const detailsSchema = v.pipe(
 export type EtcdDetails = v.InferOutput<typeof detailsSchema>;
 
 export interface EtcdClientOptions extends Pick<HttpClientOptions, 'urls' | 'tls'> {
-  /** The user, if the cluster has users with passwords. */
-  readonly login?: { readonly name: string; readonly password: string } | undefined;
+  /** Left out if the command has no option for a user. */
+  readonly login?: EtcdLogin | undefined;
 }
 
 /** The JSON gateway of one member. */
@@ -122,8 +136,7 @@ export class EtcdClient {
   readonly #requests: HttpClient;
   readonly #status: HttpClient;
   readonly #login: EtcdClientOptions['login'];
-  /** The token that etcd has given for the password. It expires after some minutes without requests. */
-  #token: string | undefined;
+  #nextLoginMs = 0;
   /** Called when the connection over which it reports its state ends. */
   onDisconnected = (): void => undefined;
 
@@ -150,11 +163,19 @@ export class EtcdClient {
       role: roles[raft.raftState],
       votedFor: nodeOf(raft.vote),
       leader: nodeOf(raft.lead),
+      knowsLeader: raft.lead !== '0',
       commitIndex: raft.commit,
       lastApplied: raft.applied,
       progress,
       transferTo: nodeOf(raft.leadtransferee),
     };
+  }
+
+  /** The ID of the member, and whether it knows a leader. Like {@link status}, it needs no login. */
+  async identify(): Promise<{ readonly id: string; readonly knowsLeader: boolean }> {
+    const response = await this.#status.send({ method: 'GET', path: '/debug/vars' });
+    const { 'raft.status': raft } = v.parse(identitySchema, JSON.parse(response.body));
+    return { id: raft.id, knowsLeader: raft.lead !== '0' };
   }
 
   async members(): Promise<readonly EtcdMember[]> {
@@ -180,7 +201,7 @@ export class EtcdClient {
     switch (operation.type) {
       case 'get': {
         const { kvs } = await this.#call('kv/range', { key, serializable: isSerializable }, rangeSchema);
-        return { type: 'ok', value: kvs[0]?.value.toString() };
+        return { type: 'ok', value: kvs[0] && formatValue(kvs[0].value) };
       }
       case 'set':
         await this.call('kv/put', { key, value: encode(operation.value) });
@@ -204,15 +225,19 @@ export class EtcdClient {
 
   /** Rejects with an {@link EtcdError}, or with a NoResponseError. */
   async call(path: string, body: object): Promise<unknown> {
-    const hadToken = this.#token !== undefined;
-    if (this.#login !== undefined) this.#token ??= await this.#authenticate(this.#login);
+    const token = await this.#getToken();
     try {
-      return await this.#post(path, body);
+      return await this.#post(path, body, token);
     } catch (error) {
-      const isExpired = hadToken && error instanceof EtcdError && error.code === UNAUTHENTICATED;
-      if (!isExpired) throw error;
-      this.#token = undefined;
-      return this.call(path, body);
+      if (token === undefined || !isTokenRefusal(error) || performance.now() < this.#nextLoginMs) throw error;
+      this.#login?.forget(token);
+    }
+    try {
+      return await this.#post(path, body, await this.#getToken());
+    } catch (error) {
+      // Otherwise a member that accepts no token would add a login to the log with each request.
+      if (isTokenRefusal(error)) this.#nextLoginMs = performance.now() + LOGIN_PAUSE_MS;
+      throw error;
     }
   }
 
@@ -221,15 +246,17 @@ export class EtcdClient {
     this.#status.close();
   }
 
-  async #authenticate(login: NonNullable<EtcdClientOptions['login']>): Promise<string> {
-    return v.parse(v.object({ token: v.string() }), await this.#post('auth/authenticate', login)).token;
+  async #getToken(): Promise<string | undefined> {
+    return this.#login?.getToken(async (user: EtcdUser) => {
+      return v.parse(v.object({ token: v.string() }), await this.#post('auth/authenticate', user, undefined)).token;
+    });
   }
 
-  async #post(path: string, body: object): Promise<unknown> {
-    const headers = this.#token === undefined ? {} : { authorization: this.#token };
+  async #post(path: string, body: object, token: string | undefined): Promise<unknown> {
+    const headers = token === undefined ? {} : { authorization: token };
     const request = { method: 'POST', path: `/v3/${path}`, headers, body: JSON.stringify(body) };
     const response = await this.#requests.send(request);
-    if (response.status !== 200) throw errorIn(response);
+    if (response.status !== 200) throw errorIn(response, this.#login);
     return JSON.parse(response.body);
   }
 
@@ -239,9 +266,9 @@ export class EtcdClient {
       const { kvs } = await this.#call('kv/range', { key: encode(key) }, rangeSchema);
       const longer = Buffer.concat([kvs[0]?.value ?? Buffer.alloc(0), Buffer.from(value)]);
       const compare = { key: encode(key), target: 'MOD', mod_revision: kvs[0]?.mod_revision ?? 0 };
-      if ((await this.#putIf(key, longer, compare)).isDone) return { type: 'ok', value: longer.toString() };
+      if ((await this.#putIf(key, longer, compare)).isDone) return { type: 'ok', value: formatValue(longer) };
     }
-    throw new EtcdError('Other clients changed the key each time.', 10);
+    throw new EtcdError('Other clients changed the key each time', 10);
   }
 
   /** `actual` is the value of the key if it was not written. */
@@ -257,7 +284,8 @@ export class EtcdClient {
       failure: [{ request_range: { key: encoded } }],
     };
     const { succeeded, responses } = await this.#call('kv/txn', transaction, transactionSchema);
-    return { isDone: succeeded, actual: responses[0]?.response_range?.kvs[0]?.value.toString() };
+    const actual = responses[0]?.response_range?.kvs[0]?.value;
+    return { isDone: succeeded, actual: actual && formatValue(actual) };
   }
 
   async #call<Answer>(path: string, body: object, schema: v.GenericSchema<unknown, Answer>): Promise<Answer> {
@@ -269,22 +297,50 @@ function encode(content: string | Buffer): string {
   return Buffer.from(content).toString('base64');
 }
 
-function errorIn({ body, status }: HttpResponse): EtcdError {
+function errorIn({ body, status }: HttpResponse, login: EtcdLogin | undefined): EtcdError {
   try {
     const { message, code } = v.parse(errorSchema, JSON.parse(body));
-    return new EtcdError(message, code);
+    const advice = login && findAdvice(message, login);
+    return new EtcdError(advice === undefined ? message : `${message}. ${advice}`, code);
   } catch {
-    const isNamed = body.startsWith('CommonName of client');
-    return new EtcdError(isNamed ? NAMED_CERTIFICATE : `etcd answered with status ${status}.`, 2);
+    if (body.startsWith('CommonName of client')) return new EtcdError(NAMED_CERTIFICATE, 2);
+    return new EtcdError(status === 404 ? NO_GATEWAY : `etcd answered with status ${status}`, 2);
   }
+}
+
+function findAdvice(message: string, { user }: EtcdLogin): string | undefined {
+  if (message.includes(NO_USER)) {
+    return user === undefined
+      ? 'Name a user with --user, and give its password in WHITEWATER_ETCD_PASSWORD'
+      : 'The login waits until the cluster has a leader';
+  }
+  if (message.includes('authentication failed')) return 'Check --user, and the password in WHITEWATER_ETCD_PASSWORD';
+  if (message.includes('authentication is not enabled')) return 'Leave out --user';
+  if (message.includes('permission denied')) return 'Name a user with that permission with --user, such as root';
+  return message.includes('not supported for learner') ? 'Add the address of a voter to --etcd' : undefined;
+}
+
+function isTokenRefusal(error: unknown): boolean {
+  return error instanceof EtcdError && (error.code === UNAUTHENTICATED || OLD_TOKEN.test(error.message));
+}
+
+/** A learner answers only requests for its status, and serializable reads. */
+export function isLearnerRefusal(error: unknown): boolean {
+  return error instanceof EtcdError && error.message.includes('not supported for learner');
+}
+
+/** Returns true if the same request can succeed later, or on another member. */
+export function isTemporary(error: unknown): boolean {
+  if (error instanceof NoResponseError || isLearnerRefusal(error)) return true;
+  return error instanceof EtcdError && (error.code === UNAVAILABLE || error.code === DEADLINE_EXCEEDED);
 }
 
 /** Why a command may have been executed after all, or why not. */
 export function outcomeOfError(error: unknown): ClientReply['outcome'] | undefined {
   if (!(error instanceof EtcdError)) return undefined;
   const { code, message } = error;
-  // UNAVAILABLE and DEADLINE_EXCEEDED: etcd has given up, and does not know either.
-  if (code === 14 || code === 4 || code === 2) return undefined;
+  // etcd has given up, and does not know either.
+  if (code === UNAVAILABLE || code === DEADLINE_EXCEEDED || code === 2) return undefined;
   if (message.includes('too many requests')) return { type: 'busy' };
   return { type: 'applied', index: 0, result: { type: 'refused', message: `etcd refused it: ${message}.` } };
 }

@@ -11,6 +11,8 @@ import { NoResponseError } from '../server/net/http-client.ts';
 import type { ReplyListener } from '../server/node/pending-requests.ts';
 import { type EtcdClient, EtcdError, outcomeOfError } from './etcd-client.ts';
 import { CONDITION } from './key-store.ts';
+import type { MemberDatabase } from './member-database.ts';
+import { MemberKeys } from './member-keys.ts';
 import type { MemberIds, MemberLog } from './member-log.ts';
 import { MemberState } from './member-state.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -51,6 +53,7 @@ export interface EtcdCluster {
 interface EtcdNodeOptions {
   /** Left out if the disk of the member cannot be read from here. */
   readonly log?: MemberLog;
+  readonly database?: MemberDatabase;
   /** The member answers again, or no longer. */
   readonly onReachability?: () => void;
 }
@@ -75,7 +78,12 @@ export class EtcdNode implements AttachableNode {
   /** How long it took to report its state, milliseconds. Undefined if it did not answer the last time. */
   #latencyMs: number | undefined;
 
-  constructor(id: NodeId, cluster: EtcdCluster, client: EtcdClient, { log, onReachability }: EtcdNodeOptions) {
+  constructor(
+    id: NodeId,
+    cluster: EtcdCluster,
+    client: EtcdClient,
+    { log, database, onReachability }: EtcdNodeOptions,
+  ) {
     this.id = id;
     ({ name: this.cluster, config: this.config, unsupported: this.unsupported } = cluster);
     this.client = client;
@@ -87,6 +95,7 @@ export class EtcdNode implements AttachableNode {
     };
     this.state = new MemberState({
       id,
+      keys: new MemberKeys(database),
       nowUs: monotonicNowUs,
       nodeOf: (member) => cluster.ids.nodeOf(member),
       emit: (event) => {

@@ -1,4 +1,5 @@
 import { bytesIn, type Field, fieldsOf, numberIn } from '../postmortem/binary.ts';
+import { formatKey, formatValue } from './byte-text.ts';
 
 /** A key that an entry has set or deleted. */
 export interface KeyChange {
@@ -7,8 +8,8 @@ export interface KeyChange {
   readonly value: string | undefined;
 }
 
-interface StoredKey {
-  readonly value: string;
+export interface StoredKey {
+  readonly value: Buffer;
   readonly created: number;
   readonly modified: number;
   readonly version: number;
@@ -22,19 +23,36 @@ const DELETE_RANGE = 5;
 const TRANSACTION = 6;
 const LEASE_GRANT = 8;
 const LEASE_REVOKE = 9;
+const ALARM = 10;
+const AUTH_ENABLE = 1_000;
+const AUTH_DISABLE = 1_011;
 
 /** The keys after the entries of a log so far. Applies requests as etcd does, because its log has only the requests. */
 export class KeyStore {
-  readonly #keys = new Map<string, StoredKey>();
-  readonly #leases = new Set<bigint>();
-  #revision = 1;
+  /** Each character of a key is one of its bytes, so that keys compare as in etcd. */
+  readonly #keys: Map<string, StoredKey>;
+  readonly #leases: Set<bigint>;
+  #revision: number;
+
+  constructor(keys: Iterable<readonly [string, StoredKey]> = [], leases: Iterable<bigint> = [], revision = 1) {
+    this.#keys = new Map(keys);
+    this.#leases = new Set(leases);
+    this.#revision = revision;
+  }
 
   get size(): number {
     return this.#keys.size;
   }
 
-  *entries(): Generator<readonly [key: string, value: string], void, void> {
-    for (const [key, { value }] of this.#keys) yield [key, value];
+  /** The oldest keys, as the page shows them. */
+  list(count: number): readonly (readonly [key: string, value: string])[] {
+    return [...this.#keys].slice(0, count).map(([key, { value }]) => [showKey(key), formatValue(value)]);
+  }
+
+  hasSameValues(other: KeyStore): boolean {
+    const isShared = ([key, { value }]: readonly [string, StoredKey]): boolean =>
+      other.#keys.get(key)?.value.equals(value) === true;
+    return this.size === other.size && [...this.#keys].every(isShared);
   }
 
   /** Applies the request in an entry. Returns the keys that it changes. */
@@ -55,6 +73,8 @@ export class KeyStore {
   #applyOperations(operations: readonly KeyOperation[], fields: readonly Field[]): readonly KeyChange[] {
     const transaction = bytesIn(fields, TRANSACTION);
     const all = transaction === undefined ? operations : this.#chosenBy(fieldsOf(transaction));
+    // etcd refuses the whole transaction.
+    if (all.some(({ put }) => put !== undefined && !this.#canPut(fieldsOf(put)))) return [];
     return all.flatMap((operation) => this.#applyOperation(operation));
   }
 
@@ -70,7 +90,7 @@ export class KeyStore {
   }
 
   #holds(compare: readonly Field[]): boolean {
-    const key = textIn(compare, 3);
+    const key = keyIn(compare, 3);
     const end = bytesIn(compare, 64);
     const found = end === undefined ? [this.#keys.get(key)] : this.#range(key, end).map((one) => this.#keys.get(one));
     // An empty range counts as one missing key.
@@ -81,23 +101,28 @@ export class KeyStore {
     if (put !== undefined) return this.#put(fieldsOf(put));
     if (deletion === undefined) return [];
     const fields = fieldsOf(deletion);
-    const key = textIn(fields, 1);
+    const key = keyIn(fields, 1);
     const end = bytesIn(fields, 2);
     return this.#delete(end === undefined ? [key] : this.#range(key, end));
   }
 
+  /** A put needs its lease, and the key if it keeps its value or lease. */
+  #canPut(fields: readonly Field[]): boolean {
+    const lease = numberIn(fields, 3);
+    const needsKey = numberIn(fields, 5) !== 0n || numberIn(fields, 6) !== 0n;
+    return (!needsKey || this.#keys.has(keyIn(fields, 1))) && (lease === 0n || this.#leases.has(lease));
+  }
+
   #put(fields: readonly Field[]): readonly KeyChange[] {
-    const key = textIn(fields, 1);
+    const key = keyIn(fields, 1);
     const before = this.#keys.get(key);
     const [keepsValue, keepsLease] = [numberIn(fields, 5) !== 0n, numberIn(fields, 6) !== 0n];
     const lease = keepsLease ? (before?.lease ?? 0n) : numberIn(fields, 3);
-    // etcd answers with an error and changes nothing.
-    if ((before === undefined && (keepsValue || keepsLease)) || (lease !== 0n && !this.#leases.has(lease))) return [];
-    const value = keepsValue ? (before?.value ?? '') : textIn(fields, 2);
+    const value = keepsValue && before !== undefined ? before.value : bufferIn(fields, 2);
     const modified = this.#revision + 1;
     const { created = modified, version = 0 } = before ?? {};
     this.#keys.set(key, { value, created, modified, version: version + 1, lease });
-    return [{ key, value }];
+    return [{ key: showKey(key), value: formatValue(value) }];
   }
 
   #revoke(lease: bigint): readonly KeyChange[] {
@@ -106,17 +131,13 @@ export class KeyStore {
   }
 
   #delete(keys: readonly string[]): readonly KeyChange[] {
-    return keys.flatMap((key) => (this.#keys.delete(key) ? [{ key, value: undefined }] : []));
+    return keys.flatMap((key) => (this.#keys.delete(key) ? [{ key: showKey(key), value: undefined }] : []));
   }
 
   /** The keys from `first` to before `end`. An end of one zero byte means all keys from `first` on. */
   #range(first: string, end: Uint8Array): readonly string[] {
-    const from = Buffer.from(first);
-    const isOpen = end.length === 1 && end[0] === 0;
-    return [...this.#keys.keys()].filter((key) => {
-      const bytes = Buffer.from(key);
-      return bytes.compare(from) >= 0 && (isOpen || bytes.compare(end) < 0);
-    });
+    const until = Buffer.from(end).toString('latin1');
+    return [...this.#keys.keys()].filter((key) => key >= first && (until === '\0' || key < until));
   }
 }
 
@@ -130,7 +151,7 @@ function isComparisonTrue(compare: readonly Field[], stored: StoredKey | undefin
   const target = Number(numberIn(compare, 2));
   const result = Number(numberIn(compare, 1));
   if (target === VALUE) {
-    return stored !== undefined && fits(result, Buffer.from(stored.value).compare(bytesIn(compare, 7) ?? Buffer.of()));
+    return stored !== undefined && fits(result, stored.value.compare(bytesIn(compare, 7) ?? Buffer.of()));
   }
   const { version = 0, created = 0, modified = 0, lease = 0n } = stored ?? {};
   const held = [BigInt(version), BigInt(created), BigInt(modified), 0n, lease][target] ?? 0n;
@@ -150,8 +171,26 @@ function allBytes(fields: readonly Field[], number: number): readonly Uint8Array
   return fields.flatMap((field) => (field.number === number && field.type === 'bytes' ? [field.value] : []));
 }
 
-function textIn(fields: readonly Field[], number: number): string {
-  return Buffer.from(bytesIn(fields, number) ?? []).toString('utf8');
+function bufferIn(fields: readonly Field[], number: number): Buffer {
+  return Buffer.from(bytesIn(fields, number) ?? []);
+}
+
+function keyIn(fields: readonly Field[], number: number): string {
+  return bufferIn(fields, number).toString('latin1');
+}
+
+function showKey(key: string): string {
+  return formatKey(Buffer.from(key, 'latin1'));
+}
+
+/** Returns true if a request turns authentication or an alarm on or off. While one is on, etcd can refuse committed requests. */
+export function changesRefusals(request: Uint8Array): boolean {
+  const fields = fieldsOf(request);
+  if (bytesIn(fields, HEADER) === undefined) return false;
+  const alarm = bytesIn(fields, ALARM);
+  // The action 0 only lists the alarms.
+  if (alarm !== undefined) return numberIn(fieldsOf(alarm), 1) !== 0n;
+  return bytesIn(fields, AUTH_ENABLE) !== undefined || bytesIn(fields, AUTH_DISABLE) !== undefined;
 }
 
 /** Follows the first operation of a transaction, which etcd carries out only if its comparisons hold. */
@@ -170,9 +209,11 @@ export function describeRequest(request: Uint8Array): string {
 
 function describeOperation(fields: readonly Field[], put: number, deletion: number): string | undefined {
   const written = bytesIn(fields, put);
-  if (written !== undefined) return `${textIn(fieldsOf(written), 1)}=${textIn(fieldsOf(written), 2)}`;
+  if (written !== undefined) {
+    return `${formatKey(bufferIn(fieldsOf(written), 1))}=${formatValue(bufferIn(fieldsOf(written), 2))}`;
+  }
   const deleted = bytesIn(fields, deletion);
-  return deleted && `delete ${textIn(fieldsOf(deleted), 1)}`;
+  return deleted && `delete ${formatKey(bufferIn(fieldsOf(deleted), 1))}`;
 }
 
 function otherRequest(fields: readonly Field[]): string {

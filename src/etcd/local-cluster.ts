@@ -13,6 +13,7 @@ import type { AttachOptions } from '../server/api/attached-page.ts';
 import { readIfPresent } from '../server/system/files.ts';
 import { EtcdClient } from './etcd-client.ts';
 import { type EtcdCluster, EtcdNode } from './etcd-node.ts';
+import { MemberDatabase } from './member-database.ts';
 import { MemberIds, MemberLog } from './member-log.ts';
 import { LinkFaults, PeerProxy } from './peer-proxy.ts';
 import { findLeader, NOT_OURS, WatchedMembers } from './watched-cluster.ts';
@@ -266,8 +267,13 @@ export class LocalEtcdCluster implements EtcdCluster {
   async #openNode(member: SavedMember): Promise<void> {
     const { node, client, proxy, peer } = member;
     const { token, port: first } = this.#saved;
-    const log = new MemberLog(join(this.#options.folder, node, 'member', 'wal'), this.ids, (url) => this.#nodeAt(url));
-    const watched = new EtcdNode(node, this, new EtcdClient({ urls: [`http://127.0.0.1:${client}`] }), { log });
+    const folder = join(this.#options.folder, node, 'member');
+    const database = new MemberDatabase(join(folder, 'snap', 'db'));
+    const log = new MemberLog(join(folder, 'wal'), this.ids, (url) => this.#nodeAt(url));
+    const watched = new EtcdNode(node, this, new EtcdClient({ urls: [`http://127.0.0.1:${client}`] }), {
+      log,
+      database,
+    });
     this.#nodes.set(node, watched);
     watched.subscribe((events) => {
       // At once, because pages expect the address of a new member.

@@ -12,7 +12,7 @@ import {
 } from '../raft/types.ts';
 import type { AnyMessage, EventBody, NodeStateReport, PeerView } from '../timeline/events/event.ts';
 import type { LoggedRequest } from './member-log.ts';
-import { KeyStore } from './key-store.ts';
+import type { MemberKeys } from './member-keys.ts';
 
 /** The Raft state that a member reports about itself. */
 export interface RaftStatus {
@@ -20,6 +20,8 @@ export interface RaftStatus {
   readonly role: Role;
   readonly votedFor: NodeId | undefined;
   readonly leader: NodeId | undefined;
+  /** Also true if the ID of the leader is not known here. */
+  readonly knowsLeader: boolean;
   readonly commitIndex: number;
   readonly lastApplied: number;
   /** On a leader: how much of the log each follower has, as far as the leader knows. */
@@ -32,6 +34,7 @@ const MAX_ENTRIES = 20_000;
 
 export interface MemberStateOptions {
   readonly id: NodeId;
+  readonly keys: MemberKeys;
   readonly nowUs: () => number;
   /** The node with an ID of etcd. */
   readonly nodeOf: (member: string) => NodeId | undefined;
@@ -44,7 +47,6 @@ export interface MemberStateOptions {
  */
 export class MemberState {
   readonly #options: MemberStateOptions;
-  readonly #store = new KeyStore();
   #role: Role = 'follower';
   #term = 0;
   #votedFor: NodeId | undefined;
@@ -64,6 +66,8 @@ export class MemberState {
   changes = 0;
   /** It leads and has committed nothing in its term yet. */
   isNewLeader = false;
+  /** Its last status named a leader. */
+  knowsLeader = false;
   /** As a leader, it has an entry of its term at this index. Known only if its log is not. */
   #firstOwnIndex = 0;
 
@@ -99,7 +103,8 @@ export class MemberState {
     const entries = takeCharacters(newestFirst, maxCharacters / 2).reverse();
     const dropped = this.#log.length - entries.length;
     const base = dropped === 0 ? this.#base : (this.#log[dropped - 1] ?? this.#base);
-    const store = takeCharacters([...this.#store.entries()].slice(0, MAX_REPORT_KEYS), maxCharacters / 2);
+    const { keys } = this.#options;
+    const store = takeCharacters(keys.list(MAX_REPORT_KEYS), maxCharacters / 2);
     return {
       role: this.#role,
       term: this.#term,
@@ -122,7 +127,7 @@ export class MemberState {
       lease: { heldUntilUs: undefined, promisedUntilUs: undefined, waitUntilUs: undefined },
       store,
       halted: undefined,
-      omitted: { entries: dropped, keys: this.#store.size - store.length },
+      omitted: { entries: dropped, keys: keys.size - store.length },
     };
   }
 
@@ -297,9 +302,10 @@ export class MemberState {
     if (this.#log.length > MAX_ENTRIES * 2) this.#forget(this.#log.length - MAX_ENTRIES);
   }
 
-  /** The log now begins after a snapshot of the leader. */
+  /** The log now begins after a snapshot of the leader. A snapshot that the member has taken itself changes nothing. */
   addSnapshot({ index, term }: LogPlace): void {
-    if (index <= this.lastIndex) return;
+    if (index <= this.#base.index || this.#log[index - this.#base.index - 1]?.term === term) return;
+    this.#options.keys.skipTo(index);
     this.#base = { index, term };
     this.#log = [];
     this.#requests.clear();
@@ -326,6 +332,7 @@ export class MemberState {
   // --- The status that it reports ------------------------------------------------------------------------------------
 
   addStatus(status: RaftStatus): void {
+    this.knowsLeader = status.knowsLeader;
     // Its log has shown a newer term since it answered.
     if (status.term < this.#term) return;
     const { role, term, leader, votedFor, transferTo } = status;
@@ -341,6 +348,7 @@ export class MemberState {
     // A new leader first learns which entries of earlier terms are committed.
     if (!this.isNewLeader || status.commitIndex >= this.#firstOwnIndex) this.advanceCommit(status.commitIndex);
     this.#apply(status.lastApplied);
+    if (this.#options.keys.refresh()) this.#emit({ type: 'state-report', report: this.report() });
     if (role === 'leader') this.#changeProgress(status.progress);
   }
 
@@ -359,7 +367,7 @@ export class MemberState {
       this.#lastApplied = entry.index;
       const request = this.#requests.get(entry.index);
       this.#requests.delete(entry.index);
-      const [change, ...more] = request === undefined ? [] : this.#store.apply(request);
+      const [change, ...more] = request === undefined ? [] : this.#options.keys.apply(entry.index, request);
       const also = more.length > 0 && { more };
       this.#emit({ type: 'applied', entry, result: undefined, change, isDuplicate: false, ...also });
       if (entry.type === 'configuration') this.#changeConfiguration(entry.index, entry.configuration);

@@ -3,11 +3,21 @@ import { parseRaftLine } from '../postmortem/systems/etcd/etcd.ts';
 import { configurationOf, type NodeId } from '../raft/types.ts';
 import type { Action } from '../timeline/run/action.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
-import { EtcdClient, type EtcdClientOptions, type EtcdDetails, type EtcdMember } from './etcd-client.ts';
+import {
+  EtcdClient,
+  type EtcdClientOptions,
+  type EtcdDetails,
+  type EtcdMember,
+  EtcdError,
+  isTemporary,
+} from './etcd-client.ts';
+import { EtcdLogin, type EtcdUser } from './etcd-login.ts';
+import { GivenMembers } from './given-members.ts';
 import { type EtcdCluster, EtcdNode } from './etcd-node.ts';
 import { MemberIds } from './member-log.ts';
 import type { AttachOptions } from '../server/api/attached-page.ts';
 import { numberOf } from '../timeline/run/world.ts';
+import { errorMessage } from '../base/errors.ts';
 import { byteCount } from '../base/text.ts';
 import { PageServer } from './page-server.ts';
 import { PendingWrites } from './pending-writes.ts';
@@ -21,7 +31,9 @@ const REFRESH_MS = 3_000;
 export const NOT_OURS = 'Only processes that whitewater cluster has started can be started and stopped from here.';
 const READ_ONLY = 'This cluster is watched only. To change it, start whitewater attach with --write.';
 
-export interface WatchedEtcdOptions extends Omit<EtcdClientOptions, 'urls'> {
+export interface WatchedEtcdOptions extends Pick<EtcdClientOptions, 'tls'> {
+  /** The user, if the cluster has users with passwords. */
+  readonly login?: EtcdUser | undefined;
   /** Addresses of members, at least one. */
   readonly urls: readonly [string, ...string[]];
   readonly canWrite: boolean;
@@ -51,15 +63,16 @@ export class WatchedEtcdCluster implements EtcdCluster {
   readonly #options: WatchedEtcdOptions;
   readonly #members: WatchedMembers;
   readonly #listeners = new Set<() => void>();
-  /** The addresses that were given, by the ID of their member. */
-  readonly #givenUrls = new Map<string, string>();
-  readonly #entrance: EtcdClient;
+  readonly #given: GivenMembers;
+  /** Why only the given members are shown. Undefined once a member has listed all. */
+  #listProblem: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   private constructor(options: WatchedEtcdOptions) {
     this.#options = options;
-    const { urls, tls, login, canWrite, token, port } = options;
-    this.#entrance = new EtcdClient({ urls, tls, login });
+    const { urls, tls, canWrite, token, port } = options;
+    const login = new EtcdLogin(options.login, () => !this.#isLeaderless);
+    this.#given = new GivenMembers({ urls, tls, login });
     const notify = (): void => {
       for (const listener of this.#listeners) listener();
     };
@@ -73,7 +86,7 @@ export class WatchedEtcdCluster implements EtcdCluster {
     };
     // A password that is given for TLS must not be sent without it.
     const isSafeUrl = (url: string): boolean =>
-      login === undefined || urls[0].startsWith('http:') || url.startsWith('https:');
+      login.user === undefined || urls[0].startsWith('http:') || url.startsWith('https:');
     this.#members = new WatchedMembers({
       cluster: this,
       tls,
@@ -81,7 +94,7 @@ export class WatchedEtcdCluster implements EtcdCluster {
       page: { token, supervision },
       isElsewhere: () => true,
       nameNew: () => `n${this.nodes.length + 1}`,
-      urlOf: (member) => this.#givenUrls.get(member.ID) ?? member.clientURLs.find(isSafeUrl),
+      urlOf: (member) => this.#given.urlOf(member.ID) ?? member.clientURLs.find(isSafeUrl),
       portOf: async (node) => (port === undefined ? findFreePorts(1) : port + numberOf(node) - 1),
       onChanged: notify,
     });
@@ -99,11 +112,10 @@ export class WatchedEtcdCluster implements EtcdCluster {
     };
   }
 
-  /** Rejects if no member answers. */
+  /** Rejects if no member answers, or if the cluster refuses the user. */
   static async open(options: WatchedEtcdOptions): Promise<WatchedEtcdCluster> {
     const cluster = new WatchedEtcdCluster(options);
     try {
-      await cluster.#findGivenMembers();
       await cluster.#refresh();
       cluster.#timer = setInterval(() => void cluster.#refresh().catch(() => undefined), REFRESH_MS);
       return cluster;
@@ -126,7 +138,8 @@ export class WatchedEtcdCluster implements EtcdCluster {
   }
 
   peers(): readonly NodeAddress[] {
-    return this.#members.peers();
+    const more = this.#listProblem === undefined ? [] : [this.#listProblem];
+    return this.#members.peers().map((peer) => ({ ...peer, facts: [...(peer.facts ?? []), ...more] }));
   }
 
   /** Takes a line that any member has logged. */
@@ -149,31 +162,35 @@ export class WatchedEtcdCluster implements EtcdCluster {
 
   close(): void {
     clearInterval(this.#timer);
-    this.#entrance.close();
+    this.#given.close();
     this.#members.close();
   }
 
-  /** The addresses that members advertise may be reachable only from other machines. */
-  async #findGivenMembers(): Promise<void> {
-    const { urls, tls, login } = this.#options;
-    await Promise.all(
-      urls.map(async (url) => {
-        const client = new EtcdClient({ urls: [url], tls, login });
-        const details = await client.details().catch(() => undefined);
-        client.close();
-        if (details !== undefined) this.#givenUrls.set(details.header.member_id, url);
-      }),
-    );
+  get #isLeaderless(): boolean {
+    const answering = this.nodes.filter(({ latencyMs }) => latencyMs !== undefined);
+    return answering.length === 0 ? this.#given.isLeaderless : answering.every(({ state }) => !state.knowsLeader);
   }
 
   async #refresh(): Promise<void> {
-    const client = findLeader(this.nodes)?.client ?? this.#entrance;
-    // Without a majority, newer versions do not list the members.
-    const members = await client.members().catch((error: unknown) => {
-      if (this.nodes.length === 0) throw error;
-      return this.#members.listed;
-    });
-    await this.#members.update(members);
+    await this.#given.identify();
+    await this.#members.update(await this.#listMembers());
+  }
+
+  async #listMembers(): Promise<readonly EtcdMember[]> {
+    try {
+      const members = await (findLeader(this.nodes)?.client.members() ?? this.#given.listAll());
+      this.#listProblem = undefined;
+      return members;
+    } catch (error) {
+      const isStart = this.nodes.length === 0;
+      // Without a majority, newer versions do not list the members.
+      if (!isStart && this.#listProblem === undefined) return this.#members.listed;
+      const { identified } = this.#given;
+      const awaitsLogin = this.#options.login !== undefined && this.#isLeaderless;
+      if (isStart && (identified.length === 0 || !(isTemporary(error) || awaitsLogin))) throw error;
+      this.#listProblem = `Only the members in --etcd are shown: ${errorMessage(error)}`;
+      return identified;
+    }
   }
 }
 
@@ -184,7 +201,8 @@ interface WatchedMember {
   /** The address at which its client finds it. Empty until the member has started. */
   readonly urls: string[];
   member: EtcdMember;
-  details: EtcdDetails | undefined;
+  /** The refusal, if the member does not tell them. */
+  details: EtcdDetails | EtcdError | undefined;
   /** The cluster has removed it, and it has ended. */
   isRemoved: boolean;
 }
@@ -282,7 +300,7 @@ export class WatchedMembers {
       present.map(async (watched) => {
         await watched.node.watch();
         const answers = watched.node.latencyMs !== undefined;
-        watched.details = answers ? await watched.node.client.details().catch(() => undefined) : undefined;
+        watched.details = answers ? await watched.node.client.details().catch(keepRefusal) : undefined;
       }),
     );
     onChanged();
@@ -322,6 +340,10 @@ export class WatchedMembers {
   }
 }
 
+function keepRefusal(error: unknown): EtcdError | undefined {
+  return error instanceof EtcdError ? error : undefined;
+}
+
 /** Members without a name have not started yet. They come last. */
 function compareNames({ name: one }: EtcdMember, { name: other }: EtcdMember): number {
   return Number(one === '') - Number(other === '') || one.localeCompare(other, 'en', { numeric: true });
@@ -333,6 +355,7 @@ function factsOf({ node, member, details, isRemoved }: WatchedMember): readonly 
   if (isRemoved) return [title, 'removed from the cluster'];
   if (name === '') return [title, 'not started yet'];
   if (details === undefined) return [title];
+  if (details instanceof EtcdError) return [title, `Version, size and alarms are unknown: ${details.message}`];
   const { version, dbSize, dbSizeInUse, alarms } = details;
   return [
     title,

@@ -1,11 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { findEtcd } from '../../scripts/etcd.mjs';
 import { EtcdClient } from '../../src/etcd/etcd-client.ts';
+import { EtcdLogin } from '../../src/etcd/etcd-login.ts';
 import { LocalEtcdCluster } from '../../src/etcd/local-cluster.ts';
 import { Supervisor } from '../../src/tools/supervisor/supervisor.ts';
 import { WatchedEtcdCluster } from '../../src/etcd/watched-cluster.ts';
@@ -31,12 +32,14 @@ describe('A cluster of etcd on this machine', () => {
   let page: RemoteCluster;
   let leader: string;
 
-  beforeEach(async ({ skip }) => {
+  beforeEach(async ({ skip, task }) => {
     if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
     folder = await mkdtemp(join(tmpdir(), 'whitewater-etcd-test-'));
     const port = await reservePorts(4);
+    const eager = join(folder, 'etcd-with-snapshots');
+    await writeFile(eager, `#!/bin/sh\nexec '${etcd}' --snapshot-count=100 "$@"\n`, { mode: 0o755 });
     cluster = await LocalEtcdCluster.start({
-      etcd,
+      etcd: task.name.includes('snapshot') ? eager : etcd,
       supervise: (options) => new Supervisor(options),
       folder,
       nodes: 3,
@@ -83,6 +86,75 @@ describe('A cluster of etcd on this machine', () => {
       const { kvs } = (await one.call('kv/range', all)) as { readonly kvs: readonly { readonly key: string }[] };
       expect(kvs.map(({ key }) => Buffer.from(key, 'base64').toString())).toEqual(Object.keys(expected));
     }
+  });
+
+  const allHave = async (store: Readonly<Record<string, string>>): Promise<void> => {
+    const readStores = async (): Promise<unknown> => (await page.status()).nodes.map((node) => node.store);
+    await expect.poll(readStores).toEqual([store, store, store]);
+  };
+
+  it('tells keys and values apart that are not UTF-8', async () => {
+    const client = new EtcdClient({ urls: [`http://${endpointOf(leader)}`] });
+    const bytes = (hex: string): string => Buffer.from(hex, 'hex').toString('base64');
+    for (const key of ['62ff', '62fe', '62fd']) await client.call('kv/put', { key: bytes(key), value: bytes('ff01') });
+    await client.call('kv/put', { key: encode('b\\xff'), value: encode('ä\\xff') });
+    await client.call('kv/deleterange', { key: bytes('62fe') });
+    await client.call('kv/deleterange', { key: bytes('6280'), range_end: bytes('62fe') });
+    const compare = [{ key: bytes('62ff'), target: 'VALUE', result: 'EQUAL', value: bytes('ff01') }];
+    await client.call('kv/txn', { compare, success: [{ request_put: { key: encode('same'), value: encode('1') } }] });
+    await allHave({ 'b\\xff': '\\xff\\x01', 'b\\x5cxff': 'ä\\xff', same: '1' });
+  });
+
+  it('shows no write that etcd has committed and then refused', async () => {
+    const urls = [`http://${endpointOf(leader)}`];
+    const user = { name: 'root', password: 'secret' };
+    const [client, root] = [new EtcdClient({ urls }), new EtcdClient({ urls, login: new EtcdLogin(user) })];
+    const set = (one: EtcdClient, key: string): Promise<unknown> => one.run({ type: 'set', key, value: '1' });
+    const success = [{ request_put: { key: encode('half') } }, { request_put: { key: encode('other'), lease: 7 } }];
+    await expect(client.call('kv/txn', { success })).rejects.toThrow('lease not found');
+    await set(client, 'a');
+    await allHave({ a: '1' });
+    await client.call('auth/user/add', user);
+    await client.call('auth/user/grant', { user: 'root', role: 'root' });
+    await client.call('auth/enable', {});
+    await expect(set(client, 'denied')).rejects.toThrow('user name is empty');
+    await set(root, 'b');
+    await allHave({ a: '1', b: '1' });
+    await root.call('auth/disable', {});
+    const alarm = { memberID: '1', alarm: 'NOSPACE' };
+    await client.call('maintenance/alarm', { action: 'ACTIVATE', ...alarm });
+    await expect(set(client, 'full')).rejects.toThrow('space exceeded');
+    await client.call('maintenance/alarm', { action: 'DEACTIVATE', ...alarm });
+    await set(client, 'c');
+    await allHave({ a: '1', b: '1', c: '1' });
+    await page.append('c', '2');
+    await allHave({ a: '1', b: '1', c: '12' });
+  });
+
+  it('shows the keys of a member that has received a snapshot, and follows its log again', async () => {
+    const client = new EtcdClient({ urls: [`http://${endpointOf(leader)}`] });
+    const behind = ['n1', 'n2', 'n3'].find((node) => node !== leader) ?? '';
+    await page.set('x', 'old');
+    await page.set('deleted', '1');
+    await allHave({ x: 'old', deleted: '1' });
+    await page.kill(behind);
+    await page.set('x', 'new');
+    await client.run({ type: 'delete', key: 'deleted' });
+    await client.call('lease/grant', { ID: 7, TTL: 600 });
+    await client.call('kv/put', { key: encode('leased'), value: encode('1'), lease: 7 });
+    // The leader keeps 5,000 entries before its snapshot.
+    const fill = async (): Promise<void> => {
+      for (let count = 0; count < 108; count += 1) await client.run({ type: 'set', key: 'filler', value: '1' });
+    };
+    await Promise.all(Array.from({ length: 50 }, fill));
+    await page.revive(behind);
+    await allHave({ x: 'new', leased: '1', filler: '1' });
+    const { base } = cluster.nodes.find(({ id }) => id === behind)?.state.report() ?? {};
+    expect(base?.index).toBeGreaterThan(5_000);
+    // These need the leases and the revisions of the snapshot.
+    await client.call('lease/revoke', { ID: 7 });
+    for (const value of ['e', 'r']) await client.run({ type: 'append', key: 'x', value });
+    await allHave({ x: 'newer', filler: '1' });
   });
 
   it('can be exported in every format', async () => {

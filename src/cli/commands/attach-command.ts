@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { LocalTokens } from '../local-tokens.ts';
+import { EtcdError } from '../../etcd/etcd-client.ts';
 import { WatchedEtcdCluster } from '../../etcd/watched-cluster.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../terminal.ts';
 import { CommandError, type ConnectionFlags, readAccess } from '../connection.ts';
@@ -23,7 +24,8 @@ Prints the address of a playground that shows the cluster: members, leader, term
 latencies. Nothing is changed without --write. The members are asked once a second, and ten times a second while none leads. With their
 logs, elections are shown as they happen.
 
-The password of --user is read from WHITEWATER_ETCD_PASSWORD. Certificates and the password stay in this process.
+The password of --user is read from WHITEWATER_ETCD_PASSWORD. Certificates and the password stay in this process. etcd appends an
+entry to its log for each login. Watching appends no others.
 
 Output with --json, one line per event:
   {"type":"listening","node":"n1","url":"…","page":"…"}    page: the address with the token
@@ -100,7 +102,7 @@ async function attach(flags: AttachFlags, terminal: Terminal): Promise<number> {
     return EXIT.ok;
   } catch (error) {
     const code = error instanceof CommandError ? error.code : EXIT.invalid;
-    return reportError(terminal, flags, errorMessage(error), code);
+    return reportError(terminal, flags, error instanceof EtcdError ? `${error.message}.` : errorMessage(error), code);
   } finally {
     stop();
     cluster?.close();
