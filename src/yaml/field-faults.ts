@@ -27,7 +27,11 @@ type Issue = BaseIssue<unknown>;
 export function describeIssues(schema: unknown, issues: readonly Issue[], names: FieldNames): readonly FieldFault[] {
   const describe = (issue: Issue): FieldFault => {
     const [first, ...rest] = (issue.path ?? []).slice(names.countHiddenKeys?.(keysOf(issue.path)) ?? 0);
-    const message = faultOf([{ ...issue, path: first && [first, ...rest] }], names.whole);
+    // YAML reads a field without a value as null.
+    const message = faultOf([{ ...issue, path: first && [first, ...rest] }], names.whole).replace(
+      / null\.$/,
+      ' empty.',
+    );
     // A key can contain a line break.
     const line = /\p{Cc}/u.test(message) ? oneLine(message) : message;
     return { keys: keysOf(issue.path), isKey: issue.path?.at(-1)?.origin === 'key', message: line };

@@ -22,6 +22,8 @@ export function parseDocument(text: string, lines: LineCounter): ParsedDocument 
   for (const lexeme of new Lexer().lex(text)) {
     const { offset, stack } = parser;
     tokens.push(...parser.next(lexeme));
+    // After a stray token at the top, each further one would be an error too.
+    if (tokens.at(-1)?.type === 'error') break;
     if (stack.length > MAX_DEPTH && stack.filter(CST.isCollection).length > MAX_DEPTH) {
       return { faults: [{ offset, message: `Lists and objects are nested deeper than the limit of ${MAX_DEPTH}.` }] };
     }
@@ -30,11 +32,36 @@ export function parseDocument(text: string, lines: LineCounter): ParsedDocument 
   // The library compares each key with all earlier ones, which takes quadratic time.
   const [document, second] = new Composer({ uniqueKeys: false, logLevel: 'error' }).compose(tokens, true, text.length);
   if (document === undefined) throw new Error('The composer returned no document.');
-  const faults = document.errors.map(describeError);
+  const mistypings = document.errors.length > 0 ? findMistypings(text, document.errors[0]?.pos[0] ?? 0) : [];
+  const faults = mistypings.length > 0 ? mistypings : document.errors.map(describeError);
   if (second !== undefined) {
     faults.push({ offset: second.range[0], message: 'A second YAML document starts here. A file can have only one.' });
   }
   return faults.length > 0 ? { faults } : { document, warnings: document.warnings.map(describeError) };
+}
+
+/** Characters that look right in an editor, or that come with a pasted text. The parser reports only what follows from them. */
+const mistyped: readonly (readonly [RegExp, string])[] = [
+  [/^ *\t/, 'A tab indents this line. Use spaces.'],
+  [/^[ -]*(?:\w+:)?\u00A0/, 'This line has a no-break space. Use a normal space.'],
+  [/^```/, 'This line belongs to Markdown. Remove it.'],
+];
+
+/** Returns all mistyped lines if the first error is at one of them, or beside it. */
+function findMistypings(text: string, errorOffset: number): SyntaxFault[] {
+  const faults: SyntaxFault[] = [];
+  const errorLine = text.slice(0, errorOffset).split('\n').length - 1;
+  let isCause = false;
+  let offset = 0;
+  for (const [at, line] of text.split('\n').entries()) {
+    const message = mistyped.find(([pattern]) => pattern.test(line))?.[1];
+    if (message !== undefined && line.trim() !== '') {
+      faults.push({ offset, message });
+      isCause ||= Math.abs(at - errorLine) <= 1;
+    }
+    offset += line.length + 1;
+  }
+  return isCause ? faults : [];
 }
 
 function describeError({ pos, code, message }: Document['errors'][number]): SyntaxFault {

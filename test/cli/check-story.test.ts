@@ -77,6 +77,14 @@ describe('A story', () => {
     ]);
   });
 
+  it('is refused if a value is empty, or beyond what a run can hold', () => {
+    expect(check(`${head}  - say:\n    do: |\n      c99: x=5\n      jump 9999999 on 1`).lines).toEqual([
+      'Line 6: say must be a text, but is empty.',
+      'Line 8: There is no client c99: the clients are c1 to c64.',
+      expect.stringMatching(/^Line 9: .*600,000/),
+    ]);
+  });
+
   it('fails with the step, the line and what was found', () => {
     const story = `${head}  - say: A
     do: |

@@ -31,6 +31,10 @@ describe('A YAML file', () => {
     ['a: 1\nb: *bold*', '2: The alias "bold*" has no anchor'],
     ['a: 1\nb: Note: this', '2: invalid YAML: Nested mappings are not allowed in compact mappings. Put a text'],
     ['a: 1\n---\nb: 2', '2: A second YAML document starts here.'],
+    ['a:\n  - b: 1\n\t- b: 2', '3: A tab indents this line.'],
+    ['a:\u00A01\nb: 2', '1: This line has a no-break space.'],
+    ['```yaml\na: 1\n```', '1: This line belongs to Markdown.'],
+    ['a: 1\nb: ]]]', '2: invalid YAML'],
     ['a: {{b}}', '1: The name of a field must be a text'],
     ['a\0:\0 \0b\0', '1: This is UTF-16 without a byte order mark.'],
   ])('is refused with the line and the cause: %j', (text, fault) => expect(faultsOf(text)).toContain(fault));

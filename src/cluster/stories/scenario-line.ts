@@ -1,7 +1,9 @@
+import * as v from 'valibot';
 import { closestWord } from '../../base/closest-word.ts';
 import { countOf, oneLine } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { MessageChange } from '../../timeline/run/action.ts';
+import { actionSchema, faultOf, MAX_CLIENTS } from '../../timeline/run/run-schema.ts';
 import { splitWords } from '../commands/arguments.ts';
 import { commandHelp } from '../commands/help.ts';
 import { type Command, findCommand, parseCommandLine } from '../commands/parse.ts';
@@ -53,6 +55,9 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
     return { type: 'change-message', messageType, from: `n${sender}`, to: `n${receiver}`, change };
   }
   const [, client = 'c1', command = line] = /^(c\d+): (.*)$/.exec(line) ?? [];
+  if (!/^c[1-9]/.test(client) || Number(client.slice(1)) > MAX_CLIENTS) {
+    return { error: `There is no client ${client}: the clients are c1 to c${MAX_CLIENTS}.` };
+  }
   const split = splitWords(command);
   if ('error' in split) return split;
   const [name = '', second] = split.words.map(({ text }) => text);
@@ -83,6 +88,9 @@ export function parseScenarioCommand(
   const parsed = parseCommandLine(text.replaceAll(/(?<!via )follower/g, follower), nodes, leader);
   if ('error' in parsed) return parsed;
   const { command } = parsed;
+  // The page refuses a run with a value beyond its limits.
+  const issues = command.type === 'action' ? v.safeParse(actionSchema, command.action).issues : undefined;
+  if (issues !== undefined) return { error: faultOf(issues, 'The command') };
   return isPlayable(command) ? command : { error: `“${oneLine(text)}” controls the page, so a story cannot use it.` };
 }
 
