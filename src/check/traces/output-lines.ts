@@ -11,16 +11,32 @@ interface Piece {
   readonly isEnd: boolean;
 }
 
-/** The lines of a program's output that hold anything, without colours and without the records of Docker, CRI and `go test -json`. */
-export function* outputLinesOf(file: string): Generator<OutputLine, void, void> {
+/**
+ * The lines of a program's output that hold anything, without colours and without the records of Docker, CRI and `go test -json`.
+ * An indented JSON object counts as one line if `isWanted` says so.
+ */
+export function* outputLinesOf(file: string, isWanted: (json: string) => boolean): Generator<OutputLine, void, void> {
   const unfinished = new Map<string, OutputLine>();
   let number = 0;
+  let searchedTo = 0;
   for (let from = 0; from < file.length;) {
     const found = file.indexOf('\n', from);
     const to = found === -1 ? file.length : found;
     const text = file.slice(from, file[to - 1] === '\r' ? to - 1 : to);
-    from = to + 1;
     number += 1;
+    if (from >= searchedTo && /^[ \t]*\{$/.test(text)) {
+      const { end, isClosed } = endOfIndented(file, to + 1, text.slice(0, -1));
+      const block = file.slice(from, end);
+      searchedTo = end;
+      if (isClosed && isWanted(block)) {
+        const parts = block.split('\n');
+        yield { number, text: parts.map((part) => part.trim()).join('') };
+        number += parts.length - 1;
+        from = end + 1;
+        continue;
+      }
+    }
+    from = to + 1;
     const piece = pieceOf(text);
     if (piece === undefined) {
       if (text.trim() !== '') yield withoutColours({ number, text });
@@ -33,6 +49,24 @@ export function* outputLinesOf(file: string): Generator<OutputLine, void, void> 
     else unfinished.set(piece.stream, line);
   }
   for (const line of unfinished.values()) yield withoutColours(line);
+}
+
+/** The end of the line that closes an object with this indent, or the start of the first line that is no part of it. */
+function endOfIndented(
+  file: string,
+  start: number,
+  indent: string,
+): { readonly end: number; readonly isClosed: boolean } {
+  let from = start;
+  while (file.startsWith(indent, from)) {
+    const next = file[from + indent.length];
+    const found = file.indexOf('\n', from);
+    const to = found === -1 ? file.length : found;
+    if (next === '}') return { end: to, isClosed: true };
+    if (next !== ' ' && next !== '\t') break;
+    from = to + 1;
+  }
+  return { end: from, isClosed: false };
 }
 
 function withoutColours({ number, text }: OutputLine): OutputLine {

@@ -48,6 +48,10 @@ export function findTraceLines(line: string, wrappers = 0): readonly Finding[] {
   return findings;
 }
 
+export function hasTimeAndNode(json: string): boolean {
+  return /"(?:time|timestamp|ts)"\s*:/i.test(json) && /"node"\s*:/i.test(json);
+}
+
 function findInText(value: unknown, wrappers: number): readonly Finding[] {
   return typeof value === 'string' ? findTraceLines(value.trim(), wrappers + 1) : [];
 }
@@ -69,7 +73,7 @@ function describeFault(source: string, offset: number): Finding | undefined {
   const { column } = jsonFault(source);
   const place = { column: offset + column };
   if (/'time'\s*:/i.test(source) && /'node'\s*:/i.test(source)) return { type: 'python-dict', ...place };
-  const isTraceLine = /"(?:time|timestamp|ts)"\s*:/i.test(source) && /"node"\s*:/i.test(source);
+  const isTraceLine = hasTimeAndNode(source);
   // Other output can continue a line that was cut off, such as Go's "signal: killed".
   const isCut = column > source.length || !source.endsWith('}');
   if (!isCut) return isTraceLine ? { type: 'invalid', ...place } : undefined;

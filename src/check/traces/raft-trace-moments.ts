@@ -63,10 +63,12 @@ export class Moments {
     const moment = step.filter(({ atUs }) => atUs - line.atUs < MOMENT_US);
     const term = laterTerm(line, node, candidate, step) ?? line.term;
     const role = laterRole({ ...line, term }, node, candidate, step) ?? line.role;
-    if (role !== 'leader' || node.role === 'leader' || line.log !== undefined) return { ...line, term, role };
+    if (role !== 'leader' || node.role === 'leader' || line.log !== undefined) {
+      return term === line.term && role === line.role ? line : { ...line, term, role };
+    }
     // A leader appends only entries of its own term, so it had older ones when it was elected.
     const log = moment.find((later) => later.log !== undefined)?.log;
-    const changed = log && log.entries[firstChange(node.log, log) - log.from];
+    const changed = log?.entries[firstChange(node.log, log) - log.from];
     return { ...line, term, role, log: changed !== undefined && changed.term < (term ?? node.term) ? log : undefined };
   }
 

@@ -2,7 +2,7 @@ import { countOf, listed, pluralize, shown } from '../../base/text.ts';
 import { outputLinesOf } from './output-lines.ts';
 import { LineParser, type PrintedLine } from './raft-trace-fields.ts';
 import { TraceInterpreter } from './raft-trace-interpreter.ts';
-import { type Finding, findTraceLines } from './raft-trace-lines.ts';
+import { type Finding, findTraceLines, hasTimeAndNode } from './raft-trace-lines.ts';
 import { orderByTime } from './raft-trace-times.ts';
 import { removeZeroValues } from './raft-trace-zero-values.ts';
 import { readOrFail, type ReadOptions, type Trace, TraceError, type TraceReader } from './trace.ts';
@@ -20,7 +20,7 @@ const MAX_NAMED = 5;
 function hasTraceLine(text: string): boolean {
   let isFirst = /^\s*\{/.test(text);
   if (!isFirst && !/node\\*["']/i.test(text)) return false;
-  for (const line of outputLinesOf(text)) {
+  for (const line of outputLinesOf(text, hasTimeAndNode)) {
     for (const finding of findTraceLines(line.text)) {
       const lacksField = finding.type === 'incomplete' || (finding.type === 'cut-off' && finding.node === undefined);
       if (isFirst || !lacksField) return true;
@@ -49,7 +49,7 @@ function readLines(text: string): { readonly lines: readonly PrintedLine[]; read
   /** By node. A line is only cut off if its node prints nothing more, or starts again. */
   const cuts = new Map<string | undefined, () => TraceError>();
   let firstFault: TraceError | undefined;
-  for (const { number, text: output } of outputLinesOf(text)) {
+  for (const { number, text: output } of outputLinesOf(text, hasTimeAndNode)) {
     const findings = findTraceLines(output);
     if (findings.every(({ type }) => type === 'python-dict')) others.push(number);
     for (const finding of findings) {
@@ -68,8 +68,9 @@ function readLines(text: string): { readonly lines: readonly PrintedLine[]; read
       cuts.set(finding.node, () => syntaxError(number, finding));
     }
   }
-  if (lines.length === 0)
+  if (lines.length === 0) {
     throw firstFault ?? new TraceError(1, ' and all after it have no JSON object with time and node.');
+  }
   return { lines, notes: describeLeftOut(others, [...cutOff], [...parser.ignoredFields]) };
 }
 

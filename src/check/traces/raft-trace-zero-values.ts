@@ -27,8 +27,9 @@ export function removeZeroValues(lines: readonly TraceLine[]): readonly string[]
     if (hasZeroValues && line.send?.term === 0) line.send.term = undefined;
   }
   const voteNote = removeEmptyVotes(lines, hasZeroValues && hasVote);
-  if (hasReceive && lines.filter(({ receive }) => receive === '0' || receive === '-1').length > 1)
+  if (hasReceive && lines.filter(({ receive }) => receive === '0' || receive === '-1').length > 1) {
     removeEmptyReceipts(lines);
+  }
   if (hasRunning && lines.some(isRunningState)) keepChangesOfRunning(lines);
   else if (
     hasRunning &&
@@ -47,13 +48,14 @@ export function removeZeroValues(lines: readonly TraceLine[]): readonly string[]
 function removeEmptyVotes(lines: readonly TraceLine[], canBeUnset: boolean): string | undefined {
   const nodes = new Set(lines.flatMap(({ node, send }) => (send === undefined ? [node] : [node, send.to])));
   const zeros = lines.filter(({ vote, isVoteNumeric }) => vote === '0' && isVoteNumeric);
-  // A program that prints -1 wherever it reports no vote means node 0 by 0.
+  // A program means node 0 by 0 if it has null for no vote, or prints -1 wherever it reports no vote.
   const isZeroMeant =
-    lines.some(({ vote }) => vote === '-1') &&
-    zeros.every(
-      ({ node, role = 'follower', log, commit, send }) =>
-        (role === 'follower' || node === '0') && (log ?? commit ?? send) === undefined,
-    );
+    (nodes.has('0') && lines.some(({ vote }) => vote === null)) ||
+    (lines.some(({ vote }) => vote === '-1') &&
+      zeros.every(
+        ({ node, role = 'follower', log, commit, send }) =>
+          (role === 'follower' || node === '0') && (log ?? commit ?? send) === undefined,
+      ));
   for (const line of lines) {
     if (typeof line.vote === 'string' && noVote.test(line.vote) && !nodes.has(line.vote)) line.vote = null;
   }
@@ -70,9 +72,9 @@ function removeEmptyReceipts(lines: readonly TraceLine[]): void {
   for (const line of lines) {
     if (line.send?.id === '0') recipient = line.send.to;
     if (line.receive !== '0' && line.receive !== '-1') continue;
-    if (line.receive === '0' && line.node === recipient && isBare({ ...line, receive: undefined }))
+    if (line.receive === '0' && line.node === recipient && isBare({ ...line, receive: undefined })) {
       recipient = undefined;
-    else line.receive = undefined;
+    } else line.receive = undefined;
   }
 }
 

@@ -84,6 +84,13 @@ describe('A Raft trace among other output', () => {
     expect(read(cleanText.replaceAll('\n', ''))).toEqual(expected);
   });
 
+  it('can have indented objects, also in a list', () => {
+    expect(read(clean.map((line) => JSON.stringify(line, undefined, '\t')).join('\n'))).toEqual(expected);
+    const { events, remark } = read(JSON.stringify(clean.slice(0, 1), undefined, 2));
+    expect(events).toEqual(read(clean.slice(0, 1)).events);
+    expect(remark).toMatch(/^2 other lines skipped.*: lines 1 and 9\.$/);
+  });
+
   it('counts the lines that it skips', () => {
     const logged = json({ time: '2026-03-03T10:00:00Z', node: 'S9', msg: 'listening' });
     expect(read(`=== RUN\n${logged}\n\n${cleanText}{"a":1}\nPASS\n`)).toEqual({
@@ -177,8 +184,8 @@ describe('The fields of a Raft trace', () => {
     });
   });
 
-  it('count 0 as a vote for node 0 only if the program prints -1 for no vote', () => {
-    const linesWith = (Vote: number): readonly Line[] => [
+  it('count 0 as a vote for node 0 only if the program prints -1 or null for no vote', () => {
+    const linesWith = (Vote: number | null): readonly Line[] => [
       { Time: 0, Node: 0, Term: 1, Role: 'candidate', Vote: 0 },
       { Time: 2, Node: 2, Term: 1, Role: 'candidate', Vote: 2 },
       { Time: 4, Node: 1, Term: 1, Role: '', Vote: 0 },
@@ -186,6 +193,7 @@ describe('The fields of a Raft trace', () => {
       { Time: 8, Node: 2, Term: 0, Role: 'leader', Vote },
     ];
     expect(violationIn(linesWith(-1))).toBe('one-vote');
+    expect(violationIn(linesWith(null))).toBe('one-vote');
     expect(violationIn(linesWith(0))).toBeUndefined();
     expect(read(linesWith(0)).remark).toContain('Votes for node 0 were left out');
   });
