@@ -117,6 +117,7 @@ function describeUnknownFiles(files: readonly EvidenceFile[]): string {
   const [first] = files;
   if (first === undefined) return 'No file could be read.';
   const text = findText(first);
+  if (files.length === 1 && text === 'empty') return `${first.path} is empty, or has only NUL bytes.`;
   const line = typeof text === 'string' ? '' : oneLine(text.start.trimStart().split(/[\r\n]/, 1)[0] ?? '');
   const start = line === '' || line.includes('\uFFFD') ? '' : ` ${first.path} begins with: ${line}`;
   const subject = files.length === 1 ? first.path : `these ${pluralize(files.length, 'file')}`;

@@ -50,6 +50,7 @@ it('reads logs in UTF-16 and after megabytes of NUL bytes, also packed, and name
     summary: { leaders: { 2: ['a1'], 3: ['a1'] } },
     leftOut: [{ reason: 'empty', fileCount: 1, files: [`${basename(folder)}/n3.log`] }],
   });
+  expect((await runWhitewater(['open', join(folder, 'n3.log')])).note).toContain('n3.log is empty');
 });
 
 it('never writes a report over another file', async () => {
