@@ -20,6 +20,7 @@ import { findLeader, NOT_OURS, WatchedMembers } from './watched-cluster.ts';
 import { makeFolder, replaceFile } from '../server/system/durable-writes.ts';
 import { PageServer } from './page-server.ts';
 import { PendingWrites } from './pending-writes.ts';
+import { unsupportedVerbs } from '../server/node/supervised-process.ts';
 import { changeMember, impossibleActions, retryWhileEarly, transferLeadership } from './member-actions.ts';
 import { defaultRun } from '../host/real-node-config.ts';
 import type { MemberProcesses, MemberProcessOptions } from './member-processes.ts';
@@ -78,7 +79,7 @@ export interface LocalEtcdOptions {
 export class LocalEtcdCluster implements EtcdCluster {
   readonly name = 'etcd';
   readonly config: RunConfig;
-  readonly unsupported: UnsupportedCommands = { others: { ...impossibleActions, tls: NO_TLS } };
+  readonly unsupported: UnsupportedCommands = { others: { ...impossibleActions, ...unsupportedVerbs(), tls: NO_TLS } };
   readonly writes = new PendingWrites();
   readonly ids = new MemberIds();
   readonly #options: LocalEtcdOptions;
