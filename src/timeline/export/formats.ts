@@ -242,7 +242,7 @@ type Clock = Readonly<Record<ActorId, number>>;
  * A log for ShiViz: two lines per event, its text and then its host with a vector clock. ShiViz refuses a host whose own count leaves
  * out a number, so only chosen events count. A message passes on the clock of its sender, whether or not its events are chosen.
  */
-function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
+export function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
   // ShiViz takes the first two lines of a file for its parser expression and its delimiter. Empty lines choose the defaults.
   yield '\n\n';
   const clocks = new Map<ActorId, Clock>();

@@ -56,8 +56,9 @@ function* writeOperations(
   const { config, dropped } = excerpt;
   const history = new HistoryWriter(config, notation);
   if (dropped > 0) yield `; The first ${dropped} events are missing, so keys can hold values that no process wrote.\n`;
-  for (const rows of pieces)
+  for (const rows of pieces) {
     yield rows.map(({ event, isExported }) => (isExported ? history.lineOf(event) : '')).join('');
+  }
   if (history.stale > 0) yield `; ${history.stale} stale reads are left out, because they need not be linearizable.\n`;
 }
 

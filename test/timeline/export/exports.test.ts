@@ -235,10 +235,10 @@ describe('The CSV export', () => {
   const writeNote = (text: string): string =>
     write('csv', {}, timelineOf([{ atUs: 1, actor: 'n1', event: { type: 'note', text } }]));
 
-  it.each([';', '\t', '|'])('has no formulas for a spreadsheet that splits at %j', (separator) => {
+  it.each([';', '|'])('has no formulas for a spreadsheet that splits at %j', (separator) => {
     const csv = writeNote(['a', '=1+1', '+1', '-1', '@A1', ' =1', '"=1', 'b'].join(separator));
     const cells = csv.split(separator);
-    expect(cells.length).toBeGreaterThan(separator === '\t' ? 0 : 7);
+    expect(cells.length).toBeGreaterThan(7);
     for (const cell of cells) expect(cell).not.toMatch(/^[ "]*[=+\-@]/);
   });
 

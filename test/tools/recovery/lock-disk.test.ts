@@ -8,7 +8,7 @@ import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { readDisk } from '../../../src/tools/recovery/read-disks.ts';
 
 vi.mock('node:fs/promises', async (importOriginal) => {
-  const real = await importOriginal<typeof import('node:fs/promises')>();
+  const real = await importOriginal<{ link: typeof link; open: typeof open; symlink: typeof symlink }>();
   return { ...real, link: vi.fn(real.link), open: vi.fn(real.open), symlink: vi.fn(real.symlink) };
 });
 // Only Linux lists the holders of locks.

@@ -37,7 +37,10 @@ export function useExport({ timeline, seed }: Playground, options: ExportOptions
     const publish = (written: Written): void => setLast({ options, written });
     const write = async (): Promise<void> => {
       const prepared = prepareExport(timeline, { ...options, seed });
-      if ('error' in prepared) return publish({ ...nothing, problem: prepared.error });
+      if ('error' in prepared) {
+        publish({ ...nothing, problem: prepared.error });
+        return;
+      }
       const pieces: Blob[] = [];
       let [bytes, events, start] = [0, 0, ''];
       let untilMs = performance.now() + SLICE_MS;
