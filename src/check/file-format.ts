@@ -8,10 +8,15 @@ export type FileFormat = 'run' | 'timeline' | 'raft-trace' | 'shiviz' | 'history
 /** The field by which Whitewater's own files name their format. Within a JSON string, its quotes would be escaped. */
 const ownFormat = /"format"\s*:\s*"whitewater-(run|timeline)"/;
 
+/** The reader takes an object without a node at the start of a file, to name its fault. Among other lines, that is a line of a logger. */
+export function isTraceLine(line: string): boolean {
+  return raftTraceReader.accepts(`.\n${line}`);
+}
+
 /** Formats whose lines may be mixed with any others. The text of a ShiViz event can be a line of another format, so a clock counts twice. */
 const lineFormats = [
   { format: 'shiviz', weight: 2, accepts: hasOwnClock },
-  { format: 'raft-trace', weight: 1, accepts: raftTraceReader.accepts },
+  { format: 'raft-trace', weight: 1, accepts: isTraceLine },
   { format: 'history', weight: 1, accepts: isHistoryLine },
 ] as const;
 

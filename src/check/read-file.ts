@@ -1,6 +1,6 @@
 import { type DecodedText, decodeText, invalidLinesOf } from '../base/decode-text.ts';
 import { parseRun, type ReadRun } from '../timeline/run/run-file.ts';
-import { detectFormat, type FileFormat } from './file-format.ts';
+import { detectFormat, type FileFormat, isTraceLine } from './file-format.ts';
 import { isHistoryLine } from './history/history-lines.ts';
 import { LeftOutLines, remarkOf } from './left-out-lines.ts';
 import { raftTraceReader } from './traces/raft-trace-reader.ts';
@@ -64,7 +64,7 @@ const failure = (error: string): ReadFile => ({ type: 'error', error });
 const usesLine: Readonly<Record<FileFormat, (line: string) => boolean>> = {
   run: (line) => /^\s*["{[]/.test(line),
   timeline: isTimelineLine,
-  'raft-trace': raftTraceReader.accepts,
+  'raft-trace': isTraceLine,
   shiviz: isClockLine,
   history: isHistoryLine,
   story: (line) => !/^\s*#/.test(line),

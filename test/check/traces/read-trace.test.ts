@@ -248,7 +248,7 @@ describe('A ShiViz log', () => {
     const text = write('shiviz', timeline);
     const trace = read(text);
     const notes = trace.events.filter(({ event }) => event.type === 'note');
-    expect(notes).toHaveLength(text.split('\n').length / 2 - 0.5);
+    expect(notes).toHaveLength(text.match(/^\S+ \{".*\}$/gm)?.length ?? -1);
     expect(new Set(notes.map(({ actor }) => actor))).toEqual(new Set(['cluster', 'c1', ...timeline.view.world.nodes]));
     const sent = new Set<string>();
     for (const { event } of trace.events) {

@@ -98,6 +98,11 @@ describe('whitewater check', () => {
     expect(await check(linesOf(maps.map((map) => `[main] INFO ${map}`)))).toEqual(await check(files.maps));
   });
 
+  it('reads a history after many lines of a JSON logger', async () => {
+    const logged = '{"time":"2026-03-03T10:00:00Z","level":"info","msg":"starts"}\n'.repeat(60);
+    expect(await check(logged + files.log)).toMatchObject({ linearizable: false, note: containing('60 lines') });
+  });
+
   it('says in text which lines it left out', async () => {
     expect(await runInProcess(['check', '-', '--no-html'], `Run of 3 March\n${files.log}`)).toMatchObject({
       code: 1,
