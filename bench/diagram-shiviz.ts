@@ -40,7 +40,7 @@ function createLog(): string {
     timeline.append(simulator.takeEvents());
   }
   const excerpt = excerptOf(timeline, 1, { heartbeats: true });
-  const lines = [...writeShiviz(excerpt, rowsOf(excerpt))].join('').split('\n');
+  const lines = [...writeShiviz(excerpt, rowsOf(excerpt))].join('').trimStart().split('\n');
   return lines.slice(0, 2 * EVENTS).join('\n');
 }
 
