@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { countOf } from '../../base/text.ts';
-import { anyText, whole, yesOrNo } from '../../timeline/events/message-schema.ts';
+import { anyText, whole as wholeNumber, yesOrNo } from '../../timeline/events/message-schema.ts';
 import { faultOf } from '../../timeline/run/run-schema.ts';
 import { parseTime, type PrintedTime } from './raft-trace-times.ts';
 import { checkDepth, checkLength, TraceError } from './trace.ts';
@@ -11,6 +11,12 @@ const name = v.pipe(
   v.transform(String),
   v.minLength(1, 'must not be empty'),
   v.maxLength(200, 'must have at most 200 characters'),
+);
+/** Some loggers print every value as a text. */
+const whole = v.pipe(
+  v.unknown(),
+  v.transform((value) => (typeof value === 'string' && /^\d{1,15}$/.test(value) ? Number(value) : value)),
+  wholeNumber,
 );
 const entrySchema = v.object({ term: whole, command: v.optional(v.unknown()) }, object);
 const entries = v.array(entrySchema, 'must be a list');

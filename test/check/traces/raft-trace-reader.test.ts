@@ -156,6 +156,10 @@ describe('The fields of a Raft trace', () => {
     expect(read(cleanText.replaceAll(/"S(\d)"/g, '1027665774393297543$1')).events).toEqual(expected.events);
   });
 
+  it('can have numbers in quotes', () => {
+    expect(read(cleanText.replaceAll(/(?<=:)\d+/g, '"$&"'))).toEqual(expected);
+  });
+
   it('that are unknown are ignored and named', () => {
     const text = printed((line) => line.replace('{', '{"level":"INFO",').replace('"command"', '"index":1,$&'));
     expect(read(text)).toEqual({ ...expected, remark: '2 unknown fields ignored: level and log.entries.index.' });
