@@ -69,7 +69,10 @@ describe.each(Object.entries(files))('A file of the kind %s', (_, text) => {
 
 describe('whitewater check', () => {
   it('reads runs and timelines with sorted keys', async () => {
-    const actions = Array.from({ length: 40 }, () => ({ atUs: 0, action: { type: 'heal' } }) as const);
+    const actions = Array.from(
+      { length: 40 },
+      () => ({ atUs: 0, action: { type: 'heal', links: undefined } }) as const,
+    );
     const long = formatRun({ ...run, actions });
     expect(await check(sortKeys(long, 2))).toEqual({ ...(await check(long)), code: 0 });
     for (const indent of [0, 2]) {
