@@ -13,9 +13,15 @@ export class LeftOutLines {
   /** Undefined if no line is left out. `content` continues "holds no": `event`. */
   describe(content: string): string | undefined {
     if (this.#count === 0) return undefined;
-    if (this.#count === 1) return `1 line is left out, because it holds no ${content}: line ${this.#first}.`;
-    return `${countOf(this.#count)} lines are left out, because they hold no ${content}. The first is line ${this.#first}.`;
+    const start = describeOtherLines(this.#count, content);
+    return this.#count === 1 ? `${start}: line ${this.#first}.` : `${start}. The first is line ${this.#first}.`;
   }
+}
+
+/** The start of a sentence. `content` continues "holds no". */
+export function describeOtherLines(count: number, content: string): string {
+  if (count === 1) return `1 line is left out, because it holds no ${content}`;
+  return `${countOf(count)} lines are left out, because they hold no ${content}`;
 }
 
 export function describeCutLine(line: number): string {

@@ -1,4 +1,5 @@
 import { countOf, listed, pluralize, shown } from '../../base/text.ts';
+import { describeOtherLines } from '../left-out-lines.ts';
 import { outputLinesOf } from './output-lines.ts';
 import { LineParser, type PrintedLine } from './raft-trace-fields.ts';
 import { TraceInterpreter } from './raft-trace-interpreter.ts';
@@ -87,12 +88,10 @@ function describeLeftOut(
   const notes: string[] = [];
   if (others.length > 0) {
     const where = `${others.length === 1 ? 'line' : 'lines'} ${firstOf(others, String)}`;
-    notes.push(
-      `${pluralize(others.length, 'other line')} skipped, without a JSON object that has time, node and a change: ${where}.`,
-    );
+    notes.push(`${describeOtherLines(others.length, 'JSON object with time, node and a change')}: ${where}.`);
   }
-  if (cutOff.length === 1) notes.push(`Line ${firstOf(cutOff, String)} is cut off and was left out.`);
-  if (cutOff.length > 1) notes.push(`Lines ${firstOf(cutOff, String)} are cut off and were left out.`);
+  if (cutOff.length === 1) notes.push(`Line ${firstOf(cutOff, String)} is left out, because it is cut off.`);
+  if (cutOff.length > 1) notes.push(`Lines ${firstOf(cutOff, String)} are left out, because they are cut off.`);
   if (fields.length > 0) notes.push(`${pluralize(fields.length, 'unknown field')} ignored: ${firstOf(fields, shown)}.`);
   return notes;
 }

@@ -88,14 +88,15 @@ describe('A Raft trace among other output', () => {
     expect(read(clean.map((line) => JSON.stringify(line, undefined, '\t')).join('\n'))).toEqual(expected);
     const { events, remark } = read(JSON.stringify(clean.slice(0, 1), undefined, 2));
     expect(events).toEqual(read(clean.slice(0, 1)).events);
-    expect(remark).toMatch(/^2 other lines skipped.*: lines 1 and 9\.$/);
+    expect(remark).toMatch(/^2 lines are left out.*: lines 1 and 9\.$/);
   });
 
-  it('counts the lines that it skips', () => {
+  it('counts the lines that it leaves out', () => {
     const logged = json({ time: '2026-03-03T10:00:00Z', node: 'S9', msg: 'listening' });
     expect(read(`=== RUN\n${logged}\n\n${cleanText}{"a":1}\nPASS\n`)).toEqual({
       ...expected,
-      remark: '4 other lines skipped, without a JSON object that has time, node and a change: lines 1, 2, 10 and 11.',
+      remark:
+        '4 lines are left out, because they hold no JSON object with time, node and a change: lines 1, 2, 10 and 11.',
     });
   });
 
@@ -104,7 +105,7 @@ describe('A Raft trace among other output', () => {
     for (let length = 7; length < last.length; length += 3) {
       for (const rest of ['', 'signal: killed\n', '{"time":250,"node":"S2"}\n']) {
         const trace = read(cleanText + last.slice(0, length) + rest);
-        expect(trace.remark, last.slice(0, length) + rest).toBe('Line 7 is cut off and was left out.');
+        expect(trace.remark, last.slice(0, length) + rest).toBe('Line 7 is left out, because it is cut off.');
         expect(trace.events).toEqual(expected.events);
       }
     }
