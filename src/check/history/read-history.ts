@@ -180,18 +180,28 @@ function toMap(value: EdnValue): EdnMap | undefined {
 const operationInLog = /(?<=^|[ \t\]])(\d+|:?nemesis)[ \t]+(:[^ \t]*)(?:[ \t]+([^ \t]+)(?:[ \t]+([^]+))?)?$/;
 
 /** A line with these words is an operation. To leave out a damaged one could change the verdict. */
-const partOfOperation = /jepsen\.util|(?:^|\t):(?:invoke|ok|fail|info)\t/;
+const partOfOperation = /jepsen\.util|(?:^|\t):(?:invoke|ok|fail|info)\t|\d :(?:invoke|ok|fail|info) :/;
+
+/** An operation as a vector, which can follow the prefix of a logger or other output. */
+const vectorInLog = /\[\s*(?:\d+|:nemesis)[\s,]+:(?:invoke|ok|fail|info)[\s,]+:/;
 
 /** Reads the events of Jepsen's log. Leaves out the lines of other loggers, but not incomplete operations. */
 function readLogHistory(text: string, collected: Collected): Fault | undefined {
   for (const { number, line } of linesOf(text)) {
     if (line.startsWith(';')) continue;
-    const fault = startsWithVector(line)
-      ? readEdnHistory(line, collected, number)
-      : readLogLine(line, number, collected);
+    const vectorAt = findVector(line);
+    const fault =
+      vectorAt === -1 ? readLogLine(line, number, collected) : readEdnHistory(line.slice(vectorAt), collected, number);
     if (fault !== undefined) return fault;
   }
   return undefined;
+}
+
+/** Where the vector of an operation starts in a line, or -1. A map that the log prints can have such a vector too. */
+function findVector(line: string): number {
+  if (startsWithVector(line)) return 0;
+  const at = isLogOperation(line) ? -1 : line.search(vectorInLog);
+  return at === -1 || line.slice(0, at).includes('{') ? -1 : at;
 }
 
 function readLogLine(content: string, line: number, collected: Collected): Fault | undefined {

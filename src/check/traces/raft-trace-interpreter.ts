@@ -162,8 +162,10 @@ export class TraceInterpreter {
     const last = node.log.at(-1);
     const [lastLogIndex, lastLogTerm] = [last?.index ?? 0, last?.term ?? 0];
     const isNewTerm = term !== node.term;
+    // A term that falls needs an event, or no check sees it.
+    const claimedRole = term < node.term ? role : line.role;
     // A candidate or leader that hears of a higher term can print that before it steps down.
-    const isCandidacy = line.role === 'candidate' || (node.role === 'candidate' && vote === node.id);
+    const isCandidacy = claimedRole === 'candidate' || (node.role === 'candidate' && vote === node.id);
     if (isCandidacy && (isNewTerm || node.role !== 'candidate')) {
       this.#emit(node.id, { type: 'became-candidate', term, lastLogIndex, lastLogTerm, rule: 'election-timeout' });
       Object.assign(node, { term, role, vote: node.id });
@@ -172,7 +174,7 @@ export class TraceInterpreter {
       Object.assign(node, { term, vote: undefined });
     }
     if (vote !== undefined && vote !== node.vote) this.#vote(node, vote);
-    if (line.role === 'leader' && (isNewTerm || node.role !== 'leader')) this.#elect(node, term);
+    if (claimedRole === 'leader' && (isNewTerm || node.role !== 'leader')) this.#elect(node, term);
     else if (role === 'follower' && (node.role !== 'follower' || term < node.term)) {
       this.#emit(node.id, { type: 'became-follower', term, leader: undefined, rule: 'higher-term' });
     }

@@ -101,6 +101,29 @@ describe('whitewater check', () => {
     expect(await check(linesOf(maps.map((map) => `[main] INFO ${map}`)))).toEqual(await check(files.maps));
   });
 
+  it('reads vectors of EDN after the prefix of a logger, or after output without a line end', async () => {
+    const clean = await check(files.vectors);
+    expect(await check(files.vectors.replaceAll('[', 'n1 | ['))).toEqual(clean);
+    expect(await check(files.vectors.replace('[1 :ok', 'reading...[1 :ok'))).toEqual(clean);
+  });
+
+  it('refuses an operation whose process is joined to other output, and does not leave it out', async () => {
+    const text = linesOf(operations).replace('1 :ok', '...1 :ok');
+    expect(await check(text)).toMatchObject({ code: 2, error: containing('Line 4') });
+  });
+
+  it.each(['follower', 'candidate', 'leader'])(
+    'finds that the term of a %s falls on a line without a role',
+    async (role) => {
+      const lines = [
+        { time: 0, node: 'a', term: 2, role },
+        { time: 50, node: 'a', term: 1 },
+      ];
+      const { out } = await runInProcess(['check', '-'], linesOf(lines.map((line) => JSON.stringify(line))));
+      expect(out).toContain('a moves from term 2 to term 1.');
+    },
+  );
+
   it('reads a history after many lines of a JSON logger', async () => {
     const logged = '{"time":"2026-03-03T10:00:00Z","level":"info","msg":"starts"}\n'.repeat(60);
     expect(await check(logged + files.log)).toMatchObject({ linearizable: false, note: containing('60 lines') });
