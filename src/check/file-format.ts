@@ -1,4 +1,5 @@
 import { isEdnStart, isHistoryLine } from './history/history-lines.ts';
+import { plainOutputOf } from './traces/output-lines.ts';
 import { raftTraceReader } from './traces/raft-trace-reader.ts';
 import { hasOwnClock, shivizReader } from './traces/shiviz-reader.ts';
 import { linesOf } from './traces/trace.ts';
@@ -17,7 +18,7 @@ export function isTraceLine(line: string): boolean {
 const lineFormats = [
   { format: 'shiviz', weight: 2, accepts: hasOwnClock },
   { format: 'raft-trace', weight: 1, accepts: isTraceLine },
-  { format: 'history', weight: 1, accepts: isHistoryLine },
+  { format: 'history', weight: 1, accepts: (line: string) => isHistoryLine(plainOutputOf(line)) },
 ] as const;
 
 /** So many lines of one format decide, and the rest of the file is not looked at. */
@@ -29,15 +30,29 @@ export function detectFormat(text: string): FileFormat | undefined {
   if (own === 'run' || own === 'timeline') return own;
   // A run that a person has edited may no longer say that it is one. Its actions name nodes, as the lines of a trace do.
   if (text.trimStart().startsWith('{') && text.includes('"untilUs"') && text.includes('"actions"')) return 'run';
-  const hasSteps = /^steps[ \t]*:/m.test(text);
-  if (hasSteps && /^title[ \t]*:/m.test(text)) return 'story';
+  if (isStory(text)) return 'story';
   const common = mostCommonFormat(text);
   if (common !== undefined) return common;
   // No line is valid. The reader of the most similar format says best what is wrong.
-  if (hasSteps) return 'story';
   if (raftTraceReader.accepts(text)) return 'raft-trace';
   if (shivizReader.accepts(text)) return 'shiviz';
-  return isEdnStart(text) ? 'history' : undefined;
+  if (isEdnStart(text)) return 'history';
+  return resemblesStory(text) ? 'story' : undefined;
+}
+
+/** Other output can look like the fields of a story, as in `steps: 3`, but it has no list of steps. */
+function isStory(text: string): boolean {
+  const hasSteps = /^steps[ \t]*:[ \t]*(?:$|[#[{&*])|^[ \t]*- +say:/m.test(text);
+  return hasSteps && /^(?:title|summary|seed)[ \t]*:/m.test(text);
+}
+
+/** Returns true for a story with faults, or one in JSON. Other JSON can have one field of a story too. */
+function resemblesStory(text: string): boolean {
+  if (text.trimStart().startsWith('{')) {
+    return new Set(text.match(/\b(?:title|summary|steps)(?=["']? ?:)/g)).size >= 2;
+  }
+  // A line that is a JSON object is no part of a story.
+  return !/^\{/m.test(text) && /^["']?(?:title|summary|steps)["']?[ \t]*:/m.test(text);
 }
 
 function mostCommonFormat(text: string): FileFormat | undefined {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { checkStory, isStory } from '../../src/cli/check-story.ts';
+import { detectFormat } from '../../src/check/file-format.ts';
+import { checkStory } from '../../src/cli/check-story.ts';
 import type { OutputOptions } from '../../src/cli/terminal.ts';
 import { storyFiles } from '../../src/cluster/stories/library.ts';
 import { parseStory } from '../../src/cluster/stories/story.ts';
@@ -112,10 +113,10 @@ describe('A story', () => {
   it('is recognised by its content, also with faults or as JSON', () => {
     const json = JSON.stringify({ title: 'A', summary: 'B', seed: 1, steps: [{ say: 'C' }] });
     const stories = [...Object.values(storyFiles), json, 'title: Mine', `title: A\nsteps: ${'['.repeat(99)}`];
-    expect(stories.filter((text) => !isStory(text))).toEqual([]);
+    expect(stories.filter((text) => detectFormat(text) !== 'story')).toEqual([]);
     const event = '{"time":1,"node":"a","title":"x"}\n';
     const others = ['', event, `title: Run 3\nseed: 5\nsteps: 100\n${event}`, 'title: Run\n[3 :invoke :write 4]\n'];
-    expect(others.filter(isStory)).toEqual([]);
+    expect(others.filter((text) => detectFormat(text) === 'story')).toEqual([]);
   });
 
   it('is played by whitewater check', async () => {

@@ -2,7 +2,15 @@ const logOperation = /(?:^|[ \t\]])(?:\d+|:?nemesis)[ \t]+:(?:invoke|ok|fail|inf
 
 /** Returns true for a line such as `INFO  jepsen.util - 3 :invoke :write 4`. */
 export function isLogOperation(line: string): boolean {
-  return logOperation.test(line) && !opensEdn(line);
+  return logOperation.test(line) && !opensEdn(line) && !isMapAfterPrefix(line);
+}
+
+/** The prefix and the texts of a map can have words like those of an operation. After a whole operation, a map is its value. */
+function isMapAfterPrefix(line: string): boolean {
+  const at = line.indexOf('{');
+  if (at === -1 || /(?:\d|nemesis)[ \t]+:(?:invoke|ok|fail|info)[ \t]+:/.test(line.slice(0, at))) return false;
+  const map = line.slice(at);
+  return /[\s,{]:process[\s,]/.test(map) && /[\s,{]:type[\s,]+:/.test(map);
 }
 
 /** Returns true if the text starts with an operation as a vector: [3 :invoke :write 4]. */

@@ -10,6 +10,7 @@ import {
 import { brief, type EdnMap, EdnReader, type EdnValue, Literals } from './edn.ts';
 import { hasOperationField, isHistoryLine, isLogOperation, opensEdn, startsWithVector } from './history-lines.ts';
 import { describeCutLine, LeftOutLines, remarkOf } from '../left-out-lines.ts';
+import { plainOutputOf } from '../traces/output-lines.ts';
 import { linesOf } from '../traces/trace.ts';
 import { byteCount, pluralize } from '../../base/text.ts';
 import { fits } from '../../base/utf8.ts';
@@ -53,13 +54,14 @@ class Collected {
  * left out.
  */
 export function readHistory(
-  text: string,
+  file: string,
   options: ReadHistoryOptions,
 ): { readonly history: ReadHistory; readonly remark?: string } | { readonly error: string } {
-  if (!fits(text, MAX_HISTORY_BYTES)) {
+  if (!fits(file, MAX_HISTORY_BYTES)) {
     return { error: `The history is too large: the limit is ${byteCount(MAX_HISTORY_BYTES)}.` };
   }
-  if (text.trim() === '') return { error: 'This file is empty.' };
+  if (file.trim() === '') return { error: 'This file is empty.' };
+  const text = plainOutputOf(file);
   const isEdn = isEdnHistory(text);
   let read = collect(text, isEdn);
   let cutLine: string | undefined;

@@ -13,7 +13,7 @@ interface Piece {
 
 /**
  * The lines of a program's output that hold anything, without colours and without the records of Docker, CRI and `go test -json`.
- * An indented JSON object counts as one line if `isWanted` says so.
+ * An indented JSON object counts as one line, also after the prefix of `docker compose`, if `isWanted` says so.
  */
 export function* outputLinesOf(file: string, isWanted: (json: string) => boolean): Generator<OutputLine, void, void> {
   const unfinished = new Map<string, OutputLine>();
@@ -24,13 +24,13 @@ export function* outputLinesOf(file: string, isWanted: (json: string) => boolean
     const to = found === -1 ? file.length : found;
     const text = file.slice(from, file[to - 1] === '\r' ? to - 1 : to);
     number += 1;
-    if (from >= searchedTo && /^[ \t]*\{$/.test(text)) {
+    if (from >= searchedTo && /^(?:\S+ +\| )?[ \t]*\{$/.test(text)) {
       const { end, isClosed } = endOfIndented(file, to + 1, text.slice(0, -1));
       const block = file.slice(from, end);
       searchedTo = end;
       if (isClosed && isWanted(block)) {
         const parts = block.split('\n');
-        yield { number, text: parts.map((part) => part.trim()).join('') };
+        yield { number, text: parts.map((part) => part.slice(text.length - 1).trim()).join('') };
         number += parts.length - 1;
         from = end + 1;
         continue;
@@ -49,6 +49,14 @@ export function* outputLinesOf(file: string, isWanted: (json: string) => boolean
     else unfinished.set(piece.stream, line);
   }
   for (const line of unfinished.values()) yield withoutColours(line);
+}
+
+/** The text without colours and records. Every line keeps its number. */
+export function plainOutputOf(file: string): string {
+  if (!['\u001B', '"stream"', '"Output"', ' stdout ', ' stderr '].some((mark) => file.includes(mark))) return file;
+  const lines = file.split('\n').fill('');
+  for (const { number, text } of outputLinesOf(file, () => false)) lines[number - 1] = text;
+  return lines.join('\n');
 }
 
 /** The end of the line that closes an object with this indent, or the start of the first line that is no part of it. */

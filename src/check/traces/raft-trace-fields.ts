@@ -132,12 +132,22 @@ const logFields = spellingsOf(logSchema);
 const sendFields = spellingsOf(sendSchema);
 const entryFields = spellingsOf(entrySchema);
 
+/** Undefined if the format has no such field. A `log` that is a text is the name or the message of a logger. */
+function fieldOf(value: JsonObject, key: string, spellings: Spellings): string | undefined {
+  const field = spellings.get(key) ?? spellings.get(plainName(key));
+  return field === 'log' && typeof value[key] === 'string' ? undefined : field;
+}
+
+export function hasUnknownField(value: JsonObject): boolean {
+  return Object.keys(value).some((key) => fieldOf(value, key, lineFields) === undefined);
+}
+
 /**
  * Tells a line of a trace from other JSON. It is `incomplete` if it lacks the time or the node, but most of its fields are
  * changes. The line of a logger that has a time and a node, but no change, is `other`.
  */
 export function classify(value: JsonObject): 'complete' | 'incomplete' | 'other' {
-  const fields = Object.keys(value).map((key) => lineFields.get(key) ?? lineFields.get(plainName(key)));
+  const fields = Object.keys(value).map((key) => fieldOf(value, key, lineFields));
   const unknown = fields.filter((field) => field === undefined).length;
   const changes = fields.filter((field) => field !== undefined && field !== 'time' && field !== 'node').length;
   const [hasTime, hasNode] = [fields.includes('time'), fields.includes('node')];
@@ -157,6 +167,7 @@ export class LineParser {
     const line = this.#rename(value, lineFields, '');
     const { role, vote, log, send } = line;
     if (typeof role === 'string') line['role'] = role === '' ? undefined : roleOf(role);
+    if (line['commit'] === -1 || line['commit'] === '-1') line['commit'] = 0;
     if (vote === '') line['vote'] = null;
     if (line['receive'] === '') line['receive'] = undefined;
     if (isObject(log)) line['log'] = this.#readLog(log);
@@ -196,7 +207,7 @@ export class LineParser {
   #rename(value: JsonObject, spellings: Spellings, prefix: string): Record<string, unknown> {
     const fields: Record<string, unknown> = {};
     for (const key of Object.keys(value)) {
-      const field = spellings.get(key) ?? spellings.get(plainName(key));
+      const field = fieldOf(value, key, spellings);
       if (field === undefined || (field !== key && (field in value || field in fields))) {
         this.ignoredFields.add(prefix + key);
       } else {

@@ -121,7 +121,7 @@ export class TraceInterpreter {
     if (line.note !== undefined) this.#emit(node.id, { type: 'note', text: line.note });
   }
 
-  #startOrStop(node: TracedNode, isRunning: boolean, { term = node.term, vote }: Partial<TraceLine>): void {
+  #startOrStop(node: TracedNode, isRunning: boolean, line: Partial<TraceLine>): void {
     if (!isRunning) {
       if (!node.isRunning) return;
       // A trace does not tell what is on disk, so the whole state counts as durable.
@@ -137,7 +137,9 @@ export class TraceInterpreter {
     if (node.isRunning && this.#isFirstLineOf(node)) return;
     if (node.isRunning) this.#startOrStop(node, false, {});
     this.#act({ type: 'revive', node: node.id });
-    const votedFor = vote === undefined ? node.vote : this.#idOf(vote);
+    // The node starts in the term that it had printed. A lower one then counts as a change, which the checks see.
+    const term = Math.max(node.term, line.term ?? 0);
+    const votedFor = line.vote === undefined ? node.vote : this.#idOf(line.vote);
     Object.assign(node, { isRunning: true, role: 'follower', term, vote: votedFor, commit: 0 });
     const last = node.log.at(-1);
     this.#emit(node.id, {

@@ -1,7 +1,7 @@
 import { countOf, listed, pluralize, shown } from '../../base/text.ts';
 import { describeOtherLines } from '../left-out-lines.ts';
 import { outputLinesOf } from './output-lines.ts';
-import { LineParser, type PrintedLine } from './raft-trace-fields.ts';
+import { hasUnknownField, LineParser, type PrintedLine } from './raft-trace-fields.ts';
 import { TraceInterpreter } from './raft-trace-interpreter.ts';
 import { type Finding, findTraceLines, hasTimeAndNode } from './raft-trace-lines.ts';
 import { orderByTime } from './raft-trace-times.ts';
@@ -50,11 +50,16 @@ function readLines(text: string): { readonly lines: readonly PrintedLine[]; read
   /** By node. A line is only cut off if its node prints nothing more, or starts again. */
   const cuts = new Map<string | undefined, () => TraceError>();
   let firstFault: TraceError | undefined;
+  let firstOfLogger: (Extract<Finding, { readonly source: string }> & { readonly number: number }) | undefined;
   for (const { number, text: output } of outputLinesOf(text, hasTimeAndNode)) {
     const findings = findTraceLines(output);
-    if (findings.every(({ type }) => type === 'python-dict')) others.push(number);
+    if (findings.every((finding) => finding.type === 'python-dict' || isOfLogger(finding))) others.push(number);
     for (const finding of findings) {
       if ('value' in finding) {
+        if (isOfLogger(finding)) {
+          firstOfLogger ??= { ...finding, number };
+          continue;
+        }
         const line = parser.parse(finding.value, finding.source, number);
         const cut = cuts.get(line.node);
         if (cut !== undefined && line.running !== true) throw cut();
@@ -70,9 +75,16 @@ function readLines(text: string): { readonly lines: readonly PrintedLine[]; read
     }
   }
   if (lines.length === 0) {
+    // Without a good line, it was meant to be one. The parser says what it lacks.
+    if (firstOfLogger !== undefined) parser.parse(firstOfLogger.value, firstOfLogger.source, firstOfLogger.number);
     throw firstFault ?? new TraceError(1, ' and all after it have no JSON object with time and node.');
   }
   return { lines, notes: describeLeftOut(others, [...cutOff], [...parser.ignoredFields]) };
+}
+
+/** A logger can print a term and a commit index without the time or the node, but it adds fields of its own. */
+function isOfLogger(finding: Finding): boolean {
+  return finding.type === 'incomplete' && hasUnknownField(finding.value);
 }
 
 function syntaxError(number: number, { type, column }: Extract<Finding, { readonly column: number }>): TraceError {

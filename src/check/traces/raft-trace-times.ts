@@ -54,7 +54,7 @@ function daysUntil(year: number, month: number): number {
 
 /**
  * Sorts lines by their times, and gives each the microseconds since the first. Lines with the same time keep their order.
- * `note` names the unit that was assumed, unless it is plainly milliseconds.
+ * `note` names the unit that was assumed, unless the times are Unix milliseconds.
  */
 export function orderByTime<Line extends Timed>(
   lines: readonly Line[],
@@ -62,9 +62,10 @@ export function orderByTime<Line extends Timed>(
 ): { readonly lines: (Line & { readonly atUs: number })[]; readonly note: string | undefined } {
   const numbered = lines.filter(({ time }) => typeof time !== 'object');
   const times = Float64Array.from(numbered, ({ time }) => Number(time)).sort();
-  const { unit, isPlain } = chosenUnit === undefined ? guessUnit(times) : { unit: chosenUnit, isPlain: true };
-  const { name, ns } = units[unit];
   const date = lines.find(({ time }) => typeof time === 'object');
+  const { unit, isPlain } =
+    chosenUnit === undefined ? guessUnit(times, date !== undefined) : { unit: chosenUnit, isPlain: true };
+  const { name, ns } = units[unit];
   const relative = date && numbered.find(({ time }) => unixUnitOf(Number(time)) !== unit);
   if (date !== undefined && relative !== undefined) {
     throw new TraceError(
@@ -90,7 +91,9 @@ export function orderByTime<Line extends Timed>(
   });
   const span = milliseconds(timed.at(-1)?.atUs ?? 0);
   const note = `Times were read as ${name}, so the trace lasts ${span}. If that is wrong, set the time unit (--time-unit).`;
-  return { lines: timed, note: isPlain ? undefined : note };
+  if (!isPlain) return { lines: timed, note };
+  const isAssumed = chosenUnit === undefined && times[0] !== undefined && unixUnitOf(times[0]) !== unit;
+  return { lines: timed, note: isAssumed ? `Times were read as ${name}.` : undefined };
 }
 
 function nanosecondsOf(time: PrintedTime, unitNs: number): bigint {
@@ -121,12 +124,13 @@ function checkOneUnit(lines: readonly Timed[]): void {
 }
 
 /** `times` are sorted. The format's unit is milliseconds, so another is taken only if milliseconds make no sense. */
-function guessUnit(times: Float64Array): { readonly unit: TimeUnit; readonly isPlain: boolean } {
+function guessUnit(times: Float64Array, hasDates: boolean): { readonly unit: TimeUnit; readonly isPlain: boolean } {
   const [first = 0, last = 0] = [times[0], times.at(-1)];
   const span = last - first;
   const unix = unixUnitOf(first);
   const isNanoseconds = looksLikeNanoseconds(times);
   if (unix === 'ms') return { unit: 'ms', isPlain: !isNanoseconds || times.every((time) => time % 1_000 === 0) };
+  if (unix === 's' && span < 1e6 && !hasDates && hasGapsOfMilliseconds(times)) return { unit: 'ms', isPlain: false };
   // Nanoseconds since the start of a program pass through the range of Unix seconds, but much faster.
   if (unix !== undefined && (unix !== 's' || span < 1e6)) return { unit: unix, isPlain: false };
   if (isNanoseconds || first * 1_000 > MAX_SPAN_US) return { unit: 'ns', isPlain: false };
@@ -134,6 +138,15 @@ function guessUnit(times: Float64Array): { readonly unit: TimeUnit; readonly isP
   // Fractions could be those of seconds if the trace is shorter than an election, or if they are finer than microseconds.
   const isFine = times.some((time) => Math.abs(time * 1_000 - Math.round(time * 1_000)) > 0.001);
   return { unit: 'ms', isPlain: span === 0 || span >= (isFine ? 1_000 : 30) };
+}
+
+/**
+ * A clock in milliseconds that has run for 10 to 48 days is in the range of Unix seconds. As seconds, the cluster would be silent for 5 s
+ * or more before a quarter of its steps.
+ */
+function hasGapsOfMilliseconds(times: Float64Array): boolean {
+  const gaps = times.map((time, place) => time - (times[place - 1] ?? time)).filter((gap) => gap > 0);
+  return gaps.length > 0 && gaps.filter((gap) => gap >= 5).length * 4 >= gaps.length;
 }
 
 /** As milliseconds, the trace would last hours, and no two steps would be within 100 ms of each other. */

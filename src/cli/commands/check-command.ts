@@ -20,7 +20,7 @@ import { explain, type Explanation, guessInitialValue } from '../../check/linear
 import type { HistoryOperation } from '../../check/linearizability/compiled-history.ts';
 import type { SearchLimits } from '../../check/linearizability/search.ts';
 import type { ReadOptions } from '../../check/traces/trace.ts';
-import { checkStory, isStory } from '../check-story.ts';
+import { checkStory } from '../check-story.ts';
 import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../recording.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
 import { invariantCatalog } from '../../check/invariants/invariant-catalog.ts';
@@ -118,7 +118,6 @@ async function check(file: string, flags: CheckFlags, terminal: Terminal): Promi
     case 'story':
       return checkStory(read.text, flags, terminal);
     case 'unknown':
-      if (isStory(read.text)) return checkStory(read.text, flags, terminal);
       return reportError(terminal, flags, UNKNOWN_FORMAT, EXIT.invalid);
     case 'error':
       return reportError(terminal, flags, read.error, EXIT.invalid);

@@ -88,7 +88,7 @@ describe('A Raft trace among other output', () => {
     expect(read(clean.map((line) => JSON.stringify(line, undefined, '\t')).join('\n'))).toEqual(expected);
     const { events, remark } = read(JSON.stringify(clean.slice(0, 1), undefined, 2));
     expect(events).toEqual(read(clean.slice(0, 1)).events);
-    expect(remark).toMatch(/^2 lines are left out.*: lines 1 and 9\.$/);
+    expect(remark).toMatch(/^2 lines are left out.*: lines 1 and 9\. Times/);
   });
 
   it('counts the lines that it leaves out', () => {
@@ -96,7 +96,7 @@ describe('A Raft trace among other output', () => {
     expect(read(`=== RUN\n${logged}\n\n${cleanText}{"a":1}\nPASS\n`)).toEqual({
       ...expected,
       remark:
-        '4 lines are left out, because they hold no JSON object with time, node and a change: lines 1, 2, 10 and 11.',
+        '4 lines are left out, because they hold no JSON object with time, node and a change: lines 1, 2, 10 and 11. Times were read as milliseconds.',
     });
   });
 
@@ -105,7 +105,9 @@ describe('A Raft trace among other output', () => {
     for (let length = 7; length < last.length; length += 3) {
       for (const rest of ['', 'signal: killed\n', '{"time":250,"node":"S2"}\n']) {
         const trace = read(cleanText + last.slice(0, length) + rest);
-        expect(trace.remark, last.slice(0, length) + rest).toBe('Line 7 is left out, because it is cut off.');
+        expect(trace.remark, last.slice(0, length) + rest).toBe(
+          'Line 7 is left out, because it is cut off. Times were read as milliseconds.',
+        );
         expect(trace.events).toEqual(expected.events);
       }
     }
@@ -163,7 +165,10 @@ describe('The fields of a Raft trace', () => {
 
   it('that are unknown are ignored and named', () => {
     const text = printed((line) => line.replace('{', '{"level":"INFO",').replace('"command"', '"index":1,$&'));
-    expect(read(text)).toEqual({ ...expected, remark: '2 unknown fields ignored: level and log.entries.index.' });
+    expect(read(text)).toEqual({
+      ...expected,
+      remark: '2 unknown fields ignored: level and log.entries.index. Times were read as milliseconds.',
+    });
   });
 
   it.each([-1, '-1', '', null, 'None', 0])('read the vote %j as no vote', (vote) => {
@@ -185,7 +190,7 @@ describe('The fields of a Raft trace', () => {
     expect(read(lines.map((line) => ({ ...zeros, ...line })))).toEqual({
       ...read(lines),
       remark:
-        'Every line has the same fields, so term 0, commit 0 and running false beside another change were read as not set.',
+        'Times were read as milliseconds. Every line has the same fields, so term 0, commit 0 and running false beside another change were read as not set.',
     });
   });
 
@@ -241,7 +246,7 @@ describe('The times of a Raft trace', () => {
   ] as const)('get a note if they could be in %s, and take that unit from the option', (timeUnit, factor) => {
     const text = timed((ms) => String(ms * factor));
     expect(read(text).remark).toMatch(/^Times were read as milliseconds/);
-    expect(read(text, { timeUnit })).toEqual(expected);
+    expect(read(text, { timeUnit })).toEqual({ ...expected, remark: undefined });
   });
 
   it('keep the order of nanoseconds that a double cannot tell apart', () => {
