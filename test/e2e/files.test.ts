@@ -84,3 +84,24 @@ it('A run that is chosen in the menu is replayed in Play', async () => {
   await page.getByRole('region', { name: 'Cluster', exact: true }).waitFor();
   expect((await getRun(page)).seed).toBe(9);
 });
+
+it('A trace that lasts for years is drawn', async () => {
+  await drop('years.ndjson', '{"time":0,"node":"a","term":1}\n{"time":250000000,"node":"a","term":2}\n');
+  await page.getByLabel('Time unit in the file').click();
+  await page.getByRole('option', { name: 'Seconds', exact: true }).click();
+  await expect.poll(async () => (await getStatus(page)).clock.nowUs).toBe(250e12);
+  await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
+});
+
+it('The traces of several nodes are checked together, and replace the error of an earlier file', async () => {
+  await drop('notes.txt', 'Nothing of Raft.');
+  await page.locator('.notice').getByText('notes.txt: ').waitFor();
+  const files = ['S1', 'S2'].map((node, time) => ({
+    name: `${node}.log`,
+    mimeType: 'text/plain',
+    buffer: Buffer.from(JSON.stringify({ time, node, term: 1, role: 'leader' })),
+  }));
+  await page.getByLabel('Open file').setInputFiles(files);
+  await page.getByText('are both elected leader of term 1').first().waitFor();
+  expect(await page.locator('.notice').count()).toBe(0);
+});

@@ -32,6 +32,18 @@ export async function hasOwnReader(file: File): Promise<boolean> {
   return format === 'shiviz' || (format === 'history' && text.includes(':invoke'));
 }
 
+/** Joins the Raft traces of several nodes to one file. Returns undefined if one of the files is none, or if they are too large. */
+export async function joinTraces(files: readonly File[]): Promise<File | undefined> {
+  if (files.reduce((sum, { size }) => sum + size, 0) > MAX_FILE_BYTES) return undefined;
+  const texts: string[] = [];
+  for (const file of files) {
+    const { text } = decodeText(await bytesOf(file));
+    if (detectFormat(text) !== 'raft-trace') return undefined;
+    texts.push(text.endsWith('\n') ? text : `${text}\n`);
+  }
+  return new File(texts, files.map(({ name }) => name).join(' + '));
+}
+
 /** A run to play, or a recorded cluster to show. */
 export type OpenedContent = { readonly run: ReadRun } | { readonly recorded: ClusterControl };
 

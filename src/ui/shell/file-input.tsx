@@ -11,7 +11,10 @@ function useOpenFiles(): (entries: readonly (FileSystemEntry | File)[]) => void 
   const actions = useActions();
   const store = usePlaygroundStore();
   return (entries) => {
-    if (entries.length > 0) actions.attempt(async () => (await loadFileOpener()).openDropped(store, actions, entries));
+    if (entries.length === 0) return;
+    // The errors of earlier files would cover what this one shows.
+    for (const { id, level } of store.getState().notices) if (level === 'error') actions.dismiss(id);
+    actions.attempt(async () => (await loadFileOpener()).openDropped(store, actions, entries));
   };
 }
 

@@ -1,6 +1,12 @@
 import { createStore } from 'zustand/vanilla';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
-import { type DroppedFile, type Explained, explainFiles, hasOwnReader } from '../../../cluster/files/open-file.ts';
+import {
+  type DroppedFile,
+  type Explained,
+  explainFiles,
+  hasOwnReader,
+  joinTraces,
+} from '../../../cluster/files/open-file.ts';
 import { readPageToken, servedAddress } from '../../../cluster/remote/served-page.ts';
 import { openPlace } from '../../shell/places.ts';
 import { openFile } from '../../shell/runs/files.ts';
@@ -73,7 +79,7 @@ export async function followReports(store: PlaygroundStore, actions: PlaygroundA
 }
 
 /**
- * Opens what a person drops on the page: one file with a run or a trace, or logs and data folders of servers. Rejects if the page knows
+ * Opens what a person drops on the page: a run, the traces of one cluster, or logs and data folders of servers. Rejects if the page knows
  * none of them.
  */
 export async function openDropped(
@@ -85,11 +91,11 @@ export async function openDropped(
   for (const entry of entries) await collect(entry, files);
   const [first] = files;
   if (first === undefined) throw new ClusterError('There is no file in this folder.');
-  const openInPlay = async (): Promise<void> => {
-    await openFile(store, first.file, actions);
+  const openInPlay = async (file: File): Promise<void> => {
+    await openFile(store, file, actions);
     openPlace('play');
   };
-  if (files.length === 1 && (await hasOwnReader(first.file))) return openInPlay();
+  if (files.length === 1 && (await hasOwnReader(first.file))) return openInPlay(first.file);
   // Logs of servers come in any number and mix. Anything else is a single file, whose reader says best what is wrong with it.
   let explained: Explained | undefined;
   try {
@@ -102,12 +108,11 @@ export async function openDropped(
     const found = explained === undefined ? {} : { explained, group: 0 };
     reportStore.setState({ share: undefined, ...found });
   }
-  if (explained !== undefined) actions.show('post-mortem');
-  else if (files.length === 1) await openInPlay();
-  else {
-    const unknown = `None of these ${files.length} files is a log or a data file of a known system.`;
-    throw new ClusterError(`${unknown} Open runs and traces one at a time.`);
-  }
+  if (explained !== undefined) return actions.show('post-mortem');
+  const single = files.length === 1 ? first.file : await joinTraces(files.map(({ file }) => file));
+  if (single !== undefined) return openInPlay(single);
+  const unknown = `None of these ${files.length} files is a log or a data file of a known system, and not all are Raft traces.`;
+  throw new ClusterError(`${unknown} Open other files one at a time.`);
 }
 
 async function collect(entry: FileSystemEntry | File, files: DroppedFile[]): Promise<void> {

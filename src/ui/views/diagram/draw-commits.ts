@@ -18,8 +18,10 @@ export function drawCommitRate({ context, lanes, palette, tables, window, x }: P
   const first = Math.floor(window.fromUs / columnUs);
   const sums = Array.from({ length: Math.ceil(window.toUs / columnUs) - first }, (_, place) => {
     const start = (first + place) * stretches;
+    // The counts end with the last commit, and a trace can go on for years.
+    const end = Math.min(start + stretches, counts.length);
     let sum = 0;
-    for (let stretch = start; stretch < start + stretches; stretch += 1) sum += counts[stretch] ?? 0;
+    for (let stretch = start; stretch < end; stretch += 1) sum += counts[stretch] ?? 0;
     return sum;
   });
   if (tables.isSummary && sums.reduce((all, sum) => all + sum, 0) < MIN_RATED_COMMITS) return;
