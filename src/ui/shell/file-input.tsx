@@ -13,7 +13,7 @@ function useOpenFiles(): (entries: readonly (FileSystemEntry | File)[]) => void 
   return (entries) => {
     if (entries.length === 0) return;
     // The errors of earlier files would cover what this one shows.
-    for (const { id, level } of store.getState().notices) if (level === 'error') actions.dismiss(id);
+    for (const { id, level } of store.getState().notices) if (level === 'problem') actions.dismiss(id);
     actions.attempt(async () => (await loadFileOpener()).openDropped(store, actions, entries));
   };
 }
