@@ -364,7 +364,7 @@ describe('The screen', () => {
       await expect.poll(() => notices.allTextContents()).toContainEqual(expect.stringMatching(description));
     };
     await expectRefusal('{"format": "whitewater-run", "version": 1, "seed": ', /line 1/);
-    await expectRefusal('{"format": "another-format"}', /format/);
+    await expectRefusal('{"format": "another-format"}', /This is neither a log/);
     await expectRefusal(formatRun(before).replace(/"version": ?\d+/, '"version": 7'), /version/);
     expect((await getRun(page)).actions).toEqual(before.actions);
     expect((await getStatus(page)).leader).toBeDefined();
