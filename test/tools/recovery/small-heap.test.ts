@@ -11,14 +11,13 @@ import { configurationOf } from '../../../src/raft/types.ts';
 import { runWhitewater } from '../../cli/run-whitewater.ts';
 
 const SMALL_HEAP = { NODE_OPTIONS: '--max-old-space-size=64' };
-const TIMEOUT_MS = 60_000;
 
 let root = '';
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'whitewater-heap-'));
   // A stale command builds itself first, which needs a larger heap.
   await runWhitewater(['--version']);
-}, TIMEOUT_MS);
+});
 afterEach(() => rm(root, { recursive: true, force: true }));
 
 /** A snapshot up to entry `index` whose keys have 1,000 bytes each. The values depend on the index. */
@@ -31,10 +30,11 @@ function snapshotOf(keyCount: number, index: number): Uint8Array {
   return data;
 }
 
-describe('A command with a heap of 64 MiB', { timeout: TIMEOUT_MS }, () => {
+describe('A command with a heap of 64 MiB', () => {
   it('saves a backup of 100 MB', async () => {
     const start = encodeBackupStart({ cluster: 'shop', clusterId: 'a', node: 'n1', index: 1, term: 1, createdMs: 0 });
-    const server = createServer((_request, response) => response.end(Buffer.concat([start, snapshotOf(100_000, 1)])));
+    const backup = Buffer.concat([start, snapshotOf(100_000, 1)]);
+    const server = createServer((_request, response) => response.end(backup));
     onTestFinished(() => void server.close());
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const url = `127.0.0.1:${(server.address() as AddressInfo).port}`;
