@@ -192,9 +192,10 @@ export const NAMED_COMMAND = /^(put|delete|change|publish|(?:create|update|delet
 
 /** The index before the entries that are held without a gap up to the last one. A snapshot covers those up to it. */
 export function baseOf({ lastIndex, terms }: MemberDisk): number {
-  let base = lastIndex;
-  while (terms.has(base)) base -= 1;
-  return base;
+  // A damaged index can be so large that subtracting 1 leaves it as it is, so the entries are counted.
+  let count = 0;
+  while (count < terms.size && terms.has(lastIndex - count)) count += 1;
+  return lastIndex - count;
 }
 
 /** Folders that every member of a system has. Their names say nothing about the member. */

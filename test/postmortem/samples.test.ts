@@ -471,3 +471,7 @@ it('does not compare the terms of PySyncObj, because they start again', () => {
   expect(text).toContain('  c ends at entry 3 of term 1.\n');
   expect(text).toContain('Its own entries 2 to 3 may have been confirmed to clients, too.');
 });
+
+it('ends for a damaged index that is too large to count down from', () => {
+  expect(describeGroups([groupOf({ a: { [2 ** 60]: 1 }, b: { 1: 1 } })])).toContain('Recover from a');
+});

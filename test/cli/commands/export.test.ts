@@ -56,7 +56,10 @@ describe('whitewater export', () => {
   it('says which node of another implementation is which', async () => {
     const line = JSON.stringify({ time: 1, node: 'alpha', term: 1, vote: 'beta' });
     const { code, out, note } = await run(['export', '-', '--format', 'csv'], line);
-    expect({ code, note }).toEqual({ code: 0, note: 'Note: Times were read as milliseconds.\nNote: n1 is alpha and n2 is beta.\n' });
+    expect({ code, note }).toEqual({
+      code: 0,
+      note: 'Note: Times were read as milliseconds.\nNote: n1 is alpha and n2 is beta.\n',
+    });
     expect(out).toContain('n1 votes for n2 in term 1');
   });
 
