@@ -25,6 +25,10 @@ const folders = {
     folders: ['src/check', 'src/storage', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [],
   },
+  'src/exam': {
+    folders: ['src/sim', 'src/check', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
+    packages: ['sucrase', 'valibot'],
+  },
   'src/attach': {
     folders: ['src/host', 'src/timeline', 'src/kv', 'src/raft'],
     packages: ['@noble/hashes', 'valibot'],
@@ -102,7 +106,7 @@ const folders = {
     node: true,
   },
   'src/tools': {
-    folders: ['src/server', 'src/attach', 'src/postmortem', 'src/sim', 'src/check', ...core],
+    folders: ['src/server', 'src/attach', 'src/postmortem', 'src/exam', 'src/sim', 'src/check', ...core],
     packages: ['@types/node', 'classic-level', 'valibot', 'yaml'],
     node: true,
   },
@@ -110,6 +114,7 @@ const folders = {
     folders: [
       'src/tools',
       'src/etcd',
+      'src/exam',
       'src/server',
       'src/cluster',
       'src/yaml',

@@ -143,6 +143,7 @@ export async function buildBundle() {
   const { chunks, licenses } = await buildChunks({
     whitewater: `${root}src/cli/main.ts`,
     'raft-store': root + storeModule,
+    'exam-thread': `${root}src/tools/exam/exam-thread.ts`,
   });
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds);
   await mkdir(folder, { recursive: true });

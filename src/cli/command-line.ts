@@ -20,6 +20,7 @@ import { addStatusCommand } from './commands/status-command.ts';
 import { addTransferCommand } from './commands/transfer-command.ts';
 import { addSnapshotCommand } from './commands/snapshot-command.ts';
 import { addExportKeysCommand } from './commands/export-keys-command.ts';
+import { addTestCommand } from './commands/test-command.ts';
 import { addBackupCommand } from './commands/backup-command.ts';
 
 const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
@@ -36,7 +37,14 @@ const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
     addDumpCommand,
   ],
   'Back up and recover:': [addBackupCommand, addRecoverCommands, addExportKeysCommand],
-  'Test a system:': [addOpenCommand, addCheckCommand, addExportCommand, addLabCommand, addMaelstromCommand],
+  'Test a system:': [
+    addTestCommand,
+    addOpenCommand,
+    addCheckCommand,
+    addExportCommand,
+    addLabCommand,
+    addMaelstromCommand,
+  ],
 };
 
 const examples = `

@@ -1,6 +1,6 @@
 import type { Effect } from '../raft/inputs-and-effects.ts';
 import type { DiskId, Entry, LogPlace, NodeId, Snapshot } from '../raft/types.ts';
-import type { ActorId, LinkMessage } from '../timeline/events/event.ts';
+import type { ActorId, AnyMessage, LinkMessage } from '../timeline/events/event.ts';
 
 // src/storage may not import src/timeline.
 export type { DiskDamage } from '../timeline/run/action.ts';
@@ -52,6 +52,15 @@ export class StorageError extends Error {
   }
 }
 
+/** A message of another program. The network carries it without reading it. `summary` is what the timeline shows. */
+export interface ForeignMessage {
+  readonly type: 'foreign';
+  readonly body: unknown;
+  readonly summary: AnyMessage;
+  /** The term of the request that this reply answers, if that is known. */
+  readonly requestTerm: number | undefined;
+}
+
 /** A message on a link, with its virtual times in microseconds. */
 export interface Envelope {
   readonly messageId: string;
@@ -63,7 +72,7 @@ export interface Envelope {
   readonly to: ActorId;
   readonly sentUs: number;
   readonly dueUs: number;
-  readonly message: LinkMessage;
+  readonly message: LinkMessage | ForeignMessage;
 }
 
 /** Gets the share of the work that is done, from 0 to 1. */

@@ -1,5 +1,5 @@
 import { ClientHost } from '../host/simulated/client-host.ts';
-import { NodeHost } from '../host/simulated/node-host.ts';
+import { NodeHost, type NodeHostOptions } from '../host/simulated/node-host.ts';
 import { type Envelope, StorageError } from '../host/ports.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { Rules } from '../raft/rules.ts';
@@ -9,7 +9,18 @@ import type { ActorId, TimelineEvent } from '../timeline/events/event.ts';
 import { loadClients } from '../timeline/run/load.ts';
 import type { Run, RunConfig } from '../timeline/run/run.ts';
 import { changeWorld, initialWorld, withKnownNodes, type World } from '../timeline/run/world.ts';
-import { actorRank } from '../host/simulated/actor.ts';
+import { type Actor, actorRank } from '../host/simulated/actor.ts';
+
+/** A node that the simulator can run. */
+export interface SimulatedNode extends Omit<Actor, 'advance'> {
+  /** The disk error that stopped the node. */
+  readonly failure: { readonly error: StorageError } | undefined;
+  /** Handles only the next message, write or timer. */
+  advanceOne(): void | Promise<void>;
+}
+
+/** The surroundings of a node that starts. */
+export type NodeSurroundings = Pick<NodeHostOptions, 'id' | 'config' | 'seed' | 'world' | 'nowUs' | 'deliver' | 'emit'>;
 
 export interface SimulatorOptions {
   readonly seed: number;
@@ -18,6 +29,8 @@ export interface SimulatorOptions {
   readonly afterStep?: ((simulator: Simulator) => void) | undefined;
   /** Replaces the rules of all nodes, so that tests can break them. */
   readonly rules?: Rules | undefined;
+  /** Starts the nodes of another program in place of ours. They take requests themselves, so there are no clients. */
+  readonly startNode?: (surroundings: NodeSurroundings) => SimulatedNode;
 }
 
 /**
@@ -28,12 +41,14 @@ export class Simulator {
   readonly #options: SimulatorOptions;
   /** The running nodes. A caller that stops using the simulator can take them over. */
   readonly nodes = new Map<NodeId, NodeHost>();
+  /** The running nodes of another program. */
+  readonly #foreignNodes = new Map<NodeId, SimulatedNode>();
   readonly clients = new Map<ActorId, ClientHost>();
   readonly disks = new Map<NodeId, MemoryDisk>();
   /** By owner of the disk. */
   readonly backups = new Map<NodeId, MemoryDisk>();
   /** Nodes, then clients, each in order of number. */
-  #actors: (NodeHost | ClientHost)[] = [];
+  #actors: (SimulatedNode | ClientHost)[] = [];
   /** The time of the next event of each actor. Updated when the actor handles or receives something, and after each action. */
   #dues: number[] = [];
   readonly #positions = new Map<ActorId, number>();
@@ -103,7 +118,7 @@ export class Simulator {
       const pending = next.advanceOne();
       this.#dues[place] = next.nextDueUs();
       if (pending !== undefined) throw new Error('The simulator needs synchronous disks.');
-      const failure = next instanceof NodeHost ? next.failure : undefined;
+      const failure = next instanceof ClientHost ? undefined : next.failure;
       if (failure !== undefined) this.#crash(next.id, failure.error);
       this.#options.afterStep?.(this);
     }
@@ -155,7 +170,7 @@ export class Simulator {
     this.#updateActors();
     for (const actor of this.#actors) actor.act(this.#nowUs, known);
     for (const node of this.#world.nodes) {
-      if (this.#world.machines[node]?.status !== 'down' && !this.nodes.has(node)) this.#startNode(node);
+      if (this.#world.machines[node]?.status !== 'down' && !this.#isRunning(node)) this.#startNode(node);
     }
     if (action.type === 'power-failure' && action.clients) this.clientIncarnation += 1;
     this.#updateActors();
@@ -169,7 +184,7 @@ export class Simulator {
   /** Crashes a node whose disk failed. Like every action, the crash comes before all other events of its moment. */
   #crash(node: NodeId, error: StorageError): void {
     // A healthy disk rejects only invalid writes, which are a bug.
-    if (this.#world.machines[node]?.writes === 'kept') throw error;
+    if (this.#world.machines[node]?.writes === 'kept' && this.nodes.has(node)) throw error;
     const action: Action = { type: 'crash', node, reason: error.message };
     const atUs = this.#nowUs;
     this.#world = changeWorld(this.#world, action, atUs);
@@ -180,21 +195,25 @@ export class Simulator {
     this.#updateActors();
   }
 
+  #isRunning(node: NodeId): boolean {
+    return this.nodes.has(node) || this.#foreignNodes.has(node);
+  }
+
   #startNode(id: NodeId): void {
-    const disk = this.#diskOf(id);
-    const host = new NodeHost({
+    const { config, seed, rules, startNode } = this.#options;
+    const surroundings = {
       id,
-      config: this.#options.config,
-      seed: this.#options.seed,
+      config,
+      seed,
       world: this.#world,
       nowUs: this.#nowUs,
-      storage: disk,
-      recovered: disk.load(id),
       deliver: this.#deliver,
       emit: this.#emit,
-      rules: this.#options.rules,
-    });
-    this.nodes.set(id, host);
+    };
+    if (startNode === undefined) {
+      const disk = this.#diskOf(id);
+      this.nodes.set(id, new NodeHost({ storage: disk, recovered: disk.load(id), rules, ...surroundings }));
+    } else this.#foreignNodes.set(id, startNode(surroundings));
     this.#isOrdered = false;
   }
 
@@ -234,11 +253,12 @@ export class Simulator {
 
   #stopNode(id: NodeId): void {
     this.nodes.delete(id);
+    this.#foreignNodes.delete(id);
     this.#isOrdered = false;
   }
 
   #startClient(id: ActorId): void {
-    if (this.clients.has(id)) return;
+    if (this.clients.has(id) || this.#options.startNode !== undefined) return;
     const { config, seed } = this.#options;
     const options = { id, config, seed, world: this.#world, nowUs: this.#nowUs, incarnation: this.clientIncarnation };
     this.clients.set(id, new ClientHost({ ...options, deliver: this.#deliver, emit: this.#emit }));
@@ -248,7 +268,7 @@ export class Simulator {
   #updateActors(): void {
     if (!this.#isOrdered) {
       this.#isOrdered = true;
-      this.#actors = [...this.nodes.values(), ...this.clients.values()].sort(
+      this.#actors = [...this.nodes.values(), ...this.#foreignNodes.values(), ...this.clients.values()].sort(
         (one, other) => actorRank(one.id) - actorRank(other.id),
       );
       this.#positions.clear();

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { eventSchema } from '../../timeline/events/event-schema.ts';
+import { anyText } from '../../timeline/events/message-schema.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { configSchema, faultOf, moment, seed } from '../../timeline/run/run-schema.ts';
@@ -83,6 +84,8 @@ const headerSchema: v.GenericSchema<unknown, TimelineHeader> = v.object(
     state: v.exactOptional(v.array(eventSchema, 'must be a list')),
     omits: v.exactOptional(v.picklist(['heartbeats', 'events'], 'must be "heartbeats" or "events"')),
     termHues: v.exactOptional(v.array(v.tuple([moment, hue]), 'must be a list')),
+    remark: v.exactOptional(anyText),
+    invariants: v.exactOptional(v.array(anyText, 'must be a list')),
   },
   'must be an object',
 );
@@ -109,17 +112,17 @@ function readEvents(text: string): Trace {
     events.push(event);
   }
   if (header === undefined) throw new TraceError(1, ' is missing: this file is empty.');
-  const { seed: drawn, config, firstIndex, omits, state, termHues } = header;
+  const { seed: drawn, config, firstIndex, omits, state, termHues, invariants } = header;
   return {
     format: 'a Whitewater timeline',
     seed: drawn,
     config,
     events,
     names: {},
-    invariants: invariantsWithout(omits),
+    invariants: invariantsWithout(omits).filter((name) => invariants?.includes(name) ?? true),
     isPartial: firstIndex > 0 || omits === 'events',
     ...(termHues && { termHues }),
-    ...remarkOf(remark, describeMissing(firstIndex, state !== undefined, omits)),
+    ...remarkOf(header.remark, remark, describeMissing(firstIndex, state !== undefined, omits)),
   };
 }
 

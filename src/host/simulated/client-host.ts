@@ -92,6 +92,7 @@ export class ClientHost implements Actor {
       return this.#apply(nowUs, this.#clerk.submit(nowUs, requestId, operation));
     }
     const { messageId, from, message } = envelope;
+    if (message.type === 'foreign') return;
     const event = { type: 'message-received', messageId, from, messageType: message.type } as const;
     this.#ports.emit({ atUs: nowUs, actor: this.id, event });
     if (message.type === 'client-reply') this.#apply(nowUs, this.#clerk.handleReply(nowUs, from, message));

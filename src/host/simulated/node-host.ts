@@ -289,6 +289,7 @@ export class NodeHost implements Actor {
   #handleEnvelopes(nowUs: number, envelopes: readonly Envelope[]): void {
     const inputs: DriverInput[] = [];
     for (const { messageId, from, disk, message } of envelopes) {
+      if (message.type === 'foreign') continue;
       this.#emit(nowUs, { type: 'message-received', messageId, from, messageType: message.type });
       inputs.push({ type: 'received', from, disk, message });
     }

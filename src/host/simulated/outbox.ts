@@ -1,7 +1,7 @@
 import { below, chance, createRandom, type Random } from '../../raft/random.ts';
 import type { DiskId } from '../../raft/types.ts';
 import type { Delay, Lateness } from '../../timeline/run/action.ts';
-import { type ActorId, type LinkMessage, type TimelineEvent, summarizeMessage } from '../../timeline/events/event.ts';
+import { type ActorId, type TimelineEvent, summarizeMessage } from '../../timeline/events/event.ts';
 import { heldUntilUs, isFlappedDown, linkKey } from '../../timeline/run/links.ts';
 import { LATENCY_FLOOR_US } from '../../timeline/run/run.ts';
 import type { World } from '../../timeline/run/world.ts';
@@ -75,7 +75,7 @@ export class Outbox {
     this.#ports = ports;
   }
 
-  send(nowUs: number, to: ActorId, message: LinkMessage, world: World): void {
+  send(nowUs: number, to: ActorId, message: Envelope['message'], world: World): void {
     const link = this.#linkTo(to);
     const { key, random } = link;
     const quality = world.linkQualities[key] ?? world.network;
@@ -106,7 +106,7 @@ export class Outbox {
   #sendOne(
     nowUs: number,
     to: ActorId,
-    message: LinkMessage,
+    message: Envelope['message'],
     dueUs: number,
     wished: 'sent' | 'lost' | 'cut',
     isDuplicate: boolean,
@@ -114,10 +114,11 @@ export class Outbox {
     const delivery = wished === 'sent' && !reserve(this.#linkTo(to), nowUs, dueUs) ? 'lost' : wished;
     this.#sequence += 1;
     const messageId = `${this.#id}.${this.#incarnation}.${this.#sequence}`;
+    const summary = message.type === 'foreign' ? message.summary : summarizeMessage(message);
     this.#ports.emit({
       atUs: nowUs,
       actor: this.#id,
-      event: { type: 'message-sent', messageId, to, dueUs, delivery, isDuplicate, message: summarizeMessage(message) },
+      event: { type: 'message-sent', messageId, to, dueUs, delivery, isDuplicate, message: summary },
     });
     if (delivery !== 'sent') return;
     const sender = { from: this.#id, ...this.#disk };

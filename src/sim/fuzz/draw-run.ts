@@ -89,7 +89,7 @@ function neededSize(needs: ReadonlySet<SabotageNeed>): number | undefined {
 }
 
 /** Each fault has its own generator, so that a new kind of fault does not change the others. */
-function drawFaults(seed: number, target: FaultTarget, rates: FaultRates, endMs: number): TimedAction[] {
+export function drawFaults(seed: number, target: FaultTarget, rates: FaultRates, endMs: number): TimedAction[] {
   const actions: TimedAction[] = [];
   for (const kind of faultCatalog) {
     const meanMs = rates[kind.name];

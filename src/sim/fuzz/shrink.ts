@@ -18,17 +18,22 @@ export interface Shrunk {
   readonly plays: number;
 }
 
+export interface ShrinkOptions {
+  /** Default: the kind and the name are equal. */
+  readonly isSame?: (one: Failure, other: Failure) => boolean;
+  readonly maxPlays?: number;
+  /** Plays a run of another program, and returns its failure. The configuration and the seed then stay, because they were fitted to it. */
+  readonly play?: (run: Run) => Failure | undefined;
+  /** Ends the search early. */
+  readonly shouldStop?: () => boolean;
+}
+
 /**
- * Reduces a failing run: fewer nodes and actions, shorter waits and a simpler configuration, as long as it fails for the same reason
- * according to `isSame`. The same run always gives the same result.
+ * Reduces a failing run: fewer nodes and actions, shorter waits and a simpler configuration, as long as it fails for the same reason.
+ * The same run always gives the same result.
  */
-export function shrink(
-  run: Run,
-  failure: Failure,
-  isSame: (one: Failure, other: Failure) => boolean = isSameFailure,
-  maxPlays: number = MAX_SHRINK_PLAYS,
-): Shrunk {
-  const shrinker = new Shrinker(run, failure, isSame, maxPlays);
+export function shrink(run: Run, failure: Failure, options: ShrinkOptions = {}): Shrunk {
+  const shrinker = new Shrinker(run, failure, options);
   shrinker.fewerNodes();
   shrinker.fewerActions(1);
   shrinker.simplerConfig(1);
@@ -45,15 +50,13 @@ export function shrink(
 }
 
 class Shrinker {
-  readonly #isSame: (one: Failure, other: Failure) => boolean;
-  readonly #maxPlays: number;
+  readonly #options: ShrinkOptions;
   #run: Run;
   #failure: Failure;
   #plays = 0;
 
-  constructor(run: Run, failure: Failure, isSame: (one: Failure, other: Failure) => boolean, maxPlays: number) {
-    this.#isSame = isSame;
-    this.#maxPlays = maxPlays;
+  constructor(run: Run, failure: Failure, options: ShrinkOptions) {
+    this.#options = options;
     this.#failure = failure;
     this.#run = cutAfterFailure(run, failure);
   }
@@ -63,7 +66,8 @@ class Shrinker {
   }
 
   get isSpent(): boolean {
-    return this.#plays >= this.#maxPlays;
+    const { maxPlays = MAX_SHRINK_PLAYS, shouldStop } = this.#options;
+    return this.#plays >= maxPlays || shouldStop?.() === true;
   }
 
   fewerNodes(): void {
@@ -92,6 +96,7 @@ class Shrinker {
   }
 
   simplerConfig(seeds: number): void {
+    if (this.#options.play !== undefined) return;
     for (let isSimpler = true; isSimpler;) {
       isSimpler = simplerConfigs(this.#run.config, this.#failure.kind === 'progress').some((config) =>
         this.#tryWithSeeds({ ...this.#run, config }, seeds),
@@ -142,6 +147,7 @@ class Shrinker {
 
   /** Tries the run with its own seed, and then with the seeds from 2 to `seeds`. */
   #tryWithSeeds(run: Run, seeds: number): boolean {
+    if (this.#options.play !== undefined) return this.#try(run);
     for (let seed = 1; seed <= seeds; seed += 1) {
       if (this.#try(seed === 1 ? run : { ...run, seed })) return true;
     }
@@ -152,8 +158,9 @@ class Shrinker {
   #try(run: Run): boolean {
     if (this.isSpent || (this.#failure.kind === 'progress' && !isGoalReachable(run))) return false;
     this.#plays += 1;
-    const { failure } = playChecked(run);
-    if (failure === undefined || !this.#isSame(failure, this.#failure)) return false;
+    const { play, isSame = isSameFailure } = this.#options;
+    const failure = play === undefined ? playChecked(run).failure : play(run);
+    if (failure === undefined || !isSame(failure, this.#failure)) return false;
     this.#failure = failure;
     this.#run = cutAfterFailure(run, failure);
     return true;

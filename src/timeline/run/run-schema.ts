@@ -4,7 +4,7 @@ import { type Operation, READ_MODES } from '../../kv/command.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import type { Action } from './action.ts';
 import { MAX_LOAD_CLIENTS, MAX_LOAD_INTERVAL_MS, MAX_PENDING_LOAD } from './load.ts';
-import { MAX_DRIFT_PPM, MAX_JUMP_MS } from './world.ts';
+import { MAX_DRIFT_PPM, MAX_JUMP_MS, STOPPED_PPM } from './world.ts';
 import { MAX_SEED, type RunConfig } from './run.ts';
 import { countOf } from '../../base/text.ts';
 
@@ -296,7 +296,7 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
       electionTimeoutMs: v.exactOptional(electionTimeoutMs),
       heartbeatMs: v.exactOptional(timeout),
     }),
-    strictOf('set-clock', { nodes: maybe(nodes), driftPpm: wholeWithin(-MAX_DRIFT_PPM, MAX_DRIFT_PPM) }),
+    strictOf('set-clock', { nodes: maybe(nodes), driftPpm: wholeWithin(STOPPED_PPM, MAX_DRIFT_PPM) }),
     strictOf('jump-clock', { nodes: maybe(nodes), byMs: numberWithin(0.001, MAX_JUMP_MS) }),
     strictOf('request', { client, requestId: shortText(MAX_REQUEST_ID_LENGTH), operation: operationSchema }),
     strictOf('set-load', { load: v.exactOptional(load) }),

@@ -480,6 +480,8 @@ export interface NodeClock {
 
 /** The most that a clock may drift either way, in millionths. */
 export const MAX_DRIFT_PPM = 500_000;
+/** The drift of a clock that stands still. It moves by a microsecond a second, so that its deadlines remain numbers. */
+export const STOPPED_PPM = -999_999;
 /** The furthest that a clock may jump ahead at once, virtual milliseconds. */
 export const MAX_JUMP_MS = 600_000;
 

@@ -23,7 +23,7 @@ describe('A reduced run', () => {
     'fails for the same reason as the original, also when loaded from its file: %s',
     (sabotage, firstSeed) => {
       const { run, failure } = failing(sabotage, firstSeed);
-      const small = shrink(run, failure, isSameFailure, 800);
+      const small = shrink(run, failure, { maxPlays: 800 });
       const read = parseRun(formatRun(small.run));
       if ('error' in read) throw new Error(read.error);
       const again = playChecked(read.run);
@@ -40,7 +40,7 @@ describe('A reduced run', () => {
   it('still has a progress check that a correct cluster passes', () => {
     const { run, failure } = failing('timeout-now-asks-first', 15);
     expect(failure.kind).toBe('progress');
-    const small = shrink(run, failure, isSameFailure, 60);
+    const small = shrink(run, failure, { maxPlays: 60 });
     expect(isGoalReachable(small.run)).toBe(true);
     expect(playChecked(small.run).failure?.kind).toBe('progress');
     expect(small.run.actions.length).toBeLessThan(run.actions.length);
@@ -48,6 +48,6 @@ describe('A reduced run', () => {
 
   it('is deterministic', () => {
     const { run, failure } = failing('half-is-majority', 1);
-    expect(shrink(run, failure, isSameFailure, 100)).toEqual(shrink(run, failure, isSameFailure, 100));
+    expect(shrink(run, failure, { maxPlays: 100 })).toEqual(shrink(run, failure, { maxPlays: 100 }));
   });
 });

@@ -1,0 +1,27 @@
+import { crashScenarios } from './scenarios/crashes.ts';
+import { electionScenarios } from './scenarios/elections.ts';
+import { replicationScenarios } from './scenarios/replication.ts';
+import type { Scenario } from './scenarios/scenario.ts';
+import { snapshotScenarios } from './scenarios/snapshots.ts';
+import type { Stage } from './subject.ts';
+
+/** One line of the exam: an aimed scenario, or the random runs. */
+export interface Check {
+  readonly id: string;
+  readonly title: string;
+  readonly stage: Stage;
+  readonly scenario: Scenario | undefined;
+}
+
+function inStage(stage: Stage, scenarios: readonly Scenario[]): readonly Check[] {
+  return scenarios.map((scenario) => ({ id: scenario.id, title: scenario.title, stage, scenario }));
+}
+
+/** In the order in which they run. */
+export const checks: readonly Check[] = [
+  ...inStage('elections', electionScenarios),
+  ...inStage('replication', replicationScenarios),
+  ...inStage('crashes', crashScenarios),
+  ...inStage('snapshots', snapshotScenarios),
+  { id: 'random-faults', title: 'Survives random faults', stage: 'random', scenario: undefined },
+];

@@ -1,0 +1,141 @@
+import { STOPPED_PPM } from '../timeline/run/world.ts';
+import { playTwice } from './determinism.ts';
+import type { Mapping } from './program/dialect.ts';
+import type { Program } from './program/protocol.ts';
+import type { ExamFailure } from './report/failure.ts';
+import type { ExamRuleId } from './rules/exam-rules.ts';
+import { drawRandomRun } from './scenarios/random-faults.ts';
+import { type Check, checks } from './checks.ts';
+import { type Stage, stages, type Subject } from './subject.ts';
+import { scenarioConfig, survey } from './survey.ts';
+import { explainTrial, runTrial, type Trial } from './trial.ts';
+
+export interface ExamOptions {
+  readonly seed: number;
+  readonly mapping: Mapping;
+  /** The ids of the checks to run. */
+  readonly checks: readonly string[];
+  /** The number of random runs. */
+  readonly randomRuns: number;
+  /** The real time for the whole exam. Shrinking and random runs end early to keep it. */
+  readonly budgetMs: number;
+  /** Rules whose failures are explained already. */
+  readonly explained: readonly ExamRuleId[];
+}
+
+export type Outcome =
+  | { readonly type: 'passed'; readonly runs?: number }
+  | {
+      readonly type: 'failed';
+      readonly rule: ExamRuleId;
+      readonly what: string;
+      readonly failure: ExamFailure | undefined;
+    }
+  /** `reason` is a sentence. */
+  | { readonly type: 'not-reached' | 'not-begun'; readonly reason: string };
+
+export type ExamEvent =
+  | { readonly type: 'running'; readonly id: string; readonly run?: number }
+  | { readonly type: 'result'; readonly id: string; readonly outcome: Outcome }
+  /** The exam ends early. `not-deterministic`: no run of the program could be played again. */
+  | { readonly type: 'refused'; readonly reason: 'does-not-start' | 'not-deterministic'; readonly message: string };
+
+/** The most real time for shrinking one failure, and for all random runs, as shares of the budget. */
+const SHRINK_SHARE = 1 / 40;
+const RANDOM_SHARE = 1 / 3;
+
+/** Some programs do nothing without their timer. So a scenario that is not reached is tried again with slow clocks in place of stopped ones. */
+const idleDrifts = [STOPPED_PPM, -900_000, -750_000];
+
+/** Examines a program. `nowMs` is a real clock. */
+export function* examine(
+  program: Program,
+  options: ExamOptions,
+  nowMs: () => number,
+): Generator<ExamEvent, void, void> {
+  const endMs = nowMs() + options.budgetMs;
+  const limit = (share: number): (() => boolean) => {
+    const untilMs = Math.min(endMs, nowMs() + share * options.budgetMs);
+    return () => nowMs() > untilMs;
+  };
+  const { result, difference } = playTwice(program, (one) => survey(one, options.mapping, options.seed));
+  if (result.startError !== undefined)
+    return yield { type: 'refused', reason: 'does-not-start', message: result.startError.what };
+  if (difference !== undefined) return yield { type: 'refused', reason: 'not-deterministic', message: difference.what };
+  const subject = { ...result.subject, program };
+  const explained = new Set(options.explained);
+  for (const check of checks.filter(({ id }) => options.checks.includes(id))) {
+    const { id } = check;
+    const missing = missingStage(subject, check);
+    if (missing !== undefined) {
+      yield { type: 'result', id, outcome: { type: 'not-begun', reason: result.hint ?? stages[missing].missing } };
+      continue;
+    }
+    yield { type: 'running', id };
+    const played =
+      check.scenario === undefined
+        ? yield* playRandomRuns(subject, options, limit(RANDOM_SHARE))
+        : playScenario(subject, check, options.seed);
+    const { finding } = played.trial.director.play;
+    if (finding === undefined) {
+      const { missing: reason } = played.trial;
+      const passed = { type: 'passed', ...(played.runs !== undefined && { runs: played.runs }) } as const;
+      yield {
+        type: 'result',
+        id,
+        outcome: reason === undefined ? passed : { type: 'not-reached', reason: `${reason}.` },
+      };
+      continue;
+    }
+    const failure = explained.has(finding.rule) ? undefined : explainTrial(played.trial, limit(SHRINK_SHARE));
+    explained.add(finding.rule);
+    yield {
+      type: 'result',
+      id,
+      outcome: { type: 'failed', rule: finding.rule, what: failure?.what ?? finding.what, failure },
+    };
+    // Each further one would take seconds.
+    if (finding.rule === 'program-hangs' || finding.rule === 'program-floods') return;
+  }
+}
+
+function missingStage({ has }: Subject, { stage, scenario }: Check): Stage | undefined {
+  const needed: readonly Stage[] = [
+    'elections',
+    stage,
+    ...(scenario?.needsWrites === true ? (['replication'] as const) : []),
+  ];
+  return needed.find((one) => !has[one]);
+}
+
+interface Played {
+  readonly trial: Trial;
+  readonly runs?: number;
+}
+
+function playScenario(subject: Subject, check: Check, seed: number, attempt = 0): Played {
+  const { stage, scenario } = check;
+  const options = { subject, seed, config: scenarioConfig(subject, scenario?.nodes ?? 3), isJudged: true };
+  const hasWrites = stage !== 'elections' && subject.has.replication;
+  const trial = runTrial(options, hasWrites, (director) => scenario?.play(director), idleDrifts[attempt]);
+  const isFinal =
+    trial.missing === undefined || trial.director.play.finding !== undefined || attempt + 1 === idleDrifts.length;
+  if (isFinal) return { trial };
+  const next = playScenario(subject, check, seed, attempt + 1);
+  // The first attempt says best what was missing.
+  return next.trial.missing !== undefined && next.trial.director.play.finding === undefined ? { trial } : next;
+}
+
+function* playRandomRuns(
+  subject: Subject,
+  { seed, randomRuns }: ExamOptions,
+  shouldStop: () => boolean,
+): Generator<ExamEvent, Played, void> {
+  for (let runs = 1; ; runs += 1) {
+    const run = drawRandomRun((seed + runs - 1) >>> 0, subject);
+    const options = { subject, seed: run.seed, config: run.config, isJudged: true };
+    const trial = runTrial(options, subject.has.replication, (director) => director.replay(run));
+    if (trial.director.play.finding !== undefined || runs >= randomRuns || shouldStop()) return { trial, runs };
+    yield { type: 'running', id: 'random-faults', run: runs + 1 };
+  }
+}

@@ -1,0 +1,130 @@
+import * as v from 'valibot';
+import { isRecord } from '../../base/guards.ts';
+import { listed } from '../../base/text.ts';
+import { quoted } from './protocol.ts';
+
+/** The fields of Figures 2 and 13 and of a node's state, each with the other names that need no mapping. */
+const fieldNames = {
+  type: ['kind', 'rpc', 'method'],
+  term: ['currentTerm'],
+  candidateId: ['candidate'],
+  lastLogIndex: [],
+  lastLogTerm: [],
+  voteGranted: ['granted'],
+  preVote: ['isPreVote'],
+  leaderId: ['leader'],
+  prevLogIndex: ['prevIndex'],
+  prevLogTerm: ['prevTerm'],
+  entries: [],
+  leaderCommit: ['leaderCommitIndex'],
+  success: [],
+  matchIndex: [],
+  lastIncludedIndex: [],
+  lastIncludedTerm: [],
+  command: ['cmd', 'op', 'value', 'data'],
+  role: [],
+  vote: ['votedFor'],
+  commit: ['commitIndex'],
+  log: [],
+  snapshot: [],
+  index: [],
+} as const;
+
+export type FieldName = keyof typeof fieldNames;
+
+const typeNames = [
+  'RequestVote',
+  'RequestVoteReply',
+  'PreVote',
+  'PreVoteReply',
+  'AppendEntries',
+  'AppendEntriesReply',
+  'InstallSnapshot',
+  'InstallSnapshotReply',
+] as const;
+
+/** From the names of the paper to those of a program. */
+export interface Mapping {
+  readonly fields?: Readonly<Record<string, string>>;
+  readonly types?: Readonly<Record<string, string>>;
+}
+
+/** What to add to the indexes of a program, so that its first entry has index 1. Programs can count differently in each place. */
+export interface Shifts {
+  readonly log: number;
+  readonly vote: number;
+  readonly apply: number;
+}
+
+const names = v.exactOptional(v.record(v.string(), v.string()));
+const mappingSchema = v.strictObject({ fields: names, types: names });
+
+export function parseMapping(value: unknown): Mapping | { readonly error: string } {
+  const parsed = v.safeParse(mappingSchema, value);
+  if (!parsed.success)
+    return { error: 'A mapping is an object with "fields" and "types", each from a name to a name.' };
+  for (const [part, known] of [
+    ['fields', Object.keys(fieldNames)],
+    ['types', typeNames],
+  ] as const) {
+    const other = Object.keys(parsed.output[part] ?? {}).find((name) => !known.some((one) => one === name));
+    if (other !== undefined) return { error: `${quoted(other)} is none of the ${part} ${listed(known, 'or')}.` };
+  }
+  return parsed.output;
+}
+
+function plain(name: string): string {
+  return name.toLowerCase().replaceAll(/[^a-z\d]/g, '');
+}
+
+export type Fields = Partial<Record<FieldName, unknown>>;
+
+/** The names and the numbering of one program. */
+export class Dialect {
+  readonly shifts: Shifts;
+  /** By plain name. `rank` decides between two fields of one object: the lower one wins. */
+  readonly #fields = new Map<string, { readonly field: FieldName; readonly rank: number }>();
+  readonly #plainNames = new Map<string, string>();
+  readonly #types: ReadonlyMap<string, string>;
+
+  constructor({ fields = {}, types = {} }: Mapping, shifts: Shifts) {
+    this.shifts = shifts;
+    const all = Object.keys(fieldNames).filter((name): name is FieldName => name in fieldNames);
+    for (const field of all) {
+      for (const [rank, name] of [field, ...fieldNames[field]].entries())
+        this.#fields.set(plain(name), { field, rank });
+    }
+    for (const field of all) {
+      const own = fields[field];
+      if (own !== undefined) this.#fields.set(plain(own), { field, rank: -1 });
+    }
+    this.#types = new Map(Object.entries(types).map(([ours, own]) => [plain(own), plain(ours)]));
+  }
+
+  /** The known fields of an object. */
+  fieldsOf(value: unknown): Fields {
+    const fields: Fields = {};
+    if (!isRecord(value)) return fields;
+    const ranks: Partial<Record<FieldName, number>> = {};
+    for (const name of Object.keys(value)) {
+      const known = this.#fields.get(this.#plain(name));
+      if (known === undefined || known.rank > (ranks[known.field] ?? Infinity)) continue;
+      ranks[known.field] = known.rank;
+      fields[known.field] = value[name];
+    }
+    return fields;
+  }
+
+  /** The name of a type of message, in small letters without separators. */
+  typeOf(name: string): string {
+    return this.#types.get(this.#plain(name)) ?? this.#plain(name);
+  }
+
+  #plain(name: string): string {
+    const known = this.#plainNames.get(name) ?? plain(name);
+    if (this.#plainNames.size < MAX_CACHED_NAMES) this.#plainNames.set(name, known);
+    return known;
+  }
+}
+
+const MAX_CACHED_NAMES = 1_000;

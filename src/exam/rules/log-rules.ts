@@ -1,0 +1,150 @@
+import { endOf, entryAt, holds, termAt } from '../program/node-state.ts';
+import { commandIn, lastIndexIn, type RpcOf } from '../program/rpc.ts';
+import { rpcIn, type Send, sendsOf } from '../program/step.ts';
+import type { ExamRuleId, Finding } from './exam-rules.ts';
+import { ancestorAt, isNewer, nameEntry } from './known-entries.ts';
+import {
+  type Case,
+  checkNotStale,
+  finding,
+  lostEntry,
+  lostInRestart,
+  promiseEntry,
+  promiseTerm,
+} from './node-record.ts';
+
+// The rules of AppendEntries and InstallSnapshot that concern the log.
+
+/** Notes what an input gives to the node, and what it allows the node to forget. */
+export function noteInput(one: Case): void {
+  const { step, record, entries } = one;
+  const { input, node } = step;
+  const rpc = rpcIn(step);
+  if (input.type === 'start') {
+    const isInSnapshot = record.snapshotIndex > 0 && record.entry.index <= record.snapshotIndex;
+    record.suspect = lostInRestart(one, isInSnapshot ? 'snapshot-not-saved' : 'log-not-saved');
+  }
+  const snapshotIndex = input.type === 'snapshot' ? input.index : rpc?.kind === 'snapshot' ? rpc.last.index : undefined;
+  if (snapshotIndex !== undefined) {
+    record.snapshotIndex = Math.max(record.snapshotIndex, snapshotIndex);
+    if (record.suspect === 'drops-matching-entries') record.suspect = 'snapshot-drops-entries';
+  }
+  if (rpc?.kind !== 'append' && rpc?.kind !== 'snapshot') return;
+  record.life.hasHeardLeader = true;
+  if (rpc.term >= record.term)
+    record.entry = entries.commonEntry(record.entry, entries.leaders.get(rpc.term)?.last ?? entries.root);
+  const isRefused = sendsOf(step).some(
+    ({ rpc: reply, request }) => request === rpc && reply.kind === 'append-reply' && !reply.isSuccess,
+  );
+  if (rpc.kind === 'snapshot') entries.deliverSnapshot(node, rpc.last.index);
+  else if (!isRefused) entries.deliver(node, rpc.entries, rpc.term);
+}
+
+/** Checks the log that a node reports. */
+export function checkLog(one: Case): Finding | undefined {
+  const { step, record, entries } = one;
+  const { log } = step.reported;
+  if (log === undefined) return undefined;
+  const rpc = rpcIn(step);
+  if (!holds(log, record.entry)) {
+    if (step.after.role === 'leader' && step.input.type !== 'snapshot') record.suspect = 'leader-rewrites-log';
+    return lostEntry(one, `its log now ends with ${nameEntry(endOf(log))}`);
+  }
+  record.suspect = 'drops-matching-entries';
+  const isInstalled = rpc?.kind === 'snapshot' && log.base.index === rpc.last.index;
+  if (isInstalled && log.entries.length > 0 && !holds(step.before.log, rpc.last)) {
+    const what = `keeps the entries after a snapshot that ends with ${nameEntry(rpc.last)}, although its log had another entry there.`;
+    return finding(one, 'snapshot-keeps-conflict', what);
+  }
+  for (const entry of log.entries) {
+    const own = entryAt(step.before.log, entry.index);
+    if (own?.term === entry.term && commandIn(own) === commandIn(entry)) continue;
+    if (entries.mayHave(step.node, entry)) continue;
+    const rule: ExamRuleId =
+      step.input.type === 'propose'
+        ? 'follower-takes-write'
+        : step.after.role === 'leader'
+          ? 'leader-rewrites-log'
+          : 'appends-wrongly';
+    return finding(one, rule, `puts ${nameEntry(entry)} into its log, which no leader has sent to it.`);
+  }
+  return undefined;
+}
+
+/** Checks an AppendEntries that a leader sends. */
+export function checkAppend(one: Case, { prev, entries: sent, term }: RpcOf<'append'>): Finding | undefined {
+  const { step, entries } = one;
+  const leader = entries.leaders.get(term);
+  if (prev === undefined || leader === undefined) return undefined;
+  const log = step.after.term === term ? step.reported.log : undefined;
+  const other = [prev, ...sent].find(
+    (place) => !entries.mayHave(step.node, place) || (log !== undefined && !holds(log, place)),
+  );
+  if (other !== undefined) {
+    return finding(one, 'wrong-previous-entry', `names ${nameEntry(other)} in AppendEntries, which is not in its log.`);
+  }
+  const changed = entries.add(prev, sent);
+  if (changed !== undefined) {
+    const rule = changed.term === term ? 'leader-rewrites-log' : 'logs-differ';
+    return finding(
+      one,
+      rule,
+      `sends ${nameEntry(changed)}, which had another command or followed another entry before.`,
+    );
+  }
+  const last = entries.at(sent.at(-1) ?? prev);
+  if (isNewer(last, leader.last)) leader.last = last;
+  return undefined;
+}
+
+/** Checks the reply of a follower to AppendEntries. */
+export function checkAppendReply(one: Case, { to, request }: Send, reply: RpcOf<'append-reply'>): Finding | undefined {
+  const { step, entries } = one;
+  if (request?.kind !== 'append') {
+    const last = entries.leaders.get(reply.term)?.last;
+    const entry = reply.isSuccess && last !== undefined ? ancestorAt(last, reply.matchIndex ?? 0) : undefined;
+    if (entry !== undefined && reply.term >= one.record.term && entries.mayHave(step.node, entry))
+      promiseEntry(one, entry);
+    return undefined;
+  }
+  if (!reply.isSuccess) return checkRefusal(one, request, reply);
+  const stale = checkNotStale(one, request.term, 'stale-append', `accepts AppendEntries from ${to}, the leader`);
+  promiseTerm(one, request.term);
+  const { prev } = request;
+  if (stale !== undefined || prev === undefined) return stale;
+  const { log } = step.reported;
+  if (!entries.mayHave(step.node, prev) || (log !== undefined && !holds(step.before.log, prev))) {
+    return finding(
+      one,
+      'accepts-gap',
+      `accepts AppendEntries that follows ${nameEntry(prev)}, but it does not have that entry.`,
+    );
+  }
+  const index = Math.min(lastIndexIn(request), reply.matchIndex ?? Infinity);
+  const places = [prev, ...request.entries].filter((place) => place.index <= index);
+  const missing = log && places.find((place) => !holds(log, place));
+  if (log !== undefined && missing !== undefined) {
+    const own = termAt(log, missing.index);
+    const has = own === undefined ? 'does not append it' : `keeps its entry of term ${own} there`;
+    return finding(
+      one,
+      own === undefined ? 'appends-wrongly' : 'keeps-conflict',
+      `acknowledges ${nameEntry(missing)}, but ${has}.`,
+    );
+  }
+  const last = places.at(-1);
+  if (last !== undefined) promiseEntry(one, entries.at(last));
+  return undefined;
+}
+
+/** A refusal proves a loss only if nothing else explains it: a new term, a late message or a compacted entry. */
+function checkRefusal(one: Case, request: RpcOf<'append'>, reply: RpcOf<'append-reply'>): Finding | undefined {
+  const { record, entries, step } = one;
+  const { prev, term } = request;
+  if (prev === undefined || step.reported.log !== undefined || term !== reply.term || term !== record.term)
+    return undefined;
+  const isCurrent =
+    prev.index > record.snapshotIndex && prev.index >= record.life.commit && prev.index === record.entry.index;
+  if (!isCurrent || entries.at(prev) !== record.entry) return undefined;
+  return lostEntry(one, 'it refuses AppendEntries that follows that entry');
+}

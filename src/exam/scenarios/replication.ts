@@ -1,0 +1,309 @@
+import type { Director, MessageFilter } from '../director.ts';
+import { commandIn, lastIndexIn } from '../program/rpc.ts';
+import { sendsOf } from '../program/step.ts';
+import { expectProgress } from './expectations.ts';
+import {
+  ask,
+  carriesEntries,
+  commit,
+  elect,
+  exchange,
+  is,
+  need,
+  receives,
+  sends,
+  settle,
+  until,
+  writeAlone,
+  writeMany,
+} from './moves.ts';
+import type { Scenario } from './scenario.ts';
+
+/** More entries than a small batch has. */
+const MANY = 12;
+
+/** n1 has entries of term 1 that were never committed. n2 leads, and has committed others in their place. */
+export function divergeLogs(director: Director, shared: number, stale: number, fresh: number): void {
+  elect(director, 'n1');
+  commit(director, 'n1', shared);
+  writeAlone(director, 'n1', stale);
+  elect(director, 'n2', ['n3']);
+  commit(director, 'n2', fresh);
+}
+
+/** Holds the first entries on their way to the follower, and lets later ones pass. Returns a function that delivers them. */
+export function delayFirstEntries(director: Director, follower: string): () => void {
+  const late = director.hold(carriesEntries('n1', follower));
+  director.write('n1');
+  if (late.messages.length === 0) until(director, sends(carriesEntries('n1', follower)), 'n1 sent no entries');
+  late.end();
+  return () => director.release(late.messages);
+}
+
+/**
+ * n2 has acknowledged entries that n1 wrote in its first term. They were overwritten, and n1 leads again. Its new entry has reached only
+ * n4. `beforeWrites` can hold the acknowledgements.
+ */
+function leadAgain(director: Director, beforeWrites: () => void): void {
+  elect(director, 'n1');
+  commit(director, 'n1', 1);
+  director.connect(['n1', 'n2']);
+  beforeWrites();
+  writeMany(director, 'n1', 5);
+  settle(director);
+  elect(director, 'n3', ['n4', 'n5']);
+  director.connect(['n1', 'n3', 'n4', 'n5']);
+  commit(director, 'n3', 1);
+  elect(director, 'n1', ['n4', 'n5']);
+  director.connect(['n1', 'n4']);
+  director.write('n1');
+  settle(director);
+}
+
+export const replicationScenarios: readonly Scenario[] = [
+  {
+    id: 'commits-a-write',
+    title: 'Commits writes on all nodes',
+    section: '§5.3',
+    nodes: 3,
+    play: (director) => {
+      elect(director, 'n1');
+      director.write('n2');
+      writeMany(director, 'n1', 3);
+      settle(director);
+    },
+  },
+  {
+    id: 'commits-on-a-majority',
+    title: 'Commits with a bare majority',
+    section: '§5.3',
+    nodes: 5,
+    play: (director) => {
+      elect(director, 'n1');
+      director.connect(['n1', 'n2', 'n3']);
+      expectProgress(director, ['n1', 'n2', 'n3'], true);
+    },
+  },
+  {
+    id: 'no-commit-in-a-minority',
+    title: 'Commits nothing with a minority',
+    section: '§5.3',
+    nodes: 5,
+    play: (director) => {
+      elect(director, 'n1');
+      director.connect(['n1', 'n2']);
+      director.repeat(is('append-reply', 'n2'));
+      director.write('n1');
+      until(director, receives(carriesEntries('n1', 'n2')), 'n1 sent no entries');
+      settle(director);
+    },
+  },
+  {
+    id: 'catches-up',
+    title: 'Fills the gaps of a follower',
+    section: '§5.3',
+    nodes: 3,
+    play: (director) => {
+      elect(director, 'n1', ['n2']);
+      commit(director, 'n1', MANY);
+      elect(director, 'n2', ['n1']);
+      director.connect(director.nodes);
+      until(director, receives(is('append', 'n2', 'n3')), 'n2 sent nothing to n3');
+      expectProgress(director, director.nodes, true);
+    },
+  },
+  {
+    id: 'refuses-a-shorter-log',
+    title: 'Refuses to vote for a shorter log',
+    section: '§5.4.1',
+    nodes: 3,
+    play: (director) => {
+      elect(director, 'n1');
+      commit(director, 'n1', 1);
+      director.connect(['n1', 'n2']);
+      commit(director, 'n1', 1);
+      ask(director, 'n3', 'n2');
+    },
+  },
+  {
+    id: 'refuses-an-older-log',
+    title: 'Prefers a newer log to a longer one',
+    section: '§5.4.1',
+    nodes: 3,
+    play: (director) => {
+      divergeLogs(director, 1, 4, 1);
+      ask(director, 'n1', 'n3');
+      expectProgress(director, ['n1', 'n3'], true);
+    },
+  },
+  {
+    id: 'times-out-while-refusing',
+    title: 'Times out although a refused candidate asks',
+    section: '§5.2',
+    nodes: 3,
+    play: (director) => {
+      const { electionMs } = director.subject;
+      elect(director, 'n1');
+      director.connect(['n1', 'n2']);
+      commit(director, 'n1', 1);
+      ask(director, 'n3', 'n2');
+      director.runClocks('n2', 'n3');
+      const campaigns = sends((message) => is('vote', 'n2')(message) || is('pre-vote', 'n2')(message));
+      for (let round = 0; round < 16; round += 1) {
+        director.act({ type: 'jump-clock', nodes: ['n3'], byMs: electionMs });
+        if (director.waitFor(campaigns, electionMs / 4)) return;
+      }
+      const what = 'Only n2 can win, but it never starts an election while n3 keeps asking for its vote in vain.';
+      director.play.fail({ rule: 'timer-reset-by-refusal', node: 'n2', what });
+    },
+  },
+  {
+    id: 'repairs-a-conflict',
+    title: 'Repairs a conflicting log',
+    section: '§5.3',
+    nodes: 3,
+    play: (director) => {
+      divergeLogs(director, 1, 5, 2);
+      // The new leader begins at the end of its log, where n1 has an entry of another term.
+      elect(director, 'n3', ['n2']);
+      director.connect(director.nodes);
+      until(director, receives(is('append', 'n3', 'n1')), 'n3 sent nothing to n1');
+      settle(director);
+    },
+  },
+  {
+    id: 'keeps-entries-that-agree',
+    title: 'Keeps entries when an old message arrives',
+    section: '§5.3',
+    nodes: 3,
+    play: (director) => {
+      elect(director, 'n1', ['n2']);
+      const deliver = delayFirstEntries(director, 'n2');
+      commit(director, 'n1', 1);
+      deliver();
+      settle(director);
+    },
+  },
+  {
+    id: 'appends-once',
+    title: 'Appends a repeated entry once',
+    section: '§5.3',
+    nodes: 3,
+    play: (director) => {
+      elect(director, 'n1');
+      director.repeat(carriesEntries('n1', 'n2'));
+      commit(director, 'n1', 1);
+      commit(director, 'n1', 1);
+    },
+  },
+  {
+    id: 'reads-a-late-reply',
+    title: 'Credits a late reply only with its own entries',
+    section: '§5.3',
+    nodes: 3,
+    play: (director) => {
+      elect(director, 'n1', ['n2']);
+      settle(director);
+      const replies = director.hold(is('append-reply', 'n2'));
+      director.write('n1');
+      until(director, receives(carriesEntries('n1', 'n2')), 'n1 sent no entries');
+      director.drop(is('append', 'n1'));
+      director.write('n1');
+      director.wait(director.subject.heartbeatMs + director.latencyMs);
+      need(replies.messages.length > 0, 'n2 did not answer');
+      director.release(replies.messages);
+      director.wait(director.subject.heartbeatMs + director.latencyMs);
+    },
+  },
+  {
+    id: 'forgets-old-progress',
+    title: 'Starts each term with matchIndex 0',
+    section: 'Figure 2',
+    nodes: 5,
+    play: (director) => leadAgain(director, () => undefined),
+  },
+  {
+    id: 'ignores-an-old-reply',
+    title: 'Ignores a reply of an earlier term',
+    section: '§5.1',
+    nodes: 5,
+    play: (director) => {
+      const replies = { held: director.hold(() => false) };
+      leadAgain(director, () => {
+        replies.held = director.hold(is('append-reply', 'n2', 'n1'));
+      });
+      need(replies.held.messages.length > 0, 'n2 did not answer');
+      director.release(replies.held.messages.slice(-1));
+      settle(director);
+    },
+  },
+  {
+    id: 'commits-only-confirmed',
+    title: 'Commits only entries that the leader confirms',
+    section: '§5.3',
+    nodes: 3,
+    play: (director) => {
+      divergeLogs(director, MANY, 2, 3);
+      const isShared = (index: number, commitIndex = 0): boolean => index <= MANY + 1 && commitIndex > MANY + 1;
+      elect(director, 'n3', ['n2']);
+      const steps = director.watch();
+      director.connect(director.nodes);
+      settle(director);
+      const accepted = steps()
+        .flatMap(sendsOf)
+        .filter(({ from, rpc }) => from === 'n1' && rpc.kind === 'append-reply' && rpc.isSuccess);
+      const first = accepted[0]?.request;
+      need(
+        first?.kind === 'append' && isShared(lastIndexIn(first), first.commit),
+        'the leader repaired the log with a single message',
+      );
+    },
+  },
+  {
+    id: 'keeps-uncommitted-entries',
+    title: 'Keeps its log when it is elected',
+    section: '§5.3',
+    nodes: 3,
+    play: (director) => {
+      elect(director, 'n1', ['n2']);
+      settle(director);
+      director.write('n1');
+      until(director, receives(carriesEntries('n1', 'n2')), 'n1 sent no entries');
+      // n1 commits the entry, and n2 does not learn that.
+      director.drop(is('append', 'n1'));
+      exchange(director);
+      elect(director, 'n2', ['n3']);
+      commit(director, 'n2', 1);
+    },
+  },
+  {
+    id: 'figure-8',
+    title: 'Figure 8: counts replicas only in its own term',
+    section: '§5.4.2',
+    nodes: 5,
+    play: (director) => {
+      elect(director, 'n1');
+      settle(director);
+      director.connect(['n1', 'n2']);
+      const [oldest] = writeMany(director, 'n1', MANY);
+      settle(director);
+      const { term } = director.stateOf('n1');
+      const rival = director.drop(is('append', 'n5'));
+      elect(director, 'n5', ['n3', 'n4']);
+      writeAlone(director, 'n5', 1);
+      rival.end();
+      const hasNewEntry: MessageFilter = ({ from, rpc }) =>
+        from === 'n1' && rpc.kind === 'append' && rpc.entries.some((entry) => entry.term > term);
+      const hasOldest: MessageFilter = (message) =>
+        message.to === 'n3' &&
+        message.rpc.kind === 'append' &&
+        message.rpc.entries.some((entry) => commandIn(entry) === oldest);
+      director.drop(hasNewEntry);
+      const steps = director.watch();
+      elect(director, 'n1', ['n2', 'n3']);
+      settle(director);
+      need(steps().some(receives(hasOldest)), 'n1 sent its old entries only together with one of its new term');
+      elect(director, 'n5', ['n2', 'n3', 'n4']);
+    },
+  },
+];

@@ -1,0 +1,13 @@
+import type { Director } from '../director.ts';
+
+/** A situation that shows whether a program follows a rule. Afterwards all faults end, and the cluster must recover. */
+export interface Scenario {
+  /** For `--only` and `--json`. It does not change. */
+  readonly id: string;
+  readonly title: string;
+  readonly section: string;
+  readonly nodes: number;
+  /** It belongs to a later stage than replication, and needs that too. */
+  readonly needsWrites?: true;
+  readonly play: (director: Director) => void;
+}

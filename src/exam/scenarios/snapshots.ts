@@ -1,0 +1,169 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { Director } from '../director.ts';
+import type { Send } from '../program/step.ts';
+import { expectProgress } from './expectations.ts';
+import { carriesEntries, commit, elect, exchange, is, need, receives, restart, sends, settle, until } from './moves.ts';
+import { delayFirstEntries, divergeLogs } from './replication.ts';
+import type { Scenario } from './scenario.ts';
+
+function takeSnapshot(director: Director, ...nodes: readonly NodeId[]): void {
+  for (const node of nodes) director.act({ type: 'snapshot', node });
+}
+
+/** n3 has missed entries that n1, the leader, has discarded. */
+function leaveBehind(director: Director): void {
+  const others = director.nodes.filter((node) => node !== 'n3');
+  elect(director, 'n1');
+  commit(director, 'n1', 1);
+  director.connect(others);
+  commit(director, 'n1', 4);
+  takeSnapshot(director, 'n1');
+  director.connect(director.nodes);
+}
+
+function holdFirstSnapshot(director: Director): readonly Send[] {
+  const snapshots = director.hold(is('snapshot', 'n1', 'n3'));
+  until(director, sends(is('snapshot', 'n1', 'n3')), 'n1 sent no snapshot');
+  snapshots.end();
+  return snapshots.messages;
+}
+
+export const snapshotScenarios: readonly Scenario[] = [
+  {
+    id: 'sends-a-snapshot',
+    title: 'Sends a snapshot to a follower far behind',
+    section: '§7',
+    nodes: 3,
+    play: (director) => {
+      leaveBehind(director);
+      const steps = director.watch();
+      director.repeat(is('snapshot'));
+      expectProgress(director, director.nodes, true);
+      need(steps().some(receives(is('snapshot'))), 'n1 sent no snapshot');
+    },
+  },
+  {
+    id: 'restarts-from-a-snapshot',
+    title: 'Restarts from a snapshot',
+    section: '§7',
+    nodes: 3,
+    play: (director) => {
+      leaveBehind(director);
+      until(
+        director,
+        ({ node, outputs }) => node === 'n3' && outputs.some(({ type }) => type === 'restore'),
+        'n3 restored no snapshot',
+      );
+      exchange(director);
+      restart(director, 'n1', 'n3');
+      director.connect();
+      director.runClocks('n1', 'n3');
+      director.wait(director.subject.electionMs);
+    },
+  },
+  {
+    id: 'compacts-only-applied',
+    title: 'Keeps the entries after its own snapshot',
+    section: '§7',
+    nodes: 3,
+    play: (director) => {
+      elect(director, 'n1', ['n2']);
+      commit(director, 'n1', 3);
+      director.drop(is('append-reply', 'n2'));
+      director.write('n1');
+      until(director, receives(carriesEntries('n1', 'n2')), 'n1 sent no entries');
+      takeSnapshot(director, 'n2');
+      director.connect();
+      director.runClocks('n2');
+      director.wait(director.subject.electionMs);
+    },
+  },
+  {
+    id: 'keeps-entries-after-a-snapshot',
+    title: 'Keeps the entries after the leader’s snapshot',
+    section: 'Figure 13',
+    nodes: 3,
+    play: (director) => {
+      const { heartbeatMs } = director.subject;
+      elect(director, 'n1');
+      settle(director);
+      const appends = director.hold(is('append', 'n1', 'n3'));
+      const replies = director.hold(is('append-reply', 'n2'));
+      director.write('n1');
+      until(director, receives(carriesEntries('n1', 'n2')), 'n1 sent no entries');
+      director.drop(is('append', 'n1', 'n2'));
+      director.write('n1');
+      director.wait(heartbeatMs + director.latencyMs);
+      // These carry both entries, and none as committed.
+      const early = [...appends.messages];
+      director.release(replies.messages);
+      director.wait(heartbeatMs);
+      takeSnapshot(director, 'n1');
+      const snapshots = holdFirstSnapshot(director);
+      director.release([...early, ...snapshots]);
+      director.connect();
+      director.runClocks('n3');
+      director.wait(director.subject.electionMs);
+    },
+  },
+  {
+    id: 'ignores-an-old-snapshot',
+    title: 'Ignores a snapshot that it is past',
+    section: 'Figure 13',
+    nodes: 3,
+    play: (director) => {
+      leaveBehind(director);
+      const snapshots = holdFirstSnapshot(director);
+      const steps = director.watch();
+      commit(director, 'n1', 2);
+      need(
+        steps().some(({ node, outputs }) => node === 'n3' && outputs.some(({ type }) => type === 'apply')),
+        'n1 did not send its snapshot again',
+      );
+      director.release(snapshots);
+      settle(director);
+    },
+  },
+  {
+    id: 'replaces-a-conflicting-log',
+    title: 'Replaces a conflicting log with a snapshot',
+    section: 'Figure 13',
+    nodes: 3,
+    play: (director) => {
+      divergeLogs(director, 1, 6, 2);
+      takeSnapshot(director, 'n2');
+      director.connect(director.nodes);
+      until(director, receives(is('snapshot', 'n2', 'n1')), 'n2 sent no snapshot');
+      settle(director);
+    },
+  },
+  {
+    id: 'refuses-an-old-leaders-snapshot',
+    title: 'Refuses a snapshot of an earlier term',
+    section: 'Figure 13',
+    nodes: 3,
+    play: (director) => {
+      leaveBehind(director);
+      const snapshots = holdFirstSnapshot(director);
+      director.drop(is('append', 'n2'));
+      elect(director, 'n2', ['n3']);
+      director.release(snapshots);
+      exchange(director);
+    },
+  },
+  {
+    id: 'entries-before-a-snapshot',
+    title: 'Survives entries from before its snapshot',
+    section: '§7',
+    nodes: 3,
+    play: (director) => {
+      elect(director, 'n1');
+      const deliver = delayFirstEntries(director, 'n2');
+      commit(director, 'n1', 3);
+      takeSnapshot(director, 'n2');
+      commit(director, 'n1', 1);
+      deliver();
+      settle(director);
+    },
+  },
+];

@@ -1,0 +1,31 @@
+import type { Dialect } from './program/dialect.ts';
+import type { Program } from './program/protocol.ts';
+
+/** A program, and what the exam has learned about it before the scenarios. */
+export interface Subject {
+  readonly program: Program;
+  readonly dialect: Dialect;
+  /** About its longest election timeout. */
+  readonly electionMs: number;
+  /** The longest time between two AppendEntries of an idle leader. */
+  readonly heartbeatMs: number;
+  readonly reportsLog: boolean;
+  /** The parts of Raft that it has begun. */
+  readonly has: Readonly<Record<Stage, boolean>>;
+}
+
+/** The stages of the exam, and the sentence for a program that has not begun one. */
+export const stages = {
+  elections: { title: 'Elections', missing: 'No node asks for votes.' },
+  replication: { title: 'Replication', missing: 'No leader appends a write or sends it to its followers.' },
+  crashes: { title: 'Crashes', missing: 'No node saves anything.' },
+  snapshots: { title: 'Snapshots', missing: 'A node that gets a snapshot neither saves it nor discards entries.' },
+  random: { title: 'Random faults', missing: 'No node asks for votes.' },
+} as const;
+
+export type Stage = keyof typeof stages;
+
+/** The latency of all links in a scenario. It has no spread, so messages keep their order unless the scenario changes it. */
+export function latencyMsOf({ electionMs }: Pick<Subject, 'electionMs'>): number {
+  return Math.max(1, Math.round(electionMs / 60));
+}

@@ -1,0 +1,146 @@
+import { listed } from '../base/text.ts';
+import { defaultRunConfig, type RunConfig } from '../timeline/run/run.ts';
+import { Director, NotReached } from './director.ts';
+import { PlayEnded } from './exam-play.ts';
+import { Dialect, type Mapping, type Shifts } from './program/dialect.ts';
+import type { Program } from './program/protocol.ts';
+import { commandIn } from './program/rpc.ts';
+import { sendsOf, type Step } from './program/step.ts';
+import type { Finding } from './rules/exam-rules.ts';
+import { elect, is, receives, sends } from './scenarios/moves.ts';
+import { latencyMsOf, type Subject } from './subject.ts';
+
+/** A node that does not ask for votes within this time never does. */
+const MAX_ELECTION_MS = 60_000;
+
+/** The survey reads all indexes this much higher, so that an index of -1 stays visible. */
+const MARGIN = 2;
+
+export interface Survey {
+  readonly subject: Subject;
+  /** The first node failed at its start. */
+  readonly startError?: Finding;
+  /** The program sends messages that the exam does not understand. */
+  readonly hint?: string;
+}
+
+export function scenarioConfig(subject: Pick<Subject, 'electionMs'>, nodes: number): RunConfig {
+  const network = { latency: { meanMs: latencyMsOf(subject), spreadMs: 0 }, loss: 0, duplication: 0 };
+  return { ...defaultRunConfig, nodes, network };
+}
+
+/** Watches a program without judging it, to learn its timeouts, its numbering and the stages that it has begun. */
+export function survey(program: Program, mapping: Mapping, seed: number): Survey {
+  const has = { elections: false, replication: false, crashes: false, snapshots: false, random: false };
+  const dialect = new Dialect(mapping, { log: MARGIN, vote: MARGIN, apply: MARGIN });
+  const learned = { program, dialect, electionMs: 60, heartbeatMs: 20, reportsLog: false, has };
+  const director = new Director({ subject: learned, seed, config: scenarioConfig(learned, 5), isJudged: false });
+  const { steps } = director.play;
+  let reaching: keyof typeof has = 'elections';
+  try {
+    learned.electionMs = measureTimeouts(director, director.nodes);
+    has.elections = steps.some(asksForVotes);
+    if (has.elections) {
+      elect(director, 'n1');
+      learned.heartbeatMs = measureHeartbeats(director);
+      reaching = 'replication';
+      has.replication = replicates(director);
+      reaching = 'snapshots';
+      has.snapshots = has.replication && compacts(director);
+      director.runClocks(...director.nodes);
+      learned.electionMs = Math.max(learned.electionMs, measureTimeouts(director, ['n2', 'n3', 'n4', 'n5']));
+    }
+  } catch (error) {
+    // The scenarios of that stage will meet the same error.
+    if (error instanceof PlayEnded) has[reaching] = true;
+    else if (!(error instanceof NotReached)) throw error;
+  }
+  has.crashes = steps.some(({ outputs }) => outputs.some(({ type }) => type === 'save'));
+  has.random = has.elections;
+  const reportsLog = steps.some(({ reported }) => reported.log !== undefined);
+  const subject = { ...learned, reportsLog, dialect: new Dialect(mapping, shiftsOf(steps)) };
+  const { finding } = director.play;
+  const names = [
+    ...new Set(steps.flatMap(sendsOf).flatMap(({ rpc }) => (rpc.kind === 'other' ? [rpc.name] : []))),
+  ].slice(0, 3);
+  const hint = `The nodes send ${listed(names)}, without the fields of Figure 2. A mapping file can name them.`;
+  return {
+    subject,
+    ...(finding !== undefined && steps.length === 0 && { startError: finding }),
+    ...(!has.elections && names.length > 0 && { hint }),
+  };
+}
+
+const asksForVotes = sends((message) => is('vote')(message) || is('pre-vote')(message));
+
+/** Cuts all nodes off, and returns a little more than the longest time until one of these asks for votes. */
+function measureTimeouts(director: Director, nodes: readonly string[]): number {
+  const fromUs = director.play.nowUs;
+  const waiting = new Set(nodes);
+  let longestMs = director.subject.electionMs / 1.25;
+  director.connect();
+  const isLast = (step: Step): boolean => {
+    if (asksForVotes(step) && waiting.delete(step.node)) longestMs = Math.max(longestMs, (step.atUs - fromUs) / 1_000);
+    return waiting.size === 0;
+  };
+  director.waitFor(isLast, fromUs === 0 ? MAX_ELECTION_MS : 20 * director.subject.electionMs);
+  return Math.ceil(1.25 * longestMs);
+}
+
+function measureHeartbeats(director: Director): number {
+  const { electionMs } = director.subject;
+  const steps = director.watch();
+  director.wait(2 * electionMs);
+  const moments = steps()
+    .filter(receives(is('append', 'n1', 'n2')))
+    .map(({ atUs }) => atUs);
+  const gapsUs = moments.slice(1).map((atUs, place) => atUs - (moments[place] ?? 0));
+  return Math.ceil(gapsUs.length === 0 ? electionMs / 3 : Math.max(...gapsUs) / 1_000);
+}
+
+function replicates(director: Director): boolean {
+  const steps = director.watch();
+  director.write('n1');
+  director.wait(2 * director.subject.electionMs);
+  const hasEntries = sends(({ rpc }) => rpc.kind === 'append' && rpc.entries.length > 0);
+  return steps().some((step) => hasEntries(step) || step.after.log.entries.length > step.before.log.entries.length);
+}
+
+function compacts(director: Director): boolean {
+  const machine = director.play.machineOf('n1');
+  const before = JSON.stringify(machine.disk);
+  director.connect(['n1', 'n2', 'n3']);
+  director.write('n1');
+  director.wait(director.subject.electionMs);
+  const written = JSON.stringify(machine.disk);
+  const steps = director.watch();
+  director.act({ type: 'snapshot', node: 'n1' });
+  director.connect(director.nodes);
+  director.wait(director.subject.electionMs);
+  const hasSaved = written !== before && JSON.stringify(machine.disk) !== written;
+  return (
+    hasSaved || steps().some((step) => sends(is('snapshot'))(step) || (step.reported.log?.base.index ?? 0) > MARGIN + 1)
+  );
+}
+
+/** All logs are empty at first. So the lowest index in each kind of message is the one before the first entry. */
+function shiftsOf(steps: readonly Step[]): Shifts {
+  const rpcs = steps.flatMap(sendsOf).map(({ rpc }) => rpc);
+  const shiftOf = (indexes: readonly (number | undefined)[]): number => {
+    const known = indexes.filter((index) => index !== undefined);
+    return known.length === 0 ? 0 : MARGIN - known.reduce((one, other) => Math.min(one, other));
+  };
+  const log = shiftOf(rpcs.map((rpc) => (rpc.kind === 'append' ? rpc.prev?.index : undefined)));
+  const vote = shiftOf(
+    rpcs.map((rpc) => (rpc.kind === 'vote' || rpc.kind === 'pre-vote' ? rpc.last?.index : undefined)),
+  );
+  const sent = rpcs
+    .flatMap((rpc) => (rpc.kind === 'append' ? rpc.entries : []))
+    .find((entry) => commandIn(entry) === 'x=1');
+  const applied = steps
+    .flatMap(({ outputs }) => outputs)
+    .find((output) => output.type === 'apply' && output.command === 'x=1');
+  // A log that starts at 0 can still count from 1 for its service.
+  const countsFromOne = sent !== undefined && applied?.type === 'apply' && applied.index === sent.index + log;
+  return { log, vote, apply: countsFromOne ? 0 : log };
+}

@@ -1,0 +1,21 @@
+import { describe, expect, it } from 'vitest';
+import { scaled } from '../support/scale.ts';
+import { aimed, edited, example, listOf, outcomesOf, programOf } from './subjects.ts';
+import { variations } from './variations.ts';
+
+const checks = [...aimed, 'random-faults'];
+
+it('the example reaches and passes every scenario, and random faults', () => {
+  expect(listOf(outcomesOf(programOf(example), { checks, randomRuns: scaled(100) }), 'passed')).toEqual(checks);
+});
+
+describe('A legal variation of the example fails nothing, and reaches most scenarios', () => {
+  for (const [place, { name, edits, mapping = {} }] of variations.entries()) {
+    it(name, { tags: place < 4 ? [] : ['slow'] }, () => {
+      const outcomes = outcomesOf(programOf(edited(edits)), { checks, mapping, randomRuns: scaled(40) });
+      expect(listOf(outcomes, 'failed')).toEqual([]);
+      expect(listOf(outcomes, 'not-begun')).toEqual([]);
+      expect(listOf(outcomes, 'not-reached').length).toBeLessThan(aimed.length / 4);
+    });
+  }
+});

@@ -1,0 +1,57 @@
+import { readFileSync } from 'node:fs';
+import { compileFunction } from 'node:vm';
+import { checks } from '../../src/exam/checks.ts';
+import { examine, type ExamOptions, type Outcome } from '../../src/exam/exam.ts';
+import type { Program } from '../../src/exam/program/protocol.ts';
+import { scriptGlobals, ScriptProgram } from '../../src/exam/program/script-program.ts';
+import { stripTypes } from '../../src/exam/program/strip-types.ts';
+
+export const example = readFileSync('examples/raft.ts', 'utf8');
+
+/** Pairs of a text of the example and its replacement. White space does not matter. */
+export type Edits = readonly (readonly [before: string, after: string])[];
+
+export function edited(edits: Edits): string {
+  return edits.reduce((source, [before, after]) => {
+    const pattern = new RegExp(before.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll(/\s+/g, '\\s*'));
+    if (!pattern.test(source)) throw new Error(`The example has no ${before}`);
+    return source.replace(pattern, () => after);
+  }, example);
+}
+
+/** The node reports nothing, so the exam sees only its messages. */
+export const withoutState: Edits = [['state(): object {', 'hidden(): object {']];
+
+export function programOf(source: string): Program {
+  const stripped = stripTypes(source, 'raft.ts');
+  if ('error' in stripped) throw new Error(stripped.error);
+  const run = compileFunction(stripped.code, ['exports', ...scriptGlobals]);
+  return new ScriptProgram({
+    load: (globals) => {
+      const exports = {};
+      Reflect.apply(run, undefined, [exports, ...scriptGlobals.map((name) => globals[name])]);
+      return exports;
+    },
+    placeOf: () => undefined,
+  });
+}
+
+export const aimed = checks.filter(({ scenario }) => scenario !== undefined).map(({ id }) => id);
+
+/** The outcomes by the ids of the checks. The clock stands still, so no time limit ends anything. */
+export function outcomesOf(program: Program, options: Partial<ExamOptions> = {}): Record<string, Outcome> {
+  const all = { seed: 1, mapping: {}, checks: aimed, randomRuns: 1, budgetMs: 1, explained: [], ...options };
+  const outcomes: Record<string, Outcome> = {};
+  for (const event of examine(program, all, () => 0)) {
+    if (event.type === 'refused') throw new Error(event.message);
+    if (event.type === 'result') outcomes[event.id] = event.outcome;
+  }
+  return outcomes;
+}
+
+/** One line for each check of that type. */
+export function listOf(outcomes: Record<string, Outcome>, type: Outcome['type']): string[] {
+  return Object.entries(outcomes).flatMap(([id, outcome]) =>
+    outcome.type === type ? [outcome.type === 'failed' ? `${id}: ${outcome.rule}: ${outcome.what}` : id] : [],
+  );
+}

@@ -1,0 +1,132 @@
+import type { Mapping } from '../../src/exam/program/dialect.ts';
+import { type Edits, withoutState } from './subjects.ts';
+
+/** Translates the messages of the node on their way out and in. Both arguments are functions, as source text. */
+function translated(outward: string, inward: string): Edits {
+  return [
+    ['this.host = host;', `this.host = { ...host, send: (to, message) => host.send(to, (${outward})(message)) };`],
+    [
+      'onMessage(from: string, message: Message): void {',
+      `onMessage(from: string, foreign: any): void { const message = (${inward})(foreign);`,
+    ],
+  ];
+}
+
+const shift = (by: number): string =>
+  `(message) => Object.fromEntries(Object.entries(message).map(([name, value]) => [name, /Index|Commit/.test(name) ? value + ${by} : value]))`;
+const rename = (pattern: string, replace: string): string =>
+  `(message) => Object.fromEntries(Object.entries(message).map(([name, value]) => [name.replace(${pattern}, ${replace}), value]))`;
+
+const noOp: Edits = [
+  [
+    'this.matchIndex.set(peer, 0); }',
+    'this.matchIndex.set(peer, 0); } this.log.push({ term: this.currentTerm, command: null }); this.save();',
+  ],
+  ['this.host.apply(this.lastApplied, command);', 'if (command !== null) this.host.apply(this.lastApplied, command);'],
+];
+
+const preVote: Edits = [
+  [
+    'else this.startElection();',
+    `else {
+    this.asked = new Set([this.host.id]);
+    this.resetElectionTimer();
+    for (const peer of this.host.peers) this.host.send(peer, { type: 'PreVote', term: this.currentTerm + 1, lastLogIndex: this.lastIndex(), lastLogTerm: this.lastTerm() });
+  }`,
+  ],
+  ['follow(): void {', 'follow(): void { this.asked = undefined; this.heardAt = Date.now();'],
+  [
+    '// All servers, rule 2.',
+    `const hasLeader = this.role === 'leader' || Date.now() < this.heardAt + ELECTION_MS;
+    if (message.type === 'PreVote') {
+      const isNew = message.lastLogTerm === this.lastTerm() ? message.lastLogIndex >= this.lastIndex() : message.lastLogTerm > this.lastTerm();
+      const voteGranted = isNew && !hasLeader && message.term > this.currentTerm;
+      return this.host.send(from, { type: 'PreVoteReply', term: voteGranted ? message.term : this.currentTerm, voteGranted });
+    }
+    if (message.type === 'PreVoteReply' && message.voteGranted) {
+      if (message.term !== this.currentTerm + 1 || this.role === 'leader' || !this.isMajority(this.asked?.add(from).size ?? 0)) return;
+      this.asked = undefined;
+      return this.startElection();
+    }
+    if (message.type === 'RequestVote' && hasLeader) return;
+  `,
+  ],
+];
+
+/** Everything leaves at the next tick, after one save. */
+const batched: Edits = [
+  [
+    'this.host = host;',
+    `this.real = host; this.outbox = [];
+    this.host = { ...host, send: (...args) => this.outbox.push(args), save: (disk) => { this.isDirty = true; }, setTimer: (ms) => { this.dueAt = Date.now() + ms; } };
+    host.setTimer(7);`,
+  ],
+  [
+    'onTimer(): void {',
+    `onTimer(): void {
+    if (Date.now() >= this.dueAt) this.onTimeout();
+    const { currentTerm, votedFor, log, snapshot } = this;
+    if (this.isDirty) this.real.save({ currentTerm, votedFor, log, snapshot });
+    this.isDirty = false;
+    for (const args of this.outbox.splice(0)) this.real.send(...args);
+    this.real.setTimer(7);
+  }
+  onTimeout(): void {`,
+  ],
+];
+
+const timeouts = (heartbeatMs: number, electionMs: number): Edits => [
+  ['HEARTBEAT_MS = 50', `HEARTBEAT_MS = ${heartbeatMs}`],
+  ['ELECTION_MS = 150', `ELECTION_MS = ${electionMs}`],
+];
+
+/** Changes of examples/raft.ts that the paper allows. */
+export const variations: readonly { readonly name: string; readonly edits: Edits; readonly mapping?: Mapping }[] = [
+  { name: 'no reported state', edits: withoutState },
+  { name: 'a no-op that is not applied', edits: noOp },
+  { name: 'a no-op and no reported state', edits: [...noOp, ...withoutState] },
+  { name: 'pre-vote and leader stickiness', edits: preVote },
+  { name: 'one entry for each message', edits: [['MAX_ENTRIES = 8', 'MAX_ENTRIES = 1']] },
+  { name: 'all entries in one message', edits: [['MAX_ENTRIES = 8', 'MAX_ENTRIES = 1e6']] },
+  {
+    name: 'entries only with heartbeats, and one step back for each',
+    edits: [
+      ['this.save(); for (const peer of this.host.peers) this.replicate(peer);', 'this.save();'],
+      ['Math.min(before, retryIndex)', 'before - 1'],
+      ['if (next !== before && next <= this.lastIndex()) this.replicate(peer);', ''],
+    ],
+  },
+  { name: 'saves and messages in batches', edits: batched },
+  { name: 'saves and messages in batches, and no reported state', edits: [...batched, ...withoutState] },
+  { name: 'timeouts of seconds', edits: timeouts(1_000, 3_000) },
+  { name: 'timeouts of 20 to 40 ms', edits: timeouts(5, 20) },
+  {
+    name: 'a log that starts at 0',
+    edits: [
+      ...translated(shift(-1), shift(1)),
+      ...withoutState,
+      ['this.host.apply(this.lastApplied,', 'this.host.apply(this.lastApplied - 1,'],
+      ['this.host.restore(this.snapshot.index,', 'this.host.restore(this.snapshot.index - 1,'],
+      [
+        'onSnapshot(index: number, data: string): void {',
+        'onSnapshot(index: number, data: string): void { index += 1;',
+      ],
+    ],
+  },
+  {
+    name: 'a log that starts at 0, and a service that counts from 1',
+    edits: [...translated(shift(-1), shift(1)), ...withoutState],
+  },
+  {
+    name: 'snake_case and other names of types',
+    edits: translated(
+      `(message) => (${rename('/[A-Z]/g', "(letter) => '_' + letter.toLowerCase()")})({ ...message, type: [...message.type].reverse().join('') })`,
+      `(message) => (${rename('/_(.)/g', '(_, letter) => letter.toUpperCase()')})({ ...message, type: [...message.type].reverse().join('') })`,
+    ),
+  },
+  {
+    name: 'own names in a mapping',
+    edits: translated(rename('/^term$/', "'epoch'"), rename('/^epoch$/', "'term'")),
+    mapping: { fields: { term: 'epoch' } },
+  },
+];
