@@ -18,7 +18,8 @@ function processProgram({ port, shared }: ThreadTask): Program {
     step: (node, line) => {
       Atomics.store(shared, SHARED.hasResult, 0);
       port.postMessage({ node, line } satisfies StepRequest);
-      Atomics.wait(shared, SHARED.hasResult, 0);
+      // The notification of the previous step can come late, and wake this thread too early.
+      while (Atomics.load(shared, SHARED.hasResult) === 0) Atomics.wait(shared, SHARED.hasResult, 0);
       const result = receive(port)?.message;
       if (result === undefined) throw new Error('The main thread has sent no result.');
       if ('answer' in result) return result;
