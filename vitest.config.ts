@@ -19,6 +19,7 @@ export const slowTests = [
   'test/etcd/export-keys.test.ts',
   'test/etcd/local-cluster.test.ts',
   'test/etcd/watched-cluster.test.ts',
+  'test/exam/etcd-raft.test.ts',
   'test/scripts/start.test.ts',
   'test/server/api/limits.test.ts',
   'test/server/api/malformed-requests.test.ts',

@@ -1,0 +1,52 @@
+import { execFile, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import * as v from 'valibot';
+import { expect, it } from 'vitest';
+import { checks } from '../../src/exam/checks.ts';
+import { runWhitewater } from '../cli/run-whitewater.ts';
+
+const source = 'examples/etcd-raft/main.go';
+const go = process.env['GO'] ?? 'go';
+const goPath = ['/usr/share/gocode', ...(process.env['GOPATH']?.split(delimiter) ?? [])].find((folder) =>
+  existsSync(join(folder, 'src/go.etcd.io/etcd/raft/rawnode.go')),
+);
+
+const notReached = [
+  // The first AppendEntries that the follower accepts already replaces its conflicting entries.
+  'commits-only-confirmed',
+  // The followers ignore an old leader without an answer, so it does not step down and campaign again.
+  'figure-8',
+  // The leader sends entries ahead of the replies, so it needs no snapshot for a follower that has refused nothing.
+  'keeps-entries-after-a-snapshot',
+];
+
+const lineSchema = v.object({ id: v.optional(v.string()), outcome: v.optional(v.string()) });
+
+async function outputOf(file: string, ...args: string[]): Promise<string> {
+  const env = { ...process.env, GOPATH: goPath, GO111MODULE: 'off' };
+  return (await promisify(execFile)(file, args, { env })).stdout.trim();
+}
+
+it('finds no mistake in the Raft library of etcd', async ({ skip, onTestFinished }) => {
+  if (spawnSync(go, ['version']).status !== 0) return skip('There is no Go: put it on the PATH, or name it in GO.');
+  if (goPath === undefined) return skip('There are no sources of etcd: install Debian’s golang-etcd-server-dev.');
+  const folder = await mkdtemp(join(tmpdir(), 'whitewater-etcd-raft-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const binary = join(folder, 'etcd-raft.exe');
+  expect(await outputOf(join(await outputOf(go, 'env', 'GOROOT'), 'bin/gofmt'), '-l', source)).toBe('');
+  await outputOf(go, 'vet', source);
+  await outputOf(go, 'build', '-o', binary, source);
+
+  const { code, out, note } = await runWhitewater(['test', '--json', '--runs', '20', '--out', folder, '--', binary]);
+
+  const lines = out.trim().split('\n');
+  const results = lines.map((line) => v.parse(lineSchema, JSON.parse(line))).filter(({ id }) => id !== undefined);
+  expect(results, out + note).toEqual(
+    checks.map(({ id }) => ({ id, outcome: notReached.includes(id) ? 'not-reached' : 'passed' })),
+  );
+  expect(code).toBe(0);
+});
