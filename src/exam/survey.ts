@@ -1,4 +1,5 @@
 import { listed } from '../base/text.ts';
+import type { NodeId } from '../raft/types.ts';
 import { defaultRunConfig, type RunConfig } from '../timeline/run/run.ts';
 import { Director, NotReached } from './director.ts';
 import { PlayEnded } from './exam-play.ts';
@@ -41,14 +42,15 @@ export function survey(program: Program, mapping: Mapping, seed: number): Survey
     learned.electionMs = measureTimeouts(director, director.nodes);
     has.elections = steps.some(asksForVotes);
     if (has.elections) {
-      elect(director, 'n1');
-      learned.heartbeatMs = measureHeartbeats(director);
+      const leader = findLeader(director);
+      const followers = director.nodes.filter((node) => node !== leader);
+      learned.heartbeatMs = measureHeartbeats(director, leader);
       reaching = 'replication';
-      has.replication = replicates(director);
+      has.replication = replicates(director, leader);
       reaching = 'snapshots';
-      has.snapshots = has.replication && compacts(director);
+      has.snapshots = has.replication && compacts(director, leader, followers);
       director.runClocks(...director.nodes);
-      learned.electionMs = Math.max(learned.electionMs, measureTimeouts(director, ['n2', 'n3', 'n4', 'n5']));
+      learned.electionMs = Math.max(learned.electionMs, measureTimeouts(director, followers));
     }
   } catch (error) {
     // The scenarios of that stage will meet the same error.
@@ -74,7 +76,7 @@ export function survey(program: Program, mapping: Mapping, seed: number): Survey
 const asksForVotes = sends((message) => is('vote')(message) || is('pre-vote')(message));
 
 /** Cuts all nodes off, and returns a little more than the longest time until one of these asks for votes. */
-function measureTimeouts(director: Director, nodes: readonly string[]): number {
+function measureTimeouts(director: Director, nodes: readonly NodeId[]): number {
   const fromUs = director.play.nowUs;
   const waiting = new Set(nodes);
   let longestMs = director.subject.electionMs / 1.25;
@@ -87,34 +89,47 @@ function measureTimeouts(director: Director, nodes: readonly string[]): number {
   return Math.ceil(1.25 * longestMs);
 }
 
-function measureHeartbeats(director: Director): number {
+/** Lets the nodes elect one by themselves. If they cannot, or keep changing it, only the clock of n1 runs. */
+function findLeader(director: Director): NodeId {
+  const { electionMs } = director.subject;
+  director.connect(director.nodes);
+  director.waitFor(receives(is('append')), 10 * electionMs);
+  director.wait(electionMs);
+  const leader = director.nodes.find((node) => director.stateOf(node).role === 'leader');
+  if (leader !== undefined && !director.waitFor(asksForVotes, 2 * electionMs)) return leader;
+  elect(director, 'n1');
+  return 'n1';
+}
+
+function measureHeartbeats(director: Director, leader: NodeId): number {
   const { electionMs } = director.subject;
   const steps = director.watch();
   director.wait(2 * electionMs);
   const moments = steps()
-    .filter(receives(is('append', 'n1', 'n2')))
+    .filter(receives(is('append', leader, leader === 'n1' ? 'n2' : 'n1')))
     .map(({ atUs }) => atUs);
   const gapsUs = moments.slice(1).map((atUs, place) => atUs - (moments[place] ?? 0));
   return Math.ceil(gapsUs.length === 0 ? electionMs / 3 : Math.max(...gapsUs) / 1_000);
 }
 
-function replicates(director: Director): boolean {
+function replicates(director: Director, leader: NodeId): boolean {
   const steps = director.watch();
-  director.write('n1');
+  director.write(leader);
   director.wait(2 * director.subject.electionMs);
   const hasEntries = sends(({ rpc }) => rpc.kind === 'append' && rpc.entries.length > 0);
   return steps().some((step) => hasEntries(step) || step.after.log.entries.length > step.before.log.entries.length);
 }
 
-function compacts(director: Director): boolean {
-  const machine = director.play.machineOf('n1');
+function compacts(director: Director, leader: NodeId, followers: readonly NodeId[]): boolean {
+  const machine = director.play.machineOf(leader);
   const before = JSON.stringify(machine.disk);
-  director.connect(['n1', 'n2', 'n3']);
-  director.write('n1');
+  director.runClocks(leader, ...followers.slice(1));
+  director.connect([leader, ...followers.slice(1)]);
+  director.write(leader);
   director.wait(director.subject.electionMs);
   const written = JSON.stringify(machine.disk);
   const steps = director.watch();
-  director.act({ type: 'snapshot', node: 'n1' });
+  director.act({ type: 'snapshot', node: leader });
   director.connect(director.nodes);
   director.wait(director.subject.electionMs);
   const hasSaved = written !== before && JSON.stringify(machine.disk) !== written;

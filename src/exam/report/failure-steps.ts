@@ -52,6 +52,14 @@ export function tellSteps(
       world = changeWorld(world, event.action, atUs);
       deed = deedOfAction(atUs, event.action, world);
     }
+    if (event.type === 'action' && event.action.type === 'crash') {
+      const { node } = event.action;
+      const [sent] = steps
+        .filter((step) => step.isCutShort && step.node === node && step.atUs === atUs - 1)
+        .flatMap(sendsOf);
+      if (sent !== undefined)
+        add(deeds, { atUs, nodes: [node], verb: ['sends', 'send'], rest: `${nameRpc(sent.rpc)} to ${sent.to}` });
+    }
     if (event.type === 'action' && event.action.type === 'change-message') {
       const { messageId, change, from, to } = event.action;
       const rpc = messages.get(messageId)?.rpc;

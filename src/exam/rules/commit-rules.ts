@@ -101,7 +101,7 @@ export class CommitRules {
 
   /** The write that is committed at that index. Undefined for a no-op, and if it is unknown. */
   #commandAt({ entries }: Case, index: number): string | undefined {
-    const commands = [entries.committableAt(index)?.command, this.#applied.get(index)?.command];
+    const commands = [this.#applied.get(index)?.command, entries.committableAt(index)?.command];
     return commands.find((command) => this.#proposed.has(command));
   }
 
@@ -121,7 +121,7 @@ function describeEarlyCommit(one: Case, own: KnownEntry | undefined, name: strin
   const { step, entries } = one;
   const holders = own === undefined ? [step.node] : entries.holdersOf(own);
   if (own !== undefined && own.term < step.after.term && holders.length >= entries.majority) {
-    const what = `commits ${name} in term ${step.after.term}, before an entry of its own term has a majority. A later leader can still overwrite it.`;
+    const what = `commits ${name} in term ${step.after.term}, before an entry of its own term has a majority. A node with an entry of a later term at that index could still be elected, and overwrite it.`;
     return finding(one, 'figure-8', what);
   }
   const what = `commits ${name}, but only ${listed(holders)} ${holders.length === 1 ? 'has' : 'have'} it. It needs ${entries.majority} nodes.`;

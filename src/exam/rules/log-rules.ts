@@ -83,6 +83,13 @@ export function checkAppend(one: Case, { prev, entries: sent, term }: RpcOf<'app
   if (other !== undefined) {
     return finding(one, 'wrong-previous-entry', `names ${nameEntry(other)} in AppendEntries, which is not in its log.`);
   }
+  const { campaign } = one.record.life;
+  const elected = campaign?.term === term ? campaign.last : undefined;
+  const replacing = sent.find((entry) => entry.term === term && entry.index <= (elected?.index ?? 0));
+  if (elected !== undefined && replacing !== undefined) {
+    const what = `sends ${nameEntry(replacing)}, although it was elected with a log up to ${nameEntry(elected)}.`;
+    return finding(one, 'leader-rewrites-log', what);
+  }
   const changed = entries.add(prev, sent);
   if (changed !== undefined) {
     const rule = changed.term === term ? 'leader-rewrites-log' : 'logs-differ';

@@ -11,8 +11,11 @@ function campaignTogether(
   candidates: readonly NodeId[],
 ): (from: NodeId, ...to: NodeId[]) => readonly Send[] {
   const requests: Interception = director.hold(is('vote'));
+  // A candidate would answer a pre-vote with its term, and so move the next one beyond it.
+  const preVotes = director.drop(is('pre-vote', undefined, candidates));
   const terms = new Set(candidates.map((node) => campaign(director, node)));
   requests.end();
+  preVotes.end();
   need(terms.size === 1, 'the candidates had different terms');
   return (from, ...to) => requests.messages.filter(is('vote', from, to));
 }

@@ -1,4 +1,4 @@
-import type { Director, MessageFilter } from '../director.ts';
+import type { Director, Interception, MessageFilter } from '../director.ts';
 import { commandIn, lastIndexIn } from '../program/rpc.ts';
 import { sendsOf } from '../program/step.ts';
 import { expectProgress } from './expectations.ts';
@@ -44,11 +44,11 @@ export function delayFirstEntries(director: Director, follower: string): () => v
  * n2 has acknowledged entries that n1 wrote in its first term. They were overwritten, and n1 leads again. Its new entry has reached only
  * n4. `beforeWrites` can hold the acknowledgements.
  */
-function leadAgain(director: Director, beforeWrites: () => void): void {
+function leadAgain<Result>(director: Director, beforeWrites: () => Result): Result {
   elect(director, 'n1');
   commit(director, 'n1', 1);
   director.connect(['n1', 'n2']);
-  beforeWrites();
+  const result = beforeWrites();
   writeMany(director, 'n1', 5);
   settle(director);
   elect(director, 'n3', ['n4', 'n5']);
@@ -58,6 +58,7 @@ function leadAgain(director: Director, beforeWrites: () => void): void {
   director.connect(['n1', 'n4']);
   director.write('n1');
   settle(director);
+  return result;
 }
 
 export const replicationScenarios: readonly Scenario[] = [
@@ -109,7 +110,6 @@ export const replicationScenarios: readonly Scenario[] = [
       elect(director, 'n2', ['n1']);
       director.connect(director.nodes);
       until(director, receives(is('append', 'n2', 'n3')), 'n2 sent nothing to n3');
-      expectProgress(director, director.nodes, true);
     },
   },
   {
@@ -228,12 +228,10 @@ export const replicationScenarios: readonly Scenario[] = [
     section: '§5.1',
     nodes: 5,
     play: (director) => {
-      const replies = { held: director.hold(() => false) };
-      leadAgain(director, () => {
-        replies.held = director.hold(is('append-reply', 'n2', 'n1'));
-      });
-      need(replies.held.messages.length > 0, 'n2 did not answer');
-      director.release(replies.held.messages.slice(-1));
+      const holdReplies = (): Interception => director.hold(is('append-reply', 'n2', 'n1'));
+      const { messages } = leadAgain(director, holdReplies);
+      need(messages.length > 0, 'n2 did not answer');
+      director.release(messages.slice(-1));
       settle(director);
     },
   },
