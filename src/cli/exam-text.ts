@@ -40,7 +40,7 @@ function describeFailure(failure: ExamFailure, id: string, file: string | undefi
     ...prints.map(({ atUs, node = '', text }) => `${secondsOf(atUs).padStart(12)} s  ${node}  ${text}`),
     '',
     ...(file === undefined ? [] : [`To watch it, drop ${file} on the playground (whitewater play).`]),
-    `To repeat it, add --only ${id} --seed ${seed}`,
+    `To repeat it, use the options --only ${id} --seed ${seed}`,
   ];
   return lines.map((line) => (line === '' ? '\n' : `${INDENT}${line}\n`)).join('');
 }

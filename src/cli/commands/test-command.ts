@@ -52,7 +52,7 @@ Exit codes:
   0  at least one stage was examined, and all rules hold
   1  a rule is broken, the cluster stalls, or the program fails or hangs after its start
   2  the program does not build or start, or an option is invalid
-  3  nothing could be examined`;
+  3  nothing could be examined, the program is not deterministic, or the exam was stopped`;
 
 /** `whitewater test`: examines another implementation of Raft. */
 export const addTestCommand: AddCommand = (program, terminal, exit) => {
@@ -132,13 +132,19 @@ function readMapping(path: string): Mapping | { readonly error: string } {
   }
 }
 
+/** The reason if the whole stage is not begun. Single scenarios of a later stage can lack only the writes. */
+function missingStageIn({ stage }: Check, outcome: Outcome): string | undefined {
+  if (outcome.type !== 'not-begun') return undefined;
+  return stage === 'replication' || outcome.reason !== stages.replication.missing ? outcome.reason : undefined;
+}
+
 /** Prints results as they come, and saves the failures. */
 class ExamPrinter {
   readonly #chosen: readonly Check[];
   readonly #flags: TestFlags;
   readonly #terminal: Terminal;
   readonly #outcomes: Outcome[] = [];
-  #last: { readonly check: Check; readonly outcome: Outcome } | undefined;
+  #stage: Check['stage'] | undefined;
   #refusal: Extract<ExamEvent, { readonly type: 'refused' }> | undefined;
 
   constructor(chosen: readonly Check[], flags: TestFlags, terminal: Terminal) {
@@ -184,15 +190,11 @@ class ExamPrinter {
     const { id, stage, title } = check;
     const failure = outcome.type === 'failed' ? outcome.failure : undefined;
     const file = failure && this.#save(id, failure);
-    const isFirst = this.#last?.check.stage !== stage;
+    const isFirst = this.#stage !== stage;
     // A stage that is not begun takes one line.
-    const isRepeated = !isFirst && outcome.type === 'not-begun' && this.#last?.outcome.type === 'not-begun';
-    const isWholeStage = isFirst && outcome.type === 'not-begun';
-    const line = isWholeStage
-      ? `  not begun   ${outcome.reason}\n`
-      : isRepeated
-        ? ''
-        : describeResult(check, outcome, file);
+    const reason = missingStageIn(check, outcome);
+    const stageLine = isFirst ? `  not begun   ${reason}\n` : '';
+    const line = reason === undefined ? describeResult(check, outcome, file) : stageLine;
     const { type, ...details } =
       outcome.type === 'failed' ? { type: outcome.type, rule: outcome.rule, what: outcome.what } : outcome;
     const value = {
@@ -208,7 +210,7 @@ class ExamPrinter {
     };
     printResult(this.#terminal, this.#flags, value, `${isFirst ? `${stages[stage].title}\n` : ''}${line}`);
     this.#outcomes.push(outcome);
-    this.#last = { check, outcome };
+    this.#stage = stage;
   }
 
   /** Returns the path, or undefined if it cannot be written. */

@@ -28,6 +28,14 @@ function processProgram({ port, shared }: ThreadTask): Program {
   };
 }
 
+function scriptProgram(path: string): Program {
+  // An error keeps the thread alive, and has the line of the call.
+  process.exit = (code = 0): never => {
+    throw new ProgramError('program-fails', `exits with code ${code}`);
+  };
+  return new ScriptProgram(readScript(path));
+}
+
 /** Shows the main thread which step is running. */
 function watched(program: Program, { shared, fatalSteps }: ThreadTask): Program {
   const keys = new Map<NodeId, number>();
@@ -51,7 +59,7 @@ function watched(program: Program, { shared, fatalSteps }: ThreadTask): Program 
 
 function run(task: ThreadTask): void {
   try {
-    const program = task.script === undefined ? processProgram(task) : new ScriptProgram(readScript(task.script));
+    const program = task.script === undefined ? processProgram(task) : scriptProgram(task.script);
     for (const event of examine(watched(program, task), task.options, () => performance.now())) post(event);
   } catch (error) {
     if (!(error instanceof BuildError)) throw error;

@@ -1,0 +1,286 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { readFile } from '../../../src/check/read-file.ts';
+import { checks } from '../../../src/exam/checks.ts';
+import { stripTypes } from '../../../src/exam/program/strip-types.ts';
+import { edited, example } from '../../exam/subjects.ts';
+import { eventually } from '../../support/eventually.ts';
+import { runInProcess } from '../run-in-process.ts';
+import { type CommandResult, isRunning, RunningCommand } from '../run-whitewater.ts';
+
+const slow = { tags: ['slow'] };
+const folder = mkdtempSync(join(tmpdir(), 'whitewater-test-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+let files = 0;
+function write(name: string, text: string): string {
+  files += 1;
+  const path = join(folder, `${files}-${name}`);
+  writeFileSync(path, text);
+  return path;
+}
+
+const start = (...args: string[]): RunningCommand => new RunningCommand(['test', '--out', folder, ...args]);
+const exam = (...args: string[]): Promise<CommandResult> => start(...args).ended;
+const first = checks[0]?.id ?? '';
+const examFirst = (...args: string[]): Promise<CommandResult> => exam('--json', '--only', first, ...args);
+
+function linesOf({ out }: CommandResult): Record<string, unknown>[] {
+  return out
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Record<string, unknown>);
+}
+
+/** A class that runs `code` in line 5 when its timer ends. */
+function scriptWith(code: string): string {
+  const lines = [
+    'interface Host { setTimer(ms: number): void }',
+    'export class Raft {',
+    '  constructor(readonly host: Host) { host.setTimer(100); }',
+    '  onTimer(): void {',
+    `    ${code}`,
+    '  }',
+    '}',
+  ];
+  return write('raft.ts', lines.join('\n'));
+}
+
+interface TestProcess {
+  /** With the leading `--`. */
+  readonly args: readonly string[];
+  readonly pids: () => readonly number[];
+}
+
+/** A process that records its id, and ignores the end of its input. `code` gets each `input`, and has `answer`. */
+function processOf(code: string, prelude = ''): TestProcess {
+  const pidFile = write('pids', '');
+  const path = write(
+    'node.cjs',
+    `const fs = require('node:fs');
+    const record = (pid) => fs.appendFileSync(${JSON.stringify(pidFile)}, pid + '\\n');
+    const answer = (value) => console.log(JSON.stringify(value));
+    record(process.pid);
+    setInterval(() => {}, 1000);
+    ${prelude}
+    require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
+      const input = JSON.parse(line);
+      ${code}
+    });`,
+  );
+  const pids = (): number[] => readFileSync(pidFile, 'utf8').split('\n').filter(Boolean).map(Number);
+  return { args: ['--', process.execPath, path], pids };
+}
+
+const processWith = (onWake: string): TestProcess =>
+  processOf(`if (input.start) return answer({ wakeAt: input.now + 100 });\n${onWake}`);
+
+/** A killed process keeps its id until its new parent has collected it. */
+async function expectNoneLeft({ pids }: TestProcess): Promise<void> {
+  expect(pids()).not.toEqual([]);
+  await expect.poll(() => pids().filter(isLive), { timeout: 10_000 }).toEqual([]);
+}
+
+function isLive(pid: number): boolean {
+  try {
+    return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+  } catch {
+    return isRunning(pid);
+  }
+}
+
+const votesTwice = edited([['isCurrent && isFree && isUpToDate', 'isCurrent && isUpToDate']]);
+
+describe('whitewater test', () => {
+  it('passes the example in the chosen stage, and exits with 0', async () => {
+    const result = await exam('examples/raft.ts', '--only', 'elections', '--json');
+    const chosen = checks.filter(({ stage }) => stage === 'elections');
+    expect(linesOf(result)).toEqual([
+      ...chosen.map(({ id, stage, title }) => ({ type: 'result', id, stage, title, outcome: 'passed' })),
+      { type: 'totals', passed: chosen.length, failed: 0, notReached: 0, notBegun: 0, notRun: 0 },
+    ]);
+    expect(result).toMatchObject({ code: 0, note: '' });
+  });
+
+  it('explains a broken rule, saves a run that opens without the program, and exits with 1', async () => {
+    const { code, out } = await exam(write('raft.ts', votesTwice), '--only', 'elections');
+    expect(out).toMatch(
+      /FAILED[^]*The rule \([^]*The usual cause: [^]*The shortest run[^]* 1\. [^]*--only \S+ --seed 1/,
+    );
+    expect(code).toBe(1);
+    const [, file = ''] = /drop (.+) on the playground/.exec(out) ?? [];
+    expect(readFile(readFileSync(file))).toMatchObject({ type: 'trace' });
+  });
+
+  it('names the line of a syntax error, and exits with 2', async () => {
+    const path = scriptWith('const = 1;');
+    const result = await examFirst(path);
+    expect(result.note).toContain(`${path}:5: `);
+    expect(linesOf(result)).toEqual([{ error: result.note.trim() }]);
+    expect(result.code).toBe(2);
+  });
+
+  it('gives each stage that is not begun one line, and exits with 3 if all are', slow, async () => {
+    const { code, out } = await exam(write('raft.js', 'export default class {}'));
+    expect(out.match(/not begun {3}No node asks for votes\./g)).toHaveLength(5);
+    expect(code).toBe(3);
+  });
+
+  it('lists every scenario of a stage that lacks only the writes', slow, async () => {
+    const path = write('raft.ts', edited([['onPropose(command', 'unused(command']]));
+    const { out } = await exam(path, '--only', 'crashes');
+    const titles = checks.filter(({ stage }) => stage === 'crashes').map(({ title }) => title);
+    expect(titles.filter((title) => !out.includes(title))).toEqual([]);
+  });
+
+  it('repeats a failure with the same seed, and plays another run with another seed', slow, async () => {
+    const path = write('raft.ts', votesTwice);
+    const failureWith = async (seed: string, only: string): Promise<Record<string, unknown> | undefined> =>
+      linesOf(await exam(path, '--json', '--seed', seed, '--only', only)).find((line) => 'steps' in line);
+    const failure = await failureWith('7', 'elections');
+    expect(failure).toMatchObject({ outcome: 'failed', rule: 'votes-twice', seed: 7 });
+    expect(await failureWith('7', String(failure?.['id']))).toEqual(failure);
+    expect((await failureWith('8', 'elections'))?.['steps']).not.toEqual(failure?.['steps']);
+  });
+
+  it('asks for a mapping if it recognises no message, and passes with one', slow, async () => {
+    const path = write('raft.ts', example.replaceAll(/\bterm\b/g, 'epoch'));
+    const without = await examFirst(path);
+    expect(without.out).toContain('A mapping file can name them.');
+    expect(without.code).toBe(3);
+    const mapping = write('names.json', '{"fields":{"term":"epoch"}}');
+    expect(await examFirst(path, '--mapping', mapping)).toMatchObject({ code: 0 });
+  });
+
+  it('passes the example as a process that speaks JSON lines', slow, async () => {
+    const stripped = stripTypes(example, 'raft.ts');
+    const program = processOf(
+      `const out = (last = { do: [] });
+      now = input.now;
+      if (input.start) {
+        let { id, nodes, seed, disk } = input.start;
+        const add = (effect) => last.do.push(structuredClone(effect));
+        node = new exports.Raft({
+          id, disk, peers: nodes.filter((one) => one !== id), print: console.error,
+          random: () => (seed = (seed * 48271 + 1) % 2147483647) / 2147483647,
+          setTimer: (ms) => (last.wakeAt = now + ms),
+          send: (to, body) => add({ send: { to, body } }),
+          save: (save) => add({ save }),
+          apply: (index, command) => add({ apply: { index, command } }),
+          restore: (index, data) => add({ restore: { index, data } }),
+        });
+      } else if (input.message) node.onMessage(input.message.from, input.message.body);
+      else if (input.wake) node.onTimer();
+      else if (input.propose) node.onPropose(input.propose);
+      else node.onSnapshot(input.snapshot.index, input.snapshot.data);
+      answer({ ...out, state: node.state() });`,
+      `let node, last, now; ${'code' in stripped ? stripped.code : ''}`,
+    );
+    const result = await exam('--json', '--only', 'snapshots', ...program.args);
+    expect(linesOf(result).at(-1)).toMatchObject({ failed: 0, notReached: 0, notBegun: 0, notRun: 0 });
+    expect(result.code).toBe(0);
+    await expectNoneLeft(program);
+  });
+
+  it.each([
+    [[], 'Name your program'],
+    [['raft.ts', '--only', 'votes'], 'There is no stage or scenario'],
+    [['raft.ts', '--seed', '-1'], 'It must be a whole number'],
+    [['raft.ts', '--mapping', join(folder, 'absent.json')], 'absent.json'],
+    [['raft.ts', '--mapping', write('names.json', '{\n"fields": }')], 'Line 2 is not valid JSON.'],
+    [['raft.ts', '--mapping', write('names.json', '{"fields":{"epoch":"term"}}')], '"epoch" is none of the fields'],
+  ])('refuses invalid options with exit code 2 (%#)', async (args, words) => {
+    const { code, note } = await runInProcess(['test', ...args]);
+    expect(note).toContain(words);
+    expect(code).toBe(2);
+  });
+});
+
+async function expectFailure(args: readonly string[], rule: string, words: RegExp): Promise<void> {
+  const result = await examFirst(...(rule === 'program-hangs' ? ['--step-timeout', '1000'] : []), ...args);
+  const [line] = linesOf(result);
+  expect(line).toMatchObject({ outcome: 'failed', rule });
+  expect(line?.['what']).toMatch(/^When the timer of n\d ends, it /);
+  expect(line?.['what']).toMatch(words);
+  expect(result).toMatchObject({ code: 1, note: '' });
+}
+
+async function expectRefusal(args: readonly string[], code: number, words: RegExp): Promise<void> {
+  const result = await exam('--only', first, ...args);
+  expect(result.note).toMatch(words);
+  expect(result.note.trim()).not.toContain('\n');
+  expect(result).toMatchObject({ code, out: '' });
+}
+
+describe('a bad script', slow, () => {
+  it.each([
+    ['throws', 'throw new RangeError("no quorum");', 'program-fails', /throws "RangeError: no quorum" at .*raft\.ts:5/],
+    ['overflows its stack', 'this.onTimer();', 'program-fails', /Maximum call stack.*raft\.ts:\d/],
+    ['exits', 'process.exit(4);', 'program-fails', /exits with code 4 at .*raft\.ts:5/],
+    ['hangs', 'for (;;);', 'program-hangs', /gives no answer within 1/],
+    ['floods', 'for (;;) console.log("again");', 'program-floods', /10,000 times in one step at .*raft\.ts:5/],
+    ['sends to no node', 'this.host.send("n9", {});', 'answers-nonsense', /sends a message to "n9"/],
+    ['uses a real timer', 'setTimeout(() => {}, 1);', 'program-fails', /in place of host\.setTimer at .*raft\.ts:5/],
+  ])('fails if it %s', (_, code, rule, words) => expectFailure([scriptWith(code)], rule, words));
+
+  it('is refused if it is not deterministic', () =>
+    expectRefusal([scriptWith('this.host.save(String(process.hrtime.bigint()));')], 3, /^n\d is not deterministic/));
+
+  it.each([
+    ['is missing', join(folder, 'absent.ts'), /absent\.ts/],
+    ['exports no class', write('raft.ts', 'class Raft {}'), /no exported class Raft/],
+    ['throws while it loads', write('raft.ts', '\nthrow new Error("early");'), /When n1 starts.*early.*raft\.ts:2/],
+    ['imports a missing file', write('raft.ts', 'import "./absent.ts";'), /absent\.ts/],
+  ])('does not start if it %s', (_, path, words) => expectRefusal([path], 2, words));
+
+  it('ends at Ctrl-C while it hangs', async () => {
+    const marker = join(folder, 'hangs');
+    const command = start(scriptWith(`require("node:fs").writeFileSync(${JSON.stringify(marker)}, ""); for (;;);`));
+    await eventually('the script hangs', () => existsSync(marker) || undefined);
+    expect(await command.end()).toMatchObject({ code: 3, note: '' });
+  });
+});
+
+describe('a bad process', slow, () => {
+  it.each([
+    ['throws', 'throw new RangeError("no quorum");', 'program-fails', /code 1 after it prints "RangeError: no quorum"/],
+    ['exits', 'process.exit(0);', 'program-fails', /exits with code 0/],
+    ['hangs', 'fs.writeSync(1, "waiting\\n"); for (;;);', 'program-hangs', /no answer within 1.*"waiting"/],
+    ['floods', 'setInterval(() => console.log("x".repeat(1e6)));', 'program-floods', /more than 16 MiB/],
+    ['cuts its answer short', 'console.log(\'{"do":[\');', 'answers-nonsense', /not JSON: \{"do":\[/],
+    ['answers with another field', 'answer({ send: [] });', 'answers-nonsense', /the field "send"/],
+    ['answers twice', 'console.log("{}\\n{}");', 'answers-nonsense', /a second answer/],
+  ])('fails if it %s', async (_, code, rule, words) => {
+    const program = processWith(code);
+    await expectFailure(program.args, rule, words);
+    await expectNoneLeft(program);
+  });
+
+  it('is refused if it is not deterministic', async () => {
+    const program = processWith('answer({ do: [{ save: Math.random() }] });');
+    await expectRefusal(program.args, 3, /^n\d is not deterministic: in step \d+/);
+    await expectNoneLeft(program);
+  });
+
+  it('does not start if its command is missing', () =>
+    expectRefusal(['--', join(folder, 'absent')], 2, /there is no command .*absent/));
+
+  it('does not start if it has a syntax error', () => expectRefusal(processOf('const = 1;').args, 2, /SyntaxError/));
+
+  it('does not start if it never answers', async () => {
+    const program = processOf('');
+    await expectRefusal(['--step-timeout', '200', ...program.args], 2, /When n1 starts, it gives no answer within/);
+    await expectNoneLeft(program);
+  });
+
+  it.each(['SIGINT', 'SIGTERM'] as const)('ends with its own children at %s', async (signal) => {
+    const child = `require('node:child_process').spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'])`;
+    const program = processOf(`record(${child}.pid);`);
+    const command = start(...program.args);
+    await eventually('the process has a child', () => program.pids()[1]);
+    expect(await command.end(signal)).toMatchObject({ code: 3, note: '' });
+    await expectNoneLeft(program);
+  });
+});
