@@ -8,6 +8,7 @@ import type { Action } from '../timeline/run/action.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
 import { nodeIds, type World } from '../timeline/run/world.ts';
 import { ProgramMachine, ProgramNode } from './program/program-node.ts';
+import { ProgramError, type ProgramOutput } from './program/protocol.ts';
 import { describeInput, sendsOf, type Step } from './program/step.ts';
 import type { ExamRuleId, Finding } from './rules/exam-rules.ts';
 import { Referee } from './rules/referee.ts';
@@ -67,7 +68,7 @@ export class ExamPlay {
       config,
       startNode: (surroundings) =>
         new ProgramNode(surroundings, {
-          program: subject.program,
+          program: { step: (node, line) => this.#step(node, line) },
           dialect: subject.dialect,
           machine: this.machineOf(surroundings.id),
           onStep: (step) => this.#see(step),
@@ -107,6 +108,12 @@ export class ExamPlay {
   fail(finding: Finding): never {
     this.#find(finding);
     throw new PlayEnded();
+  }
+
+  /** Other nodes often hang in the same moment, and each would cost the whole time limit. */
+  #step(node: NodeId, line: string): ProgramOutput {
+    if (this.finding?.rule === 'program-hangs') throw new ProgramError('program-hangs', 'is not asked');
+    return this.#options.subject.program.step(node, line);
   }
 
   #see(step: Step): void {
