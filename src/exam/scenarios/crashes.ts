@@ -1,6 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { Director } from '../director.ts';
 import {
+  applies,
   campaign,
   commit,
   crashInSave,
@@ -117,6 +118,23 @@ export const crashScenarios: readonly Scenario[] = [
       director.write('n1');
       awaitCrash();
       settle(director);
+    },
+  },
+  {
+    id: 'saves-before-it-commits',
+    title: 'Saves its own entries before it counts them',
+    section: 'Figure 2',
+    nodes: 3,
+    needsWrites: true,
+    play: (director) => {
+      elect(director, 'n1', ['n2']);
+      settle(director);
+      // A leader may save while it sends (thesis 10.2.1). Here its majority needs its own copy.
+      until(director, applies('n1', director.write('n1')), 'n1 did not commit a write');
+      restart(director, 'n1');
+      director.connect();
+      director.runClocks('n1');
+      director.wait(director.subject.electionMs);
     },
   },
   {

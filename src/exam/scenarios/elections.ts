@@ -97,6 +97,24 @@ export const electionScenarios: readonly Scenario[] = [
     },
   },
   {
+    id: 'keeps-its-vote-when-behind',
+    title: 'Keeps its vote while its log is behind',
+    section: '§5.2',
+    nodes: 5,
+    play: (director) => {
+      // Only n1 gets a no-op of n3. So n2 and n4 refuse that of n1, and their logs give them no reason to refuse n5.
+      const appends = director.drop(is('append', 'n3', ['n2', 'n4', 'n5']));
+      elect(director, 'n3');
+      appends.end();
+      const requests = campaignTogether(director, ['n4', 'n5', 'n1']);
+      director.drop(is('append-reply'));
+      director.release(requests('n1', 'n2', 'n3'));
+      untilLeads(director, 'n1');
+      director.release(requests('n5', 'n2', 'n4'));
+      exchange(director);
+    },
+  },
+  {
     id: 'counts-a-vote-once',
     title: 'Counts a repeated vote once',
     section: '§5.2',
@@ -147,7 +165,10 @@ export const electionScenarios: readonly Scenario[] = [
     nodes: 3,
     play: (director) => {
       elect(director, 'n1');
+      // n3 only votes, so the term is its only reason to refuse n1.
+      const appends = director.drop(is('append', 'n2'));
       elect(director, 'n2', ['n3']);
+      appends.end();
       director.connect(['n1', 'n3']);
       director.runClocks('n1');
       until(director, receives(is('append', 'n1', 'n3')), 'the old leader n1 sent no heartbeat');

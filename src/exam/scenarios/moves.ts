@@ -27,6 +27,11 @@ export function sends(filter: MessageFilter): (step: Step) => boolean {
   return (step) => sendsOf(step).some(filter);
 }
 
+export function applies(node: NodeId, command: string | undefined): (step: Step) => boolean {
+  return (step) =>
+    step.node === node && step.outputs.some((output) => output.type === 'apply' && output.command === command);
+}
+
 /** `missing` says what did not happen. */
 export function need(isReached: boolean, missing: string): void {
   if (!isReached) throw new NotReached(missing);
@@ -97,11 +102,9 @@ export function writeMany(director: Director, node: NodeId, count: number): read
 /** Writes, and plays until the leader has applied the writes and its followers know. */
 export function commit(director: Director, leader: NodeId, count: number): void {
   const steps = director.watch();
-  const last = writeMany(director, leader, count).at(-1);
-  const applies = ({ node, outputs }: Step): boolean =>
-    node === leader && outputs.some((output) => output.type === 'apply' && output.command === last);
+  const appliesLast = applies(leader, writeMany(director, leader, count).at(-1));
   settle(director);
-  if (!steps().some(applies)) until(director, applies, `${leader} did not commit a write`);
+  if (!steps().some(appliesLast)) until(director, appliesLast, `${leader} did not commit a write`);
 }
 
 /** The node takes the writes alone, so they are not committed. */

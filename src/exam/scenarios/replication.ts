@@ -3,7 +3,9 @@ import { commandIn, lastIndexIn } from '../program/rpc.ts';
 import { sendsOf } from '../program/step.ts';
 import { expectProgress } from './expectations.ts';
 import {
+  applies,
   ask,
+  campaign,
   carriesEntries,
   commit,
   elect,
@@ -137,6 +139,22 @@ export const replicationScenarios: readonly Scenario[] = [
     },
   },
   {
+    id: 'overtakes-a-higher-term',
+    title: 'Elects the newer log although its term is behind',
+    section: '§5.1',
+    nodes: 3,
+    play: (director) => {
+      const requests = director.drop(is('vote', 'n3'));
+      for (let round = 0; round < 4; round += 1) campaign(director, 'n3');
+      elect(director, 'n1', ['n2']);
+      requests.end();
+      commit(director, 'n1', 1);
+      // A pre-vote changes no term, so n2 may learn of n3's term only from a refusal.
+      director.connect(['n2', 'n3']);
+      expectProgress(director, ['n2', 'n3'], true);
+    },
+  },
+  {
     id: 'times-out-while-refusing',
     title: 'Times out although a refused candidate asks',
     section: '§5.2',
@@ -179,7 +197,8 @@ export const replicationScenarios: readonly Scenario[] = [
     play: (director) => {
       elect(director, 'n1', ['n2']);
       const deliver = delayFirstEntries(director, 'n2');
-      commit(director, 'n1', 1);
+      // n2 does not know yet that the entries are committed, which could protect them.
+      until(director, applies('n1', director.write('n1')), 'n1 did not commit a write');
       deliver();
       settle(director);
     },
@@ -290,8 +309,9 @@ export const replicationScenarios: readonly Scenario[] = [
       elect(director, 'n5', ['n3', 'n4']);
       writeAlone(director, 'n5', 1);
       rival.end();
-      const hasNewEntry: MessageFilter = ({ from, rpc }) =>
-        from === 'n1' && rpc.kind === 'append' && rpc.entries.some((entry) => entry.term > term);
+      // n2 may get it, because some leaders learn only from that reply what n2 has.
+      const hasNewEntry: MessageFilter = ({ from, to, rpc }) =>
+        from === 'n1' && to !== 'n2' && rpc.kind === 'append' && rpc.entries.some((entry) => entry.term > term);
       const hasOldest: MessageFilter = (message) =>
         message.to === 'n3' &&
         message.rpc.kind === 'append' &&

@@ -99,6 +99,8 @@ export const snapshotScenarios: readonly Scenario[] = [
       director.release(replies.messages);
       director.wait(heartbeatMs);
       takeSnapshot(director, 'n1');
+      // A leader that sends ahead goes back to its snapshot only after a refusal.
+      appends.end();
       const snapshots = holdFirstSnapshot(director);
       director.release([...early, ...snapshots]);
       director.connect();
