@@ -20,8 +20,6 @@ const notReached = [
   'commits-only-confirmed',
   // The followers ignore an old leader without an answer, so it does not step down and campaign again.
   'figure-8',
-  // The leader sends entries ahead of the replies, so it needs no snapshot for a follower that has refused nothing.
-  'keeps-entries-after-a-snapshot',
 ];
 
 const lineSchema = v.object({ id: v.optional(v.string()), outcome: v.optional(v.string()) });
