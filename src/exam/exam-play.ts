@@ -119,8 +119,9 @@ export class ExamPlay {
   #see(step: Step): void {
     this.steps.push(step);
     this.#areLogsReported &&= step.isCutShort || step.reported.log !== undefined;
-    if (step.atUs > this.#traffic.sinceUs + this.#options.subject.electionMs * 1_000)
+    if (step.atUs > this.#traffic.sinceUs + this.#options.subject.electionMs * 1_000) {
       this.#traffic = { sinceUs: step.atUs, messages: 0 };
+    }
     this.#traffic.messages += sendsOf(step).length;
     if (this.#traffic.messages > MAX_MESSAGES) {
       const what = `${describeInput(step.node, step.input)}, it sends another one of ${countOf(MAX_MESSAGES)} messages within one election timeout.`;

@@ -59,8 +59,9 @@ export function* examine(
     return () => nowMs() > untilMs;
   };
   const { result, difference } = playTwice(program, (one) => survey(one, options.mapping, options.seed));
-  if (result.startError !== undefined)
+  if (result.startError !== undefined) {
     return yield { type: 'refused', reason: 'does-not-start', message: result.startError.what };
+  }
   if (difference !== undefined) return yield { type: 'refused', reason: 'not-deterministic', message: difference.what };
   const subject = { ...result.subject, program };
   const explained = new Set(options.explained);

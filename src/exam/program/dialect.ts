@@ -61,8 +61,9 @@ const mappingSchema = v.strictObject({ fields: names, types: names });
 
 export function parseMapping(value: unknown): Mapping | { readonly error: string } {
   const parsed = v.safeParse(mappingSchema, value);
-  if (!parsed.success)
+  if (!parsed.success) {
     return { error: 'A mapping is an object with "fields" and "types", each from a name to a name.' };
+  }
   for (const [part, known] of [
     ['fields', Object.keys(fieldNames)],
     ['types', typeNames],
@@ -91,8 +92,9 @@ export class Dialect {
     this.shifts = shifts;
     const all = Object.keys(fieldNames).filter((name): name is FieldName => name in fieldNames);
     for (const field of all) {
-      for (const [rank, name] of [field, ...fieldNames[field]].entries())
+      for (const [rank, name] of [field, ...fieldNames[field]].entries()) {
         this.#fields.set(plain(name), { field, rank });
+      }
     }
     for (const field of all) {
       const own = fields[field];

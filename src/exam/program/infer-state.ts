@@ -18,10 +18,12 @@ export function inferState(step: Pick<Step, 'node' | 'input' | 'outputs' | 'befo
   }
   for (const output of step.outputs) {
     if (output.type === 'send') state = afterSend(step.node, state, output);
-    if (output.type === 'apply' || output.type === 'restore')
+    if (output.type === 'apply' || output.type === 'restore') {
       state = { ...state, commit: Math.max(state.commit, output.index) };
-    if (output.type === 'restore' && rpc?.kind === 'snapshot')
+    }
+    if (output.type === 'restore' && rpc?.kind === 'snapshot') {
       state = { ...state, log: compacted(state.log, rpc.last) };
+    }
   }
   return state;
 }

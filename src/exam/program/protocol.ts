@@ -81,8 +81,9 @@ export function readAnswer(line: string, nodes: readonly NodeId[]): Answer {
   const { wakeAt, state = null } = answer;
   const effects = answer['do'] ?? [];
   const other = Object.keys(answer).find((name) => !['do', 'wakeAt', 'state'].includes(name));
-  if (other !== undefined)
+  if (other !== undefined) {
     throw nonsense(`answers with the field ${quoted(other)}; an answer has do, wakeAt and state`);
+  }
   if (!Array.isArray(effects)) throw nonsense(`gives ${quoted(effects)} as do, which must be a list`);
   if (effects.length > MAX_EFFECTS) {
     throw new ProgramError('program-floods', `does more than ${countOf(MAX_EFFECTS)} things in one step`);
@@ -118,8 +119,9 @@ function readEffect(effect: unknown, nodes: readonly NodeId[]): ProgramEffect {
     return { type: 'send', to, body: send['body'] };
   }
   if (isRecord(apply)) return { type: 'apply', index: indexOf(apply, 'applies an entry'), command: apply['command'] };
-  if (isRecord(restore))
+  if (isRecord(restore)) {
     return { type: 'restore', index: indexOf(restore, 'restores a snapshot'), data: restore['data'] };
+  }
   if (typeof note === 'string') return { type: 'note', text: note };
   if (save !== undefined) return { type: 'save', disk: save };
   throw nonsense(`asks for ${quoted(effect)}, which is no save, send, apply, restore or note`);

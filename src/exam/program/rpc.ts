@@ -107,8 +107,9 @@ export function wholeOf(value: unknown): number | undefined {
 
 export function indexOf(value: unknown, shift: number): number | undefined {
   const index = typeof value === 'number' ? wholeOf(value + shift) : undefined;
-  if (index !== undefined && index > MAX_INDEX)
+  if (index !== undefined && index > MAX_INDEX) {
     throw nonsense(`names the index ${index}, far beyond the end of all logs`);
+  }
   return index;
 }
 

@@ -150,9 +150,9 @@ export class StepEvents {
     const { base } = after.log;
     const keepsLog = base.index > this.#log.base.index && holds(this.#log, base);
     if (keepsLog) this.#advanceCommit(step, base.index);
-    if (keepsLog && rpcIn(step)?.kind !== 'snapshot')
+    if (keepsLog && rpcIn(step)?.kind !== 'snapshot') {
       this.#emit({ type: 'snapshot-taken', ...base, bytes: 0, rule: 'snapshot' });
-    else {
+    } else {
       const from = input.type === 'message' ? input.from : node;
       const rule = keepsLog ? 'snapshot-keeps-log' : 'snapshot-replaces-log';
       this.#emit({ type: 'snapshot-installed', from, ...base, bytes: 0, keepsLog, rule });

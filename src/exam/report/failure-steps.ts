@@ -57,8 +57,9 @@ export function tellSteps(
       const [sent] = steps
         .filter((step) => step.isCutShort && step.node === node && step.atUs === atUs - 1)
         .flatMap(sendsOf);
-      if (sent !== undefined)
+      if (sent !== undefined) {
         add(deeds, { atUs, nodes: [node], verb: ['sends', 'send'], rest: `${nameRpc(sent.rpc)} to ${sent.to}` });
+      }
     }
     if (event.type === 'action' && event.action.type === 'change-message') {
       const { messageId, change, from, to } = event.action;

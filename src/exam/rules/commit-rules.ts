@@ -30,7 +30,8 @@ export class CommitRules {
     const term = (log && termAt(log, index)) ?? (isLeader ? ancestorAt(leader.last, index)?.term : undefined);
     const safe = entries.committableAt(index);
     const isPastEnd = log !== undefined && index > endOf(log).index;
-    if (safe !== undefined && (term ?? safe.term) === safe.term && !isPastEnd) {
+    const isOther = term !== undefined && term !== safe?.term;
+    if (safe !== undefined && !isOther && !isPastEnd) {
       const others = entries.holdersOf(safe).filter((node) => node !== step.node);
       if (isLeader && others.length < entries.majority) promiseEntry(one, safe);
       return undefined;
@@ -94,8 +95,9 @@ export class CommitRules {
       return finding(one, 'snapshot-goes-back', what);
     }
     record.life.applied = index;
-    if (rpc?.kind === 'snapshot' && rpc.last.index === index && sendsOf(step).length > 0)
+    if (rpc?.kind === 'snapshot' && rpc.last.index === index && sendsOf(step).length > 0) {
       promiseEntry(one, entries.at(rpc.last), true);
+    }
     return undefined;
   }
 

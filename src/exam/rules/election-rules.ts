@@ -23,8 +23,9 @@ export class ElectionRules {
     const { step, record } = one;
     const { term, role } = step.reported;
     if (term === undefined) return undefined;
-    if (term < record.life.term)
+    if (term < record.life.term) {
       return finding(one, 'term-goes-back', `goes back from term ${record.life.term} to term ${term}.`);
+    }
     if (term < record.term) {
       return finding(
         one,
@@ -91,8 +92,9 @@ export class ElectionRules {
     if (own !== undefined && (own.index !== last.index || own.term !== last.term)) {
       return finding(one, 'wrong-last-entry', `has ${nameEntry(own)} at the end of its log, but ${says}.`);
     }
-    if (!entries.mayHave(step.node, last))
+    if (!entries.mayHave(step.node, last)) {
       return finding(one, 'wrong-last-entry', `never had that entry, but ${says}.`);
+    }
     return last.index < record.entry.index || isNewer(record.entry, last) ? lostEntry(one, says) : undefined;
   }
 
@@ -150,8 +152,9 @@ export class ElectionRules {
     }
     if (earlier === undefined || earlier.candidate === candidate) return undefined;
     const [first, second] = [earlier.candidate, candidate].map((id) => (id === step.node ? 'itself' : id));
-    if (earlier.life === record.life)
+    if (earlier.life === record.life) {
       return finding(one, 'votes-twice', `votes for ${first} and then for ${second} in term ${term}.`);
+    }
     const what = `votes for ${first} in term ${term}, restarts, and votes for ${second} in the same term.`;
     return finding(one, lostInRestart(one, 'vote-not-saved'), what);
   }

@@ -74,10 +74,12 @@ export class KnownEntries {
       const entry = this.at(shown);
       entry.receivers.add(node);
       if (entry.term === inTerm) entry.receiversInTerm.add(node);
-      if (entry.receiversInTerm.size + 1 >= this.majority && isNewer(entry, this.#committable))
+      if (entry.receiversInTerm.size + 1 >= this.majority && isNewer(entry, this.#committable)) {
         this.#committable = entry;
-      if (this.holdersOf(entry).length === this.#nodes.length && isNewer(entry, this.#everywhere))
+      }
+      if (this.holdersOf(entry).length === this.#nodes.length && isNewer(entry, this.#everywhere)) {
         this.#everywhere = entry;
+      }
     }
   }
 

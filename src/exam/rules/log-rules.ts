@@ -31,8 +31,9 @@ export function noteInput(one: Case): void {
   }
   if (rpc?.kind !== 'append' && rpc?.kind !== 'snapshot') return;
   record.life.hasHeardLeader = true;
-  if (rpc.term >= record.term)
+  if (rpc.term >= record.term) {
     record.entry = entries.commonEntry(record.entry, entries.leaders.get(rpc.term)?.last ?? entries.root);
+  }
   const isRefused = sendsOf(step).some(
     ({ rpc: reply, request }) => request === rpc && reply.kind === 'append-reply' && !reply.isSuccess,
   );
@@ -110,8 +111,9 @@ export function checkAppendReply(one: Case, { to, request }: Send, reply: RpcOf<
   if (request?.kind !== 'append') {
     const last = entries.leaders.get(reply.term)?.last;
     const entry = reply.isSuccess && last !== undefined ? ancestorAt(last, reply.matchIndex ?? 0) : undefined;
-    if (entry !== undefined && reply.term >= one.record.term && entries.mayHave(step.node, entry))
+    if (entry !== undefined && reply.term >= one.record.term && entries.mayHave(step.node, entry)) {
       promiseEntry(one, entry);
+    }
     return undefined;
   }
   if (!reply.isSuccess) return checkRefusal(one, request, reply);
@@ -148,8 +150,9 @@ export function checkAppendReply(one: Case, { to, request }: Send, reply: RpcOf<
 function checkRefusal(one: Case, request: RpcOf<'append'>, reply: RpcOf<'append-reply'>): Finding | undefined {
   const { record, entries, step } = one;
   const { prev, term } = request;
-  if (prev === undefined || step.reported.log !== undefined || term !== reply.term || term !== record.term)
+  if (prev === undefined || step.reported.log !== undefined || term !== reply.term || term !== record.term) {
     return undefined;
+  }
   const isCurrent =
     prev.index > record.snapshotIndex && prev.index >= record.life.commit && prev.index === record.entry.index;
   if (!isCurrent || entries.at(prev) !== record.entry) return undefined;

@@ -118,8 +118,9 @@ function explainFollower(sends: readonly Send[], leader: NodeId, node: NodeId, w
   const requests = sends.filter(({ from, to }) => from === leader && to === node);
   const replies = sends.filter(({ from, to, rpc }) => from === node && to === leader && !isRequest(rpc));
   const hasSnapshots = requests.some(({ rpc }) => rpc.kind === 'snapshot');
-  if (requests.length === 0)
+  if (requests.length === 0) {
     return { rule: 'no-heartbeats', node: leader, what: `${leader} leads, but sends nothing to ${node}.` };
+  }
   if (replies.length === 0) {
     return {
       rule: 'no-answer',

@@ -54,8 +54,9 @@ export function expectProgress(director: Director, nodes: readonly NodeId[], has
       );
     });
   const isDone = ({ node, input, outputs }: Step): boolean => {
-    if (input.type === 'message' && (input.rpc.kind === 'append' || input.rpc.kind === 'snapshot'))
+    if (input.type === 'message' && (input.rpc.kind === 'append' || input.rpc.kind === 'snapshot')) {
       heard.set(node, input.rpc.term);
+    }
     if (outputs.some((output) => output.type === 'apply' && commands.has(output.command ?? ''))) done.add(node);
     return commands.size === 0 ? leaderOf() !== undefined : nodes.every((one) => done.has(one));
   };
@@ -79,8 +80,9 @@ export function expectCalm(director: Director): void {
   const step = steps.filter(isElection).at(-1);
   if (step === undefined) return;
   const { node, atUs, before } = step;
-  if (before.role === 'leader')
+  if (before.role === 'leader') {
     director.play.fail({ rule: 'timer-not-reset', node, what: `${node} starts an election while it leads.` });
+  }
   const heardUs = steps.filter(receives(is('append', undefined, node))).map((one) => one.atUs);
   const silenceUs = atUs - (heardUs.at(-1) ?? 0);
   const what = `${node} starts an election ${durationOf(silenceUs)} after the last AppendEntries, although the leader and the network are healthy.`;

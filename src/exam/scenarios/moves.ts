@@ -139,8 +139,9 @@ export function crashInSave(director: Director, node: NodeId): () => void {
   const steps = director.watch();
   director.act({ type: 'set-disk', nodes: [node], writes: 'fail-next' });
   return () => {
-    if (!steps().some(({ isCutShort }) => isCutShort))
+    if (!steps().some(({ isCutShort }) => isCutShort)) {
       until(director, ({ isCutShort }) => isCutShort, `${node} did not save`);
+    }
     director.wait(2 * director.latencyMs);
     director.act({ type: 'revive', node });
     director.wait(1);

@@ -61,8 +61,9 @@ export function drawRandomRun(seed: number, { has, electionMs }: Subject): Run {
 /** A copy in which all fields in milliseconds are scaled. */
 function scaled<Value extends object>(value: Value, scale: number): Value {
   const changes = Object.entries(value).flatMap(([name, part]: [string, unknown]): [string, unknown][] => {
-    if (typeof part === 'number' && name.endsWith('Ms'))
+    if (typeof part === 'number' && name.endsWith('Ms')) {
       return [[name, Math.min(MAX_DELAY_MS, Math.ceil(part * scale))]];
+    }
     return isRecord(part) && !Array.isArray(part) ? [[name, scaled(part, scale)]] : [];
   });
   return { ...value, ...Object.fromEntries(changes) };
