@@ -18,7 +18,7 @@ const goPath = ['/usr/share/gocode', ...(process.env['GOPATH']?.split(delimiter)
 const notReached = [
   // The first AppendEntries that the follower accepts already replaces its conflicting entries.
   'commits-only-confirmed',
-  // The followers ignore an old leader without an answer, so it does not step down and campaign again.
+  // A new leader sends its old entries only together with the no-op of its term.
   'figure-8',
 ];
 

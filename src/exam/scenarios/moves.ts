@@ -86,6 +86,7 @@ export function elect(director: Director, node: NodeId, voters: readonly NodeId[
     );
   };
   if (!isElected()) {
+    restartOldLeader(director, node);
     // A node that has just heard from a leader may ignore candidates (§6), and time has stood still for the voters.
     director.connect();
     director.runClocks(...others);
@@ -121,12 +122,21 @@ export function ask(director: Director, candidate: NodeId, voter: NodeId): void 
     is('vote', candidate, voter)(message) || is('pre-vote', candidate, voter)(message);
   director.connect([candidate, voter]);
   director.runClocks(candidate);
+  if (director.stateOf(candidate).role === 'leader') {
+    director.waitFor(({ node, after }) => node === candidate && after.role !== 'leader', director.subject.electionMs);
+    restartOldLeader(director, candidate);
+  }
   until(
     director,
     receives((message) => isRequest(message) && message.rpc.term > term),
     `${candidate} did not ask ${voter} for its vote`,
   );
   exchange(director);
+}
+
+/** Followers may ignore a leader of an earlier term without an answer. Then only a restart lets it campaign. */
+function restartOldLeader(director: Director, node: NodeId): void {
+  if (director.subject.has.crashes && director.stateOf(node).role === 'leader') restart(director, node);
 }
 
 export function restart(director: Director, ...nodes: readonly NodeId[]): void {

@@ -134,7 +134,11 @@ export const replicationScenarios: readonly Scenario[] = [
     nodes: 3,
     play: (director) => {
       divergeLogs(director, 1, 4, 1);
+      const { term } = director.stateOf('n2');
+      const steps = director.watch();
       ask(director, 'n1', 'n3');
+      const isRepair: MessageFilter = ({ to, rpc }) => to === 'n1' && rpc.kind === 'append' && rpc.term >= term;
+      need(!steps().some(receives(isRepair)), 'a leader reached n1 before it asked for votes');
       expectProgress(director, ['n1', 'n3'], true);
     },
   },
