@@ -81,8 +81,9 @@ function parseSeed(text: string): number {
 
 async function test(words: readonly string[], flags: TestFlags, terminal: Terminal): Promise<number> {
   if (flags.list === true) {
-    for (const { id, stage, title } of checks)
+    for (const { id, stage, title } of checks) {
       printResult(terminal, flags, { id, stage, title }, `${stage.padEnd(13)}${id.padEnd(34)}${title}\n`);
+    }
     return EXIT.ok;
   }
   const refuse = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
@@ -90,8 +91,9 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
   if (first === undefined) return refuse('Name your program: whitewater test raft.ts, or whitewater test -- COMMAND.');
   const names = flags.only?.split(',').map((name) => name.trim());
   const unknown = names?.find((name) => !checks.some(({ id, stage }) => name === id || name === stage));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     return refuse(`There is no stage or scenario ${shown(unknown)}. --list prints their names.`);
+  }
   const mapping = flags.mapping === undefined ? {} : readMapping(flags.mapping);
   if ('error' in mapping) return refuse(mapping.error);
   const chosen = checks.filter(({ id, stage }) => names?.some((name) => name === id || name === stage) ?? true);

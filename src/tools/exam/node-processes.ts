@@ -1,8 +1,8 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { setImmediate } from 'node:timers/promises';
 import { errorMessage } from '../../base/errors.ts';
-import { oneLine } from '../../base/text.ts';
-import { MAX_STEP_LENGTH, type ProgramError } from '../../exam/program/protocol.ts';
+import { countOf, oneLine } from '../../base/text.ts';
+import { MAX_EFFECTS, MAX_STEP_LENGTH, type ProgramError } from '../../exam/program/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
 
 export type ProcessResult = { readonly prints: readonly string[] } & (
@@ -129,6 +129,9 @@ class NodeProcess {
       lines[0] = rest + (lines[0] ?? '');
       rest = lines.pop() ?? '';
       for (const line of lines) take(line);
+      if (this.prints.length > MAX_EFFECTS) {
+        this.#fail('program-floods', `prints more than ${countOf(MAX_EFFECTS)} lines in one step`);
+      }
     });
   }
 

@@ -39,11 +39,12 @@ export async function runExam(run: ExamRun): Promise<void> {
     if (fatal === undefined) return;
     fatalSteps.set(fatal.key, fatal.words);
     if (threads === MAX_THREADS) {
-      return run.onEvent({
+      run.onEvent({
         type: 'refused',
         reason: 'not-deterministic',
         message: `The program ${fatal.words}, each time in another step.`,
       });
+      return;
     }
   }
 }

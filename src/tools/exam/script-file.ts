@@ -21,14 +21,14 @@ export function readScript(path: string): Script {
   const load = (file: string, globals: ScriptGlobals, loaded: Map<string, { exports: unknown }>): unknown => {
     const known = loaded.get(file);
     if (known !== undefined) return known.exports;
-    const module = { exports: {} };
+    const own = { exports: {} };
     const run = compiled.get(file) ?? compile(file);
-    loaded.set(file, module);
+    loaded.set(file, own);
     compiled.set(file, run);
     const require = (name: string): unknown =>
       name.startsWith('.') ? load(findImport(file, name), globals, loaded) : createRequire(file)(name);
-    Reflect.apply(run, undefined, [module, module.exports, require, ...scriptGlobals.map((name) => globals[name])]);
-    return module.exports;
+    Reflect.apply(run, undefined, [own, own.exports, require, ...scriptGlobals.map((name) => globals[name])]);
+    return own.exports;
   };
   return {
     load: (globals) => load(entry, globals, new Map()),

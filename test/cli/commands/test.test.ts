@@ -85,7 +85,7 @@ async function expectNoneLeft({ pids }: TestProcess): Promise<void> {
 
 function isLive(pid: number): boolean {
   try {
-    return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    return !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ');
   } catch {
     return isRunning(pid);
   }
@@ -249,6 +249,7 @@ describe('a bad process', slow, () => {
     ['exits', 'process.exit(0);', 'program-fails', /exits with code 0/],
     ['hangs', 'fs.writeSync(1, "waiting\\n"); for (;;);', 'program-hangs', /no answer within 1.*"waiting"/],
     ['floods', 'setInterval(() => console.log("x".repeat(1e6)));', 'program-floods', /more than 16 MiB/],
+    ['floods with short lines', 'console.log("y\\n".repeat(1e5));', 'program-floods', /more than 10,000 lines/],
     ['cuts its answer short', 'console.log(\'{"do":[\');', 'answers-nonsense', /not JSON: \{"do":\[/],
     ['answers with another field', 'answer({ send: [] });', 'answers-nonsense', /the field "send"/],
     ['answers twice', 'console.log("{}\\n{}");', 'answers-nonsense', /a second answer/],
