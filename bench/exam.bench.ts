@@ -50,8 +50,9 @@ async function measureCommand(scenarios: readonly string[]): Promise<Usage> {
     output += text;
   });
   const code = await new Promise((resolve) => child.on('close', resolve));
-  if (code !== 0 || firstVerdictMs === undefined || !output.includes(`"passed":${scenarios.length},`))
+  if (code !== 0 || firstVerdictMs === undefined || !output.includes(`"passed":${scenarios.length},`)) {
     throw new Error(`The example did not pass all scenarios: ${output}`);
+  }
   return {
     seconds: (performance.now() - startedMs) / 1000,
     firstVerdictSeconds: (firstVerdictMs - startedMs) / 1000,

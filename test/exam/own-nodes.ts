@@ -90,8 +90,9 @@ class OwnNode {
       } else if (effect.type === 'restore') {
         afterSave.push({ restore: { index: effect.snapshot.index, data: textOf(effect.snapshot.data) } });
       } else if (effect.type === 'apply') {
-        for (const entry of effect.entries)
+        for (const entry of effect.entries) {
           afterSave.push({ apply: { index: entry.index, command: entry.type === 'command' ? entry.command : null } });
+        }
       }
     }
     const canWait = this.#raft.role === 'leader' && !('wake' in cause) && !afterSave.some((deed) => 'send' in deed);
@@ -112,8 +113,9 @@ function inputsOf(input: ProgramInput): readonly Input[] {
   if ('start' in input) return [];
   if ('wake' in input) return [{ type: 'timer' }];
   if ('propose' in input) return [{ type: 'propose', proposalId: 0, command: input.propose }];
-  if ('message' in input)
+  if ('message' in input) {
     return [{ type: 'message', from: input.message.from, message: input.message.body as Message }];
+  }
   return [{ type: 'snapshot-taken', index: input.snapshot.index, data: Buffer.from(input.snapshot.data) }];
 }
 
