@@ -108,7 +108,10 @@ export async function openDropped(
     const found = explained === undefined ? {} : { explained, group: 0 };
     reportStore.setState({ share: undefined, ...found });
   }
-  if (explained !== undefined) return actions.show('post-mortem');
+  if (explained !== undefined) {
+    actions.show('post-mortem');
+    return;
+  }
   const single = files.length === 1 ? first.file : await joinTraces(files.map(({ file }) => file));
   if (single !== undefined) return openInPlay(single);
   const unknown = `None of these ${files.length} files is a log or a data file of a known system, and not all are Raft traces.`;
