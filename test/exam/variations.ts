@@ -7,7 +7,7 @@ function translated(outward: string, inward: string): Edits {
     ['this.host = host;', `this.host = { ...host, send: (to, message) => host.send(to, (${outward})(message)) };`],
     [
       'onMessage(from: string, message: Message): void {',
-      `onMessage(from: string, foreign: any): void { const message = (${inward})(foreign);`,
+      `onMessage(from: string, foreign: unknown): void { const message = (${inward})(foreign);`,
     ],
   ];
 }

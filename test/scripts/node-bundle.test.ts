@@ -21,8 +21,8 @@ it('the bundle does not load the native module of msgpackr, even if a program de
 });
 
 it('the list of sources has the files of the project, also with the paths of Windows', () => {
-  const ids = ['/work/app/src/cli/main.ts', '/work/app/node_modules/ws/index.js', '/work/other.js'];
-  expect(sourcesAmong([...ids, '\0runtime'], '/work/app/', posix)).toEqual(['src/cli/main.ts']);
-  const onWindows = [...ids.map((id) => `C:${id}`), 'D:/work/app/other.js'];
-  expect(sourcesAmong(onWindows, 'C:\\work\\app\\', win32)).toEqual(['src/cli/main.ts']);
+  const ids = ['/projects/app/src/cli/main.ts', '/projects/app/node_modules/ws/index.js', '/projects/other.js'];
+  expect(sourcesAmong([...ids, '\0runtime'], '/projects/app/', posix)).toEqual(['src/cli/main.ts']);
+  const onWindows = [...ids.map((id) => `C:${id}`), 'D:/projects/app/other.js'];
+  expect(sourcesAmong(onWindows, 'C:\\projects\\app\\', win32)).toEqual(['src/cli/main.ts']);
 });
