@@ -1,6 +1,6 @@
 // A complete Raft node after Figures 2 and 13 of the paper. Examine it with `whitewater test raft.ts`.
 
-/** What the exam gives to a node. See docs/reference/exam-protocol.md. */
+/** The functions and data that the exam gives to a node. See docs/reference/exam-protocol.md. */
 interface Host {
   readonly id: string;
   /** The other nodes. */

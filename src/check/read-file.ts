@@ -14,7 +14,7 @@ export const MAX_FILE_BYTES = 256 * 1024 * 1024;
 
 export const FILE_TOO_LARGE = `The file is too large: the limit is ${byteCount(MAX_FILE_BYTES)}.`;
 
-/** What a file holds. Histories and stories stay text, because only some callers can use them. */
+/** The content of a file. Histories and stories stay text, because only some callers can use them. */
 export type ReadFile =
   | { readonly type: 'run'; readonly run: ReadRun }
   | { readonly type: 'trace'; readonly trace: Trace }

@@ -32,7 +32,7 @@ interface Fault {
   readonly incompleteLine?: number;
 }
 
-/** What the readers of both formats collect. */
+/** The data that the readers of both formats collect. */
 class Collected {
   readonly literals = new Literals();
   readonly leftOut = new LeftOutLines();

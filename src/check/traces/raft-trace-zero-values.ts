@@ -1,7 +1,7 @@
 import { listed } from '../../base/text.ts';
 import type { TraceLine } from './raft-trace-fields.ts';
 
-/** What programs print for "no vote". */
+/** The values that programs print for "no vote". */
 const noVote = /^(?:-1|none|null|nil|<nil>)$/i;
 
 /**

@@ -11,7 +11,7 @@ export interface Condition {
   readonly describeFound: (view: View) => string;
 }
 
-/** What a condition is compared with. */
+/** The state with which a condition is compared. */
 export interface Before {
   /** The leader when the last condition of `until` became true. */
   readonly leader: string | undefined;

@@ -3,7 +3,7 @@ import type { TextLine } from '../../yaml/yaml-file.ts';
 import { parseCondition } from './conditions.ts';
 import { parseScenarioCommand, parseScenarioLine } from './scenario-line.ts';
 
-/** What happens in a part of a story. */
+/** The content of one part of a story. */
 export interface Script {
   /** See `ScenarioLine`. */
   readonly do: readonly TextLine[];

@@ -49,7 +49,7 @@ export interface Mapping {
   readonly types?: Readonly<Record<string, string>>;
 }
 
-/** What to add to the indexes of a program, so that its first entry has index 1. Programs can count differently in each place. */
+/** The offsets that are added to the indexes of a program, so that its first entry has index 1. Programs can count differently in each place. */
 export interface Shifts {
   readonly log: number;
   readonly vote: number;

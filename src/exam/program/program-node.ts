@@ -28,7 +28,7 @@ import type { Send, Step, StepInput, StepOutput } from './step.ts';
 /** The most prints of one step on the timeline. */
 const MAX_PRINTS = 50;
 
-/** What outlasts the restarts of a node. */
+/** The disk of a node, and the exam's knowledge of it. Both outlast restarts. */
 export class ProgramMachine {
   disk: unknown = null;
   state: NodeState = firstState;

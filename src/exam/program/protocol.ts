@@ -13,7 +13,7 @@ export interface Program {
 export interface ProgramOutput {
   /** A line of JSON. */
   readonly answer: string;
-  /** What the node printed beside its answer. */
+  /** The lines that the node printed beside its answer. */
   readonly prints: readonly string[];
 }
 

@@ -15,7 +15,7 @@ export interface ExamFailure {
   readonly what: string;
   /** The place in the paper. */
   readonly source: string;
-  /** What the paper asks for. */
+  /** The rule of the paper, as a sentence. */
   readonly requirement: string;
   readonly cause: string;
   readonly seed: number;

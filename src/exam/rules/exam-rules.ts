@@ -3,7 +3,7 @@ export interface ExamRule {
   /** Where the paper has it. */
   readonly source: string;
   readonly rule: string;
-  /** What usually causes the failure. */
+  /** The usual cause of the failure. */
   readonly cause: string;
 }
 

@@ -18,7 +18,7 @@ export interface Leader {
   last: KnownEntry;
 }
 
-/** What the messages of a run prove about its entries. Each answer errs on the side of the program. */
+/** The facts about entries that the messages of a run prove. Each answer errs on the side of the program. */
 export class KnownEntries {
   readonly leaders = new Map<number, Leader>();
   readonly #entries = new Map<number, Map<number, KnownEntry>>();
