@@ -1,5 +1,6 @@
 import type { ExamRuleId } from '../../src/exam/rules/exam-rules.ts';
 import type { Edits } from './subjects.ts';
+import { chunked } from './variations.ts';
 
 export interface Mistake {
   readonly name: string;
@@ -203,6 +204,19 @@ export const mistakes: readonly Mistake[] = [
   ]),
   mistake('a snapshot without its data', 'sends-a-snapshot', 'wrong-snapshot-data', [
     ['term: lastIncludedTerm, data }; this.save();', "term: lastIncludedTerm, data: '' }; this.save();"],
+  ]),
+  mistake('chunks of two snapshots in one file', 'switches-to-a-newer-snapshot', 'wrong-snapshot-data', [
+    ...chunked,
+    ['if (this.file?.id !== id) this.file =', 'this.file ??='],
+  ]),
+  mistake('a chunk that is added without a look at its offset', 'sends-a-snapshot', 'wrong-snapshot-data', [
+    ...chunked,
+    ['if (chunk.offset === this.file.data.length) this', 'this'],
+    ['&& chunk.offset + chunk.data.length === this.file.data.length', ''],
+  ]),
+  mistake('a snapshot that is restored before its last chunk', 'sends-a-snapshot', 'wrong-snapshot-data', [
+    ...chunked,
+    ['if (chunk.done &&', 'if ('],
   ]),
   mistake('a snapshot that is not saved', 'restarts-from-a-snapshot', 'snapshot-not-saved', [
     ['this.save(); this.restoreSnapshot();', 'this.restoreSnapshot();'],

@@ -75,6 +75,38 @@ const batched: Edits = [
   ],
 ];
 
+/** Figure 13 with all of its rules: a snapshot travels in chunks of five characters, and each is acknowledged. */
+export const chunked: Edits = [
+  [
+    "return this.host.send(peer, { type: 'InstallSnapshot', term, lastIncludedIndex, lastIncludedTerm, data });",
+    `const offset = this.sent?.[peer]?.id === term + '/' + lastIncludedIndex ? this.sent[peer].offset : 0;
+    const chunk = { offset, data: data.slice(offset, offset + 5), done: offset + 5 >= data.length };
+    return this.host.send(peer, { type: 'InstallSnapshot', term, lastIncludedIndex, lastIncludedTerm, ...chunk });`,
+  ],
+  [
+    'return this.onInstallSnapshot(from, message);',
+    `return this.onChunk(from, message);
+    case 'InstallSnapshotReply':
+      if (this.role !== 'leader' || message.term !== this.currentTerm) return;
+      if (this.sent?.[from]?.id === message.id && this.sent[from].offset === message.offset) return;
+      this.sent = { ...this.sent, [from]: message };
+      return this.replicate(from);`,
+  ],
+  [
+    'restoreSnapshot(): void {',
+    `onChunk(leader, chunk) {
+      if (chunk.term < this.currentTerm) return this.refuse(leader, 0);
+      this.follow();
+      const id = chunk.term + '/' + chunk.lastIncludedIndex;
+      if (this.file?.id !== id) this.file = { id, data: '' };
+      if (chunk.offset === this.file.data.length) this.file.data += chunk.data;
+      if (chunk.done && chunk.offset + chunk.data.length === this.file.data.length) return this.onInstallSnapshot(leader, { ...chunk, data: this.file.data });
+      this.host.send(leader, { type: 'InstallSnapshotReply', term: this.currentTerm, id, offset: this.file.data.length });
+    }
+    restoreSnapshot(): void {`,
+  ],
+];
+
 const timeouts = (heartbeatMs: number, electionMs: number): Edits => [
   ['HEARTBEAT_MS = 50', `HEARTBEAT_MS = ${heartbeatMs}`],
   ['ELECTION_MS = 150', `ELECTION_MS = ${electionMs}`],
@@ -98,6 +130,8 @@ export const variations: readonly { readonly name: string; readonly edits: Edits
   },
   { name: 'saves and messages in batches', edits: batched },
   { name: 'saves and messages in batches, and no reported state', edits: [...batched, ...withoutState] },
+  { name: 'snapshots in chunks', edits: chunked },
+  { name: 'snapshots in chunks, and no reported state', edits: [...chunked, ...withoutState] },
   { name: 'timeouts of seconds', edits: timeouts(1_000, 3_000) },
   { name: 'timeouts of 20 to 40 ms', edits: timeouts(5, 20) },
   {

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { Director } from '../director.ts';
+import type { Director, MessageFilter } from '../director.ts';
 import type { Send } from '../program/step.ts';
 import { expectProgress } from './expectations.ts';
 import { carriesEntries, commit, elect, exchange, is, need, receives, restart, sends, settle, until } from './moves.ts';
@@ -40,6 +40,30 @@ export const snapshotScenarios: readonly Scenario[] = [
       director.repeat(is('snapshot'));
       expectProgress(director, director.nodes, true);
       need(steps().some(receives(is('snapshot'))), 'n1 sent no snapshot');
+    },
+  },
+  {
+    id: 'switches-to-a-newer-snapshot',
+    title: 'Switches to a newer snapshot after a broken transfer',
+    section: 'Figure 13',
+    nodes: 3,
+    play: (director) => {
+      // The transfer breaks off after one message, which is all of it unless the program sends chunks.
+      leaveBehind(director);
+      const old = director.hold(is('snapshot', 'n1', 'n3'));
+      until(director, sends(is('snapshot', 'n1', 'n3')), 'n1 sent no snapshot');
+      director.release(old.messages.slice(0, 1));
+      exchange(director);
+      old.end();
+      director.connect(['n1', 'n2']);
+      commit(director, 'n1', 2);
+      takeSnapshot(director, 'n1');
+      const { commit: index } = director.stateOf('n1');
+      director.connect(director.nodes);
+      const isNewer: MessageFilter = ({ rpc }) => rpc.kind === 'snapshot' && rpc.last.index === index;
+      until(director, receives(isNewer), 'n1 sent no newer snapshot');
+      director.release(old.messages);
+      settle(director);
     },
   },
   {
