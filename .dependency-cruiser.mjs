@@ -36,6 +36,7 @@ const folders = {
   workers: {
     folders: [
       'src/postmortem',
+      'src/exam',
       'src/sim',
       'src/check',
       'src/storage',
@@ -44,13 +45,14 @@ const folders = {
       'src/kv',
       'src/raft',
     ],
-    packages: ['comlink'],
+    packages: ['@lezer/javascript', 'comlink'],
   },
   'src/cluster': {
     folders: [
       'workers',
       'src/yaml',
       'src/attach',
+      'src/exam',
       'src/sim',
       'src/check',
       'src/storage',
@@ -62,7 +64,7 @@ const folders = {
     packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
   },
   'src/ui': {
-    folders: ['src/cluster', 'src/attach', 'src/check', 'src/timeline', 'src/kv', 'src/raft'],
+    folders: ['src/cluster', 'src/attach', 'src/exam', 'src/check', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [
       'react',
       'react-dom',
@@ -80,6 +82,8 @@ const folders = {
       'd3-zoom',
       '@tanstack/react-virtual',
       'gifenc',
+      '@codemirror/[a-z-]+',
+      '@lezer/highlight',
       '@types/react',
       '@types/react-dom',
       '@types/d3-[a-z]+',

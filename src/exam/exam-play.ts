@@ -24,7 +24,7 @@ const invariantRules = {
 } as const satisfies Partial<Record<InvariantName, ExamRuleId>>;
 
 /** Logs that are only inferred prove nothing. */
-export function invariantsOf({ reportsLog }: Subject): readonly InvariantName[] {
+export function invariantsOf({ reportsLog }: Pick<Subject, 'reportsLog'>): readonly InvariantName[] {
   const all = Object.keys(invariantRules).filter((name): name is keyof typeof invariantRules => name in invariantRules);
   return reportsLog ? all : ['election-safety'];
 }

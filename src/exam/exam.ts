@@ -3,17 +3,18 @@ import { playTwice } from './determinism.ts';
 import type { Mapping } from './program/dialect.ts';
 import type { Program } from './program/protocol.ts';
 import type { ExamFailure } from './report/failure.ts';
+import { type Picture, pictureOf } from './report/picture.ts';
 import type { ExamRuleId } from './rules/exam-rules.ts';
 import { drawRandomRun } from './scenarios/random-faults.ts';
 import { type Check, checks } from './checks.ts';
-import { type Stage, stages, type Subject } from './subject.ts';
+import { type Stage, stages, type Subject, type Traits } from './subject.ts';
 import { scenarioConfig, survey } from './survey.ts';
 import { explainTrial, runTrial, type Trial } from './trial.ts';
 
 export interface ExamOptions {
   readonly seed: number;
   readonly mapping: Mapping;
-  /** The ids of the checks to run. */
+  /** The ids of the checks to run, in that order. */
   readonly checks: readonly string[];
   /** The number of random runs. */
   readonly randomRuns: number;
@@ -21,20 +22,23 @@ export interface ExamOptions {
   readonly budgetMs: number;
   /** Rules whose failures are explained already. */
   readonly explained: readonly ExamRuleId[];
+  /** Checks that do not fail get a picture, too. */
+  readonly picturesAll?: boolean;
 }
 
 export type Outcome =
-  | { readonly type: 'passed'; readonly runs?: number }
+  | { readonly type: 'passed'; readonly runs?: number; readonly picture?: Picture }
   | {
       readonly type: 'failed';
       readonly rule: ExamRuleId;
       readonly what: string;
-      readonly failure: ExamFailure | undefined;
+      readonly failure?: ExamFailure | undefined;
     }
   /** `reason` is a sentence. */
-  | { readonly type: 'not-reached' | 'not-begun'; readonly reason: string };
+  | { readonly type: 'not-reached' | 'not-begun'; readonly reason: string; readonly picture?: Picture };
 
 export type ExamEvent =
+  | { readonly type: 'surveyed'; readonly traits: Traits }
   | { readonly type: 'running'; readonly id: string; readonly run?: number }
   | { readonly type: 'result'; readonly id: string; readonly outcome: Outcome }
   /** The exam ends early. `not-deterministic`: no run of the program could be played again. */
@@ -64,8 +68,10 @@ export function* examine(
   }
   if (difference !== undefined) return yield { type: 'refused', reason: 'not-deterministic', message: difference.what };
   const subject = { ...result.subject, program };
+  const { dialect, electionMs, reportsLog } = subject;
+  yield { type: 'surveyed', traits: { mapping: options.mapping, shifts: dialect.shifts, electionMs, reportsLog } };
   const explained = new Set(options.explained);
-  for (const check of checks.filter(({ id }) => options.checks.includes(id))) {
+  for (const check of options.checks.flatMap((wanted) => checks.filter(({ id }) => id === wanted))) {
     const { id } = check;
     const missing = missingStage(subject, check);
     if (missing !== undefined) {
@@ -81,11 +87,10 @@ export function* examine(
     if (finding === undefined) {
       const { missing: reason } = played.trial;
       const passed = { type: 'passed', ...(played.runs !== undefined && { runs: played.runs }) } as const;
-      yield {
-        type: 'result',
-        id,
-        outcome: reason === undefined ? passed : { type: 'not-reached', reason: `${reason}.` },
-      };
+      const outcome = reason === undefined ? passed : ({ type: 'not-reached', reason: `${reason}.` } as const);
+      const { run, play } = played.trial.director;
+      const picture = options.picturesAll === true && { picture: pictureOf(subject, run, play) };
+      yield { type: 'result', id, outcome: { ...outcome, ...picture } };
       continue;
     }
     const failure = explained.has(finding.rule) ? undefined : explainTrial(played.trial, limit(SHRINK_SHARE));

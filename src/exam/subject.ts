@@ -1,4 +1,4 @@
-import type { Dialect } from './program/dialect.ts';
+import type { Dialect, Mapping, Shifts } from './program/dialect.ts';
 import type { Program } from './program/protocol.ts';
 
 /** A program, and what the exam has learned about it before the scenarios. */
@@ -12,6 +12,12 @@ export interface Subject {
   readonly reportsLog: boolean;
   /** The parts of Raft that it has begun. */
   readonly has: Readonly<Record<Stage, boolean>>;
+}
+
+/** As much of a {@link Subject} as its nodes need to run outside the exam. It is JSON. */
+export interface Traits extends Pick<Subject, 'electionMs' | 'reportsLog'> {
+  readonly mapping: Mapping;
+  readonly shifts: Shifts;
 }
 
 /** The stages of the exam, and the sentence for a program that has not begun one. */

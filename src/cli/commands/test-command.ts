@@ -157,6 +157,7 @@ class ExamPrinter {
   }
 
   print(event: ExamEvent): void {
+    if (event.type === 'surveyed') return;
     if (event.type === 'refused') {
       this.#refusal = event;
       return;
@@ -208,6 +209,7 @@ class ExamPrinter {
       ...details,
       ...failure,
       timeline: undefined,
+      run: undefined,
       file,
     };
     printResult(this.#terminal, this.#flags, value, `${isFirst ? `${stages[stage].title}\n` : ''}${line}`);

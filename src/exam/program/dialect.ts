@@ -57,7 +57,7 @@ export interface Shifts {
 }
 
 const names = v.exactOptional(v.record(v.string(), v.string()));
-const mappingSchema = v.strictObject({ fields: names, types: names });
+export const mappingSchema: v.GenericSchema<unknown, Mapping> = v.strictObject({ fields: names, types: names });
 
 export function parseMapping(value: unknown): Mapping | { readonly error: string } {
   const parsed = v.safeParse(mappingSchema, value);

@@ -10,6 +10,16 @@ export interface Program {
   step(node: NodeId, line: string): ProgramOutput;
 }
 
+/** A {@link Program} whose nodes run elsewhere, each in its own worker or process. */
+export interface RemoteProgram {
+  /** Rejects with a {@link ProgramError} if the node gives no answer, also if it hangs. A node has one step at a time. */
+  step(node: NodeId, line: string): Promise<ProgramOutput>;
+  /** Ends the worker or process of the node. Its next step is a start. */
+  stop(node: NodeId): void;
+  /** Ends all nodes. */
+  dispose(): void;
+}
+
 export interface ProgramOutput {
   /** A line of JSON. */
   readonly answer: string;

@@ -39,6 +39,7 @@ export const crashScenarios: readonly Scenario[] = [
     id: 'remembers-its-term',
     title: 'Remembers its term',
     section: 'Figure 2',
+    aim: 'term-not-saved',
     nodes: 5,
     play: (director) => {
       elect(director, 'n1');
@@ -57,6 +58,7 @@ export const crashScenarios: readonly Scenario[] = [
     id: 'remembers-its-vote',
     title: 'Remembers its vote',
     section: 'Figure 2',
+    aim: 'vote-not-saved',
     nodes: 5,
     play: (director) => {
       const term = askOneVoter(director);
@@ -69,6 +71,7 @@ export const crashScenarios: readonly Scenario[] = [
     id: 'remembers-its-candidacy',
     title: 'Remembers the vote for itself',
     section: 'Figure 2',
+    aim: 'vote-not-saved',
     nodes: 5,
     play: (director) => {
       elect(director, 'n1', ['n2', 'n3']);
@@ -83,6 +86,7 @@ export const crashScenarios: readonly Scenario[] = [
     id: 'saves-before-it-votes',
     title: 'Saves its vote before it answers',
     section: 'Figure 2',
+    aim: 'answers-before-saving',
     nodes: 5,
     play: (director) => {
       const term = askOneVoter(director);
@@ -94,6 +98,7 @@ export const crashScenarios: readonly Scenario[] = [
     id: 'remembers-its-log',
     title: 'Remembers its log',
     section: 'Figure 2',
+    aim: 'log-not-saved',
     nodes: 3,
     needsWrites: true,
     play: (director) => {
@@ -109,6 +114,7 @@ export const crashScenarios: readonly Scenario[] = [
     id: 'saves-before-it-acknowledges',
     title: 'Saves entries before it answers',
     section: 'Figure 2',
+    aim: 'answers-before-saving',
     nodes: 3,
     needsWrites: true,
     play: (director) => {
@@ -124,6 +130,7 @@ export const crashScenarios: readonly Scenario[] = [
     id: 'saves-before-it-commits',
     title: 'Saves its own entries before it counts them',
     section: 'Figure 2',
+    aim: 'log-not-saved',
     nodes: 3,
     needsWrites: true,
     play: (director) => {
@@ -141,6 +148,7 @@ export const crashScenarios: readonly Scenario[] = [
     id: 'remembers-a-repair',
     title: 'Remembers overwritten entries',
     section: '§5.3',
+    aim: 'log-not-saved',
     nodes: 3,
     needsWrites: true,
     play: (director) => {
@@ -155,6 +163,7 @@ export const crashScenarios: readonly Scenario[] = [
     id: 'forgets-its-commit-index',
     title: 'Takes nothing for committed after a restart',
     section: 'Figure 2',
+    aim: 'commit-at-start',
     nodes: 3,
     needsWrites: true,
     play: (director) => {

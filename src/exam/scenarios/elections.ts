@@ -27,11 +27,19 @@ function untilLeads(director: Director, node: NodeId): void {
 }
 
 export const electionScenarios: readonly Scenario[] = [
-  { id: 'elects-a-leader', title: 'Elects a leader', section: '§5.2', nodes: 3, play: () => undefined },
+  {
+    id: 'elects-a-leader',
+    title: 'Elects a leader',
+    section: '§5.2',
+    aim: 'never-leads',
+    nodes: 3,
+    play: () => undefined,
+  },
   {
     id: 'keeps-its-leader',
     title: 'Keeps a healthy leader',
     section: '§5.2',
+    aim: 'timer-not-reset',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1');
@@ -42,6 +50,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'replaces-a-leader',
     title: 'Replaces a lost leader',
     section: '§5.2',
+    aim: 'refuses-vote',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1');
@@ -53,6 +62,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'retries-an-election',
     title: 'Repeats an election that fails',
     section: '§5.2',
+    aim: 'no-election',
     nodes: 3,
     play: (director) => {
       director.connect();
@@ -63,6 +73,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'needs-a-majority',
     title: 'Needs more than half of the votes',
     section: '§5.2',
+    aim: 'leads-without-majority',
     nodes: 4,
     play: (director) => {
       director.drop(is('vote', 'n1', ['n3', 'n4']));
@@ -76,6 +87,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'votes-once',
     title: 'Votes once in a term',
     section: '§5.2',
+    aim: 'votes-twice',
     nodes: 3,
     play: (director) => {
       const requests = campaignTogether(director, ['n1', 'n3']);
@@ -87,6 +99,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'keeps-its-vote',
     title: 'Keeps its vote until the term ends',
     section: '§5.2',
+    aim: 'votes-twice',
     nodes: 5,
     play: (director) => {
       const requests = campaignTogether(director, ['n1', 'n4', 'n5']);
@@ -100,6 +113,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'keeps-its-vote-when-behind',
     title: 'Keeps its vote while its log is behind',
     section: '§5.2',
+    aim: 'votes-twice',
     nodes: 5,
     play: (director) => {
       // Only n1 gets a no-op of n3. So n2 and n4 refuse that of n1, and their logs give them no reason to refuse n5.
@@ -118,6 +132,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'counts-a-vote-once',
     title: 'Counts a repeated vote once',
     section: '§5.2',
+    aim: 'leads-without-majority',
     nodes: 5,
     play: (director) => {
       director.drop(is('vote', 'n1', ['n3', 'n4', 'n5']));
@@ -132,6 +147,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'ignores-old-votes',
     title: 'Ignores votes of an earlier term',
     section: '§5.1',
+    aim: 'leads-without-majority',
     nodes: 3,
     play: (director) => {
       const votes = director.hold(is('vote-reply'));
@@ -148,6 +164,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'refuses-an-old-candidate',
     title: 'Refuses a candidate of an earlier term',
     section: '§5.1',
+    aim: 'stale-vote',
     nodes: 3,
     play: (director) => {
       const requests = campaignTogether(director, ['n1']);
@@ -162,6 +179,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'refuses-an-old-leader',
     title: 'Refuses a leader of an earlier term',
     section: '§5.1',
+    aim: 'stale-append',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1');
@@ -179,6 +197,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'leader-steps-down',
     title: 'Steps down for a newer leader',
     section: '§5.1',
+    aim: 'ignores-higher-term',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1');
@@ -194,6 +213,7 @@ export const electionScenarios: readonly Scenario[] = [
     id: 'candidate-follows',
     title: 'Follows the winner of its election',
     section: '§5.2',
+    aim: 'candidate-ignores-leader',
     nodes: 3,
     play: (director) => {
       const requests = campaignTogether(director, ['n1', 'n3']);

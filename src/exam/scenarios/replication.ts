@@ -68,6 +68,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'commits-a-write',
     title: 'Commits writes on all nodes',
     section: '§5.3',
+    aim: 'never-applies',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1');
@@ -80,6 +81,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'commits-on-a-majority',
     title: 'Commits with a bare majority',
     section: '§5.3',
+    aim: 'never-commits',
     nodes: 5,
     play: (director) => {
       elect(director, 'n1');
@@ -91,6 +93,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'no-commit-in-a-minority',
     title: 'Commits nothing with a minority',
     section: '§5.3',
+    aim: 'commit-without-majority',
     nodes: 5,
     play: (director) => {
       elect(director, 'n1');
@@ -105,6 +108,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'catches-up',
     title: 'Fills the gaps of a follower',
     section: '§5.3',
+    aim: 'never-backs-off',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1', ['n2']);
@@ -118,6 +122,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'refuses-a-shorter-log',
     title: 'Refuses to vote for a shorter log',
     section: '§5.4.1',
+    aim: 'vote-for-older-log',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1');
@@ -131,6 +136,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'refuses-an-older-log',
     title: 'Prefers a newer log to a longer one',
     section: '§5.4.1',
+    aim: 'vote-for-older-log',
     nodes: 3,
     play: (director) => {
       divergeLogs(director, 1, 4, 1);
@@ -146,6 +152,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'overtakes-a-higher-term',
     title: 'Elects the newer log although its term is behind',
     section: '§5.1',
+    aim: 'ignores-higher-term',
     nodes: 3,
     play: (director) => {
       const requests = director.drop(is('vote', 'n3'));
@@ -162,6 +169,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'times-out-while-refusing',
     title: 'Times out although a refused candidate asks',
     section: '§5.2',
+    aim: 'timer-reset-by-refusal',
     nodes: 3,
     play: (director) => {
       const { electionMs } = director.subject;
@@ -183,6 +191,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'repairs-a-conflict',
     title: 'Repairs a conflicting log',
     section: '§5.3',
+    aim: 'keeps-conflict',
     nodes: 3,
     play: (director) => {
       divergeLogs(director, 1, 5, 2);
@@ -197,6 +206,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'keeps-entries-that-agree',
     title: 'Keeps entries when an old message arrives',
     section: '§5.3',
+    aim: 'drops-matching-entries',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1', ['n2']);
@@ -211,6 +221,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'appends-once',
     title: 'Appends a repeated entry once',
     section: '§5.3',
+    aim: 'appends-wrongly',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1');
@@ -223,6 +234,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'reads-a-late-reply',
     title: 'Credits a late reply only with its own entries',
     section: '§5.3',
+    aim: 'commit-without-majority',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1', ['n2']);
@@ -242,6 +254,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'forgets-old-progress',
     title: 'Starts each term with matchIndex 0',
     section: 'Figure 2',
+    aim: 'commit-without-majority',
     nodes: 5,
     play: (director) => leadAgain(director, () => undefined),
   },
@@ -249,6 +262,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'ignores-an-old-reply',
     title: 'Ignores a reply of an earlier term',
     section: '§5.1',
+    aim: 'commit-without-majority',
     nodes: 5,
     play: (director) => {
       const holdReplies = (): Interception => director.hold(is('append-reply', 'n2', 'n1'));
@@ -262,6 +276,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'commits-only-confirmed',
     title: 'Commits only entries that the leader confirms',
     section: '§5.3',
+    aim: 'commit-past-message',
     nodes: 3,
     play: (director) => {
       divergeLogs(director, MANY, 2, 3);
@@ -284,6 +299,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'keeps-uncommitted-entries',
     title: 'Keeps its log when it is elected',
     section: '§5.3',
+    aim: 'leader-rewrites-log',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1', ['n2']);
@@ -301,6 +317,7 @@ export const replicationScenarios: readonly Scenario[] = [
     id: 'figure-8',
     title: 'Figure 8: counts replicas only in its own term',
     section: '§5.4.2',
+    aim: 'figure-8',
     nodes: 5,
     play: (director) => {
       elect(director, 'n1');

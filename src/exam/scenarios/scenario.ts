@@ -1,4 +1,5 @@
 import type { Director } from '../director.ts';
+import type { ExamRuleId } from '../rules/exam-rules.ts';
 
 /** A situation that shows whether a program follows a rule. Afterwards all faults end, and the cluster must recover. */
 export interface Scenario {
@@ -6,6 +7,8 @@ export interface Scenario {
   readonly id: string;
   readonly title: string;
   readonly section: string;
+  /** The rule that a program must follow to pass. It can fail at others, too. */
+  readonly aim: ExamRuleId;
   readonly nodes: number;
   /** It belongs to a later stage than replication, and needs that too. */
   readonly needsWrites?: true;

@@ -33,6 +33,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: 'sends-a-snapshot',
     title: 'Sends a snapshot to a follower far behind',
     section: '§7',
+    aim: 'never-sends-snapshot',
     nodes: 3,
     play: (director) => {
       leaveBehind(director);
@@ -46,6 +47,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: 'switches-to-a-newer-snapshot',
     title: 'Switches to a newer snapshot after a broken transfer',
     section: 'Figure 13',
+    aim: 'wrong-snapshot-data',
     nodes: 3,
     play: (director) => {
       // The transfer breaks off after one message, which is all of it unless the program sends chunks.
@@ -70,6 +72,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: 'restarts-from-a-snapshot',
     title: 'Restarts from a snapshot',
     section: '§7',
+    aim: 'snapshot-not-saved',
     nodes: 3,
     play: (director) => {
       leaveBehind(director);
@@ -89,6 +92,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: 'compacts-only-applied',
     title: 'Keeps the entries after its own snapshot',
     section: '§7',
+    aim: 'snapshot-drops-entries',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1', ['n2']);
@@ -106,6 +110,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: 'keeps-entries-after-a-snapshot',
     title: 'Keeps the entries after the leader’s snapshot',
     section: 'Figure 13',
+    aim: 'snapshot-drops-entries',
     nodes: 3,
     play: (director) => {
       const { heartbeatMs } = director.subject;
@@ -136,6 +141,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: 'ignores-an-old-snapshot',
     title: 'Ignores a snapshot that it is past',
     section: 'Figure 13',
+    aim: 'snapshot-goes-back',
     nodes: 3,
     play: (director) => {
       leaveBehind(director);
@@ -154,6 +160,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: 'replaces-a-conflicting-log',
     title: 'Replaces a conflicting log with a snapshot',
     section: 'Figure 13',
+    aim: 'snapshot-keeps-conflict',
     nodes: 3,
     play: (director) => {
       divergeLogs(director, 1, 6, 2);
@@ -167,6 +174,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: 'refuses-an-old-leaders-snapshot',
     title: 'Refuses a snapshot of an earlier term',
     section: 'Figure 13',
+    aim: 'stale-snapshot',
     nodes: 3,
     play: (director) => {
       leaveBehind(director);
@@ -181,6 +189,7 @@ export const snapshotScenarios: readonly Scenario[] = [
     id: 'entries-before-a-snapshot',
     title: 'Survives entries from before its snapshot',
     section: '§7',
+    aim: 'program-fails',
     nodes: 3,
     play: (director) => {
       elect(director, 'n1');
