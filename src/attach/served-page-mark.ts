@@ -3,3 +3,6 @@ export const SERVED_PAGE_MARK = 'whitewater-node';
 
 /** The name of the `meta` element in the page that `whitewater open --follow` serves. */
 export const REPORT_PAGE_MARK = 'whitewater-report';
+
+/** The name of the `meta` element in the page that `whitewater test --watch` serves. */
+export const WATCH_PAGE_MARK = 'whitewater-watch';
