@@ -18,7 +18,7 @@ const LIVE_LIMITS = { ...DEFAULT_SEARCH_LIMITS, maxConfigurations: 50_000 };
 
 type Checker = Pick<InvariantChecker, 'violation' | 'checkCount'> & { readonly see: (event: TimelineEvent) => unknown };
 
-/** Where a timeline comes from. A simulated run has neither field. */
+/** Where a timeline comes from. A run of our own simulated nodes has none of the fields. */
 interface RunOrigin {
   /** Set for a real cluster. */
   readonly real?: object | undefined;
@@ -26,6 +26,8 @@ interface RunOrigin {
   readonly file?:
     | { readonly invariants?: readonly InvariantName[] | undefined; readonly isPartial?: boolean | undefined }
     | undefined;
+  /** Set for the nodes of another program. */
+  readonly program?: { readonly invariants: readonly InvariantName[] } | undefined;
 }
 
 export interface RunReport {
@@ -53,6 +55,7 @@ export class RunChecker {
   readonly #config: RunConfig;
   readonly isReal: boolean;
   readonly #file: RunOrigin['file'];
+  readonly #program: RunOrigin['program'];
   #from: number;
   #seen = 0;
   #invariants: Checker;
@@ -63,11 +66,12 @@ export class RunChecker {
   #judged = 0;
   #atUs = 0;
 
-  constructor(timeline: Timeline, config: RunConfig, { real, file }: RunOrigin = {}) {
+  constructor(timeline: Timeline, config: RunConfig, { real, file, program }: RunOrigin = {}) {
     this.#timeline = timeline;
     this.#config = config;
     this.isReal = real !== undefined;
     this.#file = file;
+    this.#program = program;
     this.#from = timeline.first;
     this.#invariants = this.#createInvariantChecker();
     this.#clients = this.#createClientChecker();
@@ -86,7 +90,7 @@ export class RunChecker {
   }
 
   get names(): readonly InvariantName[] {
-    return this.isReal ? realInvariantNames : (this.#file?.invariants ?? invariantNames);
+    return this.isReal ? realInvariantNames : ((this.#file ?? this.#program)?.invariants ?? invariantNames);
   }
 
   /** Returns how often an invariant was put to the test. */
@@ -94,9 +98,9 @@ export class RunChecker {
     return this.#invariants.checkCount(name);
   }
 
-  /** False for a real cluster, because this page does not hear of all its clients, and for a file that lacks events. */
+  /** False for a real cluster, because this page does not hear of all its clients, for a file that lacks events, and for a program, which answers no reads. */
   get judgesClients(): boolean {
-    return !this.isReal && this.#file?.isPartial !== true;
+    return !this.isReal && this.#program === undefined && this.#file?.isPartial !== true;
   }
 
   get isBehind(): boolean {

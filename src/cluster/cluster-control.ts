@@ -76,6 +76,14 @@ export interface ClockStatus {
   readonly file?: OpenedFile;
   /** Set for a real cluster. Its time cannot be stopped: play, pause and speed affect only the view. */
   readonly real?: RealTime;
+  /** Set while the nodes run a person's program. Its run plays the same only with that program, so it is never stored. */
+  readonly program?: ShownProgram;
+}
+
+export interface ShownProgram {
+  readonly name: string;
+  /** The invariants that its events suffice to check. */
+  readonly invariants: readonly InvariantName[];
 }
 
 /** A file of events that is shown in place of a cluster. */
@@ -93,8 +101,13 @@ export interface OpenedFile {
   readonly remark?: string;
 }
 
-/** True if the cluster plays a run, which can be replayed and changed at any of its moments. */
-export function hasRun({ real, file }: ClockStatus): boolean {
+/** True if the cluster plays a run of our own nodes, which can be saved, linked and replayed anywhere. */
+export function hasRun(clock: ClockStatus): boolean {
+  return isSimulated(clock) && clock.program === undefined;
+}
+
+/** True if the cluster runs in virtual time, so that it can continue with a change from any of its moments. */
+export function isSimulated({ real, file }: ClockStatus): boolean {
   return real === undefined && file === undefined;
 }
 

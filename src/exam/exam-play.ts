@@ -1,4 +1,3 @@
-import { countOf } from '../base/text.ts';
 import type { InvariantName } from '../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../check/invariants/invariant-checker.ts';
 import type { NodeId } from '../raft/types.ts';
@@ -9,7 +8,8 @@ import type { RunConfig } from '../timeline/run/run.ts';
 import { nodeIds, type World } from '../timeline/run/world.ts';
 import { ProgramMachine, ProgramNode } from './program/program-node.ts';
 import { ProgramError, type ProgramOutput } from './program/protocol.ts';
-import { describeInput, sendsOf, type Step } from './program/step.ts';
+import { describeInput, type Step } from './program/step.ts';
+import { Traffic } from './program/traffic.ts';
 import type { ExamRuleId, Finding } from './rules/exam-rules.ts';
 import { Referee } from './rules/referee.ts';
 import type { Subject } from './subject.ts';
@@ -28,9 +28,6 @@ export function invariantsOf({ reportsLog }: Pick<Subject, 'reportsLog'>): reado
   const all = Object.keys(invariantRules).filter((name): name is keyof typeof invariantRules => name in invariantRules);
   return reportsLog ? all : ['election-safety'];
 }
-
-/** The most messages of all nodes within one election timeout. */
-const MAX_MESSAGES = 20_000;
 
 /** Ends a play at its first finding. */
 export class PlayEnded extends Error {}
@@ -55,12 +52,13 @@ export class ExamPlay {
   readonly #referee: Referee;
   readonly #invariants: InvariantChecker;
   #areLogsReported = true;
-  #traffic = { sinceUs: 0, messages: 0 };
+  readonly #traffic: Traffic;
 
   constructor(options: PlayOptions) {
     const { subject, seed, config } = options;
     this.#options = options;
     this.nodes = nodeIds(config.nodes);
+    this.#traffic = new Traffic(subject.electionMs);
     this.#referee = new Referee(this.nodes, subject.electionMs / 10);
     this.#invariants = new InvariantChecker(config, { only: invariantsOf(subject) });
     this.#simulator = new Simulator({
@@ -119,13 +117,10 @@ export class ExamPlay {
   #see(step: Step): void {
     this.steps.push(step);
     this.#areLogsReported &&= step.isCutShort || step.reported.log !== undefined;
-    if (step.atUs > this.#traffic.sinceUs + this.#options.subject.electionMs * 1_000) {
-      this.#traffic = { sinceUs: step.atUs, messages: 0 };
-    }
-    this.#traffic.messages += sendsOf(step).length;
-    if (this.#traffic.messages > MAX_MESSAGES) {
-      const what = `${describeInput(step.node, step.input)}, it sends another one of ${countOf(MAX_MESSAGES)} messages within one election timeout.`;
-      this.#find({ rule: 'program-floods', node: step.node, what });
+    const flood = this.#traffic.count(step);
+    if (flood !== undefined) {
+      const what = `${describeInput(step.node, step.input)}, it ${flood.message}.`;
+      this.#find({ rule: flood.kind, node: step.node, what });
     }
     const found = this.#options.isJudged && this.finding === undefined ? this.#referee.see(step) : undefined;
     if (found !== undefined) this.#find(found);

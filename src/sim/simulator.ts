@@ -13,10 +13,14 @@ import { type Actor, actorRank } from '../host/simulated/actor.ts';
 
 /** A node that the simulator can run. */
 export interface SimulatedNode extends Omit<Actor, 'advance'> {
-  /** The disk error that stopped the node. */
-  readonly failure: { readonly error: StorageError } | undefined;
+  /** The error of its disk or its program that stopped the node. */
+  readonly failure: { readonly error: Error } | undefined;
   /** Handles only the next message, write or timer. */
   advanceOne(): void | Promise<void>;
+  /** Completes the step that the last action began, if that takes real time. */
+  finishAction?(): void | Promise<void>;
+  /** Ends the process of the node. */
+  stop?(): void;
 }
 
 /** The surroundings of a node that starts. */
@@ -102,27 +106,50 @@ export class Simulator {
   /** Handles all events before `untilUs`, and sets the clock to it. */
   advance(untilUs: number): void {
     this.#momentStart = this.#events.length;
-    for (;;) {
-      let nextUs = untilUs;
-      let place = -1;
-      for (let candidate = 0; candidate < this.#dues.length; candidate += 1) {
-        const due = this.#dues[candidate] ?? Infinity;
-        if (due >= nextUs) continue;
-        nextUs = due;
-        place = candidate;
-      }
-      const next = this.#actors[place];
-      if (next === undefined) break;
-      if (nextUs > this.#nowUs) this.#momentStart = this.#events.length;
-      this.#nowUs = nextUs;
-      const pending = next.advanceOne();
-      this.#dues[place] = next.nextDueUs();
-      if (pending !== undefined) throw new Error('The simulator needs synchronous disks.');
-      const failure = next instanceof ClientHost ? undefined : next.failure;
-      if (failure !== undefined) this.#crash(next.id, failure.error);
-      this.#options.afterStep?.(this);
+    for (let place = this.#goToNext(untilUs); place !== -1; place = this.#goToNext(untilUs)) {
+      if (this.#actors[place]?.advanceOne() !== undefined) throw new Error('The simulator needs synchronous disks.');
+      this.#endStep(place);
     }
-    this.#nowUs = Math.max(this.#nowUs, untilUs);
+  }
+
+  /** Like {@link advance}, for nodes whose steps take real time. It waits for each step, so the events are the same. */
+  async advanceAsync(untilUs: number): Promise<void> {
+    this.#momentStart = this.#events.length;
+    for (let place = this.#goToNext(untilUs); place !== -1; place = this.#goToNext(untilUs)) {
+      await this.#actors[place]?.advanceOne();
+      this.#endStep(place);
+    }
+  }
+
+  /** Like {@link act}, for nodes whose steps take real time. */
+  async actAsync(action: Action): Promise<void> {
+    this.act(action);
+    for (const actor of this.#actors) if (!(actor instanceof ClientHost)) await actor.finishAction?.();
+    this.#updateActors();
+  }
+
+  /** Sets the clock to the next event before `untilUs`, and returns the position of its actor. Otherwise to `untilUs`, and returns -1. */
+  #goToNext(untilUs: number): number {
+    let nextUs = untilUs;
+    let place = -1;
+    for (let candidate = 0; candidate < this.#dues.length; candidate += 1) {
+      const due = this.#dues[candidate] ?? Infinity;
+      if (due >= nextUs) continue;
+      nextUs = due;
+      place = candidate;
+    }
+    if (place !== -1 && nextUs > this.#nowUs) this.#momentStart = this.#events.length;
+    this.#nowUs = place === -1 ? Math.max(this.#nowUs, untilUs) : nextUs;
+    return place;
+  }
+
+  #endStep(place: number): void {
+    const actor = this.#actors[place];
+    if (actor === undefined) return;
+    this.#dues[place] = actor.nextDueUs();
+    const failure = actor instanceof ClientHost ? undefined : actor.failure;
+    if (failure !== undefined) this.#crash(actor.id, failure.error);
+    this.#options.afterStep?.(this);
   }
 
   /** Performs an action now. A node that rejects its disk crashes instead of starting. */
@@ -181,8 +208,8 @@ export class Simulator {
     this.#options.afterStep?.(this);
   }
 
-  /** Crashes a node whose disk failed. Like every action, the crash comes before all other events of its moment. */
-  #crash(node: NodeId, error: StorageError): void {
+  /** Crashes a node that has failed. Like every action, the crash comes before all other events of its moment. */
+  #crash(node: NodeId, error: Error): void {
     // A healthy disk rejects only invalid writes, which are a bug.
     if (this.#world.machines[node]?.writes === 'kept' && this.nodes.has(node)) throw error;
     const action: Action = { type: 'crash', node, reason: error.message };
@@ -253,6 +280,7 @@ export class Simulator {
 
   #stopNode(id: NodeId): void {
     this.nodes.delete(id);
+    this.#foreignNodes.get(id)?.stop?.();
     this.#foreignNodes.delete(id);
     this.#isOrdered = false;
   }

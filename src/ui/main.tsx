@@ -7,7 +7,7 @@ import './widgets/controls.css';
 import './widgets/panel.css';
 import { startTransition, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
-import type { ClusterControl, AttachedCluster } from '../cluster/cluster-control.ts';
+import { type AttachedCluster, type ClusterControl, hasRun } from '../cluster/cluster-control.ts';
 import { REPORT_PAGE_MARK } from '../attach/served-page-mark.ts';
 import { isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
@@ -64,7 +64,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   if (options.real === undefined) restoreClock(control, recall('playing', 'sessionStorage') === 'false');
   addEventListener('pagehide', () => {
     const { clock } = playground.store.getState();
-    if (clock.real !== undefined || clock.file !== undefined) return;
+    if (!hasRun(clock)) return;
     remember('speed', String(clock.speed), 'sessionStorage');
     // The clock of a cluster that still starts does not show what the person chose.
     if (clock.busy === undefined) remember('playing', String(clock.playing), 'sessionStorage');

@@ -67,6 +67,9 @@ export abstract class ClusterBase {
   /** Only simulated clusters replay runs. */
   async endReplay(): Promise<void> {}
 
+  /** Throws if the nodes never do that. It precedes the search for the leader, so that its reason comes first. */
+  protected requireSupportFor(_type: 'transfer' | 'change-membership'): void {}
+
   act(action: Action): Promise<readonly Action[]> {
     return this.exclusive(() => this.perform(withAutoLeave(action)));
   }
@@ -137,6 +140,7 @@ export abstract class ClusterBase {
 
   transfer(to: NodeId): Promise<void> {
     return this.exclusive(async () => {
+      this.requireSupportFor('transfer');
       const { id: from } = this.#leader(NO_LEADER_TO_TRANSFER);
       if (from === to) throw new ClusterError(`${to} is the leader already.`);
       await this.perform({ type: 'transfer', from, to });
@@ -231,6 +235,7 @@ export abstract class ClusterBase {
 
   /** Starts the nodes that the change adds and that do not exist yet, then asks the leader for the change. */
   async #startAndChange(change: MembershipChange): Promise<void> {
+    this.requireSupportFor('change-membership');
     const { id: from } = this.#leader(NO_LEADER_TO_CHANGE);
     const action: Action = { type: 'change-membership', from, change };
     const { planStarts } = await loadValidation();

@@ -35,7 +35,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   #stopFrames: () => void = () => undefined;
   #isWriteScheduled = false;
 
-  private constructor(options: RunLoopOptions) {
+  protected constructor(options: RunLoopOptions) {
     super();
     this.#loop = new RunLoop(options, (update) => {
       this.emit(update);
@@ -49,18 +49,22 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   /** Restores the cluster in the journal, or starts a new one. Calls to its methods wait for that. */
   static create(options: RunLoopOptions): EngineCluster {
     const cluster = new EngineCluster(options);
-    const loop = cluster.#loop;
-    const started = cluster.exclusive(async () => {
+    cluster.start(options);
+    return cluster;
+  }
+
+  protected start(options: RunLoopOptions): void {
+    const loop = this.#loop;
+    const started = this.exclusive(async () => {
       try {
         await loop.restoreOrStart();
       } finally {
-        const playFrame = (): Promise<boolean> => cluster.exclusive(() => loop.playFrame());
-        if (!loop.isClosed) cluster.#stopFrames = loop.clock.start(options.frames, options.wallMs, playFrame);
+        const playFrame = (): Promise<boolean> => this.exclusive(() => loop.playFrame());
+        if (!loop.isClosed) this.#stopFrames = loop.clock.start(options.frames, options.wallMs, playFrame);
       }
     });
     // `exclusive` has reported the error.
     started.catch(() => undefined);
-    return cluster;
   }
 
   async status(): Promise<ClusterStatus> {
@@ -139,7 +143,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     if (seed !== undefined && !(Number.isInteger(seed) && seed >= 0 && seed <= MAX_SEED)) {
       throw new ClusterError(`A seed is a whole number from 0 to ${countOf(MAX_SEED)}, not ${seed}.`);
     }
-    await this.#replace(seed, completed.config);
+    await this.replaceRun(seed, completed.config);
   }
 
   async load(given: Run, { atMs }: LoadOptions = {}): Promise<void> {
@@ -148,7 +152,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     const checked = checkRun(given);
     if ('error' in checked) throw new ClusterError(checked.error);
     const { seed, config, untilUs, actions } = checked.run;
-    await this.#replace(seed, config, { untilUs, actions }, atUs);
+    await this.replaceRun(seed, config, { untilUs, actions }, atUs);
     if (checked.remark !== undefined) this.notify('info', checked.remark);
   }
 
@@ -250,7 +254,12 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   }
 
   /** Starts another run. Stops everything that the caller need not wait for, because the present run ends anyway. */
-  async #replace(seed: number | undefined, config: RunConfig, recording?: Recording, atUs?: number): Promise<void> {
+  protected async replaceRun(
+    seed: number | undefined,
+    config: RunConfig,
+    recording?: Recording,
+    atUs?: number,
+  ): Promise<void> {
     const loop = this.#loop;
     loop.stopJump();
     loop.pendingReplacements += 1;

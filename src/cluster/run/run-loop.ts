@@ -9,6 +9,7 @@ import {
   type ClockStatus,
   ClusterError,
   type ClusterUpdate,
+  type ShownProgram,
 } from '../cluster-control.ts';
 import { ActionLog } from './action-log.ts';
 import { FrameClock, type FrameSource } from './clock.ts';
@@ -44,6 +45,8 @@ export interface RunLoopOptions {
   ) => Promise<FastForward | undefined>;
   /** Restores a cluster after its page was closed. Left out if the engine stores nothing. */
   readonly restore?: (saved: SavedRun, onProgress: (share: number) => void) => Promise<RestoredRun | SubstituteRun>;
+  /** Set if the nodes of the engines run a person's program. */
+  readonly program?: ShownProgram;
   readonly journal?: RunJournal;
   readonly nameCluster: () => string;
   readonly deleteDatabases?: (cluster: string, nodes: readonly NodeId[]) => Promise<void>;
@@ -95,6 +98,7 @@ export class RunLoop {
       undoable: actionLog.undo.top,
       undoBackToUs: actionLog.undo.backToUs,
       breakpoints: this.breakpoints,
+      ...(this.#options.program && { program: this.#options.program }),
     };
   }
 

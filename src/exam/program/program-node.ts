@@ -20,10 +20,11 @@ import {
 import type { Dialect } from './dialect.ts';
 import { inferState } from './infer-state.ts';
 import { firstState, type NodeState, readState } from './node-state.ts';
-import { type Answer, type Program, ProgramError, type ProgramEvent, readAnswer } from './protocol.ts';
+import { type Answer, ProgramError, type ProgramEvent, type ProgramOutput, readAnswer } from './protocol.ts';
 import { commandOf, readRpc, type Rpc, summarizeRpc } from './rpc.ts';
-import { StepEvents } from './step-events.ts';
-import type { Send, Step, StepInput, StepOutput } from './step.ts';
+import { commandOfSnapshot, formatSnapshot, formatWrite } from './service-data.ts';
+import { type SnapshotKeys, StepEvents } from './step-events.ts';
+import { describeInput, type Send, type Step, type StepInput, type StepOutput } from './step.ts';
 
 /** The most prints of one step on the timeline. */
 const MAX_PRINTS = 50;
@@ -37,17 +38,24 @@ export class ProgramMachine {
   answersLate = false;
   hasSnapshot = false;
 
-  constructor(nodes: readonly NodeId[]) {
-    this.events = new StepEvents(nodes);
+  constructor(nodes: readonly NodeId[], snapshots?: SnapshotKeys) {
+    this.events = new StepEvents(nodes, snapshots);
   }
 }
 
+type StepHead = Pick<Step, 'atUs' | 'clockMs' | 'input'>;
+type Rest = () => Promise<void>;
+
 export interface ProgramPorts {
-  readonly program: Program;
+  /** A `Program` or a `RemoteProgram`. The second needs the asynchronous methods of the simulator. */
+  readonly program: {
+    step(node: NodeId, line: string): ProgramOutput | Promise<ProgramOutput>;
+    stop?(node: NodeId): void;
+  };
   readonly dialect: Dialect;
   readonly machine: ProgramMachine;
   readonly onStep: (step: Step) => void;
-  /** The node does nothing more after an error. */
+  /** The node crashes a moment after an error. */
   readonly onError: (error: ProgramError, input: StepInput) => void;
 }
 
@@ -61,12 +69,13 @@ export class ProgramNode implements SimulatedNode {
   readonly #outbox: Outbox;
   #world: World;
   #isStarted = false;
-  #isBroken = false;
+  /** The rest of the step that the last action began. */
+  #rest: Rest | undefined;
   /** By the node's clock. */
   #wakeAtMs = Infinity;
   /** Nothing is handled before this moment. */
   #notBeforeUs: number;
-  /** A failed save, which stops the node a moment later. So the messages that left before it precede the crash. */
+  /** A failed save or step, which stops the node a moment later. So the events of the step precede the crash, also in a replay. */
   #failing: SimulatedNode['failure'];
   #lastFlight: Send['flight'];
   /** The index is in the program's numbering. */
@@ -88,7 +97,7 @@ export class ProgramNode implements SimulatedNode {
 
   nextDueUs(): number {
     if (this.#failing !== undefined) return this.#notBeforeUs;
-    if (this.#isBroken || this.#isPaused) return Infinity;
+    if (this.#isPaused) return Infinity;
     const dueUs = this.#isStarted ? Math.min(this.#inbox.nextDueUs(), this.#deadlineUs) : 0;
     return Math.max(dueUs, this.#notBeforeUs);
   }
@@ -110,24 +119,39 @@ export class ProgramNode implements SimulatedNode {
       const leases = { heldUntilUs: undefined, promisedUntilUs: undefined, waitUntilUs: undefined };
       this.#emit(atUs, { type: 'clock-changed', deadlineUs: Math.max(atUs, this.#deadlineUs), ...leases });
     }
-    if (!this.#isStarted || this.#isBroken || this.#isPaused || this.#failing !== undefined) return;
+    if (!this.#isStarted || this.#isPaused || this.#failing !== undefined) return;
     if (action.type === 'request' && action.operation.type === 'set') {
       const { node, key, value } = action.operation;
       const isMeant = node === undefined ? this.#ports.machine.state.role === 'leader' : node === this.id;
-      if (isMeant) this.#step(atUs, { type: 'propose', command: `${key}=${value}` }, { propose: `${key}=${value}` });
+      const command = formatWrite(key, value);
+      if (isMeant) this.#rest = this.#step(atUs, { type: 'propose', command }, { propose: command });
     }
     if (action.type === 'snapshot' && action.node === this.id && this.#service !== undefined) {
-      const { index, command = 'empty' } = this.#service;
-      const [counted, data] = [index + this.#ports.dialect.shifts.apply, `${command} after entry ${index}`];
-      this.#step(atUs, { type: 'snapshot', index: counted, data }, { snapshot: { index, data } });
+      const { index, command } = this.#service;
+      const [counted, data] = [index + this.#ports.dialect.shifts.apply, formatSnapshot(command, index)];
+      this.#rest = this.#step(atUs, { type: 'snapshot', index: counted, data }, { snapshot: { index, data } });
     }
   }
 
-  advanceOne(): void {
+  finishAction(): void | Promise<void> {
+    const rest = this.#rest;
+    this.#rest = undefined;
+    return rest?.();
+  }
+
+  stop(): void {
+    this.#ports.program.stop?.(this.id);
+  }
+
+  advanceOne(): void | Promise<void> {
+    return this.#beginNextStep()?.();
+  }
+
+  #beginNextStep(): Rest | undefined {
     const nowUs = this.nextDueUs();
     if (this.#failing !== undefined) {
       this.failure = this.#failing;
-      return;
+      return undefined;
     }
     if (!this.#isStarted) return this.#start(nowUs);
     const envelope = this.#inbox.takeDue(nowUs);
@@ -136,10 +160,10 @@ export class ProgramNode implements SimulatedNode {
       return this.#step(nowUs, { type: 'wake' }, { wake: true });
     }
     const { from, messageId, message } = envelope;
-    if (message.type !== 'foreign') return;
+    if (message.type !== 'foreign') return undefined;
     this.#emit(nowUs, { type: 'message-received', messageId, from, messageType: message.summary.type });
     const rpc = readRpc(message.body, this.#ports.dialect);
-    this.#step(
+    return this.#step(
       nowUs,
       { type: 'message', from, rpc, messageId, requestTerm: message.requestTerm },
       { message: { from, body: message.body } },
@@ -162,40 +186,63 @@ export class ProgramNode implements SimulatedNode {
     return momentOfReading(this.#clock, this.#wakeAtMs * 1_000);
   }
 
-  #start(nowUs: number): void {
+  #start(nowUs: number): Rest | undefined {
     const { machine } = this.#ports;
     const { saved } = machine.events;
     this.#isStarted = true;
     machine.state = { ...saved, role: 'follower', commit: saved.log.base.index };
     // Half of the range fits a signed integer of any language.
     const seed = nextUint32(createRandom(this.#surroundings.seed, 'node', this.id, this.#incarnation)) >>> 1;
-    this.#step(
+    return this.#step(
       nowUs,
       { type: 'start' },
       { start: { id: this.id, nodes: this.#world.nodes, seed, disk: machine.disk } },
     );
   }
 
-  #step(atUs: number, input: StepInput, event: ProgramEvent): void {
-    const clockMs = Math.floor(clockReading(this.#clock, atUs) / 1_000);
+  /** Passes the event to the program. If the answer comes later, returns the function that waits for it and executes it. */
+  #step(atUs: number, input: StepInput, event: ProgramEvent): Rest | undefined {
+    const head = { atUs, clockMs: Math.floor(clockReading(this.#clock, atUs) / 1_000), input };
     try {
-      const { answer: line, prints } = this.#ports.program.step(this.id, JSON.stringify({ now: clockMs, ...event }));
-      this.#print(atUs, prints);
-      const answer = readAnswer(line, this.#world.nodes);
-      this.#print(
-        atUs,
-        answer.effects.flatMap((effect) => (effect.type === 'note' ? [effect.text] : [])),
-      );
-      this.#execute({ atUs, clockMs, input }, answer);
+      const output = this.#ports.program.step(this.id, JSON.stringify({ now: head.clockMs, ...event }));
+      if (output instanceof Promise) return this.#restOf(head, output);
+      this.#take(head, output);
     } catch (error) {
-      if (!(error instanceof ProgramError)) throw error;
-      this.#isBroken = true;
-      this.#print(atUs, error.prints);
-      this.#ports.onError(error, input);
+      this.#fail(head, error);
     }
+    return undefined;
   }
 
-  #execute(head: Pick<Step, 'atUs' | 'clockMs' | 'input'>, { effects, state, wakeAtMs }: Answer): void {
+  #restOf(head: StepHead, output: Promise<ProgramOutput>): Rest {
+    // It can reject while another node is waited for.
+    output.catch(() => undefined);
+    return () =>
+      output.then((answered) => this.#take(head, answered)).catch((error: unknown) => this.#fail(head, error));
+  }
+
+  #take(head: StepHead, { answer: line, prints }: ProgramOutput): void {
+    this.#print(head.atUs, prints);
+    const answer = readAnswer(line, this.#world.nodes);
+    this.#print(
+      head.atUs,
+      answer.effects.flatMap((effect) => (effect.type === 'note' ? [effect.text] : [])),
+    );
+    this.#execute(head, answer);
+  }
+
+  #fail({ atUs, input }: StepHead, error: unknown): void {
+    if (!(error instanceof ProgramError)) throw error;
+    this.#print(atUs, error.prints);
+    this.#crashAfter(atUs, new Error(`${describeInput(this.id, input)}, it ${error.message}.`));
+    this.#ports.onError(error, input);
+  }
+
+  #crashAfter(atUs: number, error: Error): void {
+    this.#failing = { error };
+    this.#notBeforeUs = atUs + 1;
+  }
+
+  #execute(head: StepHead, { effects, state, wakeAtMs }: Answer): void {
     const { machine, dialect, onStep } = this.#ports;
     const { atUs, clockMs, input } = head;
     // A failing disk stops the node at the last save of the step, because the most has happened by then.
@@ -215,10 +262,8 @@ export class ProgramNode implements SimulatedNode {
       if (effect.type !== 'send' || output?.type !== 'send') continue;
       outputs[place] = { ...output, flight: this.#send(atUs, output, effect.body) };
     }
-    if (error !== undefined && failedAt !== -1) {
-      this.#failing = { error };
-      this.#notBeforeUs = atUs + 1;
-    } else if (wakeAtMs !== undefined) this.#setTimer(atUs, Math.max(Math.ceil(wakeAtMs), clockMs + 1));
+    if (error !== undefined && failedAt !== -1) this.#crashAfter(atUs, error);
+    else if (wakeAtMs !== undefined) this.#setTimer(atUs, Math.max(Math.ceil(wakeAtMs), clockMs + 1));
     onStep(step);
   }
 
@@ -238,7 +283,7 @@ export class ProgramNode implements SimulatedNode {
         return { type: 'apply', index: effect.index + dialect.shifts.apply, command };
       }
       case 'restore':
-        this.#service = { index: effect.index, command: commandOf(effect.data)?.split(' ')[0] };
+        this.#service = { index: effect.index, command: commandOfSnapshot(commandOf(effect.data)) };
         return { type: 'restore', index: effect.index + dialect.shifts.apply, data: effect.data };
     }
   }

@@ -2,7 +2,13 @@ import { configurationOf, type Entry, type NodeId } from '../../raft/types.ts';
 import type { EventBody } from '../../timeline/events/event.ts';
 import { endOf, entryAt, firstState, holds, type Log, type NodeState } from './node-state.ts';
 import { commandIn } from './rpc.ts';
+import { commandOfSnapshot, parseWrite } from './service-data.ts';
 import { rpcIn, type Step } from './step.ts';
+
+type Keys = readonly (readonly [key: string, value: string])[];
+
+/** The keys of each snapshot, by its data, which names only the last write. The nodes of a cluster share it. */
+export type SnapshotKeys = Map<string, Keys>;
 
 /** Turns the steps of one node into the events of a timeline, across its restarts. */
 export class StepEvents {
@@ -16,8 +22,13 @@ export class StepEvents {
   #leader: NodeId | undefined;
   #votes = new Set<NodeId>();
   #writes = 0;
+  /** The keys of the node's service. */
+  #store = new Map<string, string>();
+  readonly #snapshots: SnapshotKeys | undefined;
 
-  constructor(nodes: readonly NodeId[]) {
+  /** Without `snapshots`, a restored store has only the key of the last write. */
+  constructor(nodes: readonly NodeId[], snapshots?: SnapshotKeys) {
+    this.#snapshots = snapshots;
     this.#nodes = nodes;
   }
 
@@ -25,6 +36,7 @@ export class StepEvents {
   describe(step: Step, emit: (event: EventBody) => void): void {
     this.#emit = emit;
     if (step.input.type === 'start') this.#start(step);
+    if (step.input.type === 'snapshot') this.#snapshots?.set(step.input.data, [...this.#store]);
     const { term, vote } = step.after;
     this.#changeRole(step, step.input.type === 'start' ? { ...step.before, term, vote } : step.before);
     this.#changeLog(step);
@@ -38,6 +50,7 @@ export class StepEvents {
     this.#commit = base.index;
     this.#leader = undefined;
     this.#writes = 0;
+    this.#store.clear();
     const { index: lastIndex, term: lastTerm } = endOf(this.#log);
     const snapshot = base.index > 0 ? { base, snapshot: { ...base, bytes: 0 } } : {};
     const configuration = configurationOf(this.#nodes);
@@ -131,18 +144,26 @@ export class StepEvents {
     this.#log = after.log;
     this.#advanceCommit(step, Math.min(after.commit, endOf(after.log).index));
     for (const output of outputs) {
-      if (output.type === 'restore') {
-        const change = changeOf(typeof output.data === 'string' ? output.data.split(' ')[0] : undefined);
-        this.#emit({
-          type: 'store-restored',
-          index: output.index,
-          entries: change ? [[change.key, change.value]] : [],
-        });
-      }
+      if (output.type === 'restore') this.#restore(output.index, typeof output.data === 'string' ? output.data : '');
+      const written = output.type === 'apply' ? parseWrite(output.command) : undefined;
+      if (written !== undefined) this.#store.set(written.key, written.value);
       const entry = output.type === 'apply' ? entryAt(after.log, output.index) : undefined;
       if (entry === undefined) continue;
-      this.#emit({ type: 'applied', entry, result: undefined, change: changeOf(commandIn(entry)), isDuplicate: false });
+      this.#emit({
+        type: 'applied',
+        entry,
+        result: undefined,
+        change: parseWrite(commandIn(entry)),
+        isDuplicate: false,
+      });
     }
+  }
+
+  #restore(index: number, data: string): void {
+    const last = parseWrite(commandOfSnapshot(data));
+    const entries: Keys = this.#snapshots?.get(data) ?? (last ? [[last.key, last.value]] : []);
+    this.#store = new Map(entries);
+    this.#emit({ type: 'store-restored', index, entries });
   }
 
   #changeBase(step: Step): void {
@@ -192,10 +213,4 @@ function commonLength(one: Log, other: Log): number {
     entry.term === other.entries[place]?.term && commandIn(entry) === commandIn(other.entries[place]);
   const different = one.entries.findIndex((entry, place) => !isSame(entry, place));
   return different === -1 ? one.entries.length : different;
-}
-
-/** The effect of a command such as `x=5`. */
-function changeOf(command: string | undefined): { readonly key: string; readonly value: string } | undefined {
-  const [, key, value] = /^(\w+)=(\w+)$/.exec(command ?? '') ?? [];
-  return key === undefined || value === undefined ? undefined : { key, value };
 }

@@ -24,6 +24,8 @@ export interface ExportFilter {
 /** A stretch of a timeline to export. It does not change while the timeline grows. */
 export interface Excerpt {
   readonly seed: number;
+  /** The invariants that the events suffice to check. Left out: all. */
+  readonly invariants?: readonly string[] | undefined;
   readonly config: RunConfig;
   /** All nodes of the run, in order. */
   readonly nodes: readonly NodeId[];

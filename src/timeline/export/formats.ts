@@ -127,6 +127,8 @@ export function formatOf(name: FormatName): ExportFormat {
 interface ExportRequest {
   readonly format: FormatName;
   readonly seed: number;
+  /** The invariants that the events suffice to check. Left out: all. */
+  readonly invariants?: readonly string[] | undefined;
   readonly filter?: ExportFilter;
 }
 
@@ -141,7 +143,10 @@ type PreparedExport =
   { readonly pieces: Generator<ExportPiece, void, void>; readonly remark?: string } | { readonly error: string };
 
 /** Chooses the events of an export. The timeline may grow while the pieces are written. */
-export function prepareExport(timeline: Timeline, { format, seed, filter = {} }: ExportRequest): PreparedExport {
+export function prepareExport(
+  timeline: Timeline,
+  { format, seed, invariants, filter = {} }: ExportRequest,
+): PreparedExport {
   const { write, kinds, heartbeats = false, isHistory = false, hasOneKey = false } = formatOf(format);
   const { toUs } = filter;
   const excerpt = excerptOf(
@@ -151,7 +156,7 @@ export function prepareExport(timeline: Timeline, { format, seed, filter = {} }:
       ? { toUs, kinds: ['client'] }
       : { ...filter, kinds: filter.kinds ?? kinds, heartbeats: filter.heartbeats ?? heartbeats },
   );
-  if (!hasOneKey) return { pieces: writePieces(excerpt, write) };
+  if (!hasOneKey) return { pieces: writePieces({ ...excerpt, invariants }, write) };
   const choice = chooseRegisterKey(excerpt.events, filter.key);
   if ('error' in choice) return choice;
   const { key, remark } = choice;

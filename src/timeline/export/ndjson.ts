@@ -32,7 +32,7 @@ export interface TimelineHeader {
 
 /** A header, then one event per line. */
 export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
-  const { seed, config, firstIndex, dropped, filter, before, events, termHues } = excerpt;
+  const { seed, config, firstIndex, dropped, filter, before, events, termHues, invariants } = excerpt;
   const omits = filter.actors !== undefined || filter.kinds !== undefined ? 'events' : 'heartbeats';
   const header: TimelineHeader = {
     format: 'whitewater-timeline',
@@ -41,6 +41,7 @@ export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>)
     config,
     firstIndex,
     dropped,
+    ...(invariants && { invariants }),
     ...(firstIndex > 0 && { state: openingEvents(before, config, events[0]?.atUs ?? before.atUs) }),
     ...((omits === 'events' || filter.heartbeats !== true) && { omits }),
     ...((omits === 'events' || firstIndex > 0) && { termHues: [...termHues.byTerm] }),

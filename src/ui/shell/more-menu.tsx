@@ -12,6 +12,7 @@ import {
 } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { type RefObject, useState } from 'react';
+import { FIXED_CLUSTER } from '../../cluster/build/program-limits.ts';
 import { hasRun } from '../../cluster/cluster-control.ts';
 import { chooseTheme, type ThemeChoice, themeChoices, useTheme } from '../widgets/theme.ts';
 import { useActions, usePlayground } from './hooks.ts';
@@ -28,7 +29,8 @@ interface MoreMenuProps {
 
 /** The actions of the header that are needed too rarely for a button. */
 export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
-  const isSimulated = usePlayground(({ clock }) => hasRun(clock));
+  const hasOwnNodes = usePlayground(({ clock }) => hasRun(clock));
+  const fixed = usePlayground(({ clock }) => clock.program && FIXED_CLUSTER);
   const [anchor, setAnchor] = useState<HTMLElement | null>(null);
   const { choice } = useTheme();
   return (
@@ -55,7 +57,7 @@ export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
             if (document.activeElement === document.body) button.current?.focus();
           }}
         >
-          <Item icon={CirclePlus} label="New cluster…" request="new-cluster" />
+          <Item icon={CirclePlus} label="New cluster…" request="new-cluster" reason={fixed} />
           <Item icon={FolderOpen} label="Open file…" request="open-run" />
           <DropdownMenu.Separator className="menu-separator" />
           <DropdownMenu.RadioGroup aria-label="Theme" value={choice}>
@@ -75,7 +77,7 @@ export function MoreMenu({ isOpen, close, button }: MoreMenuProps) {
             ))}
           </DropdownMenu.RadioGroup>
           <DropdownMenu.Separator className="menu-separator" />
-          {isSimulated && <Item icon={Footprints} label="First steps" request="first-steps" />}
+          {hasOwnNodes && <Item icon={Footprints} label="First steps" request="first-steps" />}
           <Item icon={Shapes} label="Legend of the stage" request="legend" />
           <Item icon={Keyboard} label="Shortcuts and glossary" request="help" />
         </DropdownMenu.Content>
@@ -89,11 +91,18 @@ interface ItemLabelProps {
   readonly label: string;
 }
 
-function Item({ request, ...label }: ItemLabelProps & { readonly request: ScreenRequest }) {
+interface ItemProps extends ItemLabelProps {
+  readonly request: ScreenRequest;
+  /** Why the item is impossible now. */
+  readonly reason?: string | undefined;
+}
+
+function Item({ request, reason, ...label }: ItemProps) {
   const actions = useActions();
   return (
-    <DropdownMenu.Item className="menu-item" onSelect={() => actions.show(request)}>
+    <DropdownMenu.Item className="menu-item" disabled={reason !== undefined} onSelect={() => actions.show(request)}>
       <ItemLabel {...label} />
+      {reason !== undefined && <span className="menu-item-reason">{reason}</span>}
     </DropdownMenu.Item>
   );
 }

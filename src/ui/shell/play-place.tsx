@@ -3,7 +3,16 @@ import { PlaygroundContext, usePlayground } from './hooks.ts';
 import { lazyPart } from './lazy-part.tsx';
 import { Notices } from './notices.tsx';
 import type { WiredPlayground } from './playground.ts';
-import { ChallengeCard, ClockBar, diagramPanel, FileCard, RealCard, StoryCard, WriteBox } from './registry.ts';
+import {
+  ChallengeCard,
+  ClockBar,
+  diagramPanel,
+  FileCard,
+  ProgramCard,
+  RealCard,
+  StoryCard,
+  WriteBox,
+} from './registry.ts';
 import { Splitter } from './splitter.tsx';
 import { StageArea } from './stage-area.tsx';
 import './play.css';
@@ -61,13 +70,15 @@ export function PlayPlace({ playground, hasNotices }: PlayPlaceProps) {
   );
 }
 
-/** The card of a story, of a challenge, of a real cluster or of an opened file. */
+/** The card of a story, of a challenge, of a program, of a real cluster or of an opened file. */
 function Guide() {
   const isOpened = usePlayground(({ opened }) => opened !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
   return (
     <div className="side-guide">
+      {isProgram && <ProgramCard />}
       {isOpened && <StoryCard showsLoadFailure />}
       {isOpened && <ChallengeCard />}
       {isFile ? <FileCard /> : isReal && <RealCard />}

@@ -1,4 +1,4 @@
-import { hasRun, loadChunk } from '../../cluster/cluster-control.ts';
+import { isSimulated, loadChunk } from '../../cluster/cluster-control.ts';
 import { MAX_FRAME_MS } from '../../cluster/run/clock.ts';
 import { findMoment, type Moment, type Timeline } from '../../timeline/timeline.ts';
 import { stepEnd, stepStart } from '../../timeline/analysis/step.ts';
@@ -102,7 +102,7 @@ export function createPlayback(
   const joinLive = ({ speed }: Playback): void => {
     const { control, clock } = store.getState();
     showLive();
-    if (!hasRun(clock)) return;
+    if (!isSimulated(clock)) return;
     if (speed !== clock.speed) attempt(() => control.speed(speed));
     attempt(() => control.play());
   };

@@ -3,7 +3,7 @@ import {
   type ClockStatus,
   type ClusterControl,
   type ClusterUpdate,
-  hasRun,
+  isSimulated,
   loadChunk,
 } from '../../cluster/cluster-control.ts';
 import { defaultRunConfig } from '../../timeline/run/run.ts';
@@ -201,7 +201,11 @@ function createActions(
     const { savedRunsOf } = await loadChunk(import('./runs/saved-runs.ts'));
     return savedRunsOf(store, { notify, clusters, show });
   };
-  const branch: PlaygroundActions['branch'] = (point) => attempt(async () => (await loadSavedRuns()).branch(point));
+  const branch: PlaygroundActions['branch'] = (point) =>
+    attempt(async () => {
+      if (store.getState().clock.program === undefined) return (await loadSavedRuns()).branch(point);
+      return (await loadChunk(import('./runs/program.ts'))).branchProgram(store, { notify }, point);
+    });
   return {
     playFrame,
     notify,
@@ -217,7 +221,7 @@ function createActions(
         notify('info', `This was not done, because the cluster is ${clock.busy}. Try again when it is there.`);
         return;
       }
-      if (cursor !== undefined && hasRun(clock)) {
+      if (cursor !== undefined && isSimulated(clock)) {
         branch({ index: cursor, atUs: shownUs, change: action });
         return;
       }

@@ -155,6 +155,10 @@ export const RealCard = lazyPart(
   'The card of the real cluster',
   async () => (await import('../features/inspect/real-card.tsx')).RealCard,
 );
+export const ProgramCard = lazyPart(
+  'The card of the program',
+  async () => (await import('../features/build/program-card.tsx')).ProgramCard,
+);
 export const FileCard = lazyPart(
   'The card of the file',
   async () => (await import('../features/inspect/file-card.tsx')).FileCard,

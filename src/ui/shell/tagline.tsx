@@ -5,11 +5,11 @@ import { openPlace } from './places.ts';
 import { SabotageMark } from './registry.ts';
 import { returnToOwnCluster } from './runs/own-cluster.ts';
 
-/** Describes the page, or what is special about the cluster: it is from a link, a story or a file, it is real, or it breaks rules. */
+/** Describes the page, or what is special about the cluster: it is from a link, a story, a file or a program, it is real, or it breaks rules. */
 export function Tagline() {
   const title = usePlayground(
-    ({ opened, clock: { file, real } }) =>
-      opened ?? file?.name ?? (real && `Real cluster at ${real.address.replace(/^wss?:\/\//, '')}`),
+    ({ opened, clock: { file, real, program } }) =>
+      opened ?? (file ?? program)?.name ?? (real && `Real cluster at ${real.address.replace(/^wss?:\/\//, '')}`),
   );
   const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
   if (title === undefined && sabotages.length === 0) {

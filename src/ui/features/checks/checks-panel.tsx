@@ -24,20 +24,23 @@ import './checks.css';
 export function ChecksPanel() {
   const actions = useActions();
   const { run, hasViolation } = useRunMonitor();
+  const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
   return (
     <section className="panel checks" aria-label="Checks">
       {/* With a key, so that a violation appears at the top of a list that was scrolled. */}
       <div key={String(hasViolation)} className="checks-scroll">
         {run !== undefined && <Results run={run} hasViolation={hasViolation} />}
       </div>
-      <div className="checks-tools">
-        <Button icon={Unlink} onClick={() => actions.show('break-rules')}>
-          Break a rule…
-        </Button>
-        <Button icon={Dices} onClick={() => actions.show('fuzz')}>
-          Fuzz for bugs…
-        </Button>
-      </div>
+      {!isProgram && (
+        <div className="checks-tools">
+          <Button icon={Unlink} onClick={() => actions.show('break-rules')}>
+            Break a rule…
+          </Button>
+          <Button icon={Dices} onClick={() => actions.show('fuzz')}>
+            Fuzz for bugs…
+          </Button>
+        </div>
+      )}
     </section>
   );
 }

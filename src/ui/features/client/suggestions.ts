@@ -1,3 +1,4 @@
+import { ONLY_WRITES } from '../../../cluster/build/program-limits.ts';
 import { leaderOf, READ_ONLY } from '../../../cluster/cluster-control.ts';
 import { quoteWord } from '../../../cluster/commands/arguments.ts';
 import { type Completion, completeLine } from '../../../cluster/commands/complete.ts';
@@ -52,11 +53,13 @@ function suggestRequests({ view, clock }: Playground): readonly Suggestion[] {
     ['compare-and-set', `cas ${key} 5 6`, 'Write 6 only if it is 5'],
     ['set-load', load, view.world.load === undefined ? 'Start a load' : 'Change the load'],
   ] as const;
+  const limitOfProgram = (type: string): string | undefined =>
+    clock.program && type !== 'set' ? ONLY_WRITES : undefined;
   return examples.map(([type, line, detail]) => ({
     line,
     label: line,
     detail,
-    reason: clock.file === undefined ? clock.real?.unsupported.others?.[type] : READ_ONLY,
+    reason: clock.file === undefined ? (clock.real?.unsupported.others?.[type] ?? limitOfProgram(type)) : READ_ONLY,
   }));
 }
 

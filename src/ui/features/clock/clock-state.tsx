@@ -1,7 +1,7 @@
 import { GitBranch, Scan } from 'lucide-react';
 import { memo } from 'react';
 import { useStore } from 'zustand';
-import { hasRun } from '../../../cluster/cluster-control.ts';
+import { isSimulated } from '../../../cluster/cluster-control.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { isZoomed, wholeRun } from '../../views/diagram/time-window.ts';
@@ -48,7 +48,7 @@ function StateButton() {
 export function ContinueButton() {
   const store = usePlaygroundStore();
   const actions = useActions();
-  const canBranch = usePlayground(({ clock, cursor }) => cursor !== undefined && hasRun(clock));
+  const canBranch = usePlayground(({ clock, cursor }) => cursor !== undefined && isSimulated(clock));
   if (!canBranch) return null;
   const branch = (): void => {
     const { cursor, shownUs } = store.getState();

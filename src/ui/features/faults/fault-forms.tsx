@@ -1,6 +1,7 @@
 import { Popover } from 'radix-ui';
 import { Fragment, type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
+import { programLimitOf } from '../../../cluster/build/program-limits.ts';
 import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
 import type { Action, Lateness, LinkQuality } from '../../../timeline/run/action.ts';
 import { notLate } from '../../../timeline/run/links.ts';
@@ -42,8 +43,8 @@ export function FaultForms() {
   const isNarrow = useMedia('(max-width: 740px)');
   const anchor = useRef<HTMLDivElement>(null);
   const show = (form: FormKind): void => {
-    const { real } = store.getState().clock;
-    const reason = real && unsupportedReason(form.example, real.unsupported);
+    const { real, program } = store.getState().clock;
+    const reason = real ? unsupportedReason(form.example, real.unsupported) : program && programLimitOf(form.example);
     if (reason === undefined) setOpen(form);
     else actions.notify('info', reason);
   };

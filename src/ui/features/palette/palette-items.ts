@@ -1,3 +1,11 @@
+import {
+  FIXED_CLUSTER,
+  FIXED_MEMBERS,
+  NO_DELAYS,
+  NO_PROGRAM_RUN,
+  ONLY_WRITES,
+  OWN_TIMEOUTS,
+} from '../../../cluster/build/program-limits.ts';
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
 import { describeUndo } from '../../../timeline/describe/describe-action.ts';
@@ -58,15 +66,16 @@ function placeItem(label: string, place: PlaceId): PaletteItem {
   return { label, group: 'Place', run: () => openPlace(place), reason: undefined, keepsPlace: true };
 }
 
-const screenItems: readonly PaletteItem[] = [
+/** `programLimit` says why the item is impossible while the nodes run a person's program. */
+const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[] = [
   placeItem('Go to Play: the live cluster', 'play'),
   placeItem('Go to Learn: stories and challenges', 'learn'),
   placeItem('Go to Lab: measure elections, throughput and latency', 'lab'),
   placeItem('Go to Inspect: files, traces and logs of broken clusters', 'inspect'),
-  requestItem('New cluster…', 'Run', 'new-cluster'),
+  { ...requestItem('New cluster…', 'Run', 'new-cluster'), programLimit: FIXED_CLUSTER },
   requestItem('Network: latency, loss, duplication…', 'Network', 'network'),
-  requestItem('Disks: write latency, message delay…', 'Cluster', 'disk'),
-  requestItem('Timeouts: elections, heartbeats…', 'Cluster', 'timing'),
+  { ...requestItem('Disks: write latency, message delay…', 'Cluster', 'disk'), programLimit: NO_DELAYS },
+  { ...requestItem('Timeouts: elections, heartbeats…', 'Cluster', 'timing'), programLimit: OWN_TIMEOUTS },
   requestItem('Share and export…', 'Run', 'export'),
   requestItem('Export events…', 'Run', 'export-events'),
   requestItem('Open file…', 'Run', 'open-run'),
@@ -74,8 +83,8 @@ const screenItems: readonly PaletteItem[] = [
   requestItem('Saved runs and branches', 'Run', 'runs'),
   requestItem('Leader changes and outages', 'Run', 'leader-changes'),
   requestItem('Legend of the stage', 'Run', 'legend'),
-  requestItem('Fuzz for bugs…', 'Checks', 'fuzz'),
-  requestItem('Break rules on purpose…', 'Checks', 'break-rules'),
+  { ...requestItem('Fuzz for bugs…', 'Checks', 'fuzz'), programLimit: FIXED_CLUSTER },
+  { ...requestItem('Break rules on purpose…', 'Checks', 'break-rules'), programLimit: FIXED_CLUSTER },
   { ...requestItem('Checks: invariants', 'Checks', 'invariants'), keepsPlace: false },
   requestItem('Attach to a real cluster…', 'Cluster', 'attach'),
   requestItem('What changed?', 'Run', 'changes'),
@@ -97,7 +106,9 @@ const screenItems: readonly PaletteItem[] = [
 
 /** Lists every action by name, the most frequent first. */
 export function paletteItems({ view, clock, cursor, timeline, playback, opened }: Playground): readonly PaletteItem[] {
-  const { real, file, undoable } = clock;
+  const { real, file, program, undoable } = clock;
+  const noLoad = program && ONLY_WRITES;
+  const noRun = program ? NO_PROGRAM_RUN : (real ?? file) && 'Only simulated clusters can be played again.';
   const undo = undoable === undefined ? 'Undo' : `Undo: ${describeUndo(undoable, clock.undoBackToUs)}`;
   return [
     (playback?.isPlaying ?? clock.playing)
@@ -127,7 +138,12 @@ export function paletteItems({ view, clock, cursor, timeline, playback, opened }
     commandItem('Run', undo, { type: 'undo' }, undoable === undefined ? 'There is nothing to undo.' : undefined),
     ...withLimits(clusterActions(view), clock).map((item) => actionItem('Network', item.label, item)),
     view.world.load === undefined
-      ? commandItem('Client', 'Start a load', { type: 'action', action: { type: 'set-load', load: defaultLoad } })
+      ? commandItem(
+          'Client',
+          'Start a load',
+          { type: 'action', action: { type: 'set-load', load: defaultLoad } },
+          noLoad,
+        )
       : commandItem('Client', 'Stop the load', { type: 'action', action: { type: 'set-load' } }),
     ...leaveJointAction(view).map((item) => actionItem('Cluster', item.label, item)),
     commandItem('Breakpoints', 'Pause when a leader is elected', {
@@ -140,7 +156,9 @@ export function paletteItems({ view, clock, cursor, timeline, playback, opened }
       { type: 'break', breakpoint: undefined },
       (clock.breakpoints ?? []).length === 0 ? 'There is no breakpoint.' : undefined,
     ),
-    ...addNodeItems(view).map(({ label, command, reason }) => commandItem('Cluster', label, command, reason)),
+    ...addNodeItems(view).map(({ label, command, reason }) =>
+      commandItem('Cluster', label, command, program ? FIXED_MEMBERS : reason),
+    ),
     ...(
       [
         ['Copy link to this moment', 'link'],
@@ -151,21 +169,21 @@ export function paletteItems({ view, clock, cursor, timeline, playback, opened }
       group: 'Run',
       run: ({ store, actions }: Page) =>
         actions.attempt(async () => (await import('../../shell/runs/copy-link.ts')).copyLink(store, actions, form)),
-      reason: real === undefined ? undefined : 'Only simulated clusters can be played again.',
+      reason: noRun,
     })),
     {
       label: 'Save run',
       group: 'Run',
       run: ({ store, actions }) => actions.attempt(() => saveRun(store.getState().control)),
-      reason: real === undefined && file === undefined ? undefined : 'Only simulated clusters can be played again.',
+      reason: noRun,
     },
     {
       label: 'Back to my cluster',
       group: 'Run',
       run: ({ store, actions }) => actions.attempt(() => returnToOwnCluster(store, actions)),
-      reason: (opened ?? real ?? file) === undefined ? 'The page shows your cluster.' : undefined,
+      reason: (opened ?? real ?? file ?? program) === undefined ? 'The page shows your cluster.' : undefined,
     },
-    ...screenItems,
+    ...screenItems.map((item) => ({ ...item, reason: program && item.programLimit })),
     {
       label: 'Reset the sizes of the panels',
       group: 'Page',
@@ -179,7 +197,7 @@ export function paletteItems({ view, clock, cursor, timeline, playback, opened }
       label: 'First steps',
       group: 'Help',
       run: ({ actions }) => actions.show('first-steps'),
-      reason: real === undefined && file === undefined ? undefined : 'They need a simulated cluster.',
+      reason: program ? 'They need your own cluster.' : (real ?? file) && 'They need a simulated cluster.',
     },
     ...(real === undefined ? [] : [commandItem('Cluster', 'Detach from the real cluster', { type: 'detach' })]),
     ...view.world.nodes.flatMap((node) =>

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { formatRun } from '../../../timeline/run/run-file.ts';
 import { saveRun } from '../../shell/runs/files.ts';
-import { NO_RUN, SectionForm, type SectionProps } from './section.tsx';
+import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 import { byteCount, pluralize } from '../../../base/text.ts';
 import { errorMessage } from '../../../base/errors.ts';
@@ -32,7 +32,7 @@ export function RunSection({ playground }: SectionProps) {
           <TextPreview text={start} />
         </>
       ) : (
-        <p>{NO_RUN}</p>
+        <p>{describeNoRun(playground)}</p>
       )}
     </SectionForm>
   );

@@ -1,5 +1,6 @@
 import { Check, type LucideIcon } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
+import { NO_PROGRAM_RUN } from '../../../cluster/build/program-limits.ts';
 import type { Playground } from '../../shell/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import { errorMessage } from '../../../base/errors.ts';
@@ -9,7 +10,12 @@ export interface SectionProps {
   readonly playground: Playground;
 }
 
-export const NO_RUN = 'Only simulated clusters can be played again. Save a picture or the event timeline instead.';
+/** Says why the shown cluster has no run to save or link. */
+export function describeNoRun({ clock }: Playground): string {
+  return clock.program === undefined
+    ? 'Only simulated clusters can be played again. Save a picture or the event timeline instead.'
+    : NO_PROGRAM_RUN;
+}
 
 type Outcome =
   | { readonly type: 'working' }

@@ -30,13 +30,14 @@ const START_EVENTS = 30;
 const SLICE_MS = 12;
 
 /** Writes the export in the background, so that its size is known and saving takes no time. */
-export function useExport({ timeline, seed }: Playground, options: ExportOptions): Written {
+export function useExport({ timeline, seed, clock }: Playground, options: ExportOptions): Written {
   const [last, setLast] = useState<{ readonly options: ExportOptions; readonly written: Written }>();
+  const invariants = clock.program?.invariants;
   useEffect(() => {
     let isWanted = true;
     const publish = (written: Written): void => setLast({ options, written });
     const write = async (): Promise<void> => {
-      const prepared = prepareExport(timeline, { ...options, seed });
+      const prepared = prepareExport(timeline, { ...options, seed, invariants });
       if ('error' in prepared) {
         publish({ ...nothing, problem: prepared.error });
         return;
@@ -62,6 +63,6 @@ export function useExport({ timeline, seed }: Playground, options: ExportOptions
     return () => {
       isWanted = false;
     };
-  }, [timeline, seed, options]);
+  }, [timeline, seed, invariants, options]);
   return last?.options === options ? last.written : nothing;
 }

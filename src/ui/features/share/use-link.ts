@@ -3,7 +3,7 @@ import { hasRun } from '../../../cluster/cluster-control.ts';
 import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
 import { createLink, nameOfRun, TOO_LONG } from '../../shell/runs/copy-link.ts';
 import type { Playground } from '../../shell/store.ts';
-import { NO_RUN } from './section.tsx';
+import { describeNoRun } from './section.tsx';
 import { errorMessage } from '../../../base/errors.ts';
 
 /** Both are missing while the link is made. */
@@ -28,5 +28,5 @@ export function useLink(playground: Playground): Linked {
         (error: unknown) => setLinked({ problem: errorMessage(error) }),
       );
   }, [store, actions, playground]);
-  return hasRun(playground.clock) ? linked : { problem: NO_RUN };
+  return hasRun(playground.clock) ? linked : { problem: describeNoRun(playground) };
 }

@@ -142,10 +142,10 @@ export class SavedRuns {
     return opened === UNNAMED ? undefined : opened;
   }
 
-  /** True if the page shows an opened file or a run from a link beside its own cluster. */
+  /** True if the page shows an opened file, a program or a run from a link beside its own cluster. */
   get #isFileShown(): boolean {
     const { opened, clock } = this.#options.store.getState();
-    return opened !== undefined || clock.file !== undefined;
+    return opened !== undefined || clock.file !== undefined || clock.program !== undefined;
   }
 
   get #control(): ClusterControl {

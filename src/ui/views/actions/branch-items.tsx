@@ -1,7 +1,7 @@
 import { Check, ChevronDown, GitBranch } from 'lucide-react';
 import { type ContextMenu, DropdownMenu } from 'radix-ui';
 import { type ReactNode, useState } from 'react';
-import { hasRun } from '../../../cluster/cluster-control.ts';
+import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { type BranchPoint, findSending, messageOf } from '../../../timeline/analysis/branch.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
@@ -20,7 +20,7 @@ export function BranchItems({ index, menu: { Label, Item, CheckboxItem } }: Bran
   const actions = useActions();
   const { timeline, clock } = usePlaygroundStore().getState();
   const [keepsLater, setKeepsLater] = useState(false);
-  const offers = hasRun(clock) ? branchOffers(timeline, index) : [];
+  const offers = isSimulated(clock) ? branchOffers(timeline, index) : [];
   if (offers.length === 0) return null;
   return (
     <>
@@ -53,14 +53,15 @@ export function BranchItems({ index, menu: { Label, Item, CheckboxItem } }: Bran
 export function WhatIfOffer({ index }: { readonly index: number }) {
   const actions = useActions();
   const timeline = usePlayground((playground) => playground.timeline);
-  const canBranch = usePlayground(({ clock }) => hasRun(clock));
+  const canBranch = usePlayground(({ clock }) => isSimulated(clock));
+  const isSaved = usePlayground(({ clock }) => hasRun(clock));
   const offer = canBranch ? branchOffers(timeline, index).find(({ point }) => point.change !== undefined) : undefined;
   if (offer === undefined) return null;
   return (
     <>
       <Button
         icon={GitBranch}
-        title="Goes back and continues with this change. The present run is saved."
+        title={`Goes back and continues with this change.${isSaved ? ' The present run is saved.' : ''}`}
         onClick={() => actions.branch(offer.point)}
       >
         {offer.label}
@@ -77,7 +78,7 @@ export function WhatIfOffer({ index }: { readonly index: number }) {
 
 /** All branches of the selected event, as a button with a menu. */
 export function WhatIfButton({ index }: { readonly index: number }) {
-  const canBranch = usePlayground(({ clock }) => hasRun(clock));
+  const canBranch = usePlayground(({ clock }) => isSimulated(clock));
   if (!canBranch) return null;
   return (
     <BranchMenu index={index}>

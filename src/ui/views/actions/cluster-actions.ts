@@ -1,3 +1,4 @@
+import { programLimitOf } from '../../../cluster/build/program-limits.ts';
 import { type ClockStatus, leaderOf, READ_ONLY, type RealTime } from '../../../cluster/cluster-control.ts';
 import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
 import type { NodeId } from '../../../raft/types.ts';
@@ -69,24 +70,26 @@ export function reviveItem(view: View, limits: Limits): ActionItem | undefined {
 }
 
 /** A cluster that the page shows in place of its own. It supports only some actions, or none. */
-export type Limits = Pick<ClockStatus, 'real' | 'file'>;
+export type Limits = Pick<ClockStatus, 'real' | 'file' | 'program'>;
 
 /** Replaces the reason of each action that the shown cluster does not support. */
 export function withLimits<Item extends ActionItem | ActionSubmenu>(
   items: readonly Item[],
   limits: Limits,
 ): readonly Item[] {
-  const { real, file } = limits;
-  if (real === undefined && file === undefined) return items;
+  if ((limits.real ?? limits.file ?? limits.program) === undefined) return items;
   return items.map((item) => {
     if (item.type === 'submenu') return { ...item, items: withLimits(item.items, limits) };
-    const reason =
-      real === undefined
-        ? READ_ONLY
-        : (unsupportedReason(item.action, real.unsupported) ?? reasonOfNodes(item.action, real));
+    const reason = limitOf(item.action, limits);
     // This page does not know the state of a real machine.
     return reason === undefined ? item : { ...item, reason, isPresent: false };
   });
+}
+
+/** Why the shown cluster does not support the action, or undefined. */
+export function limitOf(action: Action, { real, file, program }: Limits): string | undefined {
+  if (real !== undefined) return unsupportedReason(action, real.unsupported) ?? reasonOfNodes(action, real);
+  return file === undefined ? program && programLimitOf(action) : READ_ONLY;
 }
 
 /** Why the action is impossible for one of its nodes, or undefined. */

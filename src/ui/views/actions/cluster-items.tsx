@@ -1,13 +1,13 @@
 import { DropdownMenu } from 'radix-ui';
-import { READ_ONLY } from '../../../cluster/cluster-control.ts';
+import { FIXED_CLUSTER, programLimitOf } from '../../../cluster/build/program-limits.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
 import { shownDelay } from '../../../timeline/describe/words.ts';
-import { isSameData, type Machine } from '../../../timeline/run/world.ts';
+import { isSameData, type Machine, nextNode, noDelay } from '../../../timeline/run/world.ts';
 import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
 import type { Playground } from '../../shell/store.ts';
 import { addNodeItems, leaveJointAction } from './action-list.ts';
 import { ActionMenu } from './action-menu.tsx';
-import { clusterActions, withLimits } from './cluster-actions.ts';
+import { clusterActions, limitOf, withLimits } from './cluster-actions.ts';
 import { percent } from '../../../base/text.ts';
 
 /** The menu items that change which nodes there are. */
@@ -15,9 +15,8 @@ export function MemberItems() {
   const actions = useActions();
   const control = useControl();
   const view = usePlayground((playground) => playground.view);
-  const unsupported = usePlayground(({ clock }) =>
-    clock.file === undefined ? clock.real?.unsupported.starts : READ_ONLY,
-  );
+  const unsupported = usePlayground(({ clock }) => limitOf({ type: 'start-node', node: nextNode(view.world) }, clock));
+  const fixed = usePlayground(({ clock }) => clock.program && FIXED_CLUSTER);
   return (
     <>
       {addNodeItems(view).map(({ label, command, reason }) => (
@@ -33,7 +32,12 @@ export function MemberItems() {
         />
       ))}
       <ActionMenu groups={[leaveJointAction(view)]} onChoose={actions.act} />
-      <Item label="New cluster…" onSelect={() => actions.show('new-cluster')} />
+      <Item
+        label="New cluster…"
+        note={fixed}
+        isDisabled={fixed !== undefined}
+        onSelect={() => actions.show('new-cluster')}
+      />
     </>
   );
 }
@@ -47,6 +51,8 @@ export function FaultItems() {
   const disks = useChangedSetting(({ disk }) => [disk.meanMs]);
   const timeout = useChangedSetting(({ timing }) => [timing.electionTimeoutMs.min, timing.electionTimeoutMs.max]);
   const heartbeat = useChangedSetting(({ timing }) => [timing.heartbeatMs]);
+  const noDisks = clock.program && programLimitOf({ type: 'set-disk', nodes: undefined, latency: noDelay });
+  const noTiming = clock.program && programLimitOf({ type: 'set-timing', nodes: undefined });
   const timing = timeout ?? (heartbeat && `${heartbeat} heartbeat`);
   return (
     <>
@@ -57,12 +63,14 @@ export function FaultItems() {
       />
       <Item
         label="Disks…"
-        note={disks ? `Now ${disks}` : 'Slow down disks or nodes'}
+        note={noDisks ?? (disks ? `Now ${disks}` : 'Slow down disks or nodes')}
+        isDisabled={noDisks !== undefined}
         onSelect={() => actions.show('disk')}
       />
       <Item
         label="Timeouts…"
-        note={timing ? `Now ${timing}` : 'Elections and heartbeats'}
+        note={noTiming ?? (timing ? `Now ${timing}` : 'Elections and heartbeats')}
+        isDisabled={noTiming !== undefined}
         onSelect={() => actions.show('timing')}
       />
       <DropdownMenu.Separator className="menu-separator" />

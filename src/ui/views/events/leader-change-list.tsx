@@ -11,12 +11,12 @@ import { countOf, durationOf, secondsOf } from '../../../base/text.ts';
 /** Lists all changes of leader with their costs. */
 export function LeaderChangeList() {
   const actions = useActions();
-  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const hasTiming = usePlayground(({ clock }) => (clock.file ?? clock.program) === undefined);
   return (
     <div className="affected leader-changes">
       <div className="leader-changes-head">
         <h2>Leader changes</h2>
-        {!isFile && (
+        {hasTiming && (
           <Button look="link" onClick={() => actions.show('timing')}>
             Timeouts…
           </Button>
@@ -54,12 +54,15 @@ function endOf(outage: LeaderChange | Interruption): number {
 function OutageRow({ outage }: { readonly outage: LeaderChange | Interruption }) {
   const { playback } = useActions();
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
-  // Files of other programs do not tell their timeouts.
-  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  // Other programs and their files do not tell their timeouts.
+  const hasTiming = usePlayground(({ clock }) => (clock.file ?? clock.program) === undefined);
+  // The leader of a program may commit nothing until it gets a write.
+  const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
   const isChange = 'term' in outage;
   const cost = isChange ? outage : costOf(outage);
   const { lostUs, electedUs, committedUs } = cost;
-  const duration = committedUs === undefined ? '' : ` for ${durationOf(committedUs - lostUs)}`;
+  const endUs = isProgram ? electedUs : committedUs;
+  const duration = endUs === undefined ? '' : ` for ${durationOf(endUs - lostUs)}`;
   return (
     <li>
       <Button look="link" title="Show the start of the outage" onClick={() => playback.goTo(lostUs)}>
@@ -71,7 +74,7 @@ function OutageRow({ outage }: { readonly outage: LeaderChange | Interruption })
         {isChange ? describeCause(timeline, outage) : describeInterruption(timeline, outage)}
         {cost.noQuorumUs !== undefined && <strong>{` (no quorum for ${durationOf(cost.noQuorumUs)})`}</strong>}
       </span>
-      {!isFile && <span className="change-timing">{describeTiming(timeline, electedUs)}</span>}
+      {hasTiming && <span className="change-timing">{describeTiming(timeline, electedUs)}</span>}
     </li>
   );
 }

@@ -7,7 +7,7 @@ import { type ActionMark, spanAt } from '../../../timeline/view/outline.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { Interruption, LeaderChange } from '../../../timeline/view/view.ts';
 import { hasLinkFault } from '../../../timeline/run/world.ts';
-import { useActions } from '../../shell/hooks.ts';
+import { useActions, usePlayground } from '../../shell/hooks.ts';
 import type { PlaybackActions } from '../../shell/store.ts';
 import { countOf } from '../../../base/text.ts';
 
@@ -114,10 +114,13 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   const { machines } = timeline.viewAfter(timeline.indexAt(change.electedUs)).world;
   const { min, max } = (machines[change.leader]?.timing ?? timeline.config).electionTimeoutMs;
   const waitMs = timeline.config.client.attemptTimeoutMs;
+  const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
   const disruption = findDisruption(timeline, change);
   const cause = lackedQuorum(timeline, change)
     ? 'For a part of this time there was no quorum. No timeout shortens that part.'
-    : explainPlannedChange(timeline, change);
+    : isProgram
+      ? 'The timeouts in your program decide how long this takes.'
+      : explainPlannedChange(timeline, change);
   return (
     <>
       <span>{`${describeLeaderChange(change)}. ${describeUnsent(timeline, change)}`}</span>

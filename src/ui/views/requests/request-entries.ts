@@ -1,6 +1,6 @@
 import type { RequestOutcome } from '../../../kv/client-message.ts';
 import type { KvCommand } from '../../../kv/command.ts';
-import type { LogPlace } from '../../../raft/types.ts';
+import type { Entry, LogPlace } from '../../../raft/types.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { MAX_REQUESTS, type RequestView, termAt, type View } from '../../../timeline/view/view.ts';
 import { parseCommand } from '../../../kv/parse-command.ts';
@@ -18,6 +18,8 @@ interface EntrySearch {
   /** The position of the first event that deleted one of them. */
   deletion?: number;
   command: KvCommand | undefined;
+  /** No other request was submitted after it so far. */
+  isLatest?: boolean;
   /** The position of the next event. */
   next: number;
 }
@@ -25,11 +27,8 @@ interface EntrySearch {
 const searches = new WeakMap<Timeline, Map<string, EntrySearch>>();
 
 /** Searches up to the event before `end`. Returns undefined if the timeline has dropped some of the events. */
-function searchEntries(
-  { requestId, submittedUs }: RequestView,
-  timeline: Timeline,
-  end: number,
-): EntrySearch | undefined {
+function searchEntries(request: RequestView, timeline: Timeline, end: number): EntrySearch | undefined {
+  const { requestId, submittedUs } = request;
   const known = searches.get(timeline) ?? new Map<string, EntrySearch>();
   searches.set(timeline, known);
   const key = `${submittedUs} ${requestId}`;
@@ -37,14 +36,19 @@ function searchEntries(
   if (search.next < timeline.first) return undefined;
   known.set(key, search);
   if (known.size > MAX_REQUESTS) known.delete(known.keys().next().value ?? '');
-  findEntries(requestId, timeline, search, end);
+  findEntries(request, timeline, search, end);
   return search;
 }
 
 /** Continues the search up to the event before `end`. */
-function findEntries(requestId: string, timeline: Timeline, search: EntrySearch, end: number): void {
+function findEntries(
+  { requestId, submittedUs }: RequestView,
+  timeline: Timeline,
+  search: EntrySearch,
+  end: number,
+): void {
   for (; search.next < end; search.next += 1) {
-    const { actor = '', event } = timeline.at(search.next) ?? {};
+    const { actor = '', event, atUs } = timeline.at(search.next) ?? {};
     if (
       event?.type === 'entries-truncated' &&
       search.entries.some((entry) => entry.actor === actor && entry.index >= event.fromIndex)
@@ -54,6 +58,8 @@ function findEntries(requestId: string, timeline: Timeline, search: EntrySearch,
     if (event?.type === 'message-sent' && event.message.type === 'client-request') {
       if (event.message.requestId === requestId) search.command = parseCommand(event.message.command);
     }
+    if (event?.type === 'request-submitted') search.isLatest = event.requestId === requestId;
+    if (event?.type === 'entries-appended') findProgramEntries(search, actor, event.entries, atUs === submittedUs);
     const { command } = search;
     if (event?.type !== 'entries-appended' || command === undefined) continue;
     for (const entry of event.entries) {
@@ -62,6 +68,15 @@ function findEntries(requestId: string, timeline: Timeline, search: EntrySearch,
         search.entries.push({ ...entry, actor });
       }
     }
+  }
+}
+
+/** The commands of a person's program are plain text, which names no request. Its leader appends one as soon as it is submitted. */
+function findProgramEntries(search: EntrySearch, actor: string, entries: readonly Entry[], isAtOnce: boolean): void {
+  for (const entry of entries) {
+    if (entry.type !== 'command' || typeof entry.command !== 'string') continue;
+    const isCopy = search.entries.some(({ index, term }) => index === entry.index && term === entry.term);
+    if (isCopy || (isAtOnce && search.isLatest === true)) search.entries.push({ ...entry, actor });
   }
 }
 

@@ -57,7 +57,7 @@ export function captionOf(narrated: Narrated): CaptionText {
   const action = lastAction(narrated);
   if (view.leadership.state !== 'leader') return tellLeaderless(view, action);
   const all = [
-    tellElection(view),
+    tellElection(view, clock.program !== undefined),
     tellInterruption(view),
     tellOverwrite(view),
     tellRequest(view),
@@ -175,7 +175,8 @@ function explainRefusals(view: View, candidate: NodeView): readonly string[] {
     });
 }
 
-function tellElection(view: View): News | undefined {
+/** The leader of a program need not commit anything before it gets a write, so its first commit does not end an outage. */
+function tellElection(view: View, isProgram: boolean): News | undefined {
   const change = view.leaderChanges.at(-1);
   if (change === undefined) return undefined;
   const { leader, term, electedUs: atUs, lostUs, committedUs } = change;
@@ -194,7 +195,10 @@ function tellElection(view: View): News | undefined {
     return { atUs, text: `${leader} won the election. ${rest}`, why: cite('majority', 'election-timeout'), change };
   }
   const cause = change.noQuorumUs === undefined ? 'The change of leader' : 'A lost quorum';
-  const cost = committedUs === undefined ? '' : ` ${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`;
+  const cost =
+    committedUs === undefined || isProgram
+      ? ''
+      : ` ${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`;
   return {
     atUs,
     text: `${leader} won the election for term ${term}.${cost}`,

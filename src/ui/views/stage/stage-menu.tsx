@@ -1,6 +1,6 @@
 import { DropdownMenu } from 'radix-ui';
 import { type KeyboardEvent, useEffect, useState } from 'react';
-import { hasRun } from '../../../cluster/cluster-control.ts';
+import { isSimulated } from '../../../cluster/cluster-control.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { nameMessage } from '../../../timeline/describe/describe-message.ts';
 import { linkActions, messageActions, nodeActions } from '../actions/action-list.ts';
@@ -74,7 +74,7 @@ function chooseByKey(event: KeyboardEvent<HTMLElement>): void {
 }
 
 function PastNote() {
-  const isPast = usePlayground(({ cursor, clock }) => cursor !== undefined && hasRun(clock));
+  const isPast = usePlayground(({ cursor, clock }) => cursor !== undefined && isSimulated(clock));
   return isPast && <p className="menu-note">This is the past: an action here starts a branch.</p>;
 }
 

@@ -1,6 +1,6 @@
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
-import { hasRun } from '../../../cluster/cluster-control.ts';
+import { isSimulated } from '../../../cluster/cluster-control.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
 import type { Playground } from '../../shell/store.ts';
@@ -26,7 +26,7 @@ export function Headline() {
     selectTurn,
   ).split('\n');
   const isPast = usePlayground(
-    ({ cursor, clock }) => cursor !== undefined && (hasRun(clock) || clock.real !== undefined),
+    ({ cursor, clock }) => cursor !== undefined && (isSimulated(clock) || clock.real !== undefined),
   );
   return (
     <>

@@ -1,0 +1,22 @@
+import { Code } from 'lucide-react';
+import { usePlayground } from '../../shell/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { GuideCard } from '../../widgets/guide-card.tsx';
+import './program-card.css';
+
+/** Says that the nodes on the stage run a person's program. */
+export function ProgramCard() {
+  const name = usePlayground(({ clock }) => clock.program?.name);
+  if (name === undefined) return null;
+  return (
+    <GuideCard
+      className="program-card"
+      icon={Code}
+      title={name}
+      aria-label="Your program"
+      tools={<Button onClick={() => location.assign('#/build')}>Back to Build</Button>}
+    >
+      <p className="note">Each node runs your program. Kill nodes, cut links and write keys. This run is not saved.</p>
+    </GuideCard>
+  );
+}
