@@ -111,7 +111,7 @@ const folders = {
   },
   'src/tools': {
     folders: ['src/server', 'src/attach', 'src/postmortem', 'src/exam', 'src/sim', 'src/check', ...core],
-    packages: ['@types/node', 'classic-level', 'valibot', 'yaml'],
+    packages: ['@types/node', '@types/ws', 'classic-level', 'valibot', 'ws', 'yaml'],
     node: true,
   },
   'src/cli': {

@@ -144,6 +144,7 @@ export async function buildBundle() {
     whitewater: `${root}src/cli/main.ts`,
     'raft-store': root + storeModule,
     'exam-thread': `${root}src/tools/exam/exam-thread.ts`,
+    'node-thread': `${root}src/tools/exam/node-thread.ts`,
   });
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds);
   await mkdir(folder, { recursive: true });

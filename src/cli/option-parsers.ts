@@ -17,3 +17,12 @@ export function parseTimeoutRange(maxMs: number): (text: string) => { readonly m
     throw new InvalidArgumentError('It must be a range such as 150-300.');
   };
 }
+
+/** Returns a parser for a whole number from 1 to `max`. */
+export function parseUpTo(max: number): (text: string) => number {
+  return (text) => {
+    const number = parsePositiveInteger(text);
+    if (number <= max) return number;
+    throw new InvalidArgumentError(`It must be at most ${max}.`);
+  };
+}

@@ -70,9 +70,9 @@ export class ExamPlay {
           dialect: subject.dialect,
           machine: this.machineOf(surroundings.id),
           onStep: (step) => this.#see(step),
-          onError: ({ kind, message }, input) => {
+          onError: ({ kind, message, isCostly }, input) => {
             const node = surroundings.id;
-            this.#find({ rule: kind, node, what: `${describeInput(node, input)}, it ${message}.` });
+            this.#find({ rule: kind, node, what: `${describeInput(node, input)}, it ${message}.`, isCostly });
           },
         }),
     });
@@ -110,7 +110,7 @@ export class ExamPlay {
 
   /** Other nodes often hang in the same moment, and each would cost the whole time limit. */
   #step(node: NodeId, line: string): ProgramOutput {
-    if (this.finding?.rule === 'program-hangs') throw new ProgramError('program-hangs', 'is not asked');
+    if (this.finding?.isCostly === true) throw new ProgramError('program-hangs', 'is not asked');
     return this.#options.subject.program.step(node, line);
   }
 

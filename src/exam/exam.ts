@@ -101,7 +101,7 @@ export function* examine(
       outcome: { type: 'failed', rule: finding.rule, what: failure?.what ?? finding.what, failure },
     };
     // Each further one would take seconds.
-    if (finding.rule === 'program-hangs' || finding.rule === 'program-floods') return;
+    if (finding.isCostly === true || finding.rule === 'program-floods') return;
   }
 }
 

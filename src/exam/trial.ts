@@ -93,8 +93,7 @@ export function explainTrial(
       events: played.play.events.length,
     };
   };
-  // Each play that hangs costs seconds.
-  const failure = start === undefined || finding.rule === 'program-hangs' ? undefined : failureOf(start);
+  const failure = start === undefined || finding.isCostly === true ? undefined : failureOf(start);
   if (start !== undefined && failure !== undefined) shrink(start, failure, { play: failureOf, shouldStop });
   return describeFailure(subject, best.director.run, best.director.play, best.finding);
 }

@@ -7,6 +7,8 @@ export const WATCH_PATH = '/watch';
 
 /** The code with which the command closes a socket whose first message lacks the token. */
 export const WRONG_TOKEN_CODE = 4401;
+/** The code with which it closes the oldest socket if there are too many. */
+export const TOO_MANY_PAGES_CODE = 4429;
 
 const text = v.string();
 /** The page numbers its calls, and the programs that it opens. */

@@ -19,8 +19,8 @@ export class RunningCommand {
   out = '';
   note = '';
 
-  constructor(args: readonly string[], env: NodeJS.ProcessEnv = {}, input = '') {
-    this.child = spawn(process.execPath, [program, ...args], { env: { ...withoutSettings(), ...env } });
+  constructor(args: readonly string[], env: NodeJS.ProcessEnv = {}, input = '', cwd?: string) {
+    this.child = spawn(process.execPath, [program, ...args], { cwd, env: { ...withoutSettings(), ...env } });
     this.child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       this.out += text;
     });

@@ -1,8 +1,8 @@
-import { InvalidArgumentError, Option } from 'commander';
+import { Option } from 'commander';
 import type { AddCommand } from '../terminal.ts';
 import { DEFAULT_PORT, MAX_LOCAL_NODES } from '../../tools/supervisor/cluster-folder.ts';
 import { helpText } from '../help-text.ts';
-import { parsePositiveInteger, parseTimeoutRange } from '../option-parsers.ts';
+import { parseTimeoutRange, parseUpTo } from '../option-parsers.ts';
 import type { ClusterFlags } from '../cluster-flags.ts';
 import { runCluster } from '../run-cluster.ts';
 import { runEtcdCluster } from '../run-etcd-cluster.ts';
@@ -60,11 +60,3 @@ export const addClusterCommand: AddCommand = (program, terminal, exit) => {
       exit(await (flags.engine === 'etcd' ? runEtcdCluster : runCluster)(flags, terminal));
     });
 };
-
-function parseUpTo(max: number): (text: string) => number {
-  return (text) => {
-    const number = parsePositiveInteger(text);
-    if (number <= max) return number;
-    throw new InvalidArgumentError(`It must be at most ${max}.`);
-  };
-}

@@ -1,15 +1,12 @@
 import { createPageHandler } from '../../server/api/page.ts';
 import { openBrowser } from '../open-browser.ts';
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { MAX_PORT } from '../../server/config/addresses.ts';
+import { DEFAULT_PAGE_PORT, describeListenError, NO_PLAYGROUND } from '../page-errors.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
 import { onStopSignal } from '../signals.ts';
 import { helpText } from '../help-text.ts';
 import { closeServer, createFileServer, listenLocally } from '../../server/api/file-server.ts';
-
-/** The port of `npm start`. It is fixed, because a browser keeps the cluster and the saved runs for each port. */
-const DEFAULT_PORT = 5173;
-const MAX_PORT = 65_535;
 
 const help = `
 The cluster is simulated and runs in the browser. This command only serves the page, and only to this machine. It opens the
@@ -30,7 +27,7 @@ export const addPlayCommand: AddCommand = (program, terminal, exit) => {
   program
     .command('play')
     .description('Open the playground: a live Raft cluster in your browser')
-    .option('--port <port>', 'port of the page', String(DEFAULT_PORT))
+    .option('--port <port>', 'port of the page', String(DEFAULT_PAGE_PORT))
     .option('--no-open', 'do not open the browser')
     .option('--json', 'print the address as a line of JSON')
     .addHelpText('after', helpText(help))
@@ -45,14 +42,12 @@ async function servePlayground(options: PlayOptions, terminal: Terminal): Promis
   }
   // This page holds no token, so slides may embed it.
   const handlePage = createPageHandler(builtPageFolder, (html) => html, {});
-  if (handlePage === undefined) {
-    return refuse(`${builtPageFolder} has no playground: run npm run build in the folder above it.`);
-  }
+  if (handlePage === undefined) return refuse(NO_PLAYGROUND);
   const server = createFileServer(handlePage);
   try {
     await listenLocally(server, port);
   } catch (error) {
-    return refuse(describeListenError(error, port));
+    return refuse(describeListenError(error, port, 'whitewater play'));
   }
   const { stopped } = onStopSignal();
   const page = `http://localhost:${port}/`;
@@ -62,13 +57,4 @@ async function servePlayground(options: PlayOptions, terminal: Terminal): Promis
   await stopped;
   closeServer(server);
   return EXIT.ok;
-}
-
-function describeListenError(error: unknown, port: number): string {
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
-  const other = port < 1024 || port === MAX_PORT ? DEFAULT_PORT : port + 1;
-  const advice = `choose another one, as in whitewater play --port ${other}`;
-  if (code === 'EADDRINUSE') return `Port ${port} is in use: ${advice}`;
-  if (code === 'EACCES') return `This user cannot listen on port ${port}: ${advice}`;
-  return `Port ${port} cannot be opened (${errorMessage(error)}): ${advice}`;
 }

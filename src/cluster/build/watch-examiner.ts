@@ -2,6 +2,7 @@ import type { Outcome } from '../../exam/exam.ts';
 import { ProgramError, type RemoteProgram } from '../../exam/program/protocol.ts';
 import {
   parseWatchJson,
+  TOO_MANY_PAGES_CODE,
   WATCH_PATH,
   type WatchMessage,
   watchMessageSchema,
@@ -14,7 +15,10 @@ import { readPageToken, servedAddress } from '../remote/served-page.ts';
 import type { ExamUpdate, WatchExaminer } from './examiner.ts';
 
 const ENDED = 'whitewater test --watch has ended. Start it again, and open the address that it prints.';
-const WRONG_TOKEN = 'Open the address that whitewater test --watch has printed. It contains a token.';
+const closeReasons: Readonly<Record<number, string>> = {
+  [WRONG_TOKEN_CODE]: 'Open the address that whitewater test --watch has printed. It contains a token.',
+  [TOO_MANY_PAGES_CODE]: 'Too many pages show this exam. Reload this one to continue here.',
+};
 const UNREADABLE = 'This page cannot read a message of whitewater test --watch. Start it again, and reload the page.';
 
 type Reply = Extract<WatchMessage, { readonly call: number }>;
@@ -35,7 +39,7 @@ export function connectWatchExaminer(
     const send = (request: WatchRequest): void => socket.send(JSON.stringify(request));
     socket.addEventListener('open', () => send({ type: 'hello', token }));
     socket.addEventListener('error', () => end(ENDED));
-    socket.addEventListener('close', ({ code }) => end(code === WRONG_TOKEN_CODE ? WRONG_TOKEN : ENDED));
+    socket.addEventListener('close', ({ code }) => end(closeReasons[code] ?? ENDED));
     socket.addEventListener('message', ({ data }) => {
       const message = parseWatchJson(watchMessageSchema, data);
       if (message === undefined) end(UNREADABLE);

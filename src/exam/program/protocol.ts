@@ -32,11 +32,14 @@ export class ProgramError extends Error {
   override readonly name = 'ProgramError';
   readonly kind: 'program-fails' | 'program-hangs' | 'program-floods' | 'answers-nonsense';
   readonly prints: readonly string[];
+  /** Each failure of this sort takes seconds, so the exam does not look for more. */
+  readonly isCostly: boolean;
 
-  constructor(kind: ProgramError['kind'], message: string, prints: readonly string[] = []) {
+  constructor(kind: ProgramError['kind'], message: string, prints: readonly string[] = [], isCostly = false) {
     super(message);
     this.kind = kind;
     this.prints = prints;
+    this.isCostly = isCostly || kind === 'program-hangs';
   }
 }
 

@@ -294,4 +294,6 @@ export interface Finding {
   /** What happened, in a sentence or two. */
   readonly what: string;
   readonly node: string;
+  /** As in `ProgramError`. */
+  readonly isCostly?: boolean;
 }

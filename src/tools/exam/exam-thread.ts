@@ -1,11 +1,9 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { examine } from '../../exam/exam.ts';
 import { type Program, ProgramError } from '../../exam/program/protocol.ts';
-import { ScriptProgram } from '../../exam/program/script-program.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { ProcessResult } from './node-processes.ts';
-import { BuildError, readScript } from './script-file.ts';
-import { SHARED, type StepRequest, type ThreadMessage, type ThreadTask } from './thread-protocol.ts';
+import { BuildError, loadScriptProgram } from './script-file.ts';
+import { SHARED, type StepRequest, type StepResult, type ThreadMessage, type ThreadTask } from './thread-protocol.ts';
 
 // The entry of the thread in which the exam runs. The main thread stays free to end it.
 
@@ -13,7 +11,7 @@ const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
 
 /** The simulator cannot wait for promises, so this thread blocks while the main thread talks to the process. */
 function processProgram({ port, shared }: ThreadTask): Program {
-  const receive: (from: typeof port) => { readonly message: ProcessResult } | undefined = receiveMessageOnPort;
+  const receive: (from: typeof port) => { readonly message: StepResult } | undefined = receiveMessageOnPort;
   return {
     step: (node, line) => {
       Atomics.store(shared, SHARED.hasResult, 0);
@@ -28,14 +26,6 @@ function processProgram({ port, shared }: ThreadTask): Program {
   };
 }
 
-function scriptProgram(path: string): Program {
-  // An error keeps the thread alive, and has the line of the call.
-  process.exit = (code = 0): never => {
-    throw new ProgramError('program-fails', `exits with code ${code}`);
-  };
-  return new ScriptProgram(readScript(path));
-}
-
 /** Shows the main thread which step is running. */
 function watched(program: Program, { shared, fatalSteps }: ThreadTask): Program {
   const keys = new Map<NodeId, number>();
@@ -44,8 +34,8 @@ function watched(program: Program, { shared, fatalSteps }: ThreadTask): Program 
       let key = /^\{"now":\d+,"start"/.test(line) ? 0 : (keys.get(node) ?? 0);
       for (let at = 0; at < line.length; at += 1) key = Math.imul(key ^ line.charCodeAt(at), 0x01_00_01_93);
       keys.set(node, key);
-      const words = fatalSteps.get(key);
-      if (words !== undefined) throw new ProgramError('program-hangs', words);
+      const fault = fatalSteps.get(key);
+      if (fault !== undefined) throw new ProgramError(fault.kind, fault.message, [], true);
       Atomics.store(shared, SHARED.key, key);
       Atomics.add(shared, SHARED.turns, 1);
       try {
@@ -59,7 +49,7 @@ function watched(program: Program, { shared, fatalSteps }: ThreadTask): Program 
 
 function run(task: ThreadTask): void {
   try {
-    const program = task.script === undefined ? processProgram(task) : scriptProgram(task.script);
+    const program = task.script === undefined ? processProgram(task) : loadScriptProgram(task.script);
     for (const event of examine(watched(program, task), task.options, () => performance.now())) post(event);
   } catch (error) {
     if (!(error instanceof BuildError)) throw error;

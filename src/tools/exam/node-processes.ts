@@ -4,10 +4,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { countOf, oneLine } from '../../base/text.ts';
 import { MAX_EFFECTS, MAX_STEP_LENGTH, type ProgramError } from '../../exam/program/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
-
-export type ProcessResult = { readonly prints: readonly string[] } & (
-  { readonly answer: string } | { readonly kind: ProgramError['kind']; readonly message: string }
-);
+import type { Fault, StepResult } from './thread-protocol.ts';
 
 /** The processes of a command that speaks the step protocol, one for each node. A process serves all starts of its node. */
 export class NodeProcesses {
@@ -29,7 +26,7 @@ export class NodeProcesses {
     return this.#last?.prints.at(-1);
   }
 
-  step(node: NodeId, line: string): Promise<ProcessResult> {
+  step(node: NodeId, line: string): Promise<StepResult> {
     const known = this.#processes.get(node);
     this.#last = known === undefined || known.isEnded ? new NodeProcess(this.#command) : known;
     this.#processes.set(node, this.#last);
@@ -54,7 +51,7 @@ class NodeProcess {
   prints: string[] = [];
   readonly #child: ChildProcessWithoutNullStreams;
   #answer: string | undefined;
-  #failure: { readonly kind: ProgramError['kind']; readonly message: string } | undefined;
+  #failure: Fault | undefined;
   #length = 0;
   #wake: () => void = () => undefined;
 
@@ -80,7 +77,7 @@ class NodeProcess {
     this.#readLines(this.#child.stderr, (line) => this.prints.push(line));
   }
 
-  async step(line: string): Promise<ProcessResult> {
+  async step(line: string): Promise<StepResult> {
     this.#length = 0;
     this.#child.stdin.write(`${line}\n`);
     if (this.#failure === undefined) await new Promise<void>((resolve) => (this.#wake = resolve));

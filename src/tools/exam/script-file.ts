@@ -5,7 +5,8 @@ import { compileFunction } from 'node:vm';
 import { decodeText } from '../../base/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isRecord } from '../../base/guards.ts';
-import { type Script, type ScriptGlobals, scriptGlobals } from '../../exam/program/script-program.ts';
+import { type Program, ProgramError } from '../../exam/program/protocol.ts';
+import { type Script, type ScriptGlobals, scriptGlobals, ScriptProgram } from '../../exam/program/script-program.ts';
 import { stripTypes } from '../../exam/program/strip-types.ts';
 import { describeReadError } from '../../server/system/system-errors.ts';
 
@@ -14,8 +15,31 @@ export class BuildError extends Error {}
 
 type CompiledModule = ReturnType<typeof compileFunction>;
 
-/** A script on the disk, with the files that it imports by relative paths. Throws a {@link BuildError}. */
-export function readScript(path: string): Script {
+/** Only for a thread, because it replaces `process.exit`. Throws a {@link BuildError}. */
+export function loadScriptProgram(path: string): Program {
+  // An error keeps the thread alive, and has the line of the call.
+  process.exit = (code = 0): never => {
+    throw new ProgramError('program-fails', `exits with code ${code}`);
+  };
+  return new ScriptProgram(readScript(path));
+}
+
+/** The script and its relative imports, also missing ones. They are found in the text, because a file may not compile. */
+export function filesOfScript(path: string): readonly string[] {
+  const files = new Set([resolve(path)]);
+  for (const file of files) {
+    try {
+      const imports = readSource(file).matchAll(/\b(?:from|import|require)[\s(]*['"`](\.[^'"`\n]*)['"`]/g);
+      for (const [, name = ''] of imports) files.add(findImport(file, name));
+    } catch {
+      // The exam reports a file that it cannot read.
+    }
+  }
+  return [...files];
+}
+
+/** A script on the disk, with the files that it imports by relative paths. */
+function readScript(path: string): Script {
   const entry = resolve(path);
   const compiled = new Map([[entry, compile(entry)]]);
   const load = (file: string, globals: ScriptGlobals, loaded: Map<string, { exports: unknown }>): unknown => {
@@ -47,7 +71,8 @@ function placeIn(frame: string, file: string): string | undefined {
   return at === -1 ? undefined : `${nameOf(file)}:${Number.parseInt(frame.slice(at + file.length + 1), 10)}`;
 }
 
-function nameOf(file: string): string {
+/** The path as a person reads it. */
+export function nameOf(file: string): string {
   const name = relative(process.cwd(), file);
   return name.startsWith('..') ? file : name;
 }

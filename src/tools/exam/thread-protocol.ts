@@ -1,8 +1,9 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ExamEvent, ExamOptions } from '../../exam/exam.ts';
+import type { ProgramError } from '../../exam/program/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
 
-/** What the thread of an exam starts with. */
+/** The data with which the thread of an exam starts. */
 export interface ThreadTask {
   /** The file of a script. Undefined: the main thread runs the processes of a command. */
   readonly script: string | undefined;
@@ -11,8 +12,8 @@ export interface ThreadTask {
   readonly shared: Int32Array;
   /** Carries {@link StepRequest}s, and their results. */
   readonly port: MessagePort;
-  /** Steps that have ended an earlier thread, by their keys, with the words for what happened. They fail at once this time. */
-  readonly fatalSteps: ReadonlyMap<number, string>;
+  /** Steps that have ended an earlier thread, by their keys. They fail at once this time. */
+  readonly fatalSteps: ReadonlyMap<number, Fault>;
 }
 
 export const SHARED = {
@@ -28,5 +29,10 @@ export interface StepRequest {
   readonly node: NodeId;
   readonly line: string;
 }
+
+/** The fields of a {@link ProgramError}, which cannot pass between threads. */
+export type Fault = Pick<ProgramError, 'kind' | 'message'>;
+
+export type StepResult = { readonly prints: readonly string[] } & ({ readonly answer: string } | Fault);
 
 export type ThreadMessage = ExamEvent | { readonly type: 'done' };

@@ -1,36 +1,28 @@
-import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { REPORT_PAGE_MARK } from '../../attach/served-page-mark.ts';
 import type { Explained } from '../../postmortem/explain.ts';
-import { closeServer, createFileServer, listenLocally } from '../../server/api/file-server.ts';
-import { createPageHandler, markServedPage } from '../../server/api/page.ts';
-import { builtPageFolder } from '../../server/system/installation.ts';
 import { matchesToken } from '../../server/config/token.ts';
+import { TokenPage } from '../token-page.ts';
 
 /** How long a request for a newer report waits. The page then asks again. */
 const WAIT_MS = 20_000;
 
 /** Serves the playground to this machine, with a report that can be replaced. */
 export class ReportServer {
-  readonly #token = randomBytes(16).toString('hex');
-  readonly #server = createFileServer(
-    (request, response) => this.#handleReport(request, response),
-    createPageHandler(builtPageFolder, (html) => markServedPage(html, REPORT_PAGE_MARK)),
-  );
+  readonly #page = new TokenPage(REPORT_PAGE_MARK, (request, response) => this.#handleReport(request, response));
   readonly #waiting = new Set<() => void>();
   #version = 0;
   #report = '';
-  #port = 0;
 
   static async listen(): Promise<ReportServer> {
     const reports = new ReportServer();
-    reports.#port = await listenLocally(reports.#server, 0);
+    await reports.#page.listen(0);
     return reports;
   }
 
   /** The address of the page, with a token that the reports need. */
   get page(): string {
-    return `http://127.0.0.1:${this.#port}/#token=${this.#token}`;
+    return this.#page.address;
   }
 
   /** Replaces the report, and sends it to the pages that wait. They draw the Raft group with this name first. */
@@ -41,14 +33,14 @@ export class ReportServer {
   }
 
   close(): void {
-    closeServer(this.#server);
+    this.#page.close();
   }
 
   #handleReport({ url = '', headers }: IncomingMessage, response: ServerResponse): boolean {
     // The URL parser would throw for some paths, and end the command.
     const [path, query] = url.split('?');
     if (path !== '/report') return false;
-    if (matchesToken(headers.authorization, `Bearer ${this.#token}`)) {
+    if (matchesToken(headers.authorization, `Bearer ${this.#page.token}`)) {
       this.#answer(Number(new URLSearchParams(query).get('after')), response);
     } else response.writeHead(401).end();
     return true;

@@ -225,6 +225,15 @@ describe('a bad script', slow, () => {
     ['uses a real timer', 'setTimeout(() => {}, 1);', 'program-fails', /in place of host\.setTimer at .*raft\.ts:5/],
   ])('fails if it %s', (_, code, rule, words) => expectFailure([scriptWith(code)], rule, words));
 
+  it('fails if it uses up its memory, and the exam ends there', async () => {
+    const path = scriptWith('for (const all = []; ; ) all.push(new Array(1e6).fill(0));');
+    const result = await exam('--json', '--step-timeout', '60000', path);
+    expect(linesOf(result)).toMatchObject([
+      { rule: 'program-fails', what: expect.stringMatching(/it uses more than 400 MB of memory/) as unknown },
+      { type: 'totals', failed: 1, notRun: checks.length - 1 },
+    ]);
+  });
+
   it('is refused if it is not deterministic', () =>
     expectRefusal([scriptWith('this.host.save(String(process.hrtime.bigint()));')], 3, /^n\d is not deterministic/));
 
