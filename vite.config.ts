@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import react from '@vitejs/plugin-react';
-import { defineConfig, normalizePath, type Plugin } from 'vite';
+import { build, defineConfig, normalizePath, type Plugin } from 'vite';
 import { keepByteOrderMarks } from './scripts/byte-order-mark.mjs';
 import { completeLicenses } from './scripts/licenses.mjs';
 import { linkPreview } from './scripts/link-preview.mjs';
@@ -16,6 +16,8 @@ const contentSecurityPolicy = [
   "img-src 'self' data: blob:",
   "font-src 'self'",
   "worker-src 'self'",
+  // public/sandbox.html
+  "frame-src 'self'",
   "connect-src 'self' ws: wss: http: https:",
   "base-uri 'none'",
   "form-action 'none'",
@@ -89,6 +91,25 @@ function lazyImportCheck(): Plugin {
   };
 }
 
+const SANDBOX_WORKER = '/workers/sandbox-worker.ts';
+
+/** The sandbox gets its worker as one text, so the server for development must bundle it, too. */
+function sandboxWorkerBundle(): Plugin {
+  return {
+    name: 'sandbox-worker-bundle',
+    configureServer: ({ middlewares }) => {
+      middlewares.use((request, response, next) => {
+        if (request.url?.startsWith(`${SANDBOX_WORKER}?worker_file`) !== true) return next();
+        const lib = { entry: import.meta.dirname + SANDBOX_WORKER, formats: ['es' as const] };
+        build({ configFile: false, logLevel: 'error', build: { lib, write: false } }).then((built) => {
+          const [first] = [built].flat();
+          response.end(first !== undefined && 'output' in first ? first.output[0].code : '');
+        }, next);
+      });
+    },
+  };
+}
+
 const licenseFile = 'licenses.md';
 
 function licenseTexts(): Plugin {
@@ -110,6 +131,7 @@ export default defineConfig({
     contentSecurityPolicyTag(),
     linkPreview(process.env['SITE_URL']),
     partsList(),
+    sandboxWorkerBundle(),
     lazyImportCheck(),
     licenseTexts(),
     keepByteOrderMarks(),

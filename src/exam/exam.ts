@@ -1,5 +1,6 @@
 import { STOPPED_PPM } from '../timeline/run/world.ts';
 import { playTwice } from './determinism.ts';
+import { Director } from './director.ts';
 import type { Mapping } from './program/dialect.ts';
 import type { Program } from './program/protocol.ts';
 import type { ExamFailure } from './report/failure.ts';
@@ -9,7 +10,7 @@ import { drawRandomRun } from './scenarios/random-faults.ts';
 import { type Check, checks } from './checks.ts';
 import { type Stage, stages, type Subject, type Traits } from './subject.ts';
 import { scenarioConfig, survey } from './survey.ts';
-import { explainTrial, runTrial, type Trial } from './trial.ts';
+import { explainTrial, runTrial, type Trial, untilEnded } from './trial.ts';
 
 export interface ExamOptions {
   readonly seed: number;
@@ -75,7 +76,12 @@ export function* examine(
     const { id } = check;
     const missing = missingStage(subject, check);
     if (missing !== undefined) {
-      yield { type: 'result', id, outcome: { type: 'not-begun', reason: result.hint ?? stages[missing].missing } };
+      const picture = options.picturesAll === true && { picture: pictureFirstSteps(subject, options.seed) };
+      yield {
+        type: 'result',
+        id,
+        outcome: { type: 'not-begun', reason: result.hint ?? stages[missing].missing, ...picture },
+      };
       continue;
     }
     yield { type: 'running', id };
@@ -112,6 +118,18 @@ function missingStage({ has }: Subject, { stage, scenario }: Check): Stage | und
     ...(scenario?.needsWrites === true ? (['replication'] as const) : []),
   ];
   return needed.find((one) => !has[one]);
+}
+
+/** The nodes by themselves, and then with a write. So a person sees how far a stage has got that has not begun. */
+function pictureFirstSteps(subject: Subject, seed: number): Picture {
+  const director = new Director({ subject, seed, config: scenarioConfig(subject, 3), isJudged: false });
+  untilEnded(() => {
+    director.wait(Math.max(600, 2 * subject.electionMs));
+    const leader = director.nodes.find((node) => director.stateOf(node).role === 'leader');
+    if (leader !== undefined) director.write(leader);
+    director.wait(subject.electionMs);
+  });
+  return pictureOf(subject, director.run, director.play);
 }
 
 interface Played {

@@ -40,7 +40,7 @@ export function runTrial(
   return { director, hasWrites, missing, faults };
 }
 
-function untilEnded(play: () => void): void {
+export function untilEnded(play: () => void): void {
   try {
     play();
   } catch (error) {

@@ -12,12 +12,14 @@ export function readItem(storage: WebStorageName, key: string): string | undefin
   }
 }
 
-/** Stores an item. If the browser blocks the storage or it is full, the item lasts as long as the page. */
-export function writeItem(storage: WebStorageName, key: string, value: string): void {
+/** Stores an item. If the browser blocks the storage or it is full, the item lasts as long as the page, and this returns false. */
+export function writeItem(storage: WebStorageName, key: string, value: string): boolean {
   try {
     globalThis[storage].setItem(key, value);
     unsaved.delete(`${storage}/${key}`);
+    return true;
   } catch {
     if ('document' in globalThis) unsaved.set(`${storage}/${key}`, value);
+    return false;
   }
 }

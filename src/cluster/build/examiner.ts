@@ -18,6 +18,8 @@ export interface Examiner {
   explain(id: string): Promise<Outcome>;
   /** Nodes of the program as it is now. */
   openProgram(): RemoteProgram;
+  /** Returns an {@link openProgram} that later changes of the program do not reach, if the page has the program itself. */
+  keepProgram?(): () => RemoteProgram;
 }
 
 /** The examiner of the `whitewater test --watch` that serves this page. */

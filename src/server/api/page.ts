@@ -45,7 +45,8 @@ export function createPageHandler(
     const body = path === '/index.html' ? html : readSharedFile(folder + path);
     if (body === undefined) return false;
     response.writeHead(200, {
-      ...headers,
+      // The page shows its sandbox in a frame. That file does nothing anywhere else.
+      ...(path !== '/sandbox.html' && headers),
       'content-type': contentTypes[extname(path)] ?? 'text/plain; charset=utf-8',
       'content-length': body.length,
       // File names under assets contain a hash of the content.

@@ -6,6 +6,7 @@ import type { ScreenRequest } from './store.ts';
 export const places = [
   { id: 'play', title: 'Play', tabTitle: 'Whitewater: a live Raft cluster in your browser' },
   { id: 'learn', title: 'Learn', tabTitle: 'Learn Raft · Whitewater' },
+  { id: 'build', title: 'Build', tabTitle: 'Build your own Raft · Whitewater' },
   { id: 'lab', title: 'Lab', tabTitle: 'Lab: measure Raft · Whitewater' },
   { id: 'inspect', title: 'Inspect', tabTitle: 'Inspect a Raft cluster · Whitewater' },
 ] as const;

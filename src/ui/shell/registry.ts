@@ -7,6 +7,7 @@ import type { ScreenRequest } from './store.ts';
 /** The pages beside Play. */
 export const placePages: Readonly<Record<Exclude<PlaceId, 'play'>, LazyPart>> = {
   learn: lazyPart('The list of stories', async () => (await import('../features/learn/learn-page.tsx')).LearnPage),
+  build: lazyPart('Build', async () => (await import('../features/build/build-page.tsx')).BuildPage),
   lab: lazyPart('The lab', async () => (await import('../features/lab/lab-page.tsx')).LabPage),
   inspect: lazyPart('Inspect', async () => (await import('../features/inspect/inspect-page.tsx')).InspectPage),
 };

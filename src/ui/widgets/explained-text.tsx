@@ -183,6 +183,7 @@ const pages: Readonly<Record<string, number>> = {
   '§7': 11,
   '§8': 13,
   'Figure 2': 4,
+  'Figure 3': 5,
   'Figure 13': 12,
 };
 

@@ -5,7 +5,7 @@ export function recall(key: string, storage: WebStorageName = 'localStorage'): s
   return readItem(storage, `whitewater.${key}`);
 }
 
-/** Stores a text for the next visit, or with `sessionStorage` for a reload of the same tab. Without storage a reload forgets it. */
-export function remember(key: string, value: string, storage: WebStorageName = 'localStorage'): void {
-  writeItem(storage, `whitewater.${key}`, value);
+/** Stores a text for the next visit, or with `sessionStorage` for a reload of the same tab. Returns false if a reload will forget it. */
+export function remember(key: string, value: string, storage: WebStorageName = 'localStorage'): boolean {
+  return writeItem(storage, `whitewater.${key}`, value);
 }

@@ -41,7 +41,9 @@ export function Invitation({ scene }: { readonly scene: Scene }) {
   const [done, setDone] = useState<readonly string[]>(() =>
     (recall(MEMORY) ?? '').split(' ').filter((step) => step !== ''),
   );
-  useEffect(() => remember(MEMORY, done.join(' ')), [done]);
+  useEffect(() => {
+    remember(MEMORY, done.join(' '));
+  }, [done]);
   useShown('first-steps', () => setDone([]));
   useEffect(
     () =>

@@ -70,6 +70,7 @@ function placeItem(label: string, place: PlaceId): PaletteItem {
 const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[] = [
   placeItem('Go to Play: the live cluster', 'play'),
   placeItem('Go to Learn: stories and challenges', 'learn'),
+  placeItem('Go to Build: write your own Raft', 'build'),
   placeItem('Go to Lab: measure elections, throughput and latency', 'lab'),
   placeItem('Go to Inspect: files, traces and logs of broken clusters', 'inspect'),
   { ...requestItem('New cluster…', 'Run', 'new-cluster'), programLimit: FIXED_CLUSTER },

@@ -3,6 +3,7 @@ import type { Timeline } from '../../../timeline/timeline.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import type { EventIndex } from '../events/event-index.ts';
 import { isBusy } from '../busy.ts';
+import type { NumberedSteps } from './draw-numbered.ts';
 import { drawOverview, OVERVIEW_PX } from './draw-overview.ts';
 import { drawDiagram } from './draw.ts';
 import { EventTables } from './event-tables.ts';
@@ -25,6 +26,7 @@ interface DiagramState {
   readonly comparedUs: number | undefined;
   readonly trace: EventTrace | undefined;
   readonly found: EventIndex | undefined;
+  readonly numbered?: NumberedSteps | undefined;
 }
 
 /** The elements of a diagram. `box` contains the others. */
@@ -123,7 +125,7 @@ export class DiagramCanvas {
   update(state: DiagramState): void {
     const before = this.#state;
     this.#state = state;
-    const parts = ['width', 'height', 'trace', 'found'] as const;
+    const parts = ['width', 'height', 'trace', 'found', 'numbered'] as const;
     // A search adds to what it has found.
     if (state.found !== undefined || parts.some((part) => before?.[part] !== state[part])) this.#drawn = undefined;
   }
@@ -193,9 +195,9 @@ export class DiagramCanvas {
   }
 
   /** Takes in new events. Returns the tables to draw. */
-  #read({ height, found }: DiagramState, window: TimeWindow): EventTables {
+  #read({ height, found, numbered }: DiagramState, window: TimeWindow): EventTables {
     const { timeline, whole } = this.#summary;
-    const isDetailed = height >= TALL_PX || isZoomed(window) || found !== undefined;
+    const isDetailed = height >= TALL_PX || isZoomed(window) || found !== undefined || numbered !== undefined;
     this.#detail = isDetailed ? (this.#detail ?? new EventTables(timeline, whole)) : undefined;
     const tables = this.#detail ?? this.#summary;
     tables.advance(isDetailed ? DETAIL_BUDGET_MS : SUMMARY_BUDGET_MS, wallMs);
@@ -204,11 +206,11 @@ export class DiagramCanvas {
 
   #draw(state: DiagramState, drawn: Drawn): void {
     const { box, canvas, overview } = this.#elements;
-    const { width, height, trace, found } = state;
+    const { width, height, trace, found, numbered } = state;
     const { window, endUs, isAhead } = drawn;
     const tables = this.#read(state, window);
     this.#drawn = tables.isComplete ? drawn : undefined;
-    const lanes = layOutLanes(tables, width, height);
+    const lanes = layOutLanes(tables, width, height, numbered !== undefined);
     this.lanes = lanes;
     setStyle(box, '--lanes-top', `${lanes.top}px`);
     setStyle(box, '--lanes-bottom', `${height - lanes.bottom}px`);
@@ -222,7 +224,7 @@ export class DiagramCanvas {
     const isFaint = trace !== undefined || found !== undefined;
     const x = scaleOf(window, lanes);
     const pen = { context, tables, window, lanes, palette, targets: this.#targets, endUs, x, isFaint, isAhead };
-    drawDiagram(pen, { shownUs: undefined, trace, found });
+    drawDiagram(pen, { shownUs: undefined, trace, found, numbered });
     const strip = isZoomed(window) ? contextOf(overview, width, OVERVIEW_PX) : undefined;
     if (strip !== undefined) drawOverview({ ...pen, context: strip });
   }

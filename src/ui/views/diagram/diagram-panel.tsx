@@ -9,6 +9,7 @@ import { type EventFilter, everything } from '../events/event-index.ts';
 import { eventBreakpoints } from '../events/event-list.tsx';
 import { useEventIndex } from '../events/use-event-index.ts';
 import { Diagram } from './diagram.tsx';
+import type { NumberedSteps } from './draw-numbered.ts';
 import { useRunDiagram } from './run-diagram.ts';
 import { reveal } from './time-window.ts';
 import './diagram-panel.css';
@@ -16,7 +17,7 @@ import './diagram-panel.css';
 const DiagramCard = lazyPart('The card of the event', async () => (await import('./diagram-card.tsx')).DiagramCard);
 
 /** The diagram of the run on the screen. Its playhead sets the moment that the whole screen shows. */
-export function DiagramPanel() {
+export function DiagramPanel({ numbered }: { readonly numbered?: NumberedSteps }) {
   const store = usePlaygroundStore();
   const actions = useActions();
   const timeline = usePlayground((playground) => playground.timeline);
@@ -86,6 +87,7 @@ export function DiagramPanel() {
             compared={comparedUs === undefined ? undefined : { atUs: comparedUs, move: compare }}
             trace={trace}
             found={found}
+            numbered={numbered}
             onSelect={select}
             onMenu={(event) => {
               pointed.current = event;

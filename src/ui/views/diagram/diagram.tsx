@@ -6,6 +6,7 @@ import { Tip } from '../../widgets/explained-text.tsx';
 import type { EventIndex } from '../events/event-index.ts';
 import { summarizeWindow } from './describe-window.ts';
 import { DiagramCanvas } from './diagram-canvas.ts';
+import type { NumberedSteps } from './draw-numbered.ts';
 import { panWindow, type TimeWindow, type TimeWindowStore, wholeRun, zoomAround } from './time-window.ts';
 import { REACH_PX, usePointing } from './use-pointing.tsx';
 import { useScrubbing } from './use-scrubbing.ts';
@@ -37,6 +38,7 @@ interface DiagramProps {
   readonly trace?: EventTrace | undefined;
   /** The events that a search found. Left out: there is no search. */
   readonly found?: EventIndex | undefined;
+  readonly numbered?: NumberedSteps | undefined;
   /** Called with the index of the event that a person chose; undefined if a click beside all marks ends the choice. */
   readonly onSelect: (index: number | undefined) => void;
   /** Called before a menu opens, with the index of the event under the pointer. */
@@ -187,9 +189,19 @@ function useDrawing(props: DiagramProps) {
     };
   }, [timeline, whole, timeWindow, scheduler]);
   useEffect(() => {
-    const { readShownUs = () => shownUs, isRunning = false } = props;
+    const { readShownUs = () => shownUs, isRunning = false, numbered } = props;
     const comparedUs = compared?.atUs;
-    drawing.current?.update({ width, height, shownUs: readShownUs, comparedUs, trace, found, endUs, isRunning });
+    drawing.current?.update({
+      width,
+      height,
+      shownUs: readShownUs,
+      comparedUs,
+      trace,
+      found,
+      numbered,
+      endUs,
+      isRunning,
+    });
   });
   return { drawing, box, canvas, overview, playhead, comparedMark };
 }

@@ -9,7 +9,7 @@ import { fillDots, fillHeads, strokeLines } from './draw-messages.ts';
 import { colorOfTerm, type Pen } from './pen.ts';
 
 /** Finds the places of single events, for marks above all others. */
-class EventPlaces {
+export class EventPlaces {
   readonly #pen: Pen;
   readonly #heights: ReadonlyMap<ActorId, number>;
 

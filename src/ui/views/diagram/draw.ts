@@ -6,6 +6,7 @@ import { drawCommitRate, drawMarks } from './draw-commits.ts';
 import { drawFound, drawSteps, drawTrace } from './draw-events.ts';
 import { drawLeaders, drawNodes, drawPartitions, drawStops, MIN_NAMED_LANE_PX, nameLeaders } from './draw-lanes.ts';
 import { drawMessages, fillDots } from './draw-messages.ts';
+import { drawNumbered, type NumberedSteps } from './draw-numbered.ts';
 import { drawRequests } from './draw-requests.ts';
 import { drawKeyMessages } from './draw-summary.ts';
 import { placeLabels } from './labels.ts';
@@ -19,16 +20,18 @@ interface DiagramMarks {
   readonly trace: EventTrace | undefined;
   /** The events that a search found. */
   readonly found: EventIndex | undefined;
+  /** They replace the marks of actions. */
+  readonly numbered?: NumberedSteps | undefined;
 }
 
 /** Draws the whole diagram, from the back to the front. The tables decide whether it is a summary. */
-export function drawDiagram(pen: Pen, { shownUs, trace, found }: DiagramMarks): void {
+export function drawDiagram(pen: Pen, { shownUs, trace, found, numbered }: DiagramMarks): void {
   const { context, lanes, palette, tables, targets } = pen;
   targets.clear();
   context.clearRect(0, 0, lanes.width, lanes.height);
   context.textBaseline = 'middle';
   context.textAlign = 'left';
-  const labels = placeLabels(pen);
+  const labels = numbered === undefined ? placeLabels(pen) : [];
   drawLaneNames(pen);
   context.font = palette.font;
   drawAxis(pen);
@@ -39,8 +42,10 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found }: DiagramMarks): 
   context.clip();
   drawPartitions(pen);
   drawCommitRate(pen);
-  drawOutages(pen);
-  drawActions(pen, labels);
+  if (numbered === undefined) {
+    drawOutages(pen);
+    drawActions(pen, labels);
+  }
   drawNodes(pen);
   if (tables.isSummary) drawKeyMessages(pen);
   else {
@@ -59,6 +64,7 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found }: DiagramMarks): 
   if (shownUs !== undefined) drawPlayhead(pen, shownUs);
   context.restore();
   drawLabels(pen, labels);
+  if (numbered !== undefined) drawNumbered(pen, numbered);
 }
 
 function drawLaneNames({ context, lanes, palette }: Pen): void {

@@ -44,12 +44,12 @@ const MIN_NODE_PX = 14;
 /** More clients than that share no room with the nodes. */
 const MAX_CLIENTS = 4;
 
-export function layOutLanes(tables: EventTables, width: number, height: number): Lanes {
+export function layOutLanes(tables: EventTables, width: number, height: number, hasOnlyNodes = false): Lanes {
   const ids = [...tables.whole.outline.nodes.keys()].sort((one, other) => numberOf(one) - numberOf(other));
   const present = tables.actors.filter((actor) => actor.startsWith('c') || actor === LOAD_LANE);
   // Its lane is there before its first request, so that nothing jumps.
   const clientIds = [...new Set(['c1', ...present])].sort().slice(0, MAX_CLIENTS);
-  const isTall = height >= TALL_PX;
+  const isTall = height >= TALL_PX && !hasOnlyNodes;
   const labelLines = isTall ? 2 : 1;
   const top = labelLines * LABEL_LINE_PX + KNOB_PX;
   const bottom = height - AXIS_PX;
@@ -63,7 +63,9 @@ export function layOutLanes(tables: EventTables, width: number, height: number):
   const nameOf = (client: ActorId): string => (isAlone && client === 'c1' ? 'client' : client);
   const isLow = bottom - top - commitsHeight - clientIds.length * CLIENT_PX < MIN_NODE_PX * ids.length;
   const clients =
-    isLow || tables.isSummary ? [] : clientIds.map((actor) => ({ actor, ...row(nameOf(actor), CLIENT_PX) }));
+    hasOnlyNodes || isLow || tables.isSummary
+      ? []
+      : clientIds.map((actor) => ({ actor, ...row(nameOf(actor), CLIENT_PX) }));
   const nodeHeight = Math.max(1, (bottom - commitsHeight - y) / Math.max(1, ids.length));
   const nodes = ids.map((actor) => ({ actor, ...row(actor, nodeHeight) }));
   const isNarrow = width < NARROW_PX;

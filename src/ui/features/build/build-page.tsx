@@ -1,0 +1,11 @@
+import { WATCH_PAGE_MARK } from '../../../attach/served-page-mark.ts';
+import { lazyPart } from '../../shell/lazy-part.tsx';
+
+const EditorPage = lazyPart('The editor', async () => (await import('./editor-page.tsx')).EditorPage);
+const WatchPage = lazyPart('The exam', async () => (await import('./watch-page.tsx')).WatchPage);
+
+/** The place Build. It has no editor if `whitewater test --watch` serves the page. */
+export function BuildPage() {
+  const isWatching = document.querySelector(`meta[name="${WATCH_PAGE_MARK}"]`) !== null;
+  return isWatching ? <WatchPage showsLoadFailure /> : <EditorPage showsLoadFailure />;
+}

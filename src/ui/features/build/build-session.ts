@@ -1,0 +1,110 @@
+import { createStore, type StoreApi } from 'zustand/vanilla';
+import { errorMessage } from '../../../base/errors.ts';
+import type { Examiner } from '../../../cluster/build/examiner.ts';
+import type { Outcome } from '../../../exam/exam.ts';
+import type { Picture } from '../../../exam/report/picture.ts';
+import { type ExamState, focusOf, noExam, takeUpdate } from './exam-state.ts';
+import { type Verdict, verdictOf } from './verdict.ts';
+
+interface BuildState {
+  readonly exam: ExamState;
+  /** The check whose hint is open. */
+  readonly opened: string | undefined;
+  /** The check that a person has picked since the exam began. */
+  readonly picked: string | undefined;
+  /** Outcomes of this exam that were run again for their pictures, or why that failed. */
+  readonly explained: ReadonlyMap<string, Outcome | string>;
+  readonly verdict: Verdict;
+  /** It stays until the next one is there. `isCurrent` is false meanwhile. */
+  readonly shown: { readonly picture: Picture; readonly isFailure: boolean; readonly isCurrent: boolean } | undefined;
+}
+
+function pictureIn(outcome: Outcome | string | undefined): Picture | undefined {
+  if (typeof outcome !== 'object') return undefined;
+  return outcome.type === 'failed' ? outcome.failure : outcome.picture;
+}
+
+/** Follows the exams of one program, and decides what the page shows. It outlasts a visit to another place. */
+export class BuildSession {
+  readonly examiner: Examiner;
+  readonly store: StoreApi<BuildState>;
+  #asked = new Set<string>();
+
+  constructor(examiner: Examiner) {
+    this.examiner = examiner;
+    this.store = createStore<BuildState>()(() => ({
+      exam: noExam,
+      opened: undefined,
+      picked: undefined,
+      explained: new Map(),
+      verdict: verdictOf(noExam, undefined, undefined),
+      shown: undefined,
+    }));
+    examiner.subscribe((update) => {
+      if (update.type === 'started') this.#asked = new Set();
+      const fresh = update.type === 'started' && { picked: undefined, explained: new Map() };
+      this.#change({ exam: takeUpdate(this.store.getState().exam, update), ...fresh });
+    });
+  }
+
+  /** The failed check that the page shows. */
+  get failing(): string | undefined {
+    const { verdict, exam } = this.store.getState();
+    const id = verdict.pictured ?? [...exam.earlier].find(([, { type }]) => type === 'failed')?.[0] ?? '';
+    return (exam.outcomes.get(id) ?? exam.earlier.get(id))?.type === 'failed' ? id : undefined;
+  }
+
+  /** Picking the same check again returns to the first failure. */
+  pick(id: string): void {
+    const next = this.store.getState().picked === id ? undefined : id;
+    this.#change({ opened: next, picked: next });
+  }
+
+  /** The next exam is of another program. */
+  forget(): void {
+    const { count } = this.store.getState().exam;
+    this.#change({
+      exam: { ...noExam, count },
+      opened: undefined,
+      picked: undefined,
+      explained: new Map(),
+      shown: undefined,
+    });
+  }
+
+  #change(changes: Partial<BuildState>): void {
+    const state = { ...this.store.getState(), ...changes };
+    const { exam, picked, explained } = state;
+    const outcomeOf = (id = ''): Outcome | undefined => {
+      const again = explained.get(id);
+      return typeof again === 'object' ? again : exam.outcomes.get(id);
+    };
+    const focus = focusOf(exam, picked);
+    const verdict = verdictOf(exam, focus, outcomeOf(focus?.id));
+    const { pictured = '' } = verdict;
+    const picture = pictureIn(outcomeOf(pictured));
+    const problem = explained.get(pictured);
+    const earlier = explained.has(pictured) ? undefined : state.shown;
+    this.store.setState({
+      ...state,
+      verdict: typeof problem === 'string' ? { ...verdict, remark: `Its run cannot be shown. ${problem}` } : verdict,
+      shown: picture
+        ? { picture, isFailure: verdict.kind === 'failed', isCurrent: true }
+        : earlier && { ...earlier, isCurrent: false },
+    });
+    if (picture === undefined && exam.outcomes.has(pictured) && !this.#asked.has(pictured))
+      void this.#explain(pictured);
+  }
+
+  async #explain(id: string): Promise<void> {
+    const asked = this.#asked.add(id);
+    const outcome = await this.examiner.explain(id).catch(errorMessage);
+    if (asked !== this.#asked) return;
+    this.#change({ explained: new Map([...this.store.getState().explained, [id, outcome]]) });
+  }
+
+  /** Answers about the present exam are no longer wanted. */
+  abandon(): void {
+    this.#asked = new Set(this.store.getState().exam.checks.map(({ id }) => id));
+  }
+}

@@ -1,0 +1,62 @@
+import { createStore } from 'zustand/vanilla';
+import { recall, remember } from '../../widgets/memory.ts';
+import { hiddenMistakes, skeleton, withMistake } from './starts.ts';
+
+/** `own` begins with the skeleton, `repair` with a hidden mistake. Each keeps its own code. */
+export type DraftId = 'own' | 'repair';
+
+interface Drafts {
+  readonly shown: DraftId;
+  readonly code: Readonly<Record<DraftId, string>>;
+  /** The place of the mistake with which `repair` began. */
+  readonly mistake: number;
+  /** False if the browser has refused to store the code. */
+  readonly isKept: boolean;
+}
+
+function readCode(): Pick<Drafts, 'code' | 'mistake'> {
+  const mistake = Math.max(
+    0,
+    hiddenMistakes.findIndex((_, place) => String(place) === recall('build.mistake')),
+  );
+  const code = { own: recall('build.own') ?? skeleton, repair: recall('build.repair') ?? withMistake(mistake) };
+  return { code, mistake };
+}
+
+export const drafts = createStore<Drafts>()(() => ({
+  shown: recall('build.shown') === 'repair' ? 'repair' : 'own',
+  isKept: true,
+  ...readCode(),
+}));
+
+// Another tab has changed the code. Without this, the next key in this one would overwrite it.
+addEventListener('storage', ({ key }) => {
+  if (key?.startsWith('whitewater.build.') === true) drafts.setState(readCode());
+});
+
+export function shownCode({ code, shown }: Drafts): string {
+  return code[shown];
+}
+
+export function showDraft(shown: DraftId): void {
+  remember('build.shown', shown);
+  drafts.setState({ shown });
+}
+
+/** Stores the code at once, so that it is safe before it runs. */
+export function writeCode(text: string): void {
+  const { shown, code } = drafts.getState();
+  drafts.setState({ isKept: remember(`build.${shown}`, text), code: { ...code, [shown]: text } });
+}
+
+export function startOver(): void {
+  const { shown, mistake } = drafts.getState();
+  writeCode(shown === 'own' ? skeleton : withMistake(mistake));
+}
+
+export function hideNextMistake(): void {
+  const mistake = (drafts.getState().mistake + 1) % hiddenMistakes.length;
+  remember('build.mistake', String(mistake));
+  drafts.setState({ mistake });
+  startOver();
+}

@@ -1,0 +1,143 @@
+import { isolateHistory } from '@codemirror/commands';
+import { setDiagnostics } from '@codemirror/lint';
+import { EditorState } from '@codemirror/state';
+import { EditorView } from '@codemirror/view';
+import { Download, FolderOpen, RotateCcw } from 'lucide-react';
+import { useEffect, useRef } from 'react';
+import { useStore } from 'zustand';
+import { decodeText } from '../../../base/decode-text.ts';
+import { byteCount } from '../../../base/text.ts';
+import { useActions } from '../../shell/hooks.ts';
+import { Button, IconButton } from '../../widgets/button.tsx';
+import { download } from '../../widgets/download.ts';
+import { Segmented } from '../../widgets/segmented.tsx';
+import type { BuildSession } from './build-session.ts';
+import { type DraftId, drafts, showDraft, shownCode, startOver, writeCode } from './drafts.ts';
+import { editorSetup } from './editor-setup.ts';
+import { faultOf } from './exam-state.ts';
+
+const MAX_FILE_BYTES = 1_000_000;
+
+const choices = [
+  { value: 'own', label: 'Write your own' },
+  { value: 'repair', label: 'Find the mistake' },
+] as const;
+
+/** The code of the draft that is shown, and what a person can do with it as a whole. */
+export function Editor({ session }: { readonly session: BuildSession }) {
+  const actions = useActions();
+  const shown = useStore(drafts, (state) => state.shown);
+  const picker = useRef<HTMLInputElement>(null);
+  const replace = (change: () => void): void => {
+    const before = shownCode(drafts.getState());
+    change();
+    const restore = (): void => {
+      showDraft(shown);
+      writeCode(before);
+    };
+    actions.notify('info', 'The code is replaced.', { label: 'Undo', accept: restore });
+  };
+  const open = (file: File | undefined): void =>
+    actions.attempt(async () => {
+      if (file === undefined) return;
+      if (file.size > MAX_FILE_BYTES) throw new Error(`${file.name} is larger than ${byteCount(MAX_FILE_BYTES)}.`);
+      const { text } = decodeText(new Uint8Array(await file.arrayBuffer()));
+      if (text.includes('\0')) throw new Error(`${file.name} is no text. Open a file in TypeScript or JavaScript.`);
+      replace(() => writeCode(text.replaceAll(/\r\n?/g, '\n')));
+    });
+  return (
+    <section className="build-editor" aria-label="Editor">
+      <div className="build-editor-tools">
+        <Segmented label="Start" choices={choices} value={shown} onChange={showDraft} />
+        <IconButton icon={RotateCcw} label="Start over" onClick={() => replace(startOver)} />
+        <IconButton icon={FolderOpen} label="Open a file of code" onClick={() => picker.current?.click()} />
+        <Button
+          look="quiet"
+          icon={Download}
+          title="Save the file that whitewater test takes"
+          onClick={() => download('raft.ts', 'application/octet-stream', [shownCode(drafts.getState())])}
+        >
+          Save
+        </Button>
+        <input
+          ref={picker}
+          hidden
+          type="file"
+          aria-label="File of code"
+          onChange={({ target }) => {
+            open(target.files?.[0]);
+            target.value = '';
+          }}
+        />
+      </div>
+      <Code key={shown} draft={shown} session={session} />
+    </section>
+  );
+}
+
+/** Each draft keeps its selection and its history while another draft or place is shown. */
+const states = new Map<DraftId, EditorState>();
+
+const writeChanges = EditorView.updateListener.of(({ docChanged, state }) => {
+  if (docChanged && state.doc.toString() !== shownCode(drafts.getState())) writeCode(state.doc.toString());
+});
+
+function Code({ draft, session }: { readonly draft: DraftId; readonly session: BuildSession }) {
+  const box = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (box.current === null) return undefined;
+    const codeOf = (): string => drafts.getState().code[draft];
+    const state = states.get(draft) ?? EditorState.create({ doc: codeOf(), extensions: [editorSetup, writeChanges] });
+    const view = new EditorView({
+      parent: box.current,
+      state,
+      scrollTo: EditorView.scrollIntoView(state.selection.main, { y: 'center' }),
+    });
+    const follow = (): void => {
+      const changes = { from: 0, to: view.state.doc.length, insert: codeOf() };
+      if (changes.insert === view.state.doc.toString()) return;
+      view.dispatch({
+        changes,
+        selection: { anchor: 0 },
+        scrollIntoView: true,
+        annotations: isolateHistory.of('full'),
+      });
+    };
+    let marked: string | undefined;
+    const mark = (): void => {
+      const fault = faultOf(session.store.getState().exam);
+      if (fault?.message !== marked) markFault(view, fault);
+      marked = fault?.message;
+    };
+    follow();
+    markFault(view, undefined);
+    mark();
+    // The session can change while the editor reports a key, and the editor takes no change then.
+    const stops = [drafts.subscribe(follow), session.store.subscribe(() => queueMicrotask(mark))];
+    return () => {
+      for (const stop of stops) stop();
+      states.set(draft, view.state);
+      view.destroy();
+    };
+  }, [draft, session]);
+  return <div ref={box} className="build-code" />;
+}
+
+function markFault(view: EditorView, fault: ReturnType<typeof faultOf>): void {
+  const { doc } = view.state;
+  const line = fault && doc.line(Math.max(1, Math.min(fault.line, doc.lines)));
+  const from = line === undefined ? 0 : line.to - line.text.trimStart().length;
+  view.dispatch(
+    setDiagnostics(view.state, fault && line ? [{ from, to: line.to, severity: 'error', message: fault.message }] : []),
+  );
+}
+
+/** Puts the cursor on a line of the editor. */
+export function goToLine(line: number): void {
+  const element = document.querySelector<HTMLElement>('.build-code .cm-editor');
+  const view = element && EditorView.findFromDOM(element);
+  if (!view) return;
+  const { to } = view.state.doc.line(Math.max(1, Math.min(line, view.state.doc.lines)));
+  view.dispatch({ selection: { anchor: to }, effects: EditorView.scrollIntoView(to, { y: 'center' }) });
+  view.focus();
+}

@@ -1,0 +1,101 @@
+import { Code, Play } from 'lucide-react';
+import { type ReactNode, useState } from 'react';
+import { useStore } from 'zustand';
+import { loadChunk } from '../../../cluster/cluster-control.ts';
+import type { Run } from '../../../timeline/run/run.ts';
+import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { sectionAddress } from '../../widgets/explained-text.tsx';
+import type { BuildSession } from './build-session.ts';
+import { Checklist } from './checklist.tsx';
+import { PictureView, playPicture } from './picture-view.tsx';
+import { usePicture } from './use-picture.ts';
+import './build.css';
+
+interface WorkbenchProps {
+  readonly session: BuildSession;
+  /** The name of the program, and a line below it. */
+  readonly name: string;
+  readonly remark: ReactNode;
+  readonly editor?: ReactNode;
+  /** More buttons beside the verdict. */
+  readonly tools?: ReactNode;
+}
+
+/** The checklist, the verdict and its picture, around an editor if there is one. */
+export function Workbench({ session, name, remark, editor, tools }: WorkbenchProps) {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const verdict = useStore(session.store, (state) => state.verdict);
+  const shown = useStore(session.store, (state) => state.shown);
+  const traits = useStore(session.store, ({ exam }) => exam.traits);
+  const opened = usePicture(shown?.picture);
+  const [isEnlarged, setEnlarged] = useState(false);
+  const hasEditor = editor !== undefined && !(isEnlarged && opened !== undefined);
+  const isCurrent = shown?.isCurrent === true && opened?.picture === shown.picture;
+  const hasFailure = isCurrent && shown.isFailure;
+  const play = (from?: { readonly run: Run; readonly atUs: number }): void =>
+    actions.attempt(async () => {
+      if (traits === undefined) return;
+      const { playProgram } = await loadChunk(import('../../shell/runs/program.ts'));
+      const { examiner } = session;
+      const openProgram = examiner.keepProgram?.() ?? (() => examiner.openProgram());
+      await playProgram(store, actions, { name, traits, openProgram, ...(from && { from }) });
+    });
+  const watch = (): void => {
+    setEnlarged(true);
+    if (opened) playPicture(opened.playground.store, opened.playground.actions, true);
+  };
+  return (
+    <div className="build" data-editor={hasEditor ? '' : undefined}>
+      <section className="verdict" data-kind={verdict.kind} aria-label="Verdict">
+        <div className="verdict-words" role="status">
+          <h2 data-long={verdict.title.length > 56 ? '' : undefined}>{verdict.title}</h2>
+          <p>
+            {verdict.text} <Source source={verdict.source} />
+          </p>
+          <p className="note">{verdict.remark}</p>
+        </div>
+        <div className="verdict-tools">
+          {editor !== undefined && !hasEditor && (
+            <Button look="primary" icon={Code} onClick={() => setEnlarged(false)}>
+              Back to the code
+            </Button>
+          )}
+          {hasFailure && (hasEditor || editor === undefined) && (
+            <Button look="primary" icon={Play} onClick={watch}>
+              Watch it
+            </Button>
+          )}
+          {tools}
+          <Button disabled={traits === undefined} onClick={() => play()}>
+            Play with my nodes
+          </Button>
+        </div>
+      </section>
+      <Checklist session={session} name={name} remark={remark} />
+      {hasEditor && editor}
+      <div className="build-picture" data-earlier={isCurrent ? undefined : ''} data-empty={opened ? undefined : ''}>
+        {opened ? (
+          <PictureView
+            opened={opened}
+            isFailure={shown?.isFailure === true}
+            onContinue={isCurrent && traits ? (atUs) => play({ run: opened.picture.run, atUs }) : undefined}
+          />
+        ) : (
+          <p className="note">Your nodes appear here.</p>
+        )}
+      </div>
+    </div>
+  );
+}
+
+function Source({ source }: { readonly source: string | undefined }) {
+  const [reference] = /^(?:Figure \d+|§[\d.]*\d)/.exec(source ?? '') ?? [];
+  if (reference === undefined) return null;
+  return (
+    <a href={sectionAddress(reference)} target="_blank" rel="noreferrer">
+      {source}
+    </a>
+  );
+}

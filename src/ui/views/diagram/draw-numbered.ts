@@ -1,0 +1,98 @@
+import { causeOf } from '../../../timeline/analysis/causes.ts';
+import { EventPlaces } from './draw-events.ts';
+import { fillDots, fillHeads, strokeLines } from './draw-messages.ts';
+import { type Pen, widthOf } from './pen.ts';
+
+/** The steps in which a run is told. */
+export interface NumberedSteps {
+  readonly steps: readonly { readonly atUs: number; readonly node?: string; readonly text: string }[];
+  /** The last step breaks a rule. */
+  readonly isFailure: boolean;
+}
+
+interface Disc {
+  readonly number: number;
+  readonly text: string;
+  /** The place of the step, and that of its number. */
+  readonly at: readonly [x: number, y: number];
+  x: number;
+  readonly y: number;
+  readonly isBroken: boolean;
+}
+
+const RADIUS_PX = 8.5;
+const PITCH_PX = 2 * RADIUS_PX + 2;
+
+/** A number above the lane of each step, with its words where they fit. Steps of the network are above all lanes. */
+export function drawNumbered(pen: Pen, { steps, isFailure }: NumberedSteps): void {
+  const { lanes, window, x } = pen;
+  if (isFailure) drawLastMessage(pen);
+  const rows = new Map<number, Disc[]>();
+  for (const [place, { atUs, node, text }] of steps.entries()) {
+    if (atUs < window.fromUs || atUs > window.toUs) continue;
+    const lane = lanes.nodes.find(({ actor }) => actor === node);
+    const y = lane === undefined ? RADIUS_PX + 1 : lane.y - (lane.height < 2 * PITCH_PX - 6 ? 0 : RADIUS_PX + 7);
+    const isBroken = isFailure && place === steps.length - 1;
+    const disc = { number: place + 1, text, at: [x(atUs), lane?.y ?? lanes.top] as const, x: x(atUs), y, isBroken };
+    rows.set(y, [...(rows.get(y) ?? []), disc]);
+  }
+  for (const row of rows.values()) {
+    spread(row, lanes.left, lanes.width - RADIUS_PX - 2);
+    for (const [place, disc] of row.entries())
+      drawDisc(pen, disc, (row[place + 1]?.x ?? lanes.width + RADIUS_PX) - RADIUS_PX);
+  }
+}
+
+/** Moves discs apart, within the borders. */
+function spread(row: readonly Disc[], left: number, right: number): void {
+  let free = left;
+  for (const disc of row) {
+    disc.x = Math.max(disc.x, free);
+    free = disc.x + PITCH_PX;
+  }
+  free = right;
+  for (const disc of [...row].reverse()) {
+    disc.x = Math.min(disc.x, free);
+    free = disc.x - PITCH_PX;
+  }
+}
+
+function drawDisc({ context, palette }: Pen, { number, text, at, x, y, isBroken }: Disc, untilX: number): void {
+  context.strokeStyle = isBroken ? palette.broken : palette.inkSoft;
+  context.lineWidth = 1;
+  strokeLines(context, [...at, x, y]);
+  context.fillStyle = isBroken ? palette.broken : palette.ink;
+  fillDots(context, [x, y], RADIUS_PX);
+  context.font = palette.boldFont;
+  context.fillStyle = palette.paper;
+  context.fillText(String(number), x - widthOf(context, String(number)) / 2, y + 0.5);
+  context.font = palette.font;
+  const words = text.replace(/\.$/, '');
+  const [fromX, width] = [x + RADIUS_PX + 3, widthOf(context, words)];
+  if (fromX + width + 8 > untilX) return;
+  context.fillRect(fromX, y - 7, width + 4, 14);
+  context.fillStyle = palette.ink;
+  context.fillText(words, fromX + 2, y + 0.5);
+}
+
+/** The message at which the node breaks the rule, if there is one. */
+function drawLastMessage(pen: Pen): void {
+  const { context, palette, tables } = pen;
+  const { timeline } = tables;
+  const last = timeline.at(timeline.length - 1);
+  let index = timeline.length - 1;
+  const isLast = (): boolean => timeline.at(index)?.atUs === last?.atUs && index >= timeline.first;
+  while (
+    isLast() &&
+    (timeline.at(index)?.event.type !== 'message-received' || timeline.at(index)?.actor !== last?.actor)
+  )
+    index -= 1;
+  const sent = isLast() ? causeOf(timeline, index) : undefined;
+  const line = sent === undefined ? undefined : new EventPlaces(pen).findMessage(sent);
+  if (line === undefined || line[0] < pen.lanes.left) return;
+  context.strokeStyle = palette.broken;
+  context.fillStyle = palette.broken;
+  context.lineWidth = 2.25;
+  strokeLines(context, [...line]);
+  fillHeads(context, [...line]);
+}

@@ -1,0 +1,20 @@
+import type { ExamEvent, ExamOptions } from '../src/exam/exam.ts';
+import type { ProgramError, ProgramOutput } from '../src/exam/program/protocol.ts';
+import type { NodeId } from '../src/raft/types.ts';
+
+/** The name of the editor's file, in errors and on the disk. */
+export const SOURCE_NAME = 'raft.ts';
+
+/** A worker in the sandbox runs one exam, or one node: it loads the source, and then gets steps. */
+export type SandboxRequest =
+  | { readonly type: 'examine'; readonly source: string; readonly options: ExamOptions }
+  | { readonly type: 'load'; readonly source: string }
+  | { readonly type: 'step'; readonly node: NodeId; readonly line: string };
+
+export type SandboxMessage =
+  | ExamEvent
+  /** `alive`: the worker has started, or the steps of a long check still end. */
+  | { readonly type: 'alive' }
+  | { readonly type: 'ended' }
+  | ({ readonly type: 'answer' } & ProgramOutput)
+  | ({ readonly type: 'error' } & Pick<ProgramError, 'kind' | 'message' | 'prints'>);

@@ -1,0 +1,49 @@
+import { examine, type ExamOptions } from '../src/exam/exam.ts';
+import { type Program, ProgramError } from '../src/exam/program/protocol.ts';
+import type { SandboxMessage, SandboxRequest } from './sandbox-protocol.ts';
+import { compileSource } from './source-program.ts';
+
+// Runs a person's code, in a worker of public/sandbox.html. The first message brings the port to the page.
+
+type Post = (message: SandboxMessage) => void;
+
+/** How often a long check tells the page that its steps still end, in real milliseconds. */
+const ALIVE_MS = 500;
+
+function runExam(program: Program, options: ExamOptions, post: Post): void {
+  let toldMs = performance.now();
+  const step: Program['step'] = (node, line) => {
+    if (performance.now() > toldMs + ALIVE_MS) {
+      toldMs = performance.now();
+      post({ type: 'alive' });
+    }
+    return program.step(node, line);
+  };
+  for (const event of examine({ step }, options, () => performance.now())) post(event);
+}
+
+function answer(program: ReturnType<typeof compileSource>, node: string, line: string): SandboxMessage {
+  try {
+    if ('error' in program) throw new ProgramError('program-fails', `does not compile: ${program.error}`);
+    return { type: 'answer', ...program.step(node, line) };
+  } catch (error) {
+    if (!(error instanceof ProgramError)) throw error;
+    return { type: 'error', kind: error.kind, message: error.message, prints: error.prints };
+  }
+}
+
+function serve(port: MessagePort): void {
+  const post: Post = (message) => port.postMessage(message);
+  let program: ReturnType<typeof compileSource> = { error: 'It has no source.' };
+  port.onmessage = ({ data: request }: MessageEvent<SandboxRequest>) => {
+    if (request.type === 'step') return post(answer(program, request.node, request.line));
+    program = compileSource(request.source);
+    if (request.type === 'load') return;
+    if ('error' in program) post({ type: 'refused', reason: 'does-not-start', message: program.error });
+    else runExam(program, request.options, post);
+    post({ type: 'ended' });
+  };
+  post({ type: 'alive' });
+}
+
+addEventListener('message', ({ ports: [port] }) => port && serve(port), { once: true });

@@ -1,0 +1,65 @@
+import { errorMessage } from '../src/base/errors.ts';
+import { isRecord } from '../src/base/guards.ts';
+import { type Program, ProgramError, quoted } from '../src/exam/program/protocol.ts';
+import { scriptGlobals, ScriptProgram } from '../src/exam/program/script-program.ts';
+import { stripTypes } from '../src/exam/program/strip-types.ts';
+import { EndlessLoop, GUARD_NAME, guardLoops, RoundCounter } from './loop-guard.ts';
+import { SOURCE_NAME } from './sandbox-protocol.ts';
+
+/** Compiles the editor's code. An error names its line. Only the policy of the sandbox allows this. */
+export function compileSource(source: string): Program | { readonly error: string } {
+  const stripped = stripTypes(source, SOURCE_NAME);
+  if ('error' in stripped) return stripped;
+  const names = ['module', 'exports', 'require', GUARD_NAME, ...scriptGlobals].join();
+  let run: unknown;
+  try {
+    // The inner function lets the code declare these names itself.
+    const code = `(function(${names}){(()=>{${guardLoops(stripped.code)}\n})()})\n//# sourceURL=${SOURCE_NAME}`;
+    run = Reflect.apply(evaluate, undefined, [code]);
+  } catch (error) {
+    return { error: `${[SOURCE_NAME, ...linesOf(error)].join(':')}: ${errorMessage(error)}` };
+  }
+  const rounds = new RoundCounter();
+  const program = new ScriptProgram({
+    load: (globals) => {
+      const module = { exports: {} };
+      const args = [module, module.exports, refuseImport, rounds.count, ...scriptGlobals.map((name) => globals[name])];
+      if (typeof run === 'function') Reflect.apply(run, undefined, args);
+      return module.exports;
+    },
+    placeOf,
+  });
+  return {
+    step: (node, line) => {
+      rounds.reset();
+      return program.step(node, line);
+    },
+  };
+}
+
+/** Unlike `Function`, it adds no lines before the code. */
+const { eval: evaluate } = globalThis;
+
+function refuseImport(name: string): never {
+  throw new ProgramError('program-fails', `imports ${quoted(name)}, but the editor has only one file,`);
+}
+
+function placeOf(error: unknown): string | undefined {
+  if (error instanceof EndlessLoop) return `${SOURCE_NAME}:${error.line}`;
+  return error instanceof Error ? /\braft\.ts:\d+(?=:\d)/.exec(error.stack ?? '')?.[0] : undefined;
+}
+
+/** The line of a syntax error is not in its stack. Firefox has it as a field, and Chromium tells it to listeners of errors. */
+function linesOf(error: unknown): readonly number[] {
+  const known = isRecord(error) ? error['lineNumber'] : undefined;
+  if (typeof known === 'number') return [known];
+  if (!('reportError' in globalThis)) return [];
+  const lines: number[] = [];
+  const listen = (event: ErrorEvent): void => {
+    event.preventDefault();
+    if (!event.filename.startsWith('blob:')) lines.push(event.lineno);
+  };
+  addEventListener('error', listen, { once: true });
+  reportError(error);
+  return lines.filter((line) => line > 0);
+}
