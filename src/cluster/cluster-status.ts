@@ -41,7 +41,7 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
     requests: findAffectedRequests(timeline, change),
   }));
   const cuts = [...world.cuts];
-  const timingWarning = presentTimingWarning(world);
+  const timingWarning = clock.program === undefined ? presentTimingWarning(world) : undefined;
   const leader = leaderOf(view);
   const status = { clock, seed, config, leader, term, leaderChanges, interruptions, nodes, configuration, cuts };
   return withVersion1Names({ ...status, timingWarning });

@@ -146,7 +146,7 @@ export interface PlaygroundActions {
   /** Performs an action at the moment shown. In the past of a simulated cluster it is the first action of a branch. */
   readonly act: (action: Action) => void;
   readonly undo: () => void;
-  /** Begins a new run that is the same as the present one up to that point. The present run is saved. */
+  /** Begins a new run that is the same as the present one up to that point. The present run is saved, unless it is that of a program. */
   readonly branch: (point: BranchPoint) => void;
   /**
    * Does work that replaces the present run, after saving that run if a person did something in it. Rejects as the work does. A

@@ -3,22 +3,19 @@ import { RunChecker } from '../../../src/check/run-checker.ts';
 import { ProgramCluster } from '../../../src/cluster/build/program-cluster.ts';
 import { noFrames } from '../../../src/cluster/run/clock.ts';
 import { examine } from '../../../src/exam/exam.ts';
-import type { RemoteProgram } from '../../../src/exam/program/protocol.ts';
-import type { Traits } from '../../../src/exam/subject.ts';
+import { exportTimeline } from '../../../src/timeline/export/formats.ts';
 import type { Timeline } from '../../../src/timeline/timeline.ts';
 import { mistakes } from '../../exam/mistakes.ts';
+import { exampleTraits, inProcess } from '../../support/remote-program.ts';
 import { edited, example, programOf } from '../../exam/subjects.ts';
-
-const exampleTraits: Traits = { mapping: {}, shifts: { log: 0, vote: 0, apply: 0 }, electionMs: 300, reportsLog: true };
 
 function start(source = example, traits = exampleTraits) {
   const seen = { stopped: [] as string[], opened: 0, disposed: 0, notices: [] as string[] };
-  const openProgram = (): RemoteProgram => {
-    const program = programOf(source);
+  const openProgram = () => {
     seen.opened += 1;
     return {
-      step: async (node, line) => program.step(node, line),
-      stop: (node) => void seen.stopped.push(node),
+      ...inProcess(source),
+      stop: (node: string) => void seen.stopped.push(node),
       dispose: () => void (seen.disposed += 1),
     };
   };
@@ -100,6 +97,21 @@ describe('a cluster of a program', () => {
     await cluster.branch(timeline(), { index: events.length - 1, atUs: 400_000 });
     expect(await cluster.events()).toEqual(events);
     expect([seen.notices.length, seen.opened, seen.disposed]).toEqual([1, 2, 1]);
+  });
+
+  it('crashes a node that floods the network', async () => {
+    const flood = "for (let n = 0; n < 9000; n += 1) this.host.send('n1', { type: 'Noise' });";
+    const { cluster, seen, wait } = start(edited([['this.startElection();', `{ ${flood} }`]]));
+    await cluster.isolate('n1');
+    await wait(260);
+    expect(seen.notices[0]).toMatch(/it sends another one of 20,000 messages within one election timeout/);
+  });
+
+  it('exports its events with the invariants that they suffice to check', async () => {
+    const { timeline, wait } = start(example, { ...exampleTraits, reportsLog: false });
+    const { invariants } = (await wait(1)).clock.program ?? {};
+    const [header] = exportTimeline(timeline(), { format: 'ndjson', seed: 1, invariants });
+    expect(header?.text).toContain('"invariants":["election-safety"]');
   });
 
   it('undoes an action without an inverse by a replay', async () => {

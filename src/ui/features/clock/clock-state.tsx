@@ -1,7 +1,7 @@
 import { GitBranch, Scan } from 'lucide-react';
 import { memo } from 'react';
 import { useStore } from 'zustand';
-import { isSimulated } from '../../../cluster/cluster-control.ts';
+import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { isZoomed, wholeRun } from '../../views/diagram/time-window.ts';
@@ -48,6 +48,7 @@ function StateButton() {
 export function ContinueButton() {
   const store = usePlaygroundStore();
   const actions = useActions();
+  const isSaved = usePlayground(({ clock }) => hasRun(clock));
   const canBranch = usePlayground(({ clock, cursor }) => cursor !== undefined && isSimulated(clock));
   if (!canBranch) return null;
   const branch = (): void => {
@@ -59,7 +60,7 @@ export function ContinueButton() {
       look="quiet"
       className="clock-continue"
       icon={GitBranch}
-      title="Starts a new run that is the same up to here. The present run is saved."
+      title={`Starts a new run that is the same up to here.${isSaved ? ' The present run is saved.' : ''}`}
       onClick={branch}
     >
       Continue from here

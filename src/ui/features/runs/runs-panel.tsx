@@ -2,6 +2,7 @@ import { Columns2, Ellipsis, GitBranch } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { type ReactNode, useCallback, useEffect, useState } from 'react';
 import { Button, IconButton } from '../../widgets/button.tsx';
+import { NO_PROGRAM_RUN } from '../../../cluster/build/program-limits.ts';
 import type { ListedRun } from '../../../cluster/run/run-list.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
 import { lazyPart } from '../../shell/lazy-part.tsx';
@@ -17,6 +18,7 @@ type ReadList = Awaited<ReturnType<SavedRuns['list']['read']>>;
 /** All saved runs as a tree: each branch is below the run from which it comes. */
 export function RunsPanel() {
   const { saved, read, problem, change } = useRunList();
+  const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
   const [deleted, setDeleted] = useState<ListedRun>();
   const [compared, setCompared] = useState<readonly [string, string]>();
   const runs = read?.runs ?? [];
@@ -69,9 +71,11 @@ export function RunsPanel() {
           </p>
         )}
         <p className="note">
-          {runs.length > 1
-            ? 'Opening a run saves the present one. A run replays exactly, so you can continue from any moment.'
-            : 'Select an event and ask “What if…” to start a second run. Then compare the two.'}
+          {isProgram
+            ? NO_PROGRAM_RUN
+            : runs.length > 1
+              ? 'Opening a run saves the present one. A run replays exactly, so you can continue from any moment.'
+              : 'Select an event and ask “What if…” to start a second run. Then compare the two.'}
         </p>
       </div>
       {compared !== undefined && (

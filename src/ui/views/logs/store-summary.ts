@@ -38,7 +38,9 @@ function nameNodes(nodes: readonly NodeId[]): string {
 }
 
 function describeEmptiness(view: View): string {
-  return awaitsLeader(view)
+  // The leader of a program need not commit a no-op, so its first write can be the first entry.
+  const isFirstWrite = view.committed.length === 0 && view.leadership.state === 'leader';
+  return !isFirstWrite && awaitsLeader(view)
     ? 'The keys return when a new leader commits (§5.4.2). Until then no node knows how much of its log is committed.'
     : 'No keys yet. Committed writes appear here.';
 }

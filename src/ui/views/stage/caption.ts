@@ -3,7 +3,6 @@ import type { NodeId } from '../../../raft/types.ts';
 import type { Action } from '../../../timeline/run/action.ts';
 import { describeAction, explainAction } from '../../../timeline/describe/describe-action.ts';
 import { describeResult } from '../../../timeline/describe/describe-message.ts';
-import { diagnose } from '../../../timeline/analysis/diagnosis.ts';
 import { countCopies } from '../../../timeline/analysis/entry-copies.ts';
 import { summarizeOldMessages } from '../../../timeline/analysis/old-messages.ts';
 import { summarizeSnapshotLoop } from '../../../timeline/analysis/snapshot-loop.ts';
@@ -19,7 +18,7 @@ import {
 } from '../../../timeline/view/view.ts';
 import { isFlooded } from '../busy.ts';
 import { chipLabel, followedWrites, isCommitted, personalOperation } from './followed-writes.ts';
-import type { Narrated } from './headline.ts';
+import { diagnoseShown, type Narrated } from './headline.ts';
 import { countVotes, leaderTrouble, majorityOf } from './node-status.ts';
 import { capitalize, durationOf, listed, pluralize, shown } from '../../../base/text.ts';
 
@@ -42,12 +41,12 @@ function cite(...rules: readonly RuleId[]): readonly string[] {
 
 /** Returns the caption of a moment. It follows from the view and the actions alone, so the past and pictures have the same one. */
 export function captionOf(narrated: Narrated): CaptionText {
-  const { view, config, clock } = narrated;
+  const { view, clock } = narrated;
   if (clock.file?.invariants.length === 0) return { text: 'The nodes of this file send each other messages.', why: [] };
   if (presentConfiguration(view).voters.length === 0) {
     return { text: 'The nodes start, and read their disks.', why: [] };
   }
-  const { advice = '', problem } = diagnose(view, config);
+  const { advice = '', problem } = diagnoseShown(narrated);
   if (problem?.type === 'old-messages') {
     return { text: summarizeOldMessages(problem), why: [advice, ...cite('election-timeout')] };
   }

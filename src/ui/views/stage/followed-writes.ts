@@ -76,6 +76,8 @@ function findEntry(view: View, request: RequestView): LogPlace | undefined {
   )?.outcome;
   const after = earlier?.type === 'committed' ? earlier.index : 0;
   const wanted = { ...request.operation, node: undefined };
+  // The commands of a person's program are plain text.
+  const text = wanted.type === 'set' ? `${wanted.key}=${wanted.value}` : undefined;
   let newest: Entry | undefined;
   for (const node of Object.values(view.nodes)) {
     const last = lastIndexOf(node);
@@ -84,6 +86,7 @@ function findEntry(view: View, request: RequestView): LogPlace | undefined {
       if (entry === undefined || entry.term <= (newest?.term ?? 0)) break;
       // An old leader appends at indexes that others have committed.
       if (index <= after && isCommitted(view, entry)) break;
+      if (entry.type === 'command' && entry.command === text) newest = entry;
       const operation = personalOperation(entry);
       if (operation !== undefined && isSameData({ ...operation, node: undefined }, wanted)) newest = entry;
     }

@@ -18,12 +18,20 @@ export type Narrated = Pick<Playground, 'view' | 'config' | 'shownUs' | 'clock' 
 
 const say = (title: string, detail = '', isBroken = false): HeadlineText => ({ title, detail, isBroken });
 
-export function headlineOf({ view, config, shownUs, clock }: Narrated): HeadlineText {
+/** Only a lost quorum is certain for a person's program. The other problems follow from the settings of our own nodes. */
+export function diagnoseShown({ view, config, shownUs, clock }: Narrated): ReturnType<typeof diagnose> {
+  const diagnosis = diagnose(view, config, shownUs);
+  const isCertain = clock.program === undefined || diagnosis.problem?.type === 'no-quorum';
+  return isCertain ? diagnosis : { state: diagnosis.state, advice: undefined };
+}
+
+export function headlineOf(narrated: Narrated): HeadlineText {
+  const { view, config, shownUs, clock } = narrated;
   if (clock.busy?.startsWith(GOING_BACK) === true) return say('Going back…');
   if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
   const { voters, outgoing } = presentConfiguration(view);
   if (voters.length === 0) return say('Starting');
-  const { state, problem } = diagnose(view, config, shownUs);
+  const { state, problem } = diagnoseShown(narrated);
   if (problem?.type === 'no-quorum') return say('No quorum', `${capitalize(state.replace(/^No quorum: /, ''))}.`, true);
 
   const leader = workingLeader(view);
