@@ -1,5 +1,6 @@
 import { Code } from 'lucide-react';
 import { usePlayground } from '../../shell/hooks.ts';
+import { openPlace } from '../../shell/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import './program-card.css';
@@ -14,7 +15,7 @@ export function ProgramCard() {
       icon={Code}
       title={name}
       aria-label="Your program"
-      tools={<Button onClick={() => location.assign('#/build')}>Back to Build</Button>}
+      tools={<Button onClick={() => openPlace('build')}>Back to Build</Button>}
     >
       <p className="note">Each node runs your program. Kill nodes, cut links and write keys. This run is not saved.</p>
     </GuideCard>
