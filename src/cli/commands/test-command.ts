@@ -4,7 +4,7 @@ import { checks } from '../../exam/checks.ts';
 import { MAX_PORT } from '../../server/config/addresses.ts';
 import { MAX_SEED } from '../../timeline/run/run.ts';
 import { chooseProgram } from '../../tools/exam/disk-program.ts';
-import { runExam } from '../../tools/exam/run-exam.ts';
+import { ExamCutShort, runExam } from '../../tools/exam/run-exam.ts';
 import { readExamOptions } from '../exam-options.ts';
 import { ExamPrinter } from '../exam-printer.ts';
 import { watchExam, type WatchFlags } from '../exam-watch.ts';
@@ -93,12 +93,18 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
   if (flags.port !== undefined) return refuse('--port needs --watch, which serves the page.');
   const printer = new ExamPrinter(chosen, flags, terminal);
   const { signal } = onStopSignal();
-  await runExam({
-    program: program.launch,
-    options,
-    stepMs: flags.stepTimeout,
-    signal,
-    onEvent: (event) => printer.print(event),
-  });
+  try {
+    await runExam({
+      program: program.launch,
+      options,
+      stepMs: flags.stepTimeout,
+      signal,
+      onEvent: (event) => printer.print(event),
+    });
+  } catch (error) {
+    if (!(error instanceof ExamCutShort)) throw error;
+    reportError(terminal, flags, error.message, EXIT.unknown);
+    return printer.finish(true);
+  }
   return printer.finish(signal.aborted);
 }

@@ -84,7 +84,8 @@ class SocketExaminer implements WatchExaminer {
   }
 
   openProgram(): RemoteProgram {
-    const program = (this.#serial += 1);
+    this.#serial += 1;
+    const program = this.#serial;
     let isDisposed = false;
     return {
       step: async (node, line) => {
@@ -129,7 +130,8 @@ class SocketExaminer implements WatchExaminer {
   /** Resolves to undefined if the socket closes first. */
   #call(requestOf: (call: number) => WatchRequest): Promise<Reply | undefined> {
     if (this.#end !== undefined) return Promise.resolve(undefined);
-    const call = (this.#serial += 1);
+    this.#serial += 1;
+    const call = this.#serial;
     return new Promise((resolve) => {
       this.#calls.set(call, resolve);
       this.#send(requestOf(call));

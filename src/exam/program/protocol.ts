@@ -8,6 +8,8 @@ import type { NodeId } from '../../raft/types.ts';
 export interface Program {
   /** Passes a line of JSON to the node. Throws a {@link ProgramError} if the node gives no answer. */
   step(node: NodeId, line: string): ProgramOutput;
+  /** Ends the processes of the nodes, so that the next starts get new ones. A process can have its own order of sets. */
+  renew?(): void;
 }
 
 /** A {@link Program} whose nodes run elsewhere, each in its own worker or process. */

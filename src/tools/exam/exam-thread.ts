@@ -2,7 +2,8 @@ import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_thread
 import { examine } from '../../exam/exam.ts';
 import { type Program, ProgramError } from '../../exam/program/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { BuildError, loadScriptProgram } from './script-file.ts';
+import { BuildError } from './script-file.ts';
+import { loadScriptProgram } from './thread-script.ts';
 import { SHARED, type StepRequest, type StepResult, type ThreadMessage, type ThreadTask } from './thread-protocol.ts';
 
 // The entry of the thread in which the exam runs. The main thread stays free to end it.
@@ -13,6 +14,7 @@ const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
 function processProgram({ port, shared }: ThreadTask): Program {
   const receive: (from: typeof port) => { readonly message: StepResult } | undefined = receiveMessageOnPort;
   return {
+    renew: () => port.postMessage('renew'),
     step: (node, line) => {
       Atomics.store(shared, SHARED.hasResult, 0);
       port.postMessage({ node, line } satisfies StepRequest);
@@ -30,6 +32,7 @@ function processProgram({ port, shared }: ThreadTask): Program {
 function watched(program: Program, { shared, fatalSteps }: ThreadTask): Program {
   const keys = new Map<NodeId, number>();
   return {
+    renew: () => program.renew?.(),
     step: (node, line) => {
       let key = /^\{"now":\d+,"start"/.test(line) ? 0 : (keys.get(node) ?? 0);
       for (let at = 0; at < line.length; at += 1) key = Math.imul(key ^ line.charCodeAt(at), 0x01_00_01_93);

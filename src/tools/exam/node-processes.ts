@@ -1,4 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { existsSync, statSync } from 'node:fs';
+import { extname } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { errorMessage } from '../../base/errors.ts';
 import { countOf, oneLine } from '../../base/text.ts';
@@ -21,9 +23,11 @@ export class NodeProcesses {
     return this.#last?.hasAnswered === false;
   }
 
-  /** The last thing that the process of the present step has printed. */
-  get lastPrint(): string | undefined {
-    return this.#last?.prints.at(-1);
+  /** Continues the sentence about a present step that gets no answer. */
+  get hangHint(): string {
+    const print = this.#last?.prints.at(-1);
+    const flush = this.isStarting ? '; it must flush its standard output after each answer' : '';
+    return print === undefined ? flush : `${flush}; its last line is "${oneLine(print)}"`;
   }
 
   step(node: NodeId, line: string): Promise<StepResult> {
@@ -45,6 +49,25 @@ const hasGroups = process.platform !== 'win32';
 /** How long the last prints of a process that has exited can take. A child of its own can keep the pipes open for ever. */
 const DRAIN_MS = 200;
 
+const interpreters: Readonly<Record<string, string>> = {
+  '.py': 'python3',
+  '.rb': 'ruby',
+  '.go': 'go run',
+  '.java': 'java',
+  '.sh': 'sh',
+  '.js': 'node',
+  '.mjs': 'node',
+  '.cjs': 'node',
+};
+
+function describeSpawnError(file: string, error: NodeJS.ErrnoException): string {
+  if (error.code !== 'ENOENT' && error.code !== 'EACCES') return errorMessage(error);
+  if (!existsSync(file)) return error.code === 'ENOENT' ? `there is no command ${file}` : errorMessage(error);
+  const isFolder = statSync(file).isDirectory();
+  const command = isFolder ? 'COMMAND' : `${interpreters[extname(file)] ?? 'COMMAND'} ${file}`;
+  return `${file} is ${isFolder ? 'a folder' : 'no command'}; name the command that runs your node, as in "whitewater test -- ${command}"`;
+}
+
 class NodeProcess {
   hasAnswered = false;
   isEnded = false;
@@ -52,17 +75,15 @@ class NodeProcess {
   readonly #child: ChildProcessWithoutNullStreams;
   #answer: string | undefined;
   #failure: Fault | undefined;
+  #lastOutput = '';
   #length = 0;
   #wake: () => void = () => undefined;
 
   constructor([file = '', ...args]: readonly string[]) {
     // Its own group, so that the children of a wrapper such as `go run` end with it.
     this.#child = spawn(file, args, { detached: hasGroups });
-    this.#child.on('error', (error: NodeJS.ErrnoException) =>
-      this.#fail(
-        'program-fails',
-        `cannot be started, because ${error.code === 'ENOENT' ? `there is no command ${file}` : errorMessage(error)}`,
-      ),
+    this.#child.on('error', (error) =>
+      this.#fail('program-fails', `cannot be started, because ${describeSpawnError(file, error)}`),
     );
     this.#child.stdin.on('error', () => undefined);
     const ended = (code: number | null, signal: string | null): void => {
@@ -106,6 +127,10 @@ class NodeProcess {
 
   /** A line that is no JSON object is a print. */
   #onOutput(line: string): void {
+    if (!this.hasAnswered && this.#lastOutput === '{' && /^\s*"(?:do|wakeAt|state)"\s*:/.test(line)) {
+      this.#fail('answers-nonsense', 'spreads its answer over several lines, but an answer is one line of JSON');
+    }
+    this.#lastOutput = line;
     if (!/^\s*\{\s*["}]/.test(line)) this.prints.push(line);
     else if (this.#answer === undefined) {
       this.#answer = line;

@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { errorMessage } from '../../base/errors.ts';
 import { type Program, ProgramError } from '../../exam/program/protocol.ts';
-import { loadScriptProgram } from './script-file.ts';
+import { loadScriptProgram } from './thread-script.ts';
 import type { StepRequest, StepResult } from './thread-protocol.ts';
 
 // The entry of the thread of one node of a script, outside the exam. Its data is the path of the script.

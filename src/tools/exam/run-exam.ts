@@ -16,6 +16,9 @@ export interface ExamRun {
   readonly onEvent: (event: ExamEvent) => void;
 }
 
+/** The thread of the exam has ended outside a step, so no node is to blame. The message is a sentence. */
+export class ExamCutShort extends Error {}
+
 /** A step that hangs can be met in the survey, in a scenario and while shrinking. A program that needs more threads is not deterministic. */
 const MAX_THREADS = 6;
 
@@ -68,12 +71,17 @@ async function runThread(run: ExamRun, fatalSteps: ThreadTask['fatalSteps']): Pr
   let watchdog: NodeJS.Timeout | undefined;
   try {
     return await new Promise<FatalStep | undefined>((resolve, reject) => {
-      const endInStep = (fault: Fault, otherwise: Error): void =>
+      const endInStep = (fault: Fault): void =>
         Atomics.load(shared, SHARED.turns) % 2 === 1
           ? resolve({ key: Atomics.load(shared, SHARED.key), fault })
-          : reject(otherwise);
-      own.on('message', ({ node, line }: StepRequest) => {
-        processes.step(node, line).then((result) => {
+          : reject(
+              new ExamCutShort(
+                `The exam ends early, because its thread ${fault.message} between two steps of the program.`,
+              ),
+            );
+      own.on('message', (request: StepRequest | 'renew') => {
+        if (request === 'renew') return killAll();
+        processes.step(request.node, request.line).then((result) => {
           own.postMessage(result);
           Atomics.store(shared, SHARED.hasResult, 1);
           Atomics.notify(shared, SHARED.hasResult);
@@ -82,15 +90,15 @@ async function runThread(run: ExamRun, fatalSteps: ThreadTask['fatalSteps']): Pr
       worker.on('message', (message: ThreadMessage) =>
         message.type === 'done' ? resolve(undefined) : run.onEvent(message),
       );
-      worker.on('error', (error) => endInStep(faultOfThread(error), error));
-      worker.on('exit', (code) => endInStep(faultOfThread(code), new Error('The thread of the exam has ended early.')));
+      worker.on('error', (error) => endInStep(faultOfThread(error)));
+      worker.on('exit', (code) => endInStep(faultOfThread(code)));
       if (signal.aborted) resolve(undefined);
       signal.addEventListener('abort', () => resolve(undefined), { once: true });
       watchdog = watchSteps(
         () => {
           const turn = Atomics.load(shared, SHARED.turns);
           const limitMs = stepMs * (processes.isStarting || turn === 1 ? START_FACTOR : 1);
-          return turn % 2 === 1 ? { turn, limitMs, lastPrint: processes.lastPrint } : undefined;
+          return turn % 2 === 1 ? { turn, limitMs, hint: processes.hangHint } : undefined;
         },
         (fault) => resolve({ key: Atomics.load(shared, SHARED.key), fault }),
       );

@@ -5,8 +5,7 @@ import { compileFunction } from 'node:vm';
 import { decodeText } from '../../base/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isRecord } from '../../base/guards.ts';
-import { type Program, ProgramError } from '../../exam/program/protocol.ts';
-import { type Script, type ScriptGlobals, scriptGlobals, ScriptProgram } from '../../exam/program/script-program.ts';
+import { type Script, type ScriptGlobals, scriptGlobals } from '../../exam/program/script-program.ts';
 import { stripTypes } from '../../exam/program/strip-types.ts';
 import { describeReadError } from '../../server/system/system-errors.ts';
 
@@ -14,15 +13,6 @@ import { describeReadError } from '../../server/system/system-errors.ts';
 export class BuildError extends Error {}
 
 type CompiledModule = ReturnType<typeof compileFunction>;
-
-/** Only for a thread, because it replaces `process.exit`. Throws a {@link BuildError}. */
-export function loadScriptProgram(path: string): Program {
-  // An error keeps the thread alive, and has the line of the call.
-  process.exit = (code = 0): never => {
-    throw new ProgramError('program-fails', `exits with code ${code}`);
-  };
-  return new ScriptProgram(readScript(path));
-}
 
 /** The script and its relative imports, also missing ones. They are found in the text, because a file may not compile. */
 export function filesOfScript(path: string): readonly string[] {
@@ -38,8 +28,8 @@ export function filesOfScript(path: string): readonly string[] {
   return [...files];
 }
 
-/** A script on the disk, with the files that it imports by relative paths. */
-function readScript(path: string): Script {
+/** A script on the disk, with the files that it imports by relative paths. Throws a {@link BuildError}. */
+export function readScript(path: string): Script {
   const entry = resolve(path);
   const compiled = new Map([[entry, compile(entry)]]);
   const load = (file: string, globals: ScriptGlobals, loaded: Map<string, { exports: unknown }>): unknown => {

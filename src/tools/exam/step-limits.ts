@@ -43,7 +43,8 @@ interface RunningStep {
   /** Differs from step to step. */
   readonly turn: number;
   readonly limitMs: number;
-  readonly lastPrint: string | undefined;
+  /** Continues the sentence about a hang. */
+  readonly hint: string;
 }
 
 /** Calls `onHang` while one step has run for longer than its limit. Returns the interval to clear. */
@@ -55,7 +56,9 @@ export function watchSteps(present: () => RunningStep | undefined, onHang: (faul
     const step = present();
     [turn, ticks] = [step?.turn, step?.turn === turn ? ticks + 1 : 0];
     if (step === undefined || ticks * TICK_MS < step.limitMs) return;
-    const print = step.lastPrint === undefined ? '' : `; its last line is "${oneLine(step.lastPrint)}"`;
-    onHang({ kind: 'program-hangs', message: `gives no answer within ${durationOf(step.limitMs * 1_000)}${print}` });
+    onHang({
+      kind: 'program-hangs',
+      message: `gives no answer within ${durationOf(step.limitMs * 1_000)}${step.hint}`,
+    });
   }, TICK_MS);
 }

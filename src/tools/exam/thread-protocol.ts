@@ -10,7 +10,7 @@ export interface ThreadTask {
   readonly options: ExamOptions;
   /** Has the fields of {@link SHARED}. */
   readonly shared: Int32Array;
-  /** Carries {@link StepRequest}s, and their results. */
+  /** Carries {@link StepRequest}s, and their results. `'renew'` ends all processes. */
   readonly port: MessagePort;
   /** Steps that have ended an earlier thread, by their keys. They fail at once this time. */
   readonly fatalSteps: ReadonlyMap<number, Fault>;

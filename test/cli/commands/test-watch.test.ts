@@ -9,7 +9,6 @@ import { connectWatchExaminer } from '../../../src/cluster/build/watch-examiner.
 import { checks } from '../../../src/exam/checks.ts';
 import { MAX_NODES } from '../../../src/tools/exam/watch/page-session.ts';
 import { example } from '../../exam/subjects.ts';
-import { eventually } from '../../support/eventually.ts';
 import { isRunning, RunningCommand, runWhitewater } from '../run-whitewater.ts';
 
 const slow = { tags: ['slow'] };

@@ -222,8 +222,30 @@ describe('a bad script', slow, () => {
     ['hangs', 'for (;;);', 'program-hangs', /gives no answer within 1/],
     ['floods', 'for (;;) console.log("again");', 'program-floods', /10,000 times in one step at .*raft\.ts:5/],
     ['sends to no node', 'this.host.send("n9", {});', 'answers-nonsense', /sends a message to "n9"/],
+    ['leaves work to a promise', 'Promise.resolve().then(() => {});', 'program-fails', /work for later.*raft\.ts:5/],
+    ['awaits', '(async () => { await 1; })();', 'program-fails', /work for later.*raft\.ts:5/],
+    ['queues a microtask', 'queueMicrotask(() => {});', 'program-fails', /work for later.*raft\.ts:5/],
     ['uses a real timer', 'setTimeout(() => {}, 1);', 'program-fails', /in place of host\.setTimer at .*raft\.ts:5/],
   ])('fails if it %s', (_, code, rule, words) => expectFailure([scriptWith(code)], rule, words));
+
+  it('has its writes to standard output and error among its prints', async () => {
+    const result = await examFirst(
+      scriptWith('process.stdout.write("a\\n"); console.log("b"); process.stderr.write("c"); throw 1;'),
+    );
+    expect(linesOf(result)[0]).toMatchObject({ prints: [{ text: 'a' }, { text: 'b' }, { text: 'c' }] });
+    expect(result.note).toBe('');
+  });
+
+  it('gets a sentence and the totals if the thread ends between two steps', async () => {
+    const result = await examFirst(
+      scriptWith('require("node:worker_threads").parentPort.postMessage = () => { throw new Error("gone"); };'),
+    );
+    expect(result.note).toMatch(
+      /^The exam ends early, because its thread throws "gone" between two steps of the program\.\n$/,
+    );
+    expect(linesOf(result).at(-1)).toMatchObject({ type: 'totals', notRun: 1 });
+    expect(result.code).toBe(3);
+  });
 
   it('fails if it uses up its memory, and the exam ends there', async () => {
     const path = scriptWith('for (const all = []; ; ) all.push(new Array(1e6).fill(0));');
@@ -267,6 +289,20 @@ describe('a bad process', slow, () => {
     await expectFailure(program.args, rule, words);
     await expectNoneLeft(program);
   });
+
+  it('is refused if its answers differ from process to process', () =>
+    expectRefusal(processWith('answer({ do: [{ save: process.pid }] });').args, 3, /is not deterministic/));
+
+  it('is told that an answer is one line', () =>
+    expectRefusal(processOf('console.log(JSON.stringify({ do: [] }, null, 2));').args, 2, /an answer is one line/));
+
+  it('is told to flush if it never answers', () =>
+    expectRefusal(['--step-timeout=50', ...processOf('').args], 2, /must flush its standard output/));
+
+  it.each([
+    ['a Python file', write('raft.py', ''), /"whitewater test -- python3 .*raft\.py"/],
+    ['a folder', folder, /is a folder; name the command/],
+  ])('is told how to name %s', (_, path, words) => expectRefusal([path], 2, words));
 
   it('is refused if it is not deterministic', async () => {
     const program = processWith('answer({ do: [{ save: Math.random() }] });');

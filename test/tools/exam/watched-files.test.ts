@@ -19,8 +19,7 @@ function folderWith(files: Readonly<Record<string, string>>): string {
 
 const emptyFiles = (names: readonly string[]): Record<string, string> =>
   Object.fromEntries(names.map((name) => [name, '']));
-const namesIn = (root: string, paths: readonly string[]): string[] =>
-  paths.map((path) => relative(root, path)).toSorted();
+const namesIn = (root: string, paths: readonly string[]): string[] => paths.map((path) => relative(root, path)).sort();
 
 describe('the watched files', () => {
   it('of a script are its relative imports, also missing ones and those of a file that does not build', () => {

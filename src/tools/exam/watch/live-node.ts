@@ -6,7 +6,7 @@ import type { Fault, StepRequest, StepResult } from '../thread-protocol.ts';
 
 interface Runner {
   step(request: StepRequest): Promise<StepResult>;
-  lastPrint(): string | undefined;
+  hint(): string;
   kill(): void;
 }
 
@@ -30,10 +30,11 @@ export class LiveNode {
     if (this.#settle !== undefined)
       this.#end({ kind: 'program-fails', message: 'gets a step before it has answered the last' });
     if (this.#fault !== undefined) return { ...this.#fault, prints: [] };
-    const turn = (this.#turn += 1);
+    this.#turn += 1;
+    const turn = this.#turn;
     const limitMs = this.#stepMs * (turn === 1 ? START_FACTOR : 1);
     const watchdog = watchSteps(
-      () => ({ turn, limitMs, lastPrint: this.#runner.lastPrint() }),
+      () => ({ turn, limitMs, hint: this.#runner.hint() }),
       (fault) => this.#end(fault),
     );
     try {
@@ -65,7 +66,7 @@ function processRunner(command: readonly string[]): Runner {
   const processes = new NodeProcesses(command);
   return {
     step: ({ node, line }) => processes.step(node, line),
-    lastPrint: () => processes.lastPrint,
+    hint: () => processes.hangHint,
     kill: () => processes.killAll(),
   };
 }
@@ -75,7 +76,7 @@ function threadRunner(script: string, onEnd: (fault: Fault) => void): Runner {
   worker.on('error', (error) => onEnd(faultOfThread(error))).on('exit', (code) => onEnd(faultOfThread(code)));
   return {
     step: (request) => new Promise((resolve) => worker.once('message', resolve).postMessage(request)),
-    lastPrint: () => undefined,
+    hint: () => '',
     kill: () => void worker.terminate(),
   };
 }

@@ -144,7 +144,7 @@ export class WatchedExam {
     } catch (error) {
       publish({
         type: 'broken',
-        message: `The exam has failed with "${errorMessage(error)}". Save a file to run it again.`,
+        message: `${errorMessage(error)} Save a file to run the exam again.`,
       });
     }
     if (!signal.aborted) this.#isExamining = false;
@@ -153,8 +153,8 @@ export class WatchedExam {
   async #run(own: Partial<ExamOptions>, signal: AbortSignal, onEvent: (event: ExamEvent) => void): Promise<void> {
     const { readOptions, stepMs } = this.#settings;
     const options = readOptions();
-    if ('error' in options) return onEvent({ type: 'refused', reason: 'does-not-start', message: options.error });
-    return runExam({ program: this.program.launch, options: { ...options, ...own }, stepMs, signal, onEvent });
+    if ('error' in options) onEvent({ type: 'refused', reason: 'does-not-start', message: options.error });
+    else await runExam({ program: this.program.launch, options: { ...options, ...own }, stepMs, signal, onEvent });
   }
 
   #publish(update: WatchUpdate): void {
