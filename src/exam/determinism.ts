@@ -18,6 +18,7 @@ export function playTwice<Result>(
 ): { readonly result: Result; readonly difference: Finding | undefined } {
   const [first, second]: [Exchange[], Exchange[]] = [[], []];
   const result = play(recording(program, first));
+  program.renew?.();
   play(recording(program, second));
   const place = first.findIndex(({ answer }, at) => at < second.length && answer !== second[at]?.answer);
   const [one, other] = [first[place], second[place]];

@@ -8,7 +8,7 @@ import './widgets/panel.css';
 import { startTransition, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { type AttachedCluster, type ClusterControl, hasRun } from '../cluster/cluster-control.ts';
-import { REPORT_PAGE_MARK } from '../attach/served-page-mark.ts';
+import { REPORT_PAGE_MARK, WATCH_PAGE_MARK } from '../attach/served-page-mark.ts';
 import { isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';
@@ -16,7 +16,7 @@ import { recall, remember } from './widgets/memory.ts';
 import { type WiredPlayground, wirePlayground } from './shell/playground.ts';
 import { showFailure } from './shell/failure.ts';
 import { loadFileOpener } from './shell/registry.ts';
-import { startPlaces } from './shell/places.ts';
+import { openPlace, startPlaces } from './shell/places.ts';
 import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './shell/frame-scheduler.ts';
 
@@ -24,6 +24,8 @@ import { createFrameScheduler } from './shell/frame-scheduler.ts';
 takeTokenFromAddress();
 startTheme();
 startPlaces();
+const isWatching = document.querySelector(`meta[name="${WATCH_PAGE_MARK}"]`) !== null;
+if (isWatching && location.hash === '') openPlace('build');
 
 const root = document.querySelector('#root');
 if (root === null) throw new Error('The page has no #root element.');
@@ -89,7 +91,10 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   });
   /** A link can hold a run or a token. It can also be pasted into the address of an open page. */
   const openLink = (): void => {
-    if (takeTokenFromAddress() && isServedPage()) {
+    const hasToken = takeTokenFromAddress();
+    // A new `whitewater test --watch` has the port of the last.
+    if (hasToken && isWatching) location.reload();
+    if (hasToken && isServedPage()) {
       playground.actions.attempt(() => playground.actions.clusters.attach(servedAddress()));
     }
     if (location.hash === '' && !recall('story', 'sessionStorage')) return;

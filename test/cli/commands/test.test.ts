@@ -232,7 +232,9 @@ describe('a bad script', slow, () => {
     const result = await examFirst(
       scriptWith('process.stdout.write("a\\n"); console.log("b"); process.stderr.write("c"); throw 1;'),
     );
-    expect(linesOf(result)[0]).toMatchObject({ prints: [{ text: 'a' }, { text: 'b' }, { text: 'c' }] });
+    expect(linesOf(result)[0]).toMatchObject({
+      prints: ['n1', 'n2', 'n3'].flatMap((node) => ['a', 'b', 'c'].map((text) => ({ node, text }))),
+    });
     expect(result.note).toBe('');
   });
 

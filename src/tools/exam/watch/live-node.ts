@@ -27,8 +27,9 @@ export class LiveNode {
   }
 
   async step(line: string): Promise<StepResult> {
-    if (this.#settle !== undefined)
+    if (this.#settle !== undefined) {
       this.#end({ kind: 'program-fails', message: 'gets a step before it has answered the last' });
+    }
     if (this.#fault !== undefined) return { ...this.#fault, prints: [] };
     this.#turn += 1;
     const turn = this.#turn;

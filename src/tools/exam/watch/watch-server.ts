@@ -37,10 +37,11 @@ export class WatchServer {
     this.#exam = exam;
     this.page.server.on('upgrade', (request, socket, head) => {
       if (isFromOwnPage(request)) this.#sockets.handleUpgrade(request, socket, head, (one) => this.#accept(one));
-      else
+      else {
         socket
           .on('error', () => undefined)
           .end('HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n', () => socket.destroy());
+      }
     });
   }
 
@@ -58,9 +59,9 @@ export class WatchServer {
       const request = parseWatchJson(watchRequestSchema, Buffer.isBuffer(data) ? data.toString() : undefined);
       const session = this.#sessions.get(socket);
       if (session !== undefined) {
-        if (request === undefined || request.type === 'hello')
+        if (request === undefined || request.type === 'hello') {
           socket.close(BAD_REQUEST_CODE, 'There is no such request.');
-        else session.handle(request);
+        } else session.handle(request);
       } else if (request?.type === 'hello' && matchesToken(request.token, this.page.token)) {
         clearTimeout(timer);
         this.#open(socket);

@@ -168,9 +168,9 @@ export class WatchedExam {
     for (const change of changes) {
       const rerun = this.#ownWrites.judge(change, moment);
       isUrgent ||= rerun === 'now';
-      if (rerun === 'never')
+      if (rerun === 'never') {
         this.#note(`${nameOf(change.path)} starts no exam, because the program may have written it.`);
-      else this.#changed.add(change.path);
+      } else this.#changed.add(change.path);
     }
     if (isUrgent) this.runAgain();
   }
