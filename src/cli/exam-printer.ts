@@ -12,6 +12,7 @@ export interface PrinterFlags extends OutputOptions {
   readonly runs: number;
   /** The folder for the runs that fail. */
   readonly out: string;
+  readonly mapping?: string;
 }
 
 /** The reason if the whole stage is not begun. Single scenarios of a later stage can lack only the writes. */
@@ -77,7 +78,7 @@ export class ExamPrinter {
     // A stage that is not begun takes one line.
     const reason = missingStageIn(check, outcome);
     const stageLine = isFirst ? `  not begun   ${reason}\n` : '';
-    const line = reason === undefined ? describeResult(check, outcome, file) : stageLine;
+    const line = reason === undefined ? describeResult(check, outcome, file, this.#flags.mapping) : stageLine;
     const { type, ...details } =
       outcome.type === 'failed' ? { type: outcome.type, rule: outcome.rule, what: outcome.what } : outcome;
     const value = {

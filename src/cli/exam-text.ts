@@ -15,17 +15,27 @@ const marks: Readonly<Record<Outcome['type'], string>> = {
 };
 
 /** The line of a check, and below it the failure that it is the first to show. `file` has its run. */
-export function describeResult({ title, scenario, id }: Check, outcome: Outcome, file: string | undefined): string {
+export function describeResult(
+  { title, scenario, id }: Check,
+  outcome: Outcome,
+  file: string | undefined,
+  mapping?: string,
+): string {
   const runs = outcome.type === 'passed' && outcome.runs !== undefined ? ` (${pluralize(outcome.runs, 'run')})` : '';
   const line = `  ${marks[outcome.type].padEnd(12)}${title}${scenario === undefined ? runs : ` (${scenario.section})`}`;
   if (outcome.type === 'passed') return `${line}\n`;
   if (outcome.type !== 'failed') return `${line}: ${outcome.reason}\n`;
   return outcome.failure === undefined
     ? `${line}: ${outcome.what}\n`
-    : `${line}\n\n${describeFailure(outcome.failure, id, file)}\n`;
+    : `${line}\n\n${describeFailure(outcome.failure, id, file, mapping)}\n`;
 }
 
-function describeFailure(failure: ExamFailure, id: string, file: string | undefined): string {
+function describeFailure(
+  failure: ExamFailure,
+  id: string,
+  file: string | undefined,
+  mapping: string | undefined,
+): string {
   const { what, source, requirement, cause, steps, prints, nodes, seed } = failure;
   const lines = [
     ...[what, '', `The rule (${source}): ${requirement}`, '', `The usual cause: ${cause}`].flatMap((text) =>
@@ -40,9 +50,13 @@ function describeFailure(failure: ExamFailure, id: string, file: string | undefi
     ...prints.map(({ atUs, node = '', text }) => `${secondsOf(atUs).padStart(12)} s  ${node}  ${text}`),
     '',
     ...(file === undefined ? [] : [`To watch it, drop ${file} on the playground (whitewater play).`]),
-    `To repeat it, use the options --only ${id} --seed ${seed}`,
+    `To repeat it, use the options --only ${id} --seed ${seed}${mapping === undefined ? '' : ` --mapping ${asWord(mapping)}`}`,
   ];
   return lines.map((line) => (line === '' ? '\n' : `${INDENT}${line}\n`)).join('');
+}
+
+function asWord(path: string): string {
+  return /^[\w./:\\-]+$/.test(path) ? path : `"${path}"`;
 }
 
 export function describeTotals(outcomes: readonly Outcome[], notRun: number): string {

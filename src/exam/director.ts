@@ -56,6 +56,10 @@ export class Director {
     return this.play.nodes;
   }
 
+  get isJudged(): boolean {
+    return this.#options.isJudged;
+  }
+
   get latencyMs(): number {
     return latencyMsOf(this.subject);
   }

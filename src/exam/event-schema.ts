@@ -42,7 +42,8 @@ export const outcomeSchema: v.GenericSchema<unknown, Outcome> = v.variant('type'
   v.object({ type: v.picklist(['not-reached', 'not-begun']), reason: text, picture }),
 ]);
 
-const shifts = v.object({ log: count, vote: count, apply: count });
+const omitted = v.exactOptional(v.record(text, v.array(text)));
+const shifts = v.object({ log: count, vote: count, apply: count, omitted });
 
 export const examEventSchema: v.GenericSchema<unknown, ExamEvent> = v.variant('type', [
   v.object({
@@ -51,5 +52,9 @@ export const examEventSchema: v.GenericSchema<unknown, ExamEvent> = v.variant('t
   }),
   v.object({ type: v.literal('running'), id: text, run: v.exactOptional(count) }),
   v.object({ type: v.literal('result'), id: text, outcome: outcomeSchema }),
-  v.object({ type: v.literal('refused'), reason: v.picklist(['does-not-start', 'not-deterministic']), message: text }),
+  v.object({
+    type: v.literal('refused'),
+    reason: v.picklist(['does-not-start', 'not-deterministic', 'not-understood']),
+    message: text,
+  }),
 ]);

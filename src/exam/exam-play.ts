@@ -1,3 +1,4 @@
+import { countOf } from '../base/text.ts';
 import type { InvariantName } from '../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../check/invariants/invariant-checker.ts';
 import type { NodeId } from '../raft/types.ts';
@@ -6,9 +7,10 @@ import type { TimelineEvent } from '../timeline/events/event.ts';
 import type { Action } from '../timeline/run/action.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
 import { nodeIds, type World } from '../timeline/run/world.ts';
+import type { Exchange } from './determinism.ts';
 import { ProgramMachine, ProgramNode } from './program/program-node.ts';
 import { ProgramError, type ProgramOutput } from './program/protocol.ts';
-import { describeInput, type Step } from './program/step.ts';
+import { describeInput, sendsOf, type Step } from './program/step.ts';
 import { Traffic } from './program/traffic.ts';
 import type { ExamRuleId, Finding } from './rules/exam-rules.ts';
 import { Referee } from './rules/referee.ts';
@@ -29,6 +31,10 @@ export function invariantsOf({ reportsLog }: Pick<Subject, 'reportsLog'>): reado
   return reportsLog ? all : ['election-safety'];
 }
 
+/** The most messages of one play, and the most characters in its answers. A play keeps them all in memory. */
+const MAX_MESSAGES = 25_000;
+const MAX_LENGTH = 50_000_000;
+
 /** Ends a play at its first finding. */
 export class PlayEnded extends Error {}
 
@@ -45,6 +51,7 @@ export class ExamPlay {
   readonly nodes: readonly NodeId[];
   readonly steps: Step[] = [];
   readonly events: TimelineEvent[] = [];
+  readonly exchanges: Exchange[] = [];
   finding: (Finding & { readonly atUs: number }) | undefined;
   readonly #options: PlayOptions;
   readonly #machines = new Map<NodeId, ProgramMachine>();
@@ -53,6 +60,7 @@ export class ExamPlay {
   readonly #invariants: InvariantChecker;
   #areLogsReported = true;
   readonly #traffic: Traffic;
+  readonly #size = { messages: 0, length: 0 };
 
   constructor(options: PlayOptions) {
     const { subject, seed, config } = options;
@@ -108,10 +116,18 @@ export class ExamPlay {
     throw new PlayEnded();
   }
 
-  /** Other nodes often hang in the same moment, and each would cost the whole time limit. */
+  /** No node steps after the finding. Its prints would hide those of the failing node, and each hang would cost the whole time limit. */
   #step(node: NodeId, line: string): ProgramOutput {
-    if (this.finding?.isCostly === true) throw new ProgramError('program-hangs', 'is not asked');
-    return this.#options.subject.program.step(node, line);
+    if (this.finding !== undefined) throw new ProgramError('program-fails', 'is not asked');
+    try {
+      const output = this.#options.subject.program.step(node, line);
+      this.exchanges.push({ node, line, answer: output.answer });
+      this.#size.length += output.answer.length;
+      return output;
+    } catch (error) {
+      if (error instanceof ProgramError) this.exchanges.push({ node, line, answer: error.kind });
+      throw error;
+    }
   }
 
   #see(step: Step): void {
@@ -121,6 +137,12 @@ export class ExamPlay {
     if (flood !== undefined) {
       const what = `${describeInput(step.node, step.input)}, it ${flood.message}.`;
       this.#find({ rule: flood.kind, node: step.node, what });
+    }
+    this.#size.messages += sendsOf(step).length;
+    if (this.#size.messages > MAX_MESSAGES || this.#size.length > MAX_LENGTH) {
+      const size = `${countOf(this.steps.length)} steps and ${countOf(this.#size.messages)} messages`;
+      const what = `${describeInput(step.node, step.input)}, the run has ${size}, which is more than it can hold.`;
+      this.#find({ rule: 'program-floods', node: step.node, what });
     }
     const found = this.#options.isJudged && this.finding === undefined ? this.#referee.see(step) : undefined;
     if (found !== undefined) this.#find(found);

@@ -1,6 +1,7 @@
 import { STOPPED_PPM } from '../timeline/run/world.ts';
-import { playTwice } from './determinism.ts';
+import { firstDifference } from './determinism.ts';
 import { Director } from './director.ts';
+import type { ExamPlay } from './exam-play.ts';
 import type { Mapping } from './program/dialect.ts';
 import type { Program } from './program/protocol.ts';
 import type { ExamFailure } from './report/failure.ts';
@@ -42,8 +43,12 @@ export type ExamEvent =
   | { readonly type: 'surveyed'; readonly traits: Traits }
   | { readonly type: 'running'; readonly id: string; readonly run?: number }
   | { readonly type: 'result'; readonly id: string; readonly outcome: Outcome }
-  /** The exam ends early. `not-deterministic`: no run of the program could be played again. */
-  | { readonly type: 'refused'; readonly reason: 'does-not-start' | 'not-deterministic'; readonly message: string };
+  /** The exam ends early. `not-deterministic`: no run of the program could be played again. `not-understood`: a message has an unknown name. */
+  | {
+      readonly type: 'refused';
+      readonly reason: 'does-not-start' | 'not-deterministic' | 'not-understood';
+      readonly message: string;
+    };
 
 /** The most real time for shrinking one failure, and for all random runs, as shares of the budget. */
 const SHRINK_SHARE = 1 / 40;
@@ -51,6 +56,10 @@ const RANDOM_SHARE = 1 / 3;
 
 /** Some programs do nothing without their timer. So a scenario that is not reached is tried again with slow clocks in place of stopped ones. */
 const idleDrifts = [STOPPED_PPM, -900_000, -750_000];
+
+const MAX_START_PRINTS = 6;
+
+const CUT_SHORT = 'The program fails before it shows this stage.';
 
 /** Examines a program. `nowMs` is a real clock. */
 export function* examine(
@@ -63,43 +72,52 @@ export function* examine(
     const untilMs = Math.min(endMs, nowMs() + share * options.budgetMs);
     return () => nowMs() > untilMs;
   };
-  const { result, difference } = playTwice(program, (one) => survey(one, options.mapping, options.seed));
-  if (result.startError !== undefined) {
-    return yield { type: 'refused', reason: 'does-not-start', message: result.startError.what };
+  const result = survey(program, options.mapping);
+  const { subject, director: surveyor, unknownName } = result;
+  if (surveyor.play.finding !== undefined && surveyor.play.steps.length === 0) {
+    return yield {
+      type: 'refused',
+      reason: 'does-not-start',
+      message: surveyor.play.finding.what + lastPrintsOf(surveyor.play),
+    };
   }
-  if (difference !== undefined) return yield { type: 'refused', reason: 'not-deterministic', message: difference.what };
-  const subject = { ...result.subject, program };
+  program.renew?.();
+  const difference = firstDifference(surveyor.play.exchanges, survey(program, options.mapping).director.play.exchanges);
+  if (difference !== undefined) return yield { type: 'refused', reason: 'not-deterministic', message: difference };
+  if (unknownName !== undefined) return yield { type: 'refused', reason: 'not-understood', message: unknownName };
   const { dialect, electionMs, reportsLog } = subject;
   yield { type: 'surveyed', traits: { mapping: options.mapping, shifts: dialect.shifts, electionMs, reportsLog } };
   const explained = new Set(options.explained);
-  for (const check of options.checks.flatMap((wanted) => checks.filter(({ id }) => id === wanted))) {
+  const chosen = options.checks.flatMap((wanted) => checks.filter(({ id }) => id === wanted));
+  // An error in the survey is a failure, too. It waits for a check that it keeps from running, or for the last one.
+  let unreported: Trial | undefined = surveyor.play.finding && {
+    director: surveyor,
+    hasWrites: false,
+    missing: undefined,
+    faults: undefined,
+  };
+  for (const check of chosen) {
     const { id } = check;
     const missing = missingStage(subject, check);
-    if (missing !== undefined) {
-      const picture = options.picturesAll === true && { picture: pictureFirstSteps(subject, options.seed) };
+    const isDue = check === chosen.at(-1) || (missing !== undefined && result.isCutShort);
+    if (missing === undefined) yield { type: 'running', id };
+    const played = missing === undefined ? yield* playCheck(subject, check, options, limit(RANDOM_SHARE)) : undefined;
+    const failed = played?.trial.director.play.finding === undefined ? (isDue ? unreported : undefined) : played.trial;
+    const finding = failed?.director.play.finding;
+    if (failed === undefined || finding === undefined) {
+      const reason = result.isCutShort ? CUT_SHORT : (result.hint ?? stages[missing ?? check.stage].missing);
+      const picture = played === undefined &&
+        options.picturesAll === true && { picture: pictureFirstSteps(subject, options.seed) };
       yield {
         type: 'result',
         id,
-        outcome: { type: 'not-begun', reason: result.hint ?? stages[missing].missing, ...picture },
+        outcome: played === undefined ? { type: 'not-begun', reason, ...picture } : outcomeOf(played, options),
       };
       continue;
     }
-    yield { type: 'running', id };
-    const played =
-      check.scenario === undefined
-        ? yield* playRandomRuns(subject, options, limit(RANDOM_SHARE))
-        : playScenario(subject, check, options.seed);
-    const { finding } = played.trial.director.play;
-    if (finding === undefined) {
-      const { missing: reason } = played.trial;
-      const passed = { type: 'passed', ...(played.runs !== undefined && { runs: played.runs }) } as const;
-      const outcome = reason === undefined ? passed : ({ type: 'not-reached', reason: `${reason}.` } as const);
-      const { run, play } = played.trial.director;
-      const picture = options.picturesAll === true && { picture: pictureOf(subject, run, play) };
-      yield { type: 'result', id, outcome: { ...outcome, ...picture } };
-      continue;
-    }
-    const failure = explained.has(finding.rule) ? undefined : explainTrial(played.trial, limit(SHRINK_SHARE));
+    unreported = undefined;
+    const failure = explained.has(finding.rule) ? undefined : explainTrial(subject, failed, limit(SHRINK_SHARE));
+    if (typeof failure === 'string') return yield { type: 'refused', reason: 'not-deterministic', message: failure };
     explained.add(finding.rule);
     yield {
       type: 'result',
@@ -109,6 +127,12 @@ export function* examine(
     // Each further one would take seconds.
     if (finding.isCostly === true || finding.rule === 'program-floods') return;
   }
+}
+
+/** The file and the line of an error are often in the prints before its last one. */
+function lastPrintsOf({ events }: ExamPlay): string {
+  const prints = events.flatMap(({ event }) => (event.type === 'note' ? [event.text.trim()] : []));
+  return prints.length < 2 ? '' : ` Its last prints: ${prints.slice(-MAX_START_PRINTS).join(' | ')}`;
 }
 
 function missingStage({ has }: Subject, { stage, scenario }: Check): Stage | undefined {
@@ -135,6 +159,24 @@ function pictureFirstSteps(subject: Subject, seed: number): Picture {
 interface Played {
   readonly trial: Trial;
   readonly runs?: number;
+}
+
+/** The outcome of a play without a finding. */
+function outcomeOf({ trial: { director, missing }, runs }: Played, { picturesAll }: ExamOptions): Outcome {
+  const picture = picturesAll === true && { picture: pictureOf(director.subject, director.run, director.play) };
+  if (missing !== undefined) return { type: 'not-reached', reason: `${missing}.`, ...picture };
+  return { type: 'passed', ...(runs !== undefined && { runs }), ...picture };
+}
+
+function* playCheck(
+  subject: Subject,
+  check: Check,
+  options: ExamOptions,
+  shouldStop: () => boolean,
+): Generator<ExamEvent, Played, void> {
+  return check.scenario === undefined
+    ? yield* playRandomRuns(subject, options, shouldStop)
+    : playScenario(subject, check, options.seed);
 }
 
 function playScenario(subject: Subject, check: Check, seed: number, attempt = 0): Played {

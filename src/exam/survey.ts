@@ -2,25 +2,36 @@ import { listed } from '../base/text.ts';
 import type { NodeId } from '../raft/types.ts';
 import { defaultRunConfig, type RunConfig } from '../timeline/run/run.ts';
 import { Director, NotReached } from './director.ts';
-import { PlayEnded } from './exam-play.ts';
+import { type ExamPlay, PlayEnded } from './exam-play.ts';
+import { explainUnknownName, omittedFields } from './message-fields.ts';
 import { Dialect, type Mapping, type Shifts } from './program/dialect.ts';
-import type { Program } from './program/protocol.ts';
-import { commandIn } from './program/rpc.ts';
+import { type Program, ProgramError, readAnswer } from './program/protocol.ts';
+import { commandIn, readRpc, type Rpc, shapeOf } from './program/rpc.ts';
 import { sendsOf, type Step } from './program/step.ts';
-import type { Finding } from './rules/exam-rules.ts';
-import { elect, is, receives, sends } from './scenarios/moves.ts';
+import { applies, asksForVotes, elect, is, receives, restart, sends } from './scenarios/moves.ts';
 import { latencyMsOf, type Subject } from './subject.ts';
+import { untilEnded } from './trial.ts';
 
 /** A node that does not ask for votes within this time never does. */
 const MAX_ELECTION_MS = 60_000;
 
+/** Nor does it after so many other messages. Waiting longer would fill the play. */
+const MAX_UNANSWERED = 10_000;
+
 /** The survey reads all indexes this much higher, so that an index of -1 stays visible. */
 const MARGIN = 2;
 
+/** The scale of all runs follows from the survey. So its seed is fixed, and the seed of a run is enough to repeat that run. */
+const SEED = 1;
+
 export interface Survey {
   readonly subject: Subject;
-  /** The first node failed at its start. */
-  readonly startError?: Finding;
+  /** Its play has a finding if the program has failed. */
+  readonly director: Director;
+  /** The program has failed before all stages were seen. */
+  readonly isCutShort: boolean;
+  /** The program uses a field or a message under an unknown name, so it cannot be judged. */
+  readonly unknownName: string | undefined;
   /** The program sends messages that the exam does not understand. */
   readonly hint?: string;
 }
@@ -31,11 +42,13 @@ export function scenarioConfig(subject: Pick<Subject, 'electionMs'>, nodes: numb
 }
 
 /** Watches a program without judging it, to learn its timeouts, its numbering and the stages that it has begun. */
-export function survey(program: Program, mapping: Mapping, seed: number): Survey {
+export function survey(program: Program, mapping: Mapping): Survey {
   const has = { elections: false, replication: false, crashes: false, snapshots: false, random: false };
-  const dialect = new Dialect(mapping, { log: MARGIN, vote: MARGIN, apply: MARGIN });
+  const margins = { log: MARGIN, vote: MARGIN, apply: MARGIN };
+  const dialect = new Dialect(mapping, margins);
+  // The director keeps this object, so each later move waits by the times that were measured before it.
   const learned = { program, dialect, electionMs: 60, heartbeatMs: 20, reportsLog: false, has };
-  const director = new Director({ subject: learned, seed, config: scenarioConfig(learned, 5), isJudged: false });
+  const director = new Director({ subject: learned, seed: SEED, config: scenarioConfig(learned, 5), isJudged: false });
   const { steps } = director.play;
   let reaching: keyof typeof has = 'elections';
   try {
@@ -60,30 +73,64 @@ export function survey(program: Program, mapping: Mapping, seed: number): Survey
   has.crashes = steps.some(({ outputs }) => outputs.some(({ type }) => type === 'save'));
   has.random = has.elections;
   const reportsLog = steps.some(({ reported }) => reported.log !== undefined);
-  const subject = { ...learned, reportsLog, dialect: new Dialect(mapping, shiftsOf(steps)) };
-  const { finding } = director.play;
+  const isCutShort = director.play.finding !== undefined;
+  const bodies = bodiesOf(director.play, dialect);
+  const shapes = bodies.map((body) => shapeOf(body, dialect));
+  const omitted = omittedFields(shapes);
+  const withZeros = new Dialect(mapping, { ...margins, omitted });
+  const rpcs = bodies.map((body) => readRpc(body, withZeros));
+  const subject = { ...learned, reportsLog, dialect: new Dialect(mapping, { ...shiftsOf(rpcs, steps), omitted }) };
+  const appliers = director.nodes.filter((node) => steps.some(applies(node, 'x=1'))).length;
+  const unknownName = explainUnknownName({ shapes, appliers, isCutShort }, dialect);
+  if (has.crashes && !isCutShort) restartAll(director);
   const names = [
     ...new Set(steps.flatMap(sendsOf).flatMap(({ rpc }) => (rpc.kind === 'other' ? [rpc.name] : []))),
   ].slice(0, 3);
   const hint = `The nodes send ${listed(names)}, without the fields of Figure 2. A mapping file can name them.`;
   return {
     subject,
-    ...(finding !== undefined && steps.length === 0 && { startError: finding }),
+    director,
+    isCutShort,
+    unknownName,
     ...(!has.elections && names.length > 0 && { hint }),
   };
 }
 
-const asksForVotes = sends((message) => is('vote')(message) || is('pre-vote')(message));
+/** The messages of all answers that can be read. Any other answer is the finding of the play. */
+function bodiesOf({ exchanges, nodes }: ExamPlay, dialect: Dialect): readonly unknown[] {
+  return exchanges.flatMap(({ answer }) => {
+    try {
+      const bodies = readAnswer(answer, nodes).effects.flatMap((effect) =>
+        effect.type === 'send' ? [effect.body] : [],
+      );
+      for (const body of bodies) readRpc(body, dialect);
+      return bodies;
+    } catch (error) {
+      if (error instanceof ProgramError) return [];
+      throw error;
+    }
+  });
+}
+
+/** The survey is played twice, so this shows whether a start from a disk is deterministic. */
+function restartAll(director: Director): void {
+  untilEnded(() => {
+    restart(director, ...director.nodes);
+    director.wait(director.subject.electionMs);
+  });
+}
 
 /** Cuts all nodes off, and returns a little more than the longest time until one of these asks for votes. */
 function measureTimeouts(director: Director, nodes: readonly NodeId[]): number {
   const fromUs = director.play.nowUs;
   const waiting = new Set(nodes);
   let longestMs = director.subject.electionMs / 1.25;
+  let messages = 0;
   director.connect();
   const isLast = (step: Step): boolean => {
+    messages += sendsOf(step).length;
     if (asksForVotes(step) && waiting.delete(step.node)) longestMs = Math.max(longestMs, (step.atUs - fromUs) / 1_000);
-    return waiting.size === 0;
+    return waiting.size === 0 || messages > MAX_UNANSWERED;
   };
   director.waitFor(isLast, fromUs === 0 ? MAX_ELECTION_MS : 20 * director.subject.electionMs);
   return Math.ceil(1.25 * longestMs);
@@ -139,8 +186,7 @@ function compacts(director: Director, leader: NodeId, followers: readonly NodeId
 }
 
 /** All logs are empty at first. So the lowest index in each kind of message is the one before the first entry. */
-function shiftsOf(steps: readonly Step[]): Shifts {
-  const rpcs = steps.flatMap(sendsOf).map(({ rpc }) => rpc);
+function shiftsOf(rpcs: readonly Rpc[], steps: readonly Step[]): Shifts {
   const shiftOf = (indexes: readonly (number | undefined)[]): number => {
     const known = indexes.filter((index) => index !== undefined);
     return known.length === 0 ? 0 : MARGIN - known.reduce((one, other) => Math.min(one, other));
@@ -151,7 +197,7 @@ function shiftsOf(steps: readonly Step[]): Shifts {
   );
   const sent = rpcs
     .flatMap((rpc) => (rpc.kind === 'append' ? rpc.entries : []))
-    .find((entry) => commandIn(entry) === 'x=1');
+    .find((entry) => commandIn(entry)?.includes('x=1') === true);
   const applied = steps
     .flatMap(({ outputs }) => outputs)
     .find((output) => output.type === 'apply' && output.command === 'x=1');

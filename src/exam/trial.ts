@@ -1,9 +1,11 @@
 import type { Failure } from '../sim/fuzz/play-checked.ts';
 import { shrink } from '../sim/fuzz/shrink.ts';
 import type { Run } from '../timeline/run/run.ts';
+import { firstDifference } from './determinism.ts';
 import { Director, NotReached } from './director.ts';
 import { PlayEnded, type PlayOptions } from './exam-play.ts';
 import { describeFailure, type ExamFailure } from './report/failure.ts';
+import type { Finding } from './rules/exam-rules.ts';
 import { recover } from './scenarios/expectations.ts';
 import type { Subject } from './subject.ts';
 
@@ -48,52 +50,66 @@ export function untilEnded(play: () => void): void {
   }
 }
 
-function optionsOf(subject: Subject, { seed, config }: Run): PlayOptions {
-  return { subject, seed, config, isJudged: true };
-}
-
-function replay(subject: Subject, run: Run): Director {
-  const director = new Director(optionsOf(subject, run));
-  untilEnded(() => director.replay(run));
-  return director;
-}
-
 /** Programs need not work with fewer nodes. */
 const MIN_NODES = 3;
 
-/** Shrinks the run of a trial that has failed, and explains it. */
+/** A play, and the finding that has ended it. */
+interface Failed {
+  readonly director: Director;
+  readonly finding: Finding & { readonly atUs: number };
+}
+
+/** Shrinks the run of a trial that has failed, and explains it. Returns a sentence if the failure is not deterministic. */
 export function explainTrial(
-  { director, faults, hasWrites }: Trial,
+  subject: Subject,
+  trial: Trial,
   shouldStop: () => boolean,
-): ExamFailure | undefined {
-  const { subject, run } = director;
+): ExamFailure | string | undefined {
+  const { director, faults, hasWrites } = trial;
+  const { run, isJudged } = director;
   const { finding } = director.play;
   if (finding === undefined) return undefined;
+  const optionsOf = ({ seed, config }: Run): PlayOptions => ({ subject, seed, config, isJudged });
+  const replay = (one: Run): Director => {
+    const again = new Director(optionsOf(one));
+    untilEnded(() => again.replay(one));
+    return again;
+  };
   const whole = { ...run, untilUs: run.untilUs + 1 };
-  const replayed = replay(subject, whole);
+  const replayed = replay(whole);
+  if (replayed.play.finding?.rule !== finding.rule) {
+    const difference = firstDifference(director.play.exchanges, replayed.play.exchanges);
+    if (difference !== undefined) return difference;
+  }
   // No step breaks a rule in a stall. It shows only while the cluster is expected to recover.
   const isStall = replayed.play.finding === undefined;
   const start = isStall ? faults : whole;
   const play = (shorter: Run): Director =>
-    isStall
-      ? runTrial(optionsOf(subject, shorter), hasWrites, (one) => one.replay(shorter)).director
-      : replay(subject, shorter);
-  let best = { director: replayed, finding };
-  const failureOf = (shorter: Run): Failure | undefined => {
-    if (shorter.config.nodes < MIN_NODES) return undefined;
-    const played = play(shorter);
-    const found = played.play.finding;
-    if (found?.rule !== finding.rule) return undefined;
-    best = { director: played, finding: found };
-    return {
-      kind: 'invariant',
-      name: found.rule,
-      description: found.what,
-      atUs: found.atUs,
-      events: played.play.events.length,
-    };
+    isStall ? runTrial(optionsOf(shorter), hasWrites, (one) => one.replay(shorter)).director : replay(shorter);
+  const shortest =
+    start === undefined || finding.isCostly === true ? undefined : shortestFailure(start, finding, play, shouldStop);
+  const shown = shortest ?? { director: replayed, finding };
+  return describeFailure(subject, shown.director.run, shown.director.play, shown.finding);
+}
+
+/** Undefined if not even `start` breaks the rule. */
+function shortestFailure(
+  start: Run,
+  { rule }: Finding,
+  play: (run: Run) => Director,
+  shouldStop: () => boolean,
+): Failed | undefined {
+  // The shrinker goes on from each run that fails, so the last of them is the shortest. Keeping its play saves playing it again.
+  let last: Failed | undefined;
+  const failureOf = (run: Run): Failure | undefined => {
+    if (run.config.nodes < MIN_NODES) return undefined;
+    const director = play(run);
+    const { finding, events } = director.play;
+    if (finding?.rule !== rule) return undefined;
+    last = { director, finding };
+    return { kind: 'invariant', name: rule, description: finding.what, atUs: finding.atUs, events: events.length };
   };
-  const failure = start === undefined || finding.isCostly === true ? undefined : failureOf(start);
-  if (start !== undefined && failure !== undefined) shrink(start, failure, { play: failureOf, shouldStop });
-  return describeFailure(subject, best.director.run, best.director.play, best.finding);
+  const failure = failureOf(start);
+  if (failure !== undefined) shrink(start, failure, { play: failureOf, shouldStop });
+  return last;
 }

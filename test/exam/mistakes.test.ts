@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { examRules, type ExamRuleId } from '../../src/exam/rules/exam-rules.ts';
 import { mistakes } from './mistakes.ts';
-import { edited, type Edits, outcomesOf, programOf, withoutState } from './subjects.ts';
+import { aimed, edited, type Edits, listOf, outcomesOf, programOf, withoutState } from './subjects.ts';
+import { noOp, preVote } from './variations.ts';
 
 /** No failure is shrunk. */
 const explained = Object.keys(examRules) as ExamRuleId[];
@@ -19,4 +20,26 @@ describe('The messages alone show the mistake', () => {
   it.each(mistakes.filter(({ unreported }) => unreported !== null))('$name', ({ edits, scenario, rule, unreported }) =>
     expectRule([...edits, ...withoutState], scenario, unreported ?? rule),
   );
+});
+
+/** `elsewhere` has the mistakes that their own scenario does not show in that variation, but another one. `hidden` has those that none shows. */
+const combinations: readonly { name: string; edits: Edits; elsewhere: readonly string[]; hidden: readonly string[] }[] =
+  [
+    { name: 'a no-op', edits: noOp, elsewhere: [], hidden: [] },
+    { name: 'pre-vote and no reported state', edits: [...preVote, ...withoutState], elsewhere: [], hidden: [] },
+  ];
+
+describe('The mistakes are caught together with a legal variation', () => {
+  for (const { name, edits, elsewhere, hidden } of combinations) {
+    it(name, { tags: ['slow'] }, () => {
+      const missed = { elsewhere: [] as string[], hidden: [] as string[] };
+      for (const mistake of mistakes) {
+        const program = programOf(edited([...mistake.edits, ...edits]));
+        const fails = (checks: readonly string[]): boolean =>
+          listOf(outcomesOf(program, { checks, explained }), 'failed').length > 0;
+        if (!fails([mistake.scenario])) missed[fails(aimed) ? 'elsewhere' : 'hidden'].push(mistake.name);
+      }
+      expect(missed).toEqual({ elsewhere, hidden });
+    });
+  }
 });

@@ -230,13 +230,9 @@ export const mistakes: readonly Mistake[] = [
   mistake('a snapshot that goes back', 'ignores-an-old-snapshot', 'snapshot-goes-back', [
     ['if (index > this.commitIndex) {', '{'],
   ]),
-  mistake(
-    'a snapshot that keeps conflicting entries',
-    'replaces-a-conflicting-log',
-    'snapshot-keeps-conflict',
-    [[keepsTail, 'this.entriesAfter(index)']],
-    null,
-  ),
+  mistake('a snapshot that keeps conflicting entries', 'replaces-a-conflicting-log', 'snapshot-keeps-conflict', [
+    [keepsTail, 'this.entriesAfter(index)'],
+  ]),
   mistake('a snapshot of an old leader', 'refuses-an-old-leaders-snapshot', 'stale-snapshot', [
     [`${staleCheck} this.follow(); if (index`, 'this.follow(); if (index'],
   ]),

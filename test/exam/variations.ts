@@ -2,7 +2,7 @@ import type { Mapping } from '../../src/exam/program/dialect.ts';
 import { type Edits, withoutState } from './subjects.ts';
 
 /** Translates the messages of the node on their way out and in. Both arguments are functions, as source text. */
-function translated(outward: string, inward: string): Edits {
+export function translated(outward: string, inward: string): Edits {
   return [
     ['this.host = host;', `this.host = { ...host, send: (to, message) => host.send(to, (${outward})(message)) };`],
     [
@@ -14,21 +14,21 @@ function translated(outward: string, inward: string): Edits {
 
 const shift = (by: number): string =>
   `(message) => Object.fromEntries(Object.entries(message).map(([name, value]) => [name, /Index|Commit/.test(name) ? value + ${by} : value]))`;
-const rename = (pattern: string, replace: string): string =>
+export const rename = (pattern: string, replace: string): string =>
   `(message) => Object.fromEntries(Object.entries(message).map(([name, value]) => [name.replace(${pattern}, ${replace}), value]))`;
 
-const noOp: Edits = [
+export const noOp: Edits = [
   [
-    'this.matchIndex.set(peer, 0); }',
-    'this.matchIndex.set(peer, 0); } this.log.push({ term: this.currentTerm, command: null }); this.save();',
+    'this.sendHeartbeats(); }',
+    'this.log.push({ term: this.currentTerm, command: null }); this.save(); this.sendHeartbeats(); }',
   ],
   ['this.host.apply(this.lastApplied, command);', 'if (command !== null) this.host.apply(this.lastApplied, command);'],
 ];
 
-const preVote: Edits = [
+export const preVote: Edits = [
   [
-    'else this.startElection();',
-    `else {
+    'this.startElection();',
+    `{
     this.asked = new Set([this.host.id]);
     this.resetElectionTimer();
     for (const peer of this.host.peers) this.host.send(peer, { type: 'PreVote', term: this.currentTerm + 1, lastLogIndex: this.lastIndex(), lastLogTerm: this.lastTerm() });
@@ -112,12 +112,22 @@ const timeouts = (heartbeatMs: number, electionMs: number): Edits => [
   ['ELECTION_MS = 150', `ELECTION_MS = ${electionMs}`],
 ];
 
+/** Go's `omitempty`. */
+const withoutZeros: Edits = translated(
+  '(message) => Object.fromEntries(Object.entries(message).filter(([, value]) => value !== 0 && value !== false && value.length !== 0))',
+  '(message) => ({ lastLogIndex: 0, lastLogTerm: 0, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, matchIndex: 0, retryIndex: 0, success: false, voteGranted: false, ...message })',
+);
+
 /** Changes of examples/raft.ts that the paper allows. */
 export const variations: readonly { readonly name: string; readonly edits: Edits; readonly mapping?: Mapping }[] = [
   { name: 'no reported state', edits: withoutState },
   { name: 'a no-op that is not applied', edits: noOp },
   { name: 'a no-op and no reported state', edits: [...noOp, ...withoutState] },
   { name: 'pre-vote and leader stickiness', edits: preVote },
+  { name: 'pre-vote and no reported state', edits: [...preVote, ...withoutState] },
+  { name: 'pre-vote and messages in batches', edits: [...preVote, ...batched] },
+  { name: 'messages without their zeros', edits: withoutZeros },
+  { name: 'messages without their zeros, and no reported state', edits: [...withoutZeros, ...withoutState] },
   { name: 'one entry for each message', edits: [['MAX_ENTRIES = 8', 'MAX_ENTRIES = 1']] },
   { name: 'all entries in one message', edits: [['MAX_ENTRIES = 8', 'MAX_ENTRIES = 1e6']] },
   {

@@ -3,7 +3,7 @@ import { shown } from '../../base/text.ts';
 import { checks } from '../../exam/checks.ts';
 import { MAX_PORT } from '../../server/config/addresses.ts';
 import { MAX_SEED } from '../../timeline/run/run.ts';
-import { chooseProgram } from '../../tools/exam/disk-program.ts';
+import { chooseProgram, suggestCommand } from '../../tools/exam/disk-program.ts';
 import { ExamCutShort, runExam } from '../../tools/exam/run-exam.ts';
 import { readExamOptions } from '../exam-options.ts';
 import { ExamPrinter } from '../exam-printer.ts';
@@ -41,7 +41,7 @@ Exit codes:
   0  at least one stage was examined, and all rules hold
   1  a rule is broken, the cluster stalls, or the program fails or hangs after its start
   2  the program does not build or start, or an option is invalid
-  3  nothing could be examined, the program is not deterministic, or the exam was stopped`;
+  3  nothing could be examined, the program is not deterministic, a field needs a mapping, or the exam was stopped`;
 
 /** `whitewater test`: examines another implementation of Raft. */
 export const addTestCommand: AddCommand = (program, terminal, exit) => {
@@ -88,6 +88,8 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
   const chosen = checks.filter(({ id, stage }) => names?.some((name) => name === id || name === stage) ?? true);
   const options = readExamOptions(chosen, flags);
   if ('error' in options) return refuse(options.error);
+  const suggestion = process.argv.includes('--') ? undefined : suggestCommand(words);
+  if (suggestion !== undefined) return refuse(suggestion);
   const program = chooseProgram(words, process.argv.includes('--'));
   if (flags.watch === true) return watchExam(program, chosen, flags, terminal);
   if (flags.port !== undefined) return refuse('--port needs --watch, which serves the page.');

@@ -54,6 +54,8 @@ export interface Shifts {
   readonly log: number;
   readonly vote: number;
   readonly apply: number;
+  /** By the form of a message, the fields that it leaves out when they are 0 or false. */
+  readonly omitted?: Readonly<Record<string, readonly string[]>>;
 }
 
 const names = v.exactOptional(v.record(v.string(), v.string()));
@@ -115,6 +117,11 @@ export class Dialect {
       fields[known.field] = value[name];
     }
     return fields;
+  }
+
+  /** The field that a program means by that name. */
+  fieldOf(name: string): FieldName | undefined {
+    return this.#fields.get(this.#plain(name))?.field;
   }
 
   /** The name of a type of message, in small letters without separators. */

@@ -33,14 +33,34 @@ export const logStart: LogPlace = { index: 0, term: 0 };
 /** No exam writes so many entries. A larger index would only use up memory. */
 const MAX_INDEX = 100_000;
 
+/** A message as it is written, before its values are read. */
+export interface Shape {
+  readonly kind: Rpc['kind'];
+  /** The same for all messages of one kind and type. */
+  readonly form: string;
+  readonly name: string | undefined;
+  /** The object that has the arguments. */
+  readonly args: unknown;
+  readonly fields: Fields;
+}
+
 /** Recognises a message by the name of its type, or else by its fields. */
+export function shapeOf(body: unknown, dialect: Dialect): Shape {
+  const { fields, name, args } = unwrap(body, dialect);
+  const type = dialect.typeOf(name ?? '');
+  const kind = wholeOf(fields.term) === undefined ? 'other' : kindOf(type, fields);
+  return { kind, form: `${kind}/${type}`, name, args, fields };
+}
+
 export function readRpc(body: unknown, dialect: Dialect): Rpc {
-  const { fields, name } = unwrap(body, dialect);
+  const { kind, form, name, fields: written } = shapeOf(body, dialect);
+  const omitted = dialect.shifts.omitted?.[form];
+  const fields: Fields =
+    omitted === undefined ? written : { ...Object.fromEntries(omitted.map((field) => [field, 0])), ...written };
   const { log, vote } = dialect.shifts;
   const term = wholeOf(fields.term);
   const other: Rpc = { kind: 'other', term: term ?? 0, name: oneLine(name ?? 'a message') };
   if (term === undefined) return other;
-  const kind = kindOf(dialect.typeOf(name ?? ''), fields);
   switch (kind) {
     case 'vote':
     case 'pre-vote':
@@ -49,13 +69,17 @@ export function readRpc(body: unknown, dialect: Dialect): Rpc {
     case 'pre-vote-reply':
       return { kind, term, isGranted: (fields.voteGranted ?? fields.success) === true };
     case 'append': {
-      const prev = placeOf(fields.prevLogIndex, fields.prevLogTerm, log);
+      // Entries follow some place, so a field that is missing beside them is 0.
+      const zero = Array.isArray(fields.entries) && fields.entries.length > 0 ? 0 : undefined;
+      const { prevLogIndex = zero, prevLogTerm = zero } = fields;
+      const prev = placeOf(prevLogIndex, prevLogTerm, log);
       // A program can send its placeholder for index 0 like an entry.
-      const first = typeof fields.prevLogIndex === 'number' ? fields.prevLogIndex + log + 1 : 1;
+      const first = typeof prevLogIndex === 'number' ? prevLogIndex + log + 1 : 1;
       const entries = prev === undefined ? [] : readEntries(fields.entries, first, dialect);
       return { kind, term, prev, entries, commit: indexOf(fields.leaderCommit ?? fields.commit, log) };
     }
     case 'append-reply':
+      if (fields.success === undefined) return other;
       return { kind, term, isSuccess: fields.success === true, matchIndex: indexOf(fields.matchIndex, log) };
     case 'snapshot': {
       const last = placeOf(fields.lastIncludedIndex, fields.lastIncludedTerm, log);
@@ -69,15 +93,15 @@ export function readRpc(body: unknown, dialect: Dialect): Rpc {
 }
 
 /** The arguments can be an object of their own: `{"type":"…","args":{…}}` or `{"RequestVote":{…}}`. */
-function unwrap(body: unknown, dialect: Dialect): { readonly fields: Fields; readonly name: string | undefined } {
+function unwrap(body: unknown, dialect: Dialect): Pick<Shape, 'fields' | 'name' | 'args'> {
   const fields = dialect.fieldsOf(body);
   const name = typeof fields.type === 'string' || typeof fields.type === 'number' ? String(fields.type) : undefined;
-  if (fields.term !== undefined || !isRecord(body)) return { fields, name };
+  if (fields.term !== undefined || !isRecord(body)) return { fields, name, args: body };
   for (const [key, value] of Object.entries(body)) {
     const inner = dialect.fieldsOf(value);
-    if (inner.term !== undefined) return { fields: inner, name: name ?? key };
+    if (inner.term !== undefined) return { fields: inner, name: name ?? key, args: value };
   }
-  return { fields, name };
+  return { fields, name, args: body };
 }
 
 function kindOf(name: string, fields: Fields): Rpc['kind'] {
@@ -90,7 +114,7 @@ function kindOf(name: string, fields: Fields): Rpc['kind'] {
   const vote = isPreVote ? (isReply ? 'pre-vote-reply' : 'pre-vote') : isReply ? 'vote-reply' : 'vote';
   if (name.includes('vote')) return vote;
   if (name.includes('snapshot')) return isReply ? 'snapshot-reply' : 'snapshot';
-  if (/append|heartbeat/.test(name)) return isReply ? (has('success') ? 'append-reply' : 'other') : 'append';
+  if (/append|heartbeat/.test(name)) return isReply ? 'append-reply' : 'append';
   if (has('voteGranted')) return vote;
   if (has('success')) return 'append-reply';
   if (isReply) return 'other';
@@ -144,7 +168,7 @@ export function commandIn(entry: Entry | undefined): string | undefined {
   return entry?.type === 'command' ? commandOf(entry.command) : undefined;
 }
 
-const rpcNames = {
+export const rpcNames = {
   vote: 'RequestVote',
   'vote-reply': 'the reply to RequestVote',
   'pre-vote': 'PreVote',

@@ -10,6 +10,25 @@ export const scriptGlobals = ['console', 'Math', 'Date', 'performance', 'setTime
 
 export type ScriptGlobals = Readonly<Record<(typeof scriptGlobals)[number], unknown>>;
 
+/** All methods of `console` but `assert`. Each prints its arguments, or nothing. */
+const printingMethods = [
+  'log',
+  'info',
+  'debug',
+  'warn',
+  'error',
+  'trace',
+  'table',
+  'dir',
+  'dirxml',
+  'group',
+  'groupCollapsed',
+  'count',
+  'timeLog',
+  'timeEnd',
+];
+const silentMethods = ['groupEnd', 'countReset', 'time', 'timeStamp', 'clear', 'profile', 'profileEnd'];
+
 export interface Script {
   /** Runs the modules of the script anew, and returns the exports of the first. So a restart also loses their variables. */
   readonly load: (globals: ScriptGlobals) => unknown;
@@ -50,6 +69,8 @@ class ScriptNode {
   prints: string[] = [];
   readonly #random;
   #instance: unknown;
+  /** The methods that it has been told to lack. */
+  readonly #missed = new Set<string>();
   #nowMs = 0;
   /** As JSON, so that later changes of an object do not reach what was sent or saved. */
   #effects: string[] = [];
@@ -96,6 +117,10 @@ class ScriptNode {
   /** A method that is missing does nothing, so that a node can be written stage by stage. */
   #call(name: string, ...args: unknown[]): unknown {
     const method = isRecord(this.#instance) ? this.#instance[name] : undefined;
+    if (typeof method !== 'function' && name !== 'state' && !this.#missed.has(name)) {
+      this.#missed.add(name);
+      this.#print([`(The class has no method ${name}, so this input does nothing.)`]);
+    }
     const result: unknown = typeof method === 'function' ? Reflect.apply(method, this.#instance, args) : undefined;
     if (!(result instanceof Promise)) return result;
     result.catch(() => undefined);
@@ -114,12 +139,25 @@ class ScriptNode {
     const math: unknown = Object.create(Math, { random: { value: () => this.#draw() } });
     const dates: unknown = Reflect.get(globalThis, 'Date');
     return {
-      console: { log: print, info: print, debug: print, warn: print, error: print },
+      console: {
+        ...Object.fromEntries(printingMethods.map((name) => [name, print])),
+        ...Object.fromEntries(silentMethods.map((name) => [name, (): void => undefined])),
+        assert: (isTrue: unknown, ...parts: unknown[]): void => {
+          if (!isTrue) print('Assertion failed', ...parts);
+        },
+      },
       Math: math,
       Date:
         typeof dates === 'function' &&
-        new Proxy(dates, { get: (real, name): unknown => (name === 'now' ? now : Reflect.get(real, name)) }),
-      performance: { now },
+        new Proxy(dates, {
+          get: (real, name): unknown => (name === 'now' ? now : Reflect.get(real, name)),
+          construct: (real, args: unknown[], target): object => {
+            const date: unknown = Reflect.construct(real, args.length === 0 ? [now()] : args, target);
+            return isRecord(date) ? date : {};
+          },
+          apply: (real): string => String(Reflect.construct(real, [now()])),
+        }),
+      performance: { now, timeOrigin: 0 },
       setTimeout: refuse('setTimeout'),
       setInterval: refuse('setInterval'),
     };

@@ -42,15 +42,26 @@ export function tellSteps(
       ),
     ),
   );
-  const late = new Set<string>();
+  /** The links of the messages that are held back. */
+  const late = new Map<string, string>();
   const deeds: Deed[] = [];
+  let hasToldClocks = false;
   let world = initialWorld(config);
   for (const timed of events) {
     const { atUs, event } = timed;
     let deed = deedOf(timed);
     if (event.type === 'action') {
       world = changeWorld(world, event.action, atUs);
-      deed = deedOfAction(atUs, event.action, world);
+      deed = deedOfAction(atUs, event.action, world, [...late.values()]);
+    }
+    if (
+      event.type === 'action' &&
+      event.action.type === 'set-clock' &&
+      event.action.driftPpm < -MAX_DRIFT_PPM &&
+      !hasToldClocks
+    ) {
+      hasToldClocks = true;
+      deed = { atUs, nodes: [], rest: 'From here on, the exam holds clocks to choose who times out.' };
     }
     if (event.type === 'action' && event.action.type === 'crash') {
       const { node } = event.action;
@@ -65,7 +76,7 @@ export function tellSteps(
       const { messageId, change, from, to } = event.action;
       const rpc = messages.get(messageId)?.rpc;
       const isQuiet = rpc === undefined || (rpc.kind === 'append' && rpc.entries.length === 0);
-      if (change.type === 'delay') late.add(messageId);
+      if (change.type === 'delay') late.set(messageId, linkKey(from, to));
       const fate = { drop: 'loses', delay: 'holds back', duplicate: 'repeats' }[change.type];
       deed = isQuiet
         ? undefined
@@ -73,6 +84,7 @@ export function tellSteps(
     }
     const message =
       event.type === 'message-received' && late.has(event.messageId) ? messages.get(event.messageId) : undefined;
+    if (event.type === 'message-received') late.delete(event.messageId);
     if (message !== undefined) {
       const rest = `${describeRpc(message.rpc)} from ${message.from}, ${durationOf(atUs - message.sentUs)} late`;
       deed = { atUs, nodes: [message.to], verb: ['gets', 'get'], rest };
@@ -148,7 +160,7 @@ function deedOf({ atUs, actor, event }: TimelineEvent): Deed | undefined {
   }
 }
 
-function deedOfAction(atUs: number, action: Action, world: World): Deed | undefined {
+function deedOfAction(atUs: number, action: Action, world: World, holding: readonly string[]): Deed | undefined {
   const says = (rest: string, topic?: string): Deed => ({
     atUs,
     nodes: [],
@@ -177,18 +189,23 @@ function deedOfAction(atUs: number, action: Action, world: World): Deed | undefi
     case 'restart':
       return does(action.node, 'crashes and starts', 'crash and start', 'again');
     case 'set-clock':
-      // A stopped clock only chooses the node that times out, and the next step shows that.
+      // Stopped clocks are told once. The next step shows which node times out.
       return action.driftPpm === 0 || action.driftPpm < -MAX_DRIFT_PPM ? undefined : plain();
     case 'split':
     case 'cut':
     case 'heal':
     case 'isolate': {
+      // A split spares the links on which a message is held, because a cut would lose it.
+      const spared = action.type === 'cut' ? holding : [];
       const bothWays = new Set(
-        [...world.cuts].flatMap((key) => [key, linkKey(key.split('>')[1] ?? '', key.split('>')[0] ?? '')]),
+        [...world.cuts, ...spared].flatMap((key) => [key, linkKey(key.split('>')[1] ?? '', key.split('>')[0] ?? '')]),
       );
       const sides = sidesOf({ nodes: world.nodes, cuts: bothWays });
       if (world.cuts.size === 0) return says('All nodes reach each other.', 'links');
-      if (sides.length === 1) return plain();
+      if (sides.length === 1 && action.type !== 'cut') return plain();
+      if (sides.length === 1) {
+        return says(`Only these links are cut: ${[...world.cuts].join(', ').replaceAll('>', '→')}.`, 'links');
+      }
       return says(`The network is split: ${sides.map((side) => [...side].sort().join(' ')).join(' | ')}.`, 'links');
     }
     default:

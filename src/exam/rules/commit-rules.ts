@@ -95,8 +95,9 @@ export class CommitRules {
       return finding(one, 'snapshot-goes-back', what);
     }
     record.life.applied = index;
-    if (rpc?.kind === 'snapshot' && rpc.last.index === index && sendsOf(step).length > 0) {
-      promiseEntry(one, entries.at(rpc.last), true);
+    if (rpc?.kind === 'snapshot' && rpc.last.index === index) {
+      record.life.installed = rpc.last;
+      if (sendsOf(step).length > 0) promiseEntry(one, entries.at(rpc.last), true);
     }
     return undefined;
   }

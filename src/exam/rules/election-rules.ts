@@ -1,7 +1,7 @@
 import { listed, pluralize } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { endOf } from '../program/node-state.ts';
-import type { RpcOf } from '../program/rpc.ts';
+import { nameRpc, type RpcOf } from '../program/rpc.ts';
 import { rpcIn, type Send, sendsOf } from '../program/step.ts';
 import type { Finding } from './exam-rules.ts';
 import { isNewer, nameEntry } from './known-entries.ts';
@@ -77,7 +77,8 @@ export class ElectionRules {
     );
   }
 
-  checkCampaign(one: Case, { term, last }: RpcOf<'vote'>): Finding | undefined {
+  checkCampaign(one: Case, rpc: RpcOf<'vote'>): Finding | undefined {
+    const { term, last } = rpc;
     const { step, record, entries } = one;
     if (term < record.life.term || term === record.life.campaign?.term) return undefined;
     const earlier = record.votes.get(term);
@@ -86,14 +87,27 @@ export class ElectionRules {
       (earlier === undefined ? undefined : this.#vote(one, term, step.node));
     record.life.term = term;
     record.life.campaign = { term, last: last && entries.at(last) };
-    if (found !== undefined || last === undefined) return found;
+    return found ?? this.checkLastEntry(one, rpc);
+  }
+
+  /** Checks the end of its log that a node names when it asks for votes. */
+  checkLastEntry(one: Case, rpc: RpcOf<'vote' | 'pre-vote'>): Finding | undefined {
+    const { step, record, entries } = one;
+    const { last } = rpc;
+    const { installed, heardMs } = record.life;
+    // A pre-vote changes no term, so it can still wait to be sent while a leader changes the log.
+    if (last === undefined || (rpc.kind === 'pre-vote' && step.clockMs < heardMs + this.#graceMs)) return undefined;
     const own = step.reported.log && endOf(step.reported.log);
-    const says = `its RequestVote names ${nameEntry(last)} as its last`;
+    const says = `its ${nameRpc(rpc)} names ${nameEntry(last)} as its last`;
     if (own !== undefined && (own.index !== last.index || own.term !== last.term)) {
       return finding(one, 'wrong-last-entry', `has ${nameEntry(own)} at the end of its log, but ${says}.`);
     }
     if (!entries.mayHave(step.node, last)) {
       return finding(one, 'wrong-last-entry', `never had that entry, but ${says}.`);
+    }
+    if (installed !== undefined && last.index > installed.index && last.term < installed.term) {
+      const what = `keeps older entries after a snapshot that ends with ${nameEntry(installed)}: ${says}.`;
+      return finding(one, 'snapshot-keeps-conflict', what);
     }
     return last.index < record.entry.index || isNewer(record.entry, last) ? lostEntry(one, says) : undefined;
   }
@@ -107,6 +121,7 @@ export class ElectionRules {
   checkGrant(one: Case, { to, rpc, request }: Send): Finding | undefined {
     const { step, record } = one;
     const { term } = request ?? rpc;
+    record.life.term = Math.max(record.life.term, request === undefined ? 0 : rpc.term);
     const found =
       (request && checkNotStale(one, term, 'stale-vote', `votes for ${to}, a candidate`)) ?? this.#vote(one, term, to);
     if (found !== undefined) return found;

@@ -265,8 +265,9 @@ export const examRules = {
   },
   'program-hangs': {
     source: PROTOCOL,
-    rule: 'A node answers each input at once, with one line.',
-    cause: 'A loop never ends, the program waits for something, or its output is not flushed.',
+    rule: 'A node answers each input at once.',
+    cause:
+      'A loop never ends, or the program waits for something. A process that speaks JSON lines may not have flushed its output.',
   },
   'program-floods': {
     source: PROTOCOL,
@@ -276,7 +277,7 @@ export const examRules = {
   'answers-nonsense': {
     source: PROTOCOL,
     rule: 'Answers have the form that docs/reference/exam-protocol.md describes.',
-    cause: 'A field has another name or type. A mapping file can name the fields of messages.',
+    cause: 'A value is missing or of another kind than the protocol expects at that place.',
   },
   'not-deterministic': {
     source: PROTOCOL,

@@ -31,6 +31,7 @@ export function noteInput(one: Case): void {
   }
   if (rpc?.kind !== 'append' && rpc?.kind !== 'snapshot') return;
   record.life.hasHeardLeader = true;
+  record.life.heardMs = step.clockMs;
   if (rpc.term >= record.term) {
     record.entry = entries.commonEntry(record.entry, entries.leaders.get(rpc.term)?.last ?? entries.root);
   }

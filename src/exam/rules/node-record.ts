@@ -1,4 +1,4 @@
-import type { NodeId } from '../../raft/types.ts';
+import type { LogPlace, NodeId } from '../../raft/types.ts';
 import type { Step } from '../program/step.ts';
 import type { ExamRuleId, Finding } from './exam-rules.ts';
 import { type KnownEntries, type KnownEntry, nameEntry } from './known-entries.ts';
@@ -28,12 +28,25 @@ export interface Life {
   /** The highest term that it must adopt, and its clock when that arrived. */
   news: { readonly term: number; readonly from: NodeId; readonly clockMs: number } | undefined;
   hasHeardLeader: boolean;
+  /** Its clock when the last message arrived that could change its log. */
+  heardMs: number;
+  /** The end of the last snapshot of a leader that it has restored. */
+  installed: LogPlace | undefined;
   commit: number;
   applied: number;
 }
 
 export function newLife(): Life {
-  return { term: 0, campaign: undefined, news: undefined, hasHeardLeader: false, commit: 0, applied: 0 };
+  return {
+    term: 0,
+    campaign: undefined,
+    news: undefined,
+    hasHeardLeader: false,
+    heardMs: -Infinity,
+    installed: undefined,
+    commit: 0,
+    applied: 0,
+  };
 }
 
 /** All that a rule needs to judge a step. */

@@ -46,6 +46,8 @@ export class Referee {
     switch (rpc.kind) {
       case 'vote':
         return elections.checkNews(one, rpc.term) ?? elections.checkCampaign(one, { ...rpc, kind: 'vote' });
+      case 'pre-vote':
+        return elections.checkLastEntry(one, { ...rpc, kind: 'pre-vote' });
       case 'vote-reply':
         return elections.noteReply(one) ?? (rpc.isGranted ? elections.checkGrant(one, send) : undefined);
       case 'append':

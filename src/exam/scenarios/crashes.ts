@@ -13,6 +13,7 @@ import {
   restart,
   sends,
   settle,
+  showLogs,
   until,
   writeAlone,
 } from './moves.ts';
@@ -105,9 +106,7 @@ export const crashScenarios: readonly Scenario[] = [
       elect(director, 'n1', ['n2']);
       commit(director, 'n1', 3);
       restart(director, 'n1', 'n2');
-      director.connect();
-      director.runClocks('n1', 'n2');
-      director.wait(director.subject.electionMs);
+      showLogs(director, 'n1', 'n2');
     },
   },
   {
@@ -139,9 +138,7 @@ export const crashScenarios: readonly Scenario[] = [
       // A leader may save while it sends (thesis 10.2.1). Here its majority needs its own copy.
       until(director, applies('n1', director.write('n1')), 'n1 did not commit a write');
       restart(director, 'n1');
-      director.connect();
-      director.runClocks('n1');
-      director.wait(director.subject.electionMs);
+      showLogs(director, 'n1');
     },
   },
   {

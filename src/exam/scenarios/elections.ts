@@ -2,7 +2,20 @@ import type { NodeId } from '../../raft/types.ts';
 import type { Director, Interception } from '../director.ts';
 import type { Send } from '../program/step.ts';
 import { expectCalm, expectProgress } from './expectations.ts';
-import { campaign, elect, exchange, is, need, receives, sends, until } from './moves.ts';
+import {
+  campaign,
+  carriesEntries,
+  elect,
+  exchange,
+  forgetLeader,
+  is,
+  need,
+  receives,
+  sends,
+  settle,
+  until,
+  usesPreVote,
+} from './moves.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The nodes become candidates of one term. Their requests are held. Returns a function that finds them. */
@@ -67,6 +80,11 @@ export const electionScenarios: readonly Scenario[] = [
     play: (director) => {
       director.connect();
       director.wait(2 * director.subject.electionMs);
+      if (!usesPreVote(director)) return;
+      // A node that is cut off wins no pre-vote, so no election has begun yet.
+      director.connect(director.nodes);
+      director.drop(is('vote'));
+      for (const node of director.nodes) campaign(director, node);
     },
   },
   {
@@ -105,6 +123,7 @@ export const electionScenarios: readonly Scenario[] = [
       const requests = campaignTogether(director, ['n1', 'n4', 'n5']);
       director.release(requests('n1', 'n2', 'n3'));
       untilLeads(director, 'n1');
+      forgetLeader(director, 'n2');
       director.release(requests('n5', 'n2', 'n4'));
       exchange(director);
     },
@@ -124,6 +143,7 @@ export const electionScenarios: readonly Scenario[] = [
       director.drop(is('append-reply'));
       director.release(requests('n1', 'n2', 'n3'));
       untilLeads(director, 'n1');
+      forgetLeader(director, 'n2');
       director.release(requests('n5', 'n2', 'n4'));
       exchange(director);
     },
@@ -165,12 +185,24 @@ export const electionScenarios: readonly Scenario[] = [
     title: 'Refuses a candidate of an earlier term',
     section: '§5.1',
     aim: 'stale-vote',
-    nodes: 3,
+    nodes: 5,
     play: (director) => {
-      const requests = campaignTogether(director, ['n1']);
-      // n2 learns of the new term from heartbeats, so its vote is free.
+      const requests = campaignTogether(director, ['n1', 'n2', 'n3']);
+      // n2 learns of the new term without a vote and without an entry, so the term is its only reason to refuse n1.
       director.drop(is('vote', 'n3', 'n2'));
-      elect(director, 'n3');
+      director.drop(carriesEntries('n3', 'n2'));
+      const votes = director.drop(is('vote', 'n3'));
+      const term = campaign(director, 'n3');
+      votes.end();
+      director.release(requests('n2', 'n3'));
+      exchange(director);
+      if (director.stateOf('n2').term < term) {
+        // n3 need not answer an old request. Its heartbeats tell the term, too.
+        elect(director, 'n3');
+        settle(director);
+        forgetLeader(director, 'n2');
+      }
+      need(director.stateOf('n2').term >= term, 'n2 learned of the new term only with a vote or an entry');
       director.release(requests('n1', 'n2'));
       exchange(director);
     },

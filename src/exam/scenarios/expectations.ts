@@ -4,7 +4,7 @@ import { notLate } from '../../timeline/run/links.ts';
 import type { Director } from '../director.ts';
 import type { Step } from '../program/step.ts';
 import { explainStall } from '../rules/stall.ts';
-import { is, receives, sends } from './moves.ts';
+import { asksForVotes, is, receives } from './moves.ts';
 
 // What a cluster must achieve. These judge only while all clocks of the nodes concerned run.
 
@@ -74,10 +74,9 @@ export function expectProgress(director: Director, nodes: readonly NodeId[], has
 export function expectCalm(director: Director): void {
   const { electionMs } = director.subject;
   const { steps } = director.play;
-  const isElection = sends((message) => is('vote')(message) || is('pre-vote')(message));
   director.runClocks(...director.nodes);
-  if (!director.waitFor(isElection, 5 * electionMs)) return;
-  const step = steps.filter(isElection).at(-1);
+  if (!director.waitFor(asksForVotes, 5 * electionMs)) return;
+  const step = steps.filter(asksForVotes).at(-1);
   if (step === undefined) return;
   const { node, atUs, before } = step;
   if (before.role === 'leader') {

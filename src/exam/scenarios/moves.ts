@@ -27,6 +27,8 @@ export function sends(filter: MessageFilter): (step: Step) => boolean {
   return (step) => sendsOf(step).some(filter);
 }
 
+export const asksForVotes = sends((message) => is('vote')(message) || is('pre-vote')(message));
+
 export function applies(node: NodeId, command: string | undefined): (step: Step) => boolean {
   return (step) =>
     step.node === node && step.outputs.some((output) => output.type === 'apply' && output.command === command);
@@ -132,6 +134,37 @@ export function ask(director: Director, candidate: NodeId, voter: NodeId): void 
     `${candidate} did not ask ${voter} for its vote`,
   );
   exchange(director);
+}
+
+/** Cuts all nodes off, and runs the clocks of these until each asks for votes. A request names the end of the log. */
+export function showLogs(director: Director, ...nodes: readonly NodeId[]): void {
+  const steps = director.watch();
+  director.connect();
+  director.runClocks(...nodes);
+  for (const node of nodes) {
+    const showsLog = (step: Step): boolean =>
+      step.node === node &&
+      asksForVotes(step) &&
+      (step.reported.log !== undefined || sendsOf(step).some(({ rpc }) => 'last' in rpc && rpc.last !== undefined));
+    if (!steps().some(showsLog)) {
+      until(director, showsLog, `${node} did not name its last entry in a request for votes`);
+    }
+  }
+}
+
+export function usesPreVote(director: Director): boolean {
+  return director.play.steps.some(sends(is('pre-vote')));
+}
+
+/** A node may ignore candidates while it has a leader (§6). With pre-vote, its timeout can pass without a new term. */
+export function forgetLeader(director: Director, ...nodes: readonly NodeId[]): void {
+  if (!usesPreVote(director)) return;
+  const silence = director.drop(({ from, to }) => nodes.includes(from) || nodes.includes(to));
+  exchange(director);
+  director.runClocks(...nodes);
+  director.wait(director.subject.electionMs);
+  director.runClocks();
+  silence.end();
 }
 
 /** Followers may ignore a leader of an earlier term without an answer. Then only a restart lets it campaign. */

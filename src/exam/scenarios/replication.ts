@@ -1,5 +1,6 @@
 import type { Director, Interception, MessageFilter } from '../director.ts';
-import { commandIn, lastIndexIn } from '../program/rpc.ts';
+import { endOf, holds } from '../program/node-state.ts';
+import { lastIndexIn, logStart } from '../program/rpc.ts';
 import { sendsOf } from '../program/step.ts';
 import { expectProgress } from './expectations.ts';
 import {
@@ -10,12 +11,14 @@ import {
   commit,
   elect,
   exchange,
+  forgetLeader,
   is,
   need,
   receives,
   sends,
   settle,
   until,
+  usesPreVote,
   writeAlone,
   writeMany,
 } from './moves.ts';
@@ -61,6 +64,20 @@ function leadAgain<Result>(director: Director, beforeWrites: () => Result): Resu
   director.write('n1');
   settle(director);
   return result;
+}
+
+/** A pre-vote would stop a shorter log. So n3 wins it first, and n2 gets another entry while the RequestVote is on its way. */
+function askAfterPreVote(director: Director): void {
+  director.connect(['n2', 'n3']);
+  forgetLeader(director, 'n2');
+  const requests = director.hold(is('vote', 'n3', 'n2'));
+  campaign(director, 'n3');
+  director.connect(['n1', 'n2']);
+  director.runClocks('n1');
+  commit(director, 'n1', 1);
+  forgetLeader(director, 'n2');
+  director.release(requests.messages);
+  exchange(director);
 }
 
 export const replicationScenarios: readonly Scenario[] = [
@@ -127,6 +144,7 @@ export const replicationScenarios: readonly Scenario[] = [
     play: (director) => {
       elect(director, 'n1');
       commit(director, 'n1', 1);
+      if (usesPreVote(director)) return askAfterPreVote(director);
       director.connect(['n1', 'n2']);
       commit(director, 'n1', 1);
       ask(director, 'n3', 'n2');
@@ -183,7 +201,8 @@ export const replicationScenarios: readonly Scenario[] = [
         director.act({ type: 'jump-clock', nodes: ['n3'], byMs: electionMs });
         if (director.waitFor(campaigns, electionMs / 4)) return;
       }
-      const what = 'Only n2 can win, but it never starts an election while n3 keeps asking for its vote in vain.';
+      const what =
+        'Only n2 can win, but it never starts an election while n3 keeps asking for its vote in vain. The exam ends the timer of n3 early, as a fast clock would.';
       director.play.fail({ rule: 'timer-reset-by-refusal', node: 'n2', what });
     },
   },
@@ -323,21 +342,26 @@ export const replicationScenarios: readonly Scenario[] = [
       elect(director, 'n1');
       settle(director);
       director.connect(['n1', 'n2']);
-      const [oldest] = writeMany(director, 'n1', MANY);
+      const shared = endOf(director.stateOf('n3').log).index;
+      writeMany(director, 'n1', MANY);
       settle(director);
       const { term } = director.stateOf('n1');
       const rival = director.drop(is('append', 'n5'));
       elect(director, 'n5', ['n3', 'n4']);
       writeAlone(director, 'n5', 1);
       rival.end();
-      // n2 may get it, because some leaders learn only from that reply what n2 has.
-      const hasNewEntry: MessageFilter = ({ from, to, rpc }) =>
-        from === 'n1' && to !== 'n2' && rpc.kind === 'append' && rpc.entries.some((entry) => entry.term > term);
+      const hasNewEntry: MessageFilter = ({ rpc }) =>
+        rpc.kind === 'append' && rpc.entries.some((entry) => entry.term > term);
+      const fits: MessageFilter = ({ to, rpc }) =>
+        rpc.kind === 'append' && holds(director.stateOf(to).log, rpc.prev ?? logStart);
       const hasOldest: MessageFilter = (message) =>
         message.to === 'n3' &&
         message.rpc.kind === 'append' &&
-        message.rpc.entries.some((entry) => commandIn(entry) === oldest);
-      director.drop(hasNewEntry);
+        message.rpc.term > term &&
+        !hasNewEntry(message) &&
+        message.rpc.entries.some((entry) => entry.index === shared + 1 && entry.term === term);
+      // n2 may get the new entry, because some leaders learn only from that reply what n2 has. The others may only refuse it.
+      director.drop((message) => message.from === 'n1' && message.to !== 'n2' && hasNewEntry(message) && fits(message));
       const steps = director.watch();
       elect(director, 'n1', ['n2', 'n3']);
       settle(director);

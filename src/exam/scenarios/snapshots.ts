@@ -1,13 +1,43 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { Director, MessageFilter } from '../director.ts';
-import type { Send } from '../program/step.ts';
+import { lastIndexIn } from '../program/rpc.ts';
+import type { Send, Step } from '../program/step.ts';
 import { expectProgress } from './expectations.ts';
-import { carriesEntries, commit, elect, exchange, is, need, receives, restart, sends, settle, until } from './moves.ts';
+import {
+  carriesEntries,
+  commit,
+  elect,
+  exchange,
+  is,
+  need,
+  receives,
+  restart,
+  sends,
+  settle,
+  showLogs,
+  until,
+} from './moves.ts';
 import { delayFirstEntries, divergeLogs } from './replication.ts';
 import type { Scenario } from './scenario.ts';
 
-function takeSnapshot(director: Director, ...nodes: readonly NodeId[]): void {
-  for (const node of nodes) director.act({ type: 'snapshot', node });
+/** For a leader. Its InstallSnapshot shows later that it has taken the snapshot. */
+function takeSnapshot(director: Director, node: NodeId): void {
+  director.act({ type: 'snapshot', node });
+}
+
+/** No message shows that a follower has taken a snapshot, so its state or its disk must. */
+function compactFollower(director: Director, node: NodeId): void {
+  const diskOf = (): string => JSON.stringify(director.play.machineOf(node).disk);
+  const [disk, { base }] = [diskOf(), director.stateOf(node).log];
+  const hasTaken = ({ node: actor, reported: { log } }: Step): boolean =>
+    actor === node && (log === undefined ? diskOf() !== disk : log.base.index > base.index);
+  const steps = director.watch();
+  takeSnapshot(director, node);
+  if (!steps().some(hasTaken)) until(director, hasTaken, `${node} took no snapshot as a follower`);
+}
+
+function restores(node: NodeId): (step: Step) => boolean {
+  return (step) => step.node === node && step.outputs.some(({ type }) => type === 'restore');
 }
 
 /** n3 has missed entries that n1, the leader, has discarded. */
@@ -75,17 +105,12 @@ export const snapshotScenarios: readonly Scenario[] = [
     aim: 'snapshot-not-saved',
     nodes: 3,
     play: (director) => {
+      need(director.subject.has.crashes, 'no node saves anything, so none can restart');
       leaveBehind(director);
-      until(
-        director,
-        ({ node, outputs }) => node === 'n3' && outputs.some(({ type }) => type === 'restore'),
-        'n3 restored no snapshot',
-      );
+      until(director, restores('n3'), 'n3 restored no snapshot');
       exchange(director);
       restart(director, 'n1', 'n3');
-      director.connect();
-      director.runClocks('n1', 'n3');
-      director.wait(director.subject.electionMs);
+      showLogs(director, 'n1', 'n3');
     },
   },
   {
@@ -100,10 +125,8 @@ export const snapshotScenarios: readonly Scenario[] = [
       director.drop(is('append-reply', 'n2'));
       director.write('n1');
       until(director, receives(carriesEntries('n1', 'n2')), 'n1 sent no entries');
-      takeSnapshot(director, 'n2');
-      director.connect();
-      director.runClocks('n2');
-      director.wait(director.subject.electionMs);
+      compactFollower(director, 'n2');
+      showLogs(director, 'n2');
     },
   },
   {
@@ -131,10 +154,11 @@ export const snapshotScenarios: readonly Scenario[] = [
       // A leader that sends ahead goes back to its snapshot only after a refusal.
       appends.end();
       const snapshots = holdFirstSnapshot(director);
+      const sentIndex = Math.max(0, ...early.map(({ rpc }) => (rpc.kind === 'append' ? lastIndexIn(rpc) : 0)));
+      const isBeforeEnd = snapshots.some(({ rpc }) => rpc.kind === 'snapshot' && rpc.last.index < sentIndex);
+      need(isBeforeEnd, 'n1 sent no entry beyond its snapshot before n3 answered');
       director.release([...early, ...snapshots]);
-      director.connect();
-      director.runClocks('n3');
-      director.wait(director.subject.electionMs);
+      showLogs(director, 'n3');
     },
   },
   {
@@ -164,10 +188,14 @@ export const snapshotScenarios: readonly Scenario[] = [
     nodes: 3,
     play: (director) => {
       divergeLogs(director, 1, 6, 2);
+      const steps = director.watch();
       takeSnapshot(director, 'n2');
       director.connect(director.nodes);
       until(director, receives(is('snapshot', 'n2', 'n1')), 'n2 sent no snapshot');
-      settle(director);
+      // New entries would hide the old ones.
+      director.drop(is('append', 'n2', 'n1'));
+      if (!steps().some(restores('n1'))) until(director, restores('n1'), 'n1 restored no snapshot');
+      showLogs(director, 'n1');
     },
   },
   {
@@ -195,7 +223,7 @@ export const snapshotScenarios: readonly Scenario[] = [
       elect(director, 'n1');
       const deliver = delayFirstEntries(director, 'n2');
       commit(director, 'n1', 3);
-      takeSnapshot(director, 'n2');
+      compactFollower(director, 'n2');
       commit(director, 'n1', 1);
       deliver();
       settle(director);

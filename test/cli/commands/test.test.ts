@@ -154,6 +154,12 @@ describe('whitewater test', () => {
     expect(await examFirst(path, '--mapping', mapping)).toMatchObject({ code: 0 });
   });
 
+  it('names the mapping among the options that repeat a failure', slow, async () => {
+    const mapping = write('names.json', '{}');
+    const { out } = await exam(write('raft.ts', votesTwice), '--only', 'votes-once', '--mapping', mapping);
+    expect(out).toContain(`--only votes-once --seed 1 --mapping ${mapping}`);
+  });
+
   it('passes the example as a process that speaks JSON lines', slow, async () => {
     const stripped = stripTypes(example, 'raft.ts');
     const program = processOf(
@@ -186,6 +192,7 @@ describe('whitewater test', () => {
 
   it.each([
     [[], 'Name your program'],
+    [['raft.py'], 'whitewater test -- python3 raft.py'],
     [['raft.ts', '--only', 'votes'], 'There is no stage or scenario'],
     [['raft.ts', '--seed', '-1'], 'It must be a whole number'],
     [['raft.ts', '--mapping', join(folder, 'absent.json')], 'absent.json'],

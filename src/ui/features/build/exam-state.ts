@@ -33,6 +33,7 @@ export const noExam: ExamState = {
 const refusalTitles = {
   'does-not-start': 'The program does not start',
   'not-deterministic': 'The program is not deterministic',
+  'not-understood': 'The exam does not understand a message',
 };
 
 export function takeUpdate(exam: ExamState, update: ExamUpdate): ExamState {
