@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import react from '@vitejs/plugin-react';
 import { build, defineConfig, normalizePath, type Plugin } from 'vite';
 import { keepByteOrderMarks } from './scripts/byte-order-mark.mjs';
-import { completeLicenses } from './scripts/licenses.mjs';
+import { addWorkerLicenses, completeLicenses } from './scripts/licenses.mjs';
 import { linkPreview } from './scripts/link-preview.mjs';
 
 /**
@@ -112,13 +112,20 @@ function sandboxWorkerBundle(): Plugin {
 
 const licenseFile = 'licenses.md';
 
+const workerModules = new Set<string>();
+
+function workerModuleList(): Plugin {
+  return { name: 'worker-module-list', moduleParsed: ({ id }) => void workerModules.add(normalizePath(id)) };
+}
+
 function licenseTexts(): Plugin {
   return {
     name: 'license-texts',
     apply: 'build',
     writeBundle: async ({ dir = '' }) => {
       const path = `${dir}/${licenseFile}`;
-      await writeFile(path, await completeLicenses(await readFile(path, 'utf8')));
+      const list = await addWorkerLicenses(await readFile(path, 'utf8'), workerModules);
+      await writeFile(path, await completeLicenses(list));
     },
   };
 }
@@ -140,7 +147,11 @@ export default defineConfig({
     // The policy forbids eval, and this build of msgpackr does not try it.
     alias: [{ find: /^msgpackr$/, replacement: 'msgpackr/index-no-eval' }],
   },
-  worker: { format: 'es', plugins: () => [keepByteOrderMarks()], rolldownOptions: { output: { charset: 'ascii' } } },
+  worker: {
+    format: 'es',
+    plugins: () => [keepByteOrderMarks(), workerModuleList()],
+    rolldownOptions: { output: { charset: 'ascii' } },
+  },
   build: {
     target: 'es2022',
     sourcemap: true,

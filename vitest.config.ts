@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
 /** The main paths through the playground: `npm test` runs these of test/e2e, `npm run test:all` runs all. */
-export const mainBrowserTests = ['attach', 'determinism', 'first-visit', 'promises', 'reload', 'tour'].map(
+export const mainBrowserTests = ['attach', 'build', 'determinism', 'first-visit', 'promises', 'reload', 'tour'].map(
   (name) => `test/e2e/${name}.test.ts`,
 );
 

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import type { Program } from '../src/exam/program/protocol.ts';
 import { OwnNodes } from '../test/exam/own-nodes.ts';
 import { aimed, example, listOf, outcomesOf, programOf } from '../test/exam/subjects.ts';
+import { measureBuildPage } from './exam-page.ts';
 import { median, type Report } from './report.ts';
 
 const ROUNDS = 3;
@@ -24,6 +25,7 @@ export async function run(report: Report): Promise<void> {
   reportWithLimit('first verdict', firstSeconds, MAX_FIRST_VERDICT_SECONDS, 's');
   reportWithLimit('peak memory', Math.max(...usages.map(({ peakMb }) => peakMb)), MAX_MB, 'MB');
   compareWithOwnNodes(report);
+  await measureBuildPage(report);
 }
 
 interface Usage {

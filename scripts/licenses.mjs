@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { root } from './root.mjs';
 
 /**
@@ -19,4 +19,24 @@ export async function completeLicenses(list) {
     return `${heading.trimEnd()}\n\n${mit.replace(/^Copyright .*$/m, `Copyright (c) ${holder}`)}\n`;
   });
   return (await Promise.all(sections)).join('');
+}
+
+/**
+ * Adds the packages that only workers import, because Vite lists only those of the page.
+ *
+ * @param {string} list the list of licences that Vite writes
+ * @param {Iterable<string>} modules the paths of all modules of the workers
+ */
+export async function addWorkerLicenses(list, modules) {
+  const folders = [...modules].flatMap((path) => /^[^\0]*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
+  const sections = [...new Set(folders)].sort().map(async (folder) => {
+    const { name, version, license } = /** @type {{ name: string, version: string, license: string }} */ (
+      JSON.parse(await readFile(`${folder}/package.json`, 'utf8'))
+    );
+    if (list.includes(`## ${name} - ${version} `)) return '';
+    const file = (await readdir(folder)).find((one) => /^licen[cs]e/i.test(one));
+    const text = file === undefined ? '' : `\n${(await readFile(`${folder}/${file}`, 'utf8')).trim()}\n`;
+    return `\n## ${name} - ${version} (${license})\n${text}`;
+  });
+  return list + (await Promise.all(sections)).join('');
 }

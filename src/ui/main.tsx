@@ -16,7 +16,7 @@ import { recall, remember } from './widgets/memory.ts';
 import { type WiredPlayground, wirePlayground } from './shell/playground.ts';
 import { showFailure } from './shell/failure.ts';
 import { loadFileOpener } from './shell/registry.ts';
-import { openPlace, startPlaces } from './shell/places.ts';
+import { openPlace, placeInAddress, startPlaces } from './shell/places.ts';
 import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './shell/frame-scheduler.ts';
 
@@ -48,7 +48,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     if (kept === control && options.isNew === true) return;
     if (shouldPause) attempt(() => kept.pause());
     attempt(async () => {
-      if ((await kept.run()).actions.at(-1)?.action.type !== 'power-return') return;
+      if (placeInAddress() === 'build' || (await kept.run()).actions.at(-1)?.action.type !== 'power-return') return;
       notify(
         'info',
         'Reloading or leaving the page is a power failure for your cluster. Its nodes restart from their disks.',

@@ -88,7 +88,7 @@ describe.each(windows)('In a window of %i x %i with the %s theme', (width, heigh
         .soft(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), name)
         .toBeLessThanOrEqual(0);
     }
-    for (const place of ['Learn', 'Lab', 'Inspect']) {
+    for (const place of ['Learn', 'Build', 'Lab', 'Inspect']) {
       await page.getByRole('link', { name: place, exact: true }).click();
       await page.locator('main h2:visible').first().waitFor();
       expect.soft((await measureScreen(page)).collisions, place).toEqual([]);

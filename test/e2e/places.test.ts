@@ -19,7 +19,8 @@ const linkTo = (page: Page, place: string): Locator =>
 /** Waits until the header, the page and the tab's title show that place. */
 async function waitForPlace(page: Page, place: string): Promise<void> {
   await linkTo(page, place).and(page.locator('[aria-current=page]')).waitFor();
-  const content = place === 'Play' ? page.locator('.stage') : page.locator('.page h2').getByText(place);
+  const own = { Play: page.locator('.play .stage'), Build: page.locator('.cm-editor') }[place];
+  const content = own ?? page.locator('.page h2').getByText(place);
   await content.waitFor();
   expect(await page.title()).toMatch(new RegExp(`^${place === 'Play' ? 'Whitewater' : place}.*Raft`));
 }
@@ -53,7 +54,7 @@ describe('The places', () => {
   it('have addresses that Back, Forward and a reload follow', async () => {
     const { page, consoleErrors, pageErrors } = await openPlayground();
     await waitForPlace(page, 'Play');
-    for (const place of ['Learn', 'Lab', 'Inspect']) {
+    for (const place of ['Learn', 'Build', 'Lab', 'Inspect']) {
       await linkTo(page, place).click();
       await waitForPlace(page, place);
       expect(new URL(page.url()).hash).toBe(`#/${place.toLowerCase()}`);
@@ -61,7 +62,7 @@ describe('The places', () => {
     expect(new URL(page.url()).search).toBe('');
     await page.reload();
     await waitForPlace(page, 'Inspect');
-    for (const place of ['Lab', 'Learn', 'Play']) {
+    for (const place of ['Lab', 'Build', 'Learn', 'Play']) {
       await page.goBack();
       await waitForPlace(page, place);
     }

@@ -22,7 +22,7 @@ const theme = EditorView.theme({
   '.cm-scroller': { fontFamily: 'var(--mono)', fontVariantLigatures: 'none', lineHeight: '21px' },
   '.cm-content': { padding: 'var(--space-2) 0 40vh', caretColor: 'var(--ink)' },
   // A wrapped line goes on indented.
-  '.cm-line': { paddingLeft: 'calc(var(--space-2) + 8ch)', textIndent: '-8ch' },
+  '.cm-line': { paddingLeft: 'calc(var(--space-2) + 6ch)', textIndent: '-6ch' },
   '.cm-gutters': { border: '0', background: 'var(--paper)', color: 'var(--ink-soft)', fontSize: 'var(--text-1)' },
   '.cm-lineNumbers .cm-gutterElement': { minWidth: '40px', paddingRight: 'var(--space-1)' },
   '.cm-activeLineGutter': { background: 'none' },

@@ -17,7 +17,7 @@ import { DiagramPanel } from '../../views/diagram/diagram-panel.tsx';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { EventsPanel } from '../../views/events/events-panel.tsx';
 import { LogsPanel } from '../../views/logs/logs-panel.tsx';
-import { Stage } from '../../views/stage/stage.tsx';
+import { BareStage } from '../../views/stage/stage.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import type { OpenedPicture } from './use-picture.ts';
 
@@ -34,7 +34,7 @@ export function PictureView({ opened: { picture, playground }, isFailure, onCont
   const numbered = useMemo(() => ({ steps: picture.steps, isFailure }), [picture, isFailure]);
   return (
     <PlaygroundContext value={playground}>
-      <Stage />
+      <BareStage />
       <PlaygroundContext value={panels}>
         <Tabs.Root className="side-tabs build-panels" defaultValue="logs">
           <div className="tab-row">
@@ -115,8 +115,8 @@ function PictureClock({
   const { timeWindow } = useRunDiagram();
   // A run of the exam can be much shorter than the second that a diagram begins with.
   useEffect(() => {
-    const endUs = Math.max(1_000, store.getState().liveTimeline.view.atUs);
-    timeWindow.setState({ fromUs: 0, toUs: endUs * 1.03, follows: true });
+    const endUs = Math.max(100_000, store.getState().liveTimeline.view.atUs);
+    timeWindow.setState({ fromUs: 0, toUs: endUs * 1.016, follows: true });
   }, [store, timeWindow]);
   const place = steps.filter(({ atUs }) => atUs <= shownUs).length;
   const words = steps[place - 1]?.text;
@@ -201,7 +201,7 @@ function Prints() {
   }, [count]);
   return (
     <section className="build-prints" aria-label="Output">
-      <h3>Your program printed{prints.length === 0 && ' nothing'}</h3>
+      {prints.length === 0 ? <h3 className="note">No output</h3> : <h3>Output of your program</h3>}
       <ol ref={list} tabIndex={count === 0 ? undefined : 0}>
         {prints.slice(Math.max(0, count - MAX_PRINTS), count).map(({ atUs, actor, index, text }) => (
           <li key={index} data-broken={hasVerdict && atUs === timeline.view.atUs ? '' : undefined}>

@@ -3,10 +3,12 @@ import skeletonClass from './skeleton.txt?raw';
 
 /** A checkout on Windows can have other line ends. */
 const complete = example.replaceAll('\r\n', '\n');
-const body = complete.slice(complete.indexOf('\n\n'));
+const [typesAt, codeAt] = [complete.indexOf('\n\n') + 1, complete.indexOf('\nconst ')];
+/** They go to the end, so that the editor opens at the code. */
+const types = complete.slice(typesAt, codeAt);
 
 /** Empty handlers, and the types of the example. */
-export const skeleton = `${skeletonClass}${body.slice(1, body.indexOf('\nconst '))}`;
+export const skeleton = skeletonClass + types;
 
 /** Texts of examples/raft.ts and their replacements, from easy to hard. */
 export const hiddenMistakes: readonly (readonly [right: string, wrong: string])[] = [
@@ -29,5 +31,5 @@ export const hiddenMistakes: readonly (readonly [right: string, wrong: string])[
 /** The example with that one of {@link hiddenMistakes}. */
 export function withMistake(place: number): string {
   const [right, wrong] = hiddenMistakes[place] ?? ['', ''];
-  return `// This Raft is complete, but for one mistake.\n// Read the failure, and repair the code.${body.replace(right, () => wrong)}`;
+  return `// This Raft is complete, but for one mistake.\n// Read the failure, and repair the code.\n${complete.slice(codeAt).replace(right, () => wrong)}${types}`;
 }

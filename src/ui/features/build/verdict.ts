@@ -27,6 +27,9 @@ const beginnings: Readonly<Record<Stage, string>> = {
   random: '',
 };
 
+/** It ends at a full stop, or at a colon that the details follow. */
+const FIRST_SENTENCE = /^(.*?)(?:\.$|(?:\. (?=[A-Z]|n\d)|: (?=its? ))(.*))/s;
+
 const RANDOM_HINT = 'All rules hold under random crashes, partitions, and lost, late and repeated messages.';
 
 /** The rule at which a check aims. */
@@ -62,11 +65,11 @@ export function verdictOf(exam: ExamState, focus: Check | undefined, outcome: Ou
       };
     case 'failed': {
       const { rule, source, cause } = examRules[outcome.rule];
-      const [, title = outcome.what, rest = ''] = /^(.*?)\.(?: ((?:[A-Z]|n\d).*))?$/s.exec(outcome.what) ?? [];
+      const [, title = outcome.what, rest = ''] = FIRST_SENTENCE.exec(outcome.what) ?? [];
       return {
         kind: 'failed',
         title,
-        text: `${rest} ${rule}`.trim(),
+        text: `${rest.startsWith('it') ? capitalize(rest) : rest} ${rule}`.trim(),
         source,
         remark: `The usual cause: ${cause}`,
         pictured: focus.id,

@@ -3,7 +3,7 @@ import type { Timeline } from '../../../timeline/timeline.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import type { EventIndex } from '../events/event-index.ts';
 import { isBusy } from '../busy.ts';
-import type { NumberedSteps } from './draw-numbered.ts';
+import { momentsOf, type NumberedSteps } from './draw-numbered.ts';
 import { drawOverview, OVERVIEW_PX } from './draw-overview.ts';
 import { drawDiagram } from './draw.ts';
 import { EventTables } from './event-tables.ts';
@@ -210,7 +210,8 @@ export class DiagramCanvas {
     const { window, endUs, isAhead } = drawn;
     const tables = this.#read(state, window);
     this.#drawn = tables.isComplete ? drawn : undefined;
-    const lanes = layOutLanes(tables, width, height, numbered !== undefined);
+    const plain = layOutLanes(tables, width, height, numbered !== undefined);
+    const lanes = numbered === undefined ? plain : { ...plain, moments: momentsOf(tables.timeline, numbered) };
     this.lanes = lanes;
     setStyle(box, '--lanes-top', `${lanes.top}px`);
     setStyle(box, '--lanes-bottom', `${height - lanes.bottom}px`);
@@ -230,9 +231,13 @@ export class DiagramCanvas {
   }
 
   /** Moves an element to a moment, or to the border beyond which that moment is. */
-  #place(element: HTMLElement, atUs: number, { fromUs, toUs }: TimeWindow): void {
-    const { left = 0, right = 0 } = this.lanes ?? {};
-    const share = (atUs - fromUs) / (toUs - fromUs);
+  #place(element: HTMLElement, atUs: number, window: TimeWindow): void {
+    const { lanes } = this;
+    const { left = 0, right = 0 } = lanes ?? {};
+    const share =
+      lanes?.moments === undefined
+        ? (atUs - window.fromUs) / (window.toUs - window.fromUs)
+        : (scaleOf(window, lanes)(atUs) - left) / (right - left);
     const inside = Math.max(0, Math.min(1, share));
     const x = Math.round(left + inside * (right - left));
     const place = inside === share ? x : -x;

@@ -7,7 +7,9 @@ const MINUTE_US = 60_000_000;
 const GAP_PX = 12;
 
 /** Round moments below the lanes. */
-export function drawAxis({ context, lanes, palette, window, x }: Pen): void {
+export function drawAxis(pen: Pen): void {
+  const { context, lanes, palette, window, x } = pen;
+  if (x.domain().length > 2) return drawUnevenAxis(pen);
   const { left, right, width, bottom } = lanes;
   // Round numbers of seconds are no round numbers of minutes.
   const unitUs = window.toUs - window.fromUs > 10 * MINUTE_US ? MINUTE_US : 1;
@@ -26,6 +28,22 @@ export function drawAxis({ context, lanes, palette, window, x }: Pen): void {
     if (place % every === 0 && x(us) + widthOf(context, text) / 2 <= width) context.fillText(text, x(us), bottom + 11);
   }
   context.textAlign = 'left';
+}
+
+/** Time is stretched between some moments, so the axis names those. */
+function drawUnevenAxis({ context, lanes, palette, x }: Pen): void {
+  let freeX = 0;
+  for (const us of x.domain().slice(0, -1)) {
+    const text = formatMoment(us, 1_000);
+    const width = widthOf(context, text);
+    const fromX = Math.min(x(us) - width / 2, lanes.width - width - 2);
+    context.fillStyle = palette.line;
+    context.fillRect(Math.round(x(us)), lanes.bottom, 1, 3);
+    if (fromX < freeX) continue;
+    context.fillStyle = palette.inkSoft;
+    context.fillText(text, fromX, lanes.bottom + 11);
+    freeX = fromX + width + 2 * GAP_PX;
+  }
 }
 
 /** Formats a moment with the decimals that a step needs: `1.2 s`, `12:03 min`, `25 min`. */

@@ -1,4 +1,5 @@
 import { causeOf } from '../../../timeline/analysis/causes.ts';
+import type { Timeline } from '../../../timeline/timeline.ts';
 import { EventPlaces } from './draw-events.ts';
 import { fillDots, fillHeads, strokeLines } from './draw-messages.ts';
 import { type Pen, widthOf } from './pen.ts';
@@ -37,9 +38,10 @@ export function drawNumbered(pen: Pen, { steps, isFailure }: NumberedSteps): voi
     rows.set(y, [...(rows.get(y) ?? []), disc]);
   }
   for (const row of rows.values()) {
-    spread(row, lanes.left, lanes.width - RADIUS_PX - 2);
+    // The playhead rests at the end.
+    spread(row, lanes.left, Math.max(lanes.left + PITCH_PX, Math.min(lanes.right, x(pen.endUs))) - RADIUS_PX - 6);
     for (const [place, disc] of row.entries())
-      drawDisc(pen, disc, (row[place + 1]?.x ?? lanes.width + RADIUS_PX) - RADIUS_PX);
+      drawDisc(pen, disc, (row[place + 1]?.x ?? lanes.right + RADIUS_PX) - RADIUS_PX);
   }
 }
 
@@ -75,19 +77,26 @@ function drawDisc({ context, palette }: Pen, { number, text, at, x, y, isBroken 
   context.fillText(words, fromX + 2, y + 0.5);
 }
 
-/** The message at which the node breaks the rule, if there is one. */
+/** The moments between which time is stretched: a run waits long for timers, and then does everything within a few messages. */
+export function momentsOf(timeline: Timeline, { steps, isFailure }: NumberedSteps): readonly number[] {
+  const sent = timeline.at((isFailure ? findLastMessage(timeline) : undefined) ?? 0);
+  return [...steps.map(({ atUs }) => atUs), sent?.atUs ?? 0, timeline.view.atUs].sort((one, other) => one - other);
+}
+
+/** The event that sent the message at which a node breaks the rule, if it does so at a message. */
+function findLastMessage(timeline: Timeline): number | undefined {
+  const last = timeline.at(timeline.length - 1);
+  for (let index = timeline.length - 1; index >= timeline.first; index -= 1) {
+    const timed = timeline.at(index);
+    if (timed === undefined || timed.atUs !== last?.atUs) break;
+    if (timed.event.type === 'message-received' && timed.actor === last.actor) return causeOf(timeline, index);
+  }
+  return undefined;
+}
+
 function drawLastMessage(pen: Pen): void {
   const { context, palette, tables } = pen;
-  const { timeline } = tables;
-  const last = timeline.at(timeline.length - 1);
-  let index = timeline.length - 1;
-  const isLast = (): boolean => timeline.at(index)?.atUs === last?.atUs && index >= timeline.first;
-  while (
-    isLast() &&
-    (timeline.at(index)?.event.type !== 'message-received' || timeline.at(index)?.actor !== last?.actor)
-  )
-    index -= 1;
-  const sent = isLast() ? causeOf(timeline, index) : undefined;
+  const sent = findLastMessage(tables.timeline);
   const line = sent === undefined ? undefined : new EventPlaces(pen).findMessage(sent);
   if (line === undefined || line[0] < pen.lanes.left) return;
   context.strokeStyle = palette.broken;

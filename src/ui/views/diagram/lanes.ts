@@ -28,6 +28,8 @@ export interface Lanes {
   readonly clients: readonly ActorLane[];
   readonly nodes: readonly ActorLane[];
   readonly commits: Lane;
+  /** If set, the time between two of these moments gets room by its logarithm, unless the diagram is zoomed. */
+  readonly moments?: readonly number[];
 }
 
 /** From this height on a diagram shows every message, also when it is not zoomed in. */

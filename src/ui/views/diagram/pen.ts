@@ -3,7 +3,7 @@ import { hueOf, TERM_HUES, type TermHues } from '../../../timeline/view/term-hue
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { EventTables } from './event-tables.ts';
 import type { Lanes } from './lanes.ts';
-import type { TimeWindow } from './time-window.ts';
+import { isZoomed, type TimeWindow } from './time-window.ts';
 
 /** The colours of the page for a canvas, which knows no CSS variables. */
 export interface Palette {
@@ -60,8 +60,21 @@ export interface Pen {
   readonly isFaint: boolean;
 }
 
-export function scaleOf({ fromUs, toUs }: TimeWindow, { left, right }: Lanes): ScaleLinear<number, number> {
-  return scaleLinear([fromUs, toUs], [left, right]);
+/** A stretch of this share of the window gets one unit of room, and each doubling one more. */
+const STRETCH_SHARE = 1 / 200;
+
+export function scaleOf(window: TimeWindow, { left, right, moments }: Lanes): ScaleLinear<number, number> {
+  const { fromUs, toUs } = window;
+  if (moments === undefined || isZoomed(window)) return scaleLinear([fromUs, toUs], [left, right]);
+  const domain = [...new Set([fromUs, ...moments.filter((atUs) => atUs < toUs), toUs])];
+  let sum = 0;
+  const rooms = domain.map(
+    (atUs, place) => (sum += Math.log2(1 + (atUs - (domain[place - 1] ?? fromUs)) / (toUs * STRETCH_SHARE))),
+  );
+  return scaleLinear(
+    domain,
+    rooms.map((room) => left + (room / sum) * (right - left)),
+  );
 }
 
 export function colorOfTerm({ palette, tables }: Pen, term: number): string {

@@ -15,6 +15,13 @@ const TOOL_ROW_HEIGHT = 48;
 const CAPTION_HEIGHT = { wide: 56, narrow: 68, low: 4 };
 const CLIENT_WIDTH = 64;
 
+/** The room on a stage that has only nodes. The client is outside of it. */
+export function bareRoomOf(width: number, height: number): Room {
+  const margin = Math.min(32, height / 24);
+  const box = { x: margin, y: margin, width: width - 2 * margin, height: height - 2 * margin };
+  return { box, covered: [], clear: box, client: { x: width + 2 * CLIENT_WIDTH, y: height } };
+}
+
 /** Returns the room for the nodes on a stage of this size. */
 export function roomOf(width: number, height: number, hasTools: boolean): Room {
   const shape = stageShapeOf(width, height);

@@ -9,7 +9,7 @@ import { Moments } from './moments.tsx';
 import { useMotion } from './motion.ts';
 import { NetworkLayer } from './network-layer.tsx';
 import { NodeLayer } from './node-layer.tsx';
-import { roomOf, stageShapeOf } from './room.ts';
+import { bareRoomOf, roomOf, stageShapeOf } from './room.ts';
 import type { MenuRequest } from './stage-menu.tsx';
 import { useStagePointer } from './stage-pointer.ts';
 import { focusNode, useNodeKeys } from './use-node-keys.ts';
@@ -66,6 +66,18 @@ export function Stage({ renderTools }: StageProps) {
       ) : (
         <CutBar isNeeded picked={cutting} />
       )}
+    </section>
+  );
+}
+
+/** Only the nodes and their messages, for a page that has the words elsewhere. */
+export function BareStage() {
+  const area = useRef<HTMLElement>(null);
+  const { width, height } = useBoxSize(area);
+  const scene = useScene(useMemo(() => (width === 0 ? undefined : bareRoomOf(width, height)), [width, height]));
+  return (
+    <section ref={area} className="stage-area" aria-label="Cluster">
+      {scene !== undefined && <Ring scene={scene} isInert />}
     </section>
   );
 }

@@ -1,0 +1,141 @@
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, it } from 'vitest';
+import { example } from '../exam/subjects.ts';
+import { replaceCode, retype, verdictOf } from './build-editor.ts';
+import { getStatus, openPlayground, playUntil, waitForStatus } from './playground.ts';
+import { findViolations } from './screen-checks.ts';
+
+const options = { path: '#/build', viewport: { width: 1440, height: 900 } };
+const slow = { tags: ['slow'] };
+
+it('a person reads the failure of the hidden mistake, repairs it, and saves the file', async () => {
+  const { page, pageErrors, consoleErrors } = await openPlayground(options);
+  const verdict = verdictOf(page);
+  await verdict.getByText('Begin with elections').waitFor();
+  await page.getByRole('radio', { name: 'Find the mistake' }).click();
+  await verdict.getByRole('heading', { name: /votes for itself and then for n\d/ }).waitFor();
+  await verdict.getByRole('link', { name: 'Figure 2, RequestVote, rule 2' }).waitFor();
+  await verdict.getByRole('button', { name: 'Watch it' }).waitFor();
+  await page.getByRole('tab', { name: 'Steps' }).click();
+  const steps = page.getByRole('list', { name: 'Steps' }).getByRole('button');
+  expect(await steps.last().textContent()).toContain('votes for itself and then');
+  await steps.first().click();
+  await page.locator('.build .stage [data-status=candidate]').first().waitFor({ state: 'detached' });
+  await steps.last().click();
+  await page.locator('.build .stage [data-status=candidate]').first().waitFor();
+  expect(await findViolations(page)).toEqual([]);
+
+  await retype(page, 'isCurrent && isUpToDate', 'isCurrent && isFree && isUpToDate');
+  await verdict.getByRole('button', { name: 'Next mistake' }).waitFor();
+  await page.reload();
+  await page.getByText('Mistake 1 of').waitFor();
+  const saving = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Save', exact: true }).click();
+  const file = await saving;
+  expect(file.suggestedFilename()).toBe('raft.ts');
+  expect(await readFile(await file.path(), 'utf8')).toContain('isCurrent && isFree && isUpToDate');
+  expect([...pageErrors, ...consoleErrors]).toEqual([]);
+});
+
+it('Play loads neither the editor nor the exam', slow, async () => {
+  const { page } = await openPlayground();
+  await waitForStatus(page, 'a node leads', ({ leader }) => leader !== undefined);
+  await page.getByRole('grid', { name: /^Logs/ }).waitFor();
+  const loaded = (): Promise<string> =>
+    page.evaluate(() =>
+      performance
+        .getEntriesByType('resource')
+        .map(({ name }) => name)
+        .join(),
+    );
+  expect(await loaded()).not.toMatch(/editor|workbench|sandbox/);
+  await page.getByRole('link', { name: 'Build' }).click();
+  await verdictOf(page).getByText('Begin with elections').waitFor();
+  expect(await loaded()).toMatch(/editor.*sandbox/);
+});
+
+it('errors and a loop that never ends show at their line, and markup stays text', slow, async () => {
+  const { page, pageErrors } = await openPlayground(options);
+  const node = (line: string): string =>
+    `export class Raft {\nconstructor(host: any) { host.setTimer(10); }\nonTimer() {\n${line}\n}\n}`;
+  for (const [line, words] of [
+    ['let a = ;', 'raft.ts:4: Unexpected token'],
+    ['const a = 1; const a = 2;', "raft.ts:4: Identifier 'a' has already been declared"],
+    ['throw new Error("<b>bold</b>");', '"Error: <b>bold</b>" at raft.ts:4'],
+    ['while (true) {\nfor (let i = 0; i < 9; i++) try {} catch {}\n}', 'runs a loop that does not end at raft.ts:4'],
+  ] as const) {
+    await replaceCode(page, node(line));
+    await verdictOf(page).getByText(words).waitFor();
+    await page.locator('.cm-lintRange-error').first().waitFor();
+    expect((await page.locator('.cm-lintRange-error').allTextContents()).join('')).toBe(line.split('\n')[0]);
+  }
+  await replaceCode(page, node('const f = (n) => (n < 2 ? 1 : f(n - 1) + f(n - 2)); f(99);'));
+  await verdictOf(page).getByText('gives no answer within 5').waitFor();
+  await replaceCode(page, example);
+  await page
+    .getByRole('button', { name: 'Passed: Elects a leader' })
+    .and(page.locator(':not([data-earlier]) > *'))
+    .waitFor();
+  expect(pageErrors).toEqual([]);
+});
+
+it('the code has no origin, no storage and no network', slow, async () => {
+  const requests: unknown[] = [];
+  const server = createServer((request, response) => response.end(String(requests.push(request.url))));
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  try {
+    const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+    const { page } = await openPlayground(options);
+    await replaceCode(
+      page,
+      `const attempt = (work) => { try { work(); return 'works'; } catch { return 'fails'; } };
+      const request = () => { const one = new XMLHttpRequest(); one.open('GET', '${address}', false); one.send(); };
+      throw new Error([self.origin, ...[() => indexedDB.open('a'), () => importScripts('${address}'), request].map(attempt)].join());`,
+    );
+    await verdictOf(page).getByText('null,fails,fails,fails').waitFor();
+    expect(requests).toEqual([]);
+    expect(await page.locator('iframe').getAttribute('sandbox')).toBe('allow-scripts');
+  } finally {
+    server.close();
+  }
+});
+
+it('Play with my nodes runs each node in its own worker, and a failure continues from any step', slow, async () => {
+  const { page, pageErrors } = await openPlayground(options);
+  await page.getByRole('radio', { name: 'Find the mistake' }).click();
+  await verdictOf(page).getByRole('button', { name: 'Watch it' }).waitFor();
+  await page.getByRole('button', { name: 'Previous step' }).click();
+  const shown = await page.locator('.build-clock strong').textContent();
+  await page.getByRole('button', { name: 'Continue from here' }).click();
+  await page
+    .locator('.clock-time')
+    .getByText(shown ?? '')
+    .waitFor();
+  expect((await getStatus(page)).nodes.map(({ role }) => role)).toContain('candidate');
+
+  await page.getByRole('link', { name: 'Build', exact: true }).click();
+  await retype(page, 'isCurrent && isUpToDate', 'isCurrent && isFree && isUpToDate');
+  await verdictOf(page).getByRole('button', { name: 'Next mistake' }).waitFor();
+  await page.getByRole('button', { name: 'Play with my nodes' }).click();
+  await waitForStatus(page, 'five nodes run', ({ nodes }) => nodes.length === 5);
+  await page.evaluate(() => whitewater.pause());
+  const { leader = '' } = await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
+  const names = async (): Promise<string[]> => {
+    const workers = page.workers().filter((worker) => worker.url().startsWith('blob:'));
+    const all = await Promise.all(workers.map((worker) => worker.evaluate(() => self.name).catch(() => '')));
+    return all.filter((name) => /^n\d$/.test(name)).sort();
+  };
+  await expect.poll(names).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
+  await page.evaluate((node) => whitewater.kill(node), leader);
+  await expect.poll(names).not.toContain(leader);
+  await playUntil(page, (now) => now.leader !== undefined, 'another node leads');
+  await page.evaluate(() => void whitewater.set('x', '5'));
+  await playUntil(
+    page,
+    ({ nodes }) => nodes.filter(({ store }) => store['x'] === '5').length === 4,
+    'four nodes have x',
+  );
+  expect(pageErrors).toEqual([]);
+});

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { type ExamRuleId, examRules } from '../../../../src/exam/rules/exam-rules.ts';
+import { hiddenMistakes, skeleton, withMistake } from '../../../../src/ui/features/build/starts.ts';
+import { aimed, example, listOf, outcomesOf, programOf } from '../../../exam/subjects.ts';
+
+const explained = Object.keys(examRules) as ExamRuleId[];
+
+it('the skeleton starts, and has begun no stage', () => {
+  expect(listOf(outcomesOf(programOf(skeleton)), 'not-begun')).toEqual(aimed);
+});
+
+const caught = [
+  ['votes-once', 'votes-twice'],
+  ['needs-a-majority', 'leads-without-majority'],
+  ['ignores-old-votes', 'leads-without-majority'],
+  ['remembers-its-vote', 'vote-not-saved'],
+  ['keeps-entries-that-agree', 'drops-matching-entries'],
+  ['refuses-an-older-log', 'vote-for-older-log'],
+  ['commits-only-confirmed', 'commit-past-message'],
+  ['figure-8', 'figure-8'],
+] as const;
+
+it.each([...hiddenMistakes.entries()])('the exam finds hidden mistake %i', (place, [right]) => {
+  const [scenario = '', rule] = caught[place] ?? [];
+  expect(example.split(right)).toHaveLength(2);
+  const outcomes = outcomesOf(programOf(withMistake(place)), { checks: [scenario], explained });
+  expect(outcomes[scenario]).toMatchObject({ type: 'failed', rule });
+});
