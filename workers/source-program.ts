@@ -1,8 +1,8 @@
 import { errorMessage } from '../src/base/errors.ts';
-import { isRecord } from '../src/base/guards.ts';
 import { type Program, ProgramError, quoted } from '../src/exam/program/protocol.ts';
 import { scriptGlobals, ScriptProgram } from '../src/exam/program/script-program.ts';
 import { stripTypes } from '../src/exam/program/strip-types.ts';
+import { firstWhere } from '../src/timeline/view/outline.ts';
 import { EndlessLoop, GUARD_NAME, guardLoops, RoundCounter } from './loop-guard.ts';
 import { SOURCE_NAME } from './sandbox-protocol.ts';
 
@@ -11,13 +11,13 @@ export function compileSource(source: string): Program | { readonly error: strin
   const stripped = stripTypes(source, SOURCE_NAME);
   if ('error' in stripped) return stripped;
   const names = ['module', 'exports', 'require', GUARD_NAME, ...scriptGlobals].join();
+  // The inner function lets the code declare these names itself.
+  const code = `(function(${names}){(()=>{${guardLoops(stripped.code)}\n})()})\n//# sourceURL=${SOURCE_NAME}`;
   let run: unknown;
   try {
-    // The inner function lets the code declare these names itself.
-    const code = `(function(${names}){(()=>{${guardLoops(stripped.code)}\n})()})\n//# sourceURL=${SOURCE_NAME}`;
-    run = Reflect.apply(evaluate, undefined, [code]);
+    run = evaluate(code);
   } catch (error) {
-    return { error: `${[SOURCE_NAME, ...linesOf(error)].join(':')}: ${errorMessage(error)}` };
+    return { error: `${SOURCE_NAME}:${findLine(code, errorMessage(error))}: ${errorMessage(error)}` };
   }
   const rounds = new RoundCounter();
   const program = new ScriptProgram({
@@ -49,17 +49,16 @@ function placeOf(error: unknown): string | undefined {
   return error instanceof Error ? /\braft\.ts:\d+(?=:\d)/.exec(error.stack ?? '')?.[0] : undefined;
 }
 
-/** The line of a syntax error is not in its stack. Firefox has it as a field, and Chromium tells it to listeners of errors. */
-function linesOf(error: unknown): readonly number[] {
-  const known = isRecord(error) ? error['lineNumber'] : undefined;
-  if (typeof known === 'number') return [known];
-  if (!('reportError' in globalThis)) return [];
-  const lines: number[] = [];
-  const listen = (event: ErrorEvent): void => {
-    event.preventDefault();
-    if (!event.filename.startsWith('blob:')) lines.push(event.lineno);
+/** The types are gone, but the engine still finds a syntax error. It tells no line, so this looks for the shortest start that has it. */
+function findLine(code: string, message: string): number {
+  const lines = code.split('\n');
+  const hasError = (count: number): boolean => {
+    try {
+      evaluate(lines.slice(0, count).join('\n'));
+      return false;
+    } catch (error) {
+      return errorMessage(error) === message;
+    }
   };
-  addEventListener('error', listen, { once: true });
-  reportError(error);
-  return lines.filter((line) => line > 0);
+  return firstWhere(lines.length, hasError);
 }

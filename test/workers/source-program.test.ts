@@ -34,3 +34,9 @@ it('an import is refused', () => {
     'imports "./other", but the editor has only one file',
   );
 });
+
+it('a syntax error that only the engine finds has its line', () => {
+  expect(compileSource('class A {\n b() {\n const c = 1;\n const c: number = 2;\n }\n}')).toEqual({
+    error: "raft.ts:4: Identifier 'c' has already been declared",
+  });
+});
