@@ -64,7 +64,7 @@ const folders = {
     packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
   },
   'src/ui': {
-    folders: ['src/cluster', 'src/attach', 'src/exam', 'src/check', 'src/timeline', 'src/kv', 'src/raft'],
+    folders: ['src/cluster', 'src/attach', 'src/exam', 'examples', 'src/check', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [
       'react',
       'react-dom',

@@ -1,5 +1,6 @@
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
+import { EXAM_REMARK } from '../../timeline/describe/exam-remark.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { type ExamPlay, invariantsOf } from '../exam-play.ts';
 import { examRules, type Finding } from '../rules/exam-rules.ts';
@@ -55,5 +56,5 @@ export function pictureOf(subject: Subject, run: Run, play: ExamPlay, finding?: 
 }
 
 function remarkOn({ rule, what }: Finding): string {
-  return `The exam has found: ${what} ${examRules[rule].rule} (${examRules[rule].source})`;
+  return `${EXAM_REMARK}${what} ${examRules[rule].rule} (${examRules[rule].source})`;
 }

@@ -1,5 +1,5 @@
 import { capitalize, listed, pluralize } from '../../../base/text.ts';
-import type { Check } from '../../../exam/checks.ts';
+import { type Check, checks as allChecks } from '../../../exam/checks.ts';
 import type { Outcome } from '../../../exam/exam.ts';
 import { examRules } from '../../../exam/rules/exam-rules.ts';
 import { type Stage, stages } from '../../../exam/subject.ts';
@@ -126,7 +126,7 @@ function summarize({ checks, outcomes, isEnded }: ExamState): Verdict {
   const scenarios = pluralize(passed.filter(({ scenario }) => scenario !== undefined).length, 'scenario');
   return {
     kind: 'complete',
-    title: 'Your Raft passes the exam',
+    title: checks.length === allChecks.length ? 'Your Raft passes the exam' : 'Your Raft passes this part of the exam',
     text: `All rules hold in ${scenarios}${runs}.`,
     pictured,
     ...remark,

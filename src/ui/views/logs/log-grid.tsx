@@ -88,7 +88,7 @@ export function LogGrid({ height, showsProgress }: LogGridProps) {
         ) : (
           <p>
             {entries === 0
-              ? 'Entries appear here when there is a leader.'
+              ? 'Entries appear here when a leader appends them.'
               : 'Filled entries are committed. The bar is the commit index.'}
           </p>
         )}

@@ -1,4 +1,5 @@
 import { diagnose } from '../../../timeline/analysis/diagnosis.ts';
+import { EXAM_REMARK } from '../../../timeline/describe/exam-remark.ts';
 import { obstacleOf, presentConfiguration, workingLeader } from '../../../timeline/view/membership.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { GOING_BACK } from '../../../cluster/cluster-control.ts';
@@ -29,6 +30,9 @@ export function headlineOf(narrated: Narrated): HeadlineText {
   const { view, config, shownUs, clock } = narrated;
   if (clock.busy?.startsWith(GOING_BACK) === true) return say('Going back…');
   if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
+  if (clock.file?.remark?.startsWith(EXAM_REMARK) === true && shownUs >= clock.nowUs && clock.nowUs > 0) {
+    return say('The exam fails here', 'The card of the file has the rule.', true);
+  }
   const { voters, outgoing } = presentConfiguration(view);
   if (voters.length === 0) return say('Starting');
   const { state, problem } = diagnoseShown(narrated);

@@ -11,7 +11,7 @@ const showProgress = (): void => localStorage.setItem('whitewater.log-progress',
 describe('the logs', () => {
   test('an empty panel says what will appear and how', async () => {
     const screen = await drawForTest(<LogsPanel />);
-    expect(screen.text('.log-foot')).toContain('Entries appear here when there is a leader');
+    expect(screen.text('.log-foot')).toContain('Entries appear here when a leader appends them');
   });
 
   test('each node has a row with its entries, and committed entries have no marks for uncommitted or volatile ones', async () => {
