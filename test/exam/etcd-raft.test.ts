@@ -18,8 +18,6 @@ const goPath = ['/usr/share/gocode', ...(process.env['GOPATH']?.split(delimiter)
 const notReached = [
   // The first AppendEntries that the follower accepts already replaces its conflicting entries.
   'commits-only-confirmed',
-  // A new leader sends its old entries only together with the no-op of its term.
-  'figure-8',
 ];
 
 const lineSchema = v.object({ id: v.optional(v.string()), outcome: v.optional(v.string()) });

@@ -25,8 +25,20 @@ describe('The messages alone show the mistake', () => {
 /** `elsewhere` has the mistakes that their own scenario does not show in that variation, but another one. `hidden` has those that none shows. */
 const combinations: readonly { name: string; edits: Edits; elsewhere: readonly string[]; hidden: readonly string[] }[] =
   [
-    { name: 'a no-op', edits: noOp, elsewhere: [], hidden: [] },
-    { name: 'pre-vote and no reported state', edits: [...preVote, ...withoutState], elsewhere: [], hidden: [] },
+    {
+      name: 'a no-op',
+      edits: noOp,
+      elsewhere: ['a vote that a heartbeat clears'],
+      // The save of the no-op makes up for both, before the node acknowledges or leads.
+      hidden: ['a term that is not saved', 'an own vote that is not saved'],
+    },
+    {
+      name: 'pre-vote and no reported state',
+      edits: [...preVote, ...withoutState],
+      elsewhere: [],
+      // The pre-vote stops the candidate that would show them.
+      hidden: ['a timer that each vote request restarts', 'an own vote that is not saved'],
+    },
   ];
 
 describe('The mistakes are caught together with a legal variation', () => {

@@ -93,7 +93,11 @@ export function elect(director: Director, node: NodeId, voters: readonly NodeId[
     director.connect();
     director.runClocks(...others);
     director.wait(2 * electionMs);
-    need(isElected(), `${node} was not elected by ${listed(others)}`);
+    if (!isElected()) {
+      // An old leader among the voters may ignore candidates for ever.
+      for (const voter of others) restartOldLeader(director, voter);
+      need(isElected(), `${node} was not elected by ${listed(others)}`);
+    }
   }
   exchange(director);
 }
