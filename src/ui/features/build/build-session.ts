@@ -92,8 +92,9 @@ export class BuildSession {
         ? { picture, isFailure: verdict.kind === 'failed', isCurrent: true }
         : earlier && { ...earlier, isCurrent: false },
     });
-    if (picture === undefined && exam.outcomes.has(pictured) && !this.#asked.has(pictured))
+    if (picture === undefined && exam.outcomes.has(pictured) && !this.#asked.has(pictured)) {
       void this.#explain(pictured);
+    }
   }
 
   async #explain(id: string): Promise<void> {

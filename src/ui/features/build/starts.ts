@@ -1,4 +1,4 @@
-import example from '../../../../examples/raft.ts?raw';
+import { default as example } from '../../../../examples/raft.ts?raw';
 import skeletonClass from './skeleton.txt?raw';
 
 /** A checkout on Windows can have other line ends. */

@@ -112,7 +112,7 @@ function summarize({ checks, outcomes, isEnded }: ExamState): Verdict {
       ...remark,
     };
   }
-  if (!isEnded)
+  if (!isEnded) {
     return {
       kind: 'passed',
       title: 'No scenario fails',
@@ -120,6 +120,7 @@ function summarize({ checks, outcomes, isEnded }: ExamState): Verdict {
       pictured,
       ...remark,
     };
+  }
   if (passed.length === 0) return { kind: 'open', title: 'Nothing could be examined', text: '', pictured, ...remark };
   const random = outcomes.get('random-faults');
   const runs = random?.type === 'passed' ? ` and in ${pluralize(random.runs ?? 1, 'run')} with random faults` : '';

@@ -40,8 +40,9 @@ export function drawNumbered(pen: Pen, { steps, isFailure }: NumberedSteps): voi
   for (const row of rows.values()) {
     // The playhead rests at the end.
     spread(row, lanes.left, Math.max(lanes.left + PITCH_PX, Math.min(lanes.right, x(pen.endUs))) - RADIUS_PX - 6);
-    for (const [place, disc] of row.entries())
+    for (const [place, disc] of row.entries()) {
       drawDisc(pen, disc, (row[place + 1]?.x ?? lanes.right + RADIUS_PX) - RADIUS_PX);
+    }
   }
 }
 

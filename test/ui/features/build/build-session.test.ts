@@ -12,7 +12,10 @@ function start() {
   const explain = async (id: string) =>
     outcomesOf(programOf(source), { checks: [id], picturesAll: true })[id] as Outcome;
   const session = new BuildSession({
-    subscribe: (given) => ((listener = given), () => undefined),
+    subscribe: (given) => {
+      listener = given;
+      return () => undefined;
+    },
     explain,
   } as Examiner);
   const run = (code: string): void => {
