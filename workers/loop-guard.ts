@@ -1,5 +1,6 @@
 import { parser } from '@lezer/javascript';
 import { ProgramError } from '../src/exam/program/protocol.ts';
+import { AWAIT_NAME } from './later-work.ts';
 
 // A page cannot look into a worker that hangs. So each loop counts its rounds, and one that does not end names itself.
 
@@ -11,11 +12,16 @@ const MAX_ROUNDS = 2_000_000;
 /** A loop with fewer rounds only surrounds or precedes the one that does not end. */
 const MANY_ROUNDS = 5_000;
 
-/** Adds a call of {@link GUARD_NAME} to each loop of JavaScript code. Every line keeps its number. */
-export function guardLoops(code: string): string {
+/** Adds a call of {@link GUARD_NAME} to each loop of JavaScript code, and one of {@link AWAIT_NAME} to each `await`. Every line keeps its number. */
+export function addGuards(code: string): string {
   const insertions: { readonly at: number; readonly text: string }[] = [];
   parser.parse(code).iterate({
-    enter: ({ name, node, from }) => {
+    enter: () => undefined,
+    // Inner parts come first, so that they close first where both end at one place.
+    leave: ({ name, node, from, to }) => {
+      if (name === 'AwaitExpression') {
+        insertions.push({ at: from + 'await'.length, text: ` ${AWAIT_NAME}(` }, { at: to, text: ')' });
+      }
       if (!/^(?:While|For|Do)Statement$/.test(name)) return;
       const body = name === 'DoStatement' ? node.getChild('while')?.prevSibling : node.lastChild;
       if (body === null || body === undefined || body.type.isError || body.name.endsWith('Comment')) return;

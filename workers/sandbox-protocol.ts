@@ -18,3 +18,9 @@ export type SandboxMessage =
   | { readonly type: 'ended' }
   | ({ readonly type: 'answer' } & ProgramOutput)
   | ({ readonly type: 'error' } & Pick<ProgramError, 'kind' | 'message' | 'prints'>);
+
+/** An error outside the steps of the program. It ends the request. */
+export interface SandboxFault {
+  readonly type: 'broken';
+  readonly message: string;
+}

@@ -1,11 +1,12 @@
+import { errorMessage } from '../src/base/errors.ts';
 import { examine, type ExamOptions } from '../src/exam/exam.ts';
 import { type Program, ProgramError } from '../src/exam/program/protocol.ts';
-import type { SandboxMessage, SandboxRequest } from './sandbox-protocol.ts';
+import type { SandboxFault, SandboxMessage, SandboxRequest } from './sandbox-protocol.ts';
 import { compileSource } from './source-program.ts';
 
 // Runs a person's code, in a worker of public/sandbox.html. The first message brings the port to the page.
 
-type Post = (message: SandboxMessage) => void;
+type Post = (message: SandboxMessage | SandboxFault) => void;
 
 /** How often a long check tells the page that its steps still end, in real milliseconds. */
 const ALIVE_MS = 500;
@@ -35,13 +36,20 @@ function answer(program: ReturnType<typeof compileSource>, node: string, line: s
 function serve(port: MessagePort): void {
   const post: Post = (message) => port.postMessage(message);
   let program: ReturnType<typeof compileSource> = { error: 'It has no source.' };
-  port.onmessage = ({ data: request }: MessageEvent<SandboxRequest>) => {
+  const handle = (request: SandboxRequest): void => {
     if (request.type === 'step') return post(answer(program, request.node, request.line));
     program = compileSource(request.source);
     if (request.type === 'load') return;
     if ('error' in program) post({ type: 'refused', reason: 'does-not-start', message: program.error });
     else runExam(program, request.options, post);
     post({ type: 'ended' });
+  };
+  port.onmessage = ({ data }: MessageEvent<SandboxRequest>) => {
+    try {
+      handle(data);
+    } catch (error) {
+      post({ type: 'broken', message: errorMessage(error) });
+    }
   };
   post({ type: 'alive' });
 }

@@ -3,16 +3,17 @@ import { type Program, ProgramError, quoted } from '../src/exam/program/protocol
 import { scriptGlobals, ScriptProgram } from '../src/exam/program/script-program.ts';
 import { stripTypes } from '../src/exam/program/strip-types.ts';
 import { firstWhere } from '../src/timeline/view/outline.ts';
-import { EndlessLoop, GUARD_NAME, guardLoops, RoundCounter } from './loop-guard.ts';
+import { AWAIT_NAME, LaterWork } from './later-work.ts';
+import { addGuards, EndlessLoop, GUARD_NAME, RoundCounter } from './loop-guard.ts';
 import { SOURCE_NAME } from './sandbox-protocol.ts';
 
 /** Compiles the editor's code. An error names its line. Only the policy of the sandbox allows this. */
 export function compileSource(source: string): Program | { readonly error: string } {
   const stripped = stripTypes(source, SOURCE_NAME);
   if ('error' in stripped) return stripped;
-  const names = ['module', 'exports', 'require', GUARD_NAME, ...scriptGlobals].join();
+  const names = ['module', 'exports', 'require', GUARD_NAME, AWAIT_NAME, 'queueMicrotask', ...scriptGlobals].join();
   // The inner function lets the code declare these names itself.
-  const code = `(function(${names}){(()=>{${guardLoops(stripped.code)}\n})()})\n//# sourceURL=${SOURCE_NAME}`;
+  const code = `(function(${names}){(()=>{${addGuards(stripped.code)}\n})()})\n//# sourceURL=${SOURCE_NAME}`;
   let run: unknown;
   try {
     run = evaluate(code);
@@ -20,19 +21,24 @@ export function compileSource(source: string): Program | { readonly error: strin
     return { error: `${SOURCE_NAME}:${findLine(code, errorMessage(error))}: ${errorMessage(error)}` };
   }
   const rounds = new RoundCounter();
+  const later = new LaterWork(placeOf);
   const program = new ScriptProgram({
     load: (globals) => {
-      const module = { exports: {} };
-      const args = [module, module.exports, refuseImport, rounds.count, ...scriptGlobals.map((name) => globals[name])];
+      const loaded = { exports: {} };
+      const own = [loaded, loaded.exports, refuseImport, rounds.count, later.see, later.see];
+      const args = [...own, ...scriptGlobals.map((name) => globals[name])];
       if (typeof run === 'function') Reflect.apply(run, undefined, args);
-      return module.exports;
+      return loaded.exports;
     },
     placeOf,
   });
   return {
     step: (node, line) => {
       rounds.reset();
-      return program.step(node, line);
+      const { result, place } = later.watch(() => program.step(node, line));
+      if (place === undefined) return result;
+      const message = `leaves work for later at ${place}, but a step must be complete when it returns`;
+      throw new ProgramError('program-fails', message, result.prints);
     },
   };
 }

@@ -28,6 +28,23 @@ it('loops that end do what they did without their guards', () => {
   expect(start(lines)).toEqual(['while (true) {}1020 5 for(;;)']);
 });
 
+it.each([
+  'void (async () => { for (const x of [1]) await x })()',
+  'void (async () => { while (!await(await host).id); })()',
+  'Promise.resolve().then(() => host.now())',
+  'new Promise(() => {}).finally(() => {})',
+  'queueMicrotask(() => host.now())',
+])('work that is left for later names its line: %s', (line) => {
+  expect(() => start(`host.now();\n${line}`)).toThrow('leaves work for later at raft.ts:3,');
+});
+
+it('code that only looks like work for later runs', () => {
+  const lines = `async function unused() { for (;;) await
+    host }
+    console.log('await x', { then: () => 1, await: 2 }.then())`;
+  expect(start(lines)).toEqual(['await x 1']);
+});
+
 it('an import is refused', () => {
   const program = compileSource("\nimport { a } from './other';\nexport class Raft { b = a }") as Program;
   expect(() => program.step('n1', '{"now":0,"start":{"id":"n1","nodes":[],"seed":1}}')).toThrow(

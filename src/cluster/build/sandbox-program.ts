@@ -11,6 +11,7 @@ export const NO_ANSWER = `gives no answer within ${durationOf(SILENCE_MS * 1_000
 export class SandboxProgram implements RemoteProgram {
   readonly #load: SandboxRequest;
   readonly #workers = new Map<NodeId, SandboxWorker>();
+  #isDisposed = false;
 
   /** Each new worker gets `load` first. */
   constructor(load: SandboxRequest) {
@@ -18,6 +19,7 @@ export class SandboxProgram implements RemoteProgram {
   }
 
   async step(node: NodeId, line: string): Promise<ProgramOutput> {
+    if (this.#isDisposed) throw new ProgramError('program-fails', 'is stopped');
     const results: (ProgramOutput | ProgramError)[] = [];
     try {
       await this.#workerOf(node).ask({ type: 'step', node, line }, (message) => {
@@ -41,6 +43,7 @@ export class SandboxProgram implements RemoteProgram {
   }
 
   dispose(): void {
+    this.#isDisposed = true;
     for (const node of this.#workers.keys()) this.stop(node);
   }
 
