@@ -2,7 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
+import { encodeLink } from '../../src/cluster/run/run-link.ts';
 import { example } from '../exam/subjects.ts';
+import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 import { replaceCode, retype, verdictOf } from './build-editor.ts';
 import { getStatus, openPlayground, playUntil, waitForStatus } from './playground.ts';
 import { findViolations } from './screen-checks.ts';
@@ -139,3 +141,29 @@ it('Play with my nodes runs each node in its own worker, and a failure continues
   );
   expect(pageErrors).toEqual([]);
 });
+
+it('the exam goes on after its frame has ended, and names an error of its own', slow, async () => {
+  const { page } = await openPlayground(options);
+  await verdictOf(page).getByText('Begin with elections').waitFor();
+  await page.locator('iframe').evaluate((frame) => frame.remove());
+  await replaceCode(page, 'export class Raft {\nconstructor() {\nPromise.resolve().then(() => {});\n}\n}');
+  await verdictOf(page).getByText('leaves work for later at raft.ts:3').waitFor();
+  expect(await page.locator('iframe').count()).toBe(1);
+  await replaceCode(page, 'Array.prototype.flatMap = () => { throw new Error("mine"); }; export class Raft {}');
+  await verdictOf(page).getByText('The exam itself throws "mine"').waitFor();
+});
+
+it.each(['a program', 'a file'])(
+  'changes to the run from a link are saved before %s replaces it',
+  slow,
+  async (kind) => {
+    const link = await encodeLink(await createSimulatedCluster({ seed: 5 }).run());
+    const { page } = await openPlayground({ ...options, path: `#${link}` });
+    await waitForStatus(page, 'a node leads', ({ leader }) => leader !== undefined);
+    await page.evaluate(() => whitewater.kill('n2'));
+    await page.getByRole('link', { name: kind === 'a file' ? 'Inspect' : 'Build', exact: true }).click();
+    if (kind === 'a file') await page.getByRole('button', { name: 'A leader fails' }).click();
+    else await page.getByRole('button', { name: 'Play with my nodes' }).click();
+    await page.getByText('Your changes to the run from the link are saved').first().waitFor();
+  },
+);

@@ -38,8 +38,8 @@ export class ClusterConnection implements ClusterSwitcher {
   async attach(address: string, token?: string): Promise<void> {
     const { attachFromPage } = await loadChunk(import('../../cluster/remote/attach-from-page.ts'));
     const next = await attachFromPage(address, token);
-    const [before, file] = [this.#real, this.#file];
     await this.#pauseOwn();
+    const [before, file] = [this.#real, this.#file];
     this.#real = next;
     this.#file = undefined;
     this.#show(next);
@@ -55,8 +55,9 @@ export class ClusterConnection implements ClusterSwitcher {
   }
 
   async showFile(recorded: ClusterControl, title?: string): Promise<void> {
-    const before = this.#file;
     await this.#pauseOwn();
+    // Another call can have shown its file meanwhile.
+    const before = this.#file;
     this.#file = recorded;
     this.#show(recorded, title);
     await before?.dispose();

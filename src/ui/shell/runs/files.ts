@@ -11,11 +11,13 @@ import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 export async function openFile(
   store: PlaygroundStore,
   file: File,
-  { clusters, notify, replaceRun }: OpeningActions,
+  actions: OpeningActions,
   timeUnit?: TimeUnit,
 ): Promise<void> {
+  const { clusters, notify, replaceRun } = actions;
   const { readOpenedFile } = await loadChunk(import('../../../cluster/files/open-file.ts'));
   const opened = await readOpenedFile(file, { timeUnit });
+  if (store.getState().opened !== undefined) await (await loadChunk(import('./links.ts'))).leaveLink(store, actions);
   if ('recorded' in opened) {
     await clusters.showFile(opened.recorded);
     store.setState({ source: { file, timeUnit } });
@@ -31,7 +33,7 @@ export async function openFile(
   }, run);
 }
 
-type OpeningActions = Pick<PlaygroundActions, 'clusters' | 'notify' | 'replaceRun'>;
+type OpeningActions = Pick<PlaygroundActions, 'clusters' | 'notify' | 'replaceRun' | 'show'>;
 
 /** Traces of other implementations of Raft that the page offers. */
 export const sampleTraces = [

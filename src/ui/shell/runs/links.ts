@@ -10,6 +10,8 @@ import type { ClusterControl } from '../../../cluster/cluster-control.ts';
 import { createWorkerCluster } from '../../../cluster/workers/worker-cluster.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 
+type SavingActions = Parameters<typeof savedRunsOf>[1];
+
 /** Plays the run that the page has just opened to the moment of the link, or from its start if the link has none. */
 export async function showLinked(
   { store, actions }: Pick<WiredPlayground, 'store' | 'actions'>,
@@ -58,14 +60,19 @@ function waitFor(store: PlaygroundStore, holds: (playground: Playground) => bool
 
 /** Shows the page's own cluster again. */
 export async function closeLink(store: PlaygroundStore, actions: PlaygroundActions): Promise<void> {
-  if (await saveChanges(store, actions)) {
-    actions.notify('info', 'Your changes to the run from the link are saved under Runs.');
-  }
+  await leaveLink(store, actions);
   await actions.clusters.closeFile();
 }
 
+/** Precedes whatever is shown in place of a run from a link, so that a person's changes to it are not lost. */
+export async function leaveLink(store: PlaygroundStore, actions: SavingActions): Promise<void> {
+  if (store.getState().opened !== undefined && (await saveChanges(store, actions))) {
+    actions.notify('info', 'Your changes to the run from the link are saved under Runs.');
+  }
+}
+
 /** Saves the run from a link if a person has changed it. Resolves to true if that was so. */
-export async function saveChanges(store: PlaygroundStore, actions: PlaygroundActions): Promise<boolean> {
+export async function saveChanges(store: PlaygroundStore, actions: SavingActions): Promise<boolean> {
   const { control } = store.getState();
   // A jump can take for ever, and a person can change nothing meanwhile.
   const isBusy = presentRunOf(control)?.clock.busy !== undefined;

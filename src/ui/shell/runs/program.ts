@@ -4,6 +4,7 @@ import { type BranchPoint, nameBranch } from '../../../timeline/analysis/branch.
 import type { Run } from '../../../timeline/run/run.ts';
 import { openPlace } from '../places.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
+import { leaveLink } from './links.ts';
 import { presentRunOf } from './saved-runs.ts';
 
 interface PlayProgramOptions extends PlayedProgram {
@@ -14,12 +15,13 @@ interface PlayProgramOptions extends PlayedProgram {
 /** Shows a person's program as the cluster in Play. The page's own cluster pauses meanwhile. */
 export async function playProgram(
   store: PlaygroundStore,
-  { clusters }: Pick<PlaygroundActions, 'clusters'>,
+  actions: PlaygroundActions,
   { from, ...program }: PlayProgramOptions,
 ): Promise<void> {
+  await leaveLink(store, actions);
   const cluster = new ProgramCluster(program, pageFrames);
   await cluster.speed(cluster.usualSpeed);
-  await clusters.showFile(cluster);
+  await actions.clusters.showFile(cluster);
   openPlace('play');
   try {
     await (from === undefined ? cluster.play() : cluster.continueFrom(from.run, from.atUs));

@@ -47,6 +47,16 @@ it('the run of a program branches, but is never saved, and the own cluster stays
   expect((await own.run()).actions).toEqual([]);
 });
 
+it('of two programs that are started at once, the one that is not shown is ended', async () => {
+  const { store, actions } = await open();
+  await actions.clusters.closeFile();
+  const options = { name: 'raft.ts', traits: exampleTraits, openProgram: () => inProcess(example) };
+  const [first, second] = [new ProgramCluster(options, noFrames), new ProgramCluster(options, noFrames)];
+  await Promise.all([actions.clusters.showFile(first), actions.clusters.showFile(second)]);
+  expect(store.getState().control).toBe(second);
+  await expect(first.advanceTo(1)).rejects.toThrow(/closed/);
+});
+
 it('the palette greys out the commands that a program cannot do', async () => {
   const items = paletteItems((await open()).shown());
   const labels = [
