@@ -1,5 +1,4 @@
 import { decodeLink, type LinkedRun } from '../../../cluster/run/run-link.ts';
-import type { WiredPlayground } from '../playground.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 import { hasOwnActions } from '../../../cluster/run/run-name.ts';
@@ -14,7 +13,7 @@ type SavingActions = Parameters<typeof savedRunsOf>[1];
 
 /** Plays the run that the page has just opened to the moment of the link, or from its start if the link has none. */
 export async function showLinked(
-  { store, actions }: Pick<WiredPlayground, 'store' | 'actions'>,
+  { store, actions }: Pick<PlaygroundContextValue, 'store' | 'actions'>,
   { run, remark, moment, panels, maximized }: LinkedRun,
 ): Promise<void> {
   const { control } = store.getState();
