@@ -31,6 +31,9 @@ it('a person reads the failure of the hidden mistake, repairs it, and saves the 
 
   await retype(page, 'isCurrent && isUpToDate', 'isCurrent && isFree && isUpToDate');
   await verdict.getByRole('button', { name: 'Next mistake' }).waitFor();
+  await verdict.getByRole('button', { name: 'Next mistake' }).click();
+  await page.getByText('Mistake 2 of').waitFor();
+  await page.getByRole('button', { name: 'Undo', exact: true }).click();
   await page.reload();
   await page.getByText('Mistake 1 of').waitFor();
   const saving = page.waitForEvent('download');
@@ -66,6 +69,8 @@ it('errors and a loop that never ends show at their line, and markup stays text'
     ['let a = ;', 'raft.ts:4: Unexpected token'],
     ['const a = 1; const a = 2;', "raft.ts:4: Identifier 'a' has already been declared"],
     ['throw new Error("<b>bold</b>");', '"Error: <b>bold</b>" at raft.ts:4'],
+    ['currentTerm++;', 'lacks "this." before it'],
+    ['this.beat();', 'is not written yet'],
     ['while (true) {\nfor (let i = 0; i < 9; i++) try {} catch {}\n}', 'runs a loop that does not end at raft.ts:4'],
   ] as const) {
     await replaceCode(page, node(line));
@@ -81,6 +86,45 @@ it('errors and a loop that never ends show at their line, and markup stays text'
     .and(page.locator(':not([data-earlier]) > *'))
     .waitFor();
   expect(pageErrors).toEqual([]);
+});
+
+it('a long verdict is whole, and its scenario is in view', slow, async () => {
+  const { page } = await openPlayground({ ...options, viewport: { width: 1024, height: 768 } });
+  await replaceCode(page, example.replace(' && this.termAt(index) === this.currentTerm)', ')'));
+  await verdictOf(page).getByText('The check log[N].term').waitFor();
+  const row = await page.getByRole('button', { name: /^Failed: Figure 8/ }).boundingBox();
+  expect(row && row.y + row.height).toBeLessThan(768);
+  for (const width of [1024, 390]) {
+    await page.setViewportSize({ width, height: 768 });
+    expect(await page.locator('.verdict-words').evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
+  }
+});
+
+it('code during which the tab has ended runs only after a change', slow, async () => {
+  const { page } = await openPlayground(options);
+  // A crash sends no pagehide, so the mark of the running exam stays.
+  await page.addInitScript(() => self === top && sessionStorage.setItem('whitewater.build.running', 'true'));
+  await page.reload();
+  await verdictOf(page).getByText('The tab ended while this code ran').waitFor();
+  await retype(page, '= 150', '= 160');
+  await verdictOf(page).getByText('Begin with elections').waitFor();
+});
+
+it('code that the browser refuses to store keeps its warning while the other start is stored', slow, async () => {
+  const { page } = await openPlayground(options);
+  await page.evaluate(() => {
+    const store = localStorage.setItem.bind(localStorage);
+    Storage.prototype.setItem = (key, value) => {
+      if (key.endsWith('.own')) throw new DOMException('Full', 'QuotaExceededError');
+      store(key, value);
+    };
+  });
+  await replaceCode(page, '// Not stored.');
+  await page.getByRole('radio', { name: 'Find the mistake' }).click();
+  await replaceCode(page, '// Stored.');
+  await page.getByRole('radio', { name: 'Write your own' }).click();
+  await page.getByText('// Not stored.').waitFor();
+  expect(await page.getByText('This browser does not keep your code').count()).toBe(1);
 });
 
 it('the code has no origin, no storage and no network', slow, async () => {

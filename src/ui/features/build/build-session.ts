@@ -60,6 +60,11 @@ export class BuildSession {
     this.#change({ opened: next, picked: next });
   }
 
+  /** Says why no exam runs. */
+  hold(message: string): void {
+    this.#change({ exam: takeUpdate(this.store.getState().exam, { type: 'broken', message }) });
+  }
+
   /** The next exam is of another program. */
   forget(): void {
     const { count } = this.store.getState().exam;

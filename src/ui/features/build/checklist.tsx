@@ -1,5 +1,5 @@
 import { ChevronRight, CircleCheck, CircleDashed, CircleMinus, CircleX, type LucideIcon } from 'lucide-react';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useStore } from 'zustand';
 import type { Check } from '../../../exam/checks.ts';
 import type { Outcome } from '../../../exam/exam.ts';
@@ -19,8 +19,17 @@ const marks: Readonly<Record<Mark, { readonly Icon: LucideIcon; readonly label: 
 };
 
 /** The outcome of earlier code stands in, drawn pale, until the exam has got that far. */
-function markOf({ outcomes, earlier, isEnded }: ExamState, { id }: Check): Mark {
-  return (outcomes.get(id) ?? (isEnded ? undefined : earlier.get(id)))?.type ?? 'waiting';
+function markOf({ outcomes, earlier, running, isEnded }: ExamState, { id, stage }: Check): Mark {
+  const isReached = isEnded || (stage === 'random' && running?.id === id);
+  return (outcomes.get(id) ?? (isReached ? undefined : earlier.get(id)))?.type ?? 'waiting';
+}
+
+/** Scrolls the list alone, because the page must stay where a person types. */
+function revealCurrent(list: HTMLElement): void {
+  const row = list.querySelector('[aria-current=true]')?.getBoundingClientRect();
+  const top = list.querySelector('header')?.getBoundingClientRect().bottom ?? 0;
+  const bottom = Math.min(innerHeight, list.getBoundingClientRect().bottom);
+  if (row !== undefined && (row.top < top || row.bottom > bottom)) list.scrollBy(0, row.top - (top + bottom) / 2);
 }
 
 interface ChecklistProps {
@@ -38,12 +47,16 @@ export function Checklist({ session, name, remark }: ChecklistProps) {
   );
   const opened = useStore(session.store, (state) => state.opened);
   const [toggled, setToggled] = useState<Partial<Record<Stage, boolean>>>({});
+  const list = useRef<HTMLElement>(null);
+  useEffect(() => {
+    if (pictured !== undefined && list.current !== null) revealCurrent(list.current);
+  }, [pictured]);
   const { checks } = exam;
   const first = (mark: Mark): Check | undefined => checks.find((check) => markOf(exam, check) === mark);
   const present = (checks.find(({ id }) => id === pictured) ?? first('failed') ?? first('not-begun') ?? checks[0])
     ?.stage;
   return (
-    <nav className="checklist" aria-label="Exam" aria-busy={!exam.isEnded}>
+    <nav ref={list} className="checklist" aria-label="Exam" aria-busy={!exam.isEnded}>
       <header>
         <h2 className="one-line" title={name}>
           {name}

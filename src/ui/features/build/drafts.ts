@@ -1,4 +1,5 @@
 import { createStore } from 'zustand/vanilla';
+import type { PlaygroundActions } from '../../shell/store.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 import { hiddenMistakes, skeleton, withMistake } from './starts.ts';
 
@@ -10,8 +11,8 @@ interface Drafts {
   readonly code: Readonly<Record<DraftId, string>>;
   /** The place of the mistake with which `repair` began. */
   readonly mistake: number;
-  /** False if the browser has refused to store the code. */
-  readonly isKept: boolean;
+  /** False if the browser has refused to store that code. */
+  readonly isKept: Readonly<Record<DraftId, boolean>>;
 }
 
 function readCode(): Pick<Drafts, 'code' | 'mistake'> {
@@ -25,7 +26,7 @@ function readCode(): Pick<Drafts, 'code' | 'mistake'> {
 
 export const drafts = createStore<Drafts>()(() => ({
   shown: recall('build.shown') === 'repair' ? 'repair' : 'own',
-  isKept: true,
+  isKept: { own: true, repair: true },
   ...readCode(),
 }));
 
@@ -45,8 +46,11 @@ export function showDraft(shown: DraftId): void {
 
 /** Stores the code at once, so that it is safe before it runs. */
 export function writeCode(text: string): void {
-  const { shown, code } = drafts.getState();
-  drafts.setState({ isKept: remember(`build.${shown}`, text), code: { ...code, [shown]: text } });
+  const { shown, code, isKept } = drafts.getState();
+  drafts.setState({
+    isKept: { ...isKept, [shown]: remember(`build.${shown}`, text) },
+    code: { ...code, [shown]: text },
+  });
 }
 
 export function startOver(): void {
@@ -54,9 +58,24 @@ export function startOver(): void {
   writeCode(shown === 'own' ? skeleton : withMistake(mistake));
 }
 
-export function hideNextMistake(): void {
-  const mistake = (drafts.getState().mistake + 1) % hiddenMistakes.length;
+function setMistake(mistake: number): void {
   remember('build.mistake', String(mistake));
   drafts.setState({ mistake });
+}
+
+export function hideNextMistake(): void {
+  setMistake((drafts.getState().mistake + 1) % hiddenMistakes.length);
   startOver();
+}
+
+/** Makes a change that replaces all of the code shown, and offers to undo it. */
+export function replaceDraft({ notify }: Pick<PlaygroundActions, 'notify'>, change: () => void): void {
+  const before = drafts.getState();
+  change();
+  const restore = (): void => {
+    showDraft(before.shown);
+    if (before.shown === 'repair') setMistake(before.mistake);
+    writeCode(shownCode(before));
+  };
+  notify('info', 'The code is replaced.', { label: 'Undo', accept: restore });
 }

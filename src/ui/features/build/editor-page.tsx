@@ -1,9 +1,10 @@
 import { ArrowRight } from 'lucide-react';
 import { useState } from 'react';
 import { useStore } from 'zustand';
+import { useActions } from '../../shell/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { BuildSession } from './build-session.ts';
-import { drafts, hideNextMistake } from './drafts.ts';
+import { drafts, hideNextMistake, replaceDraft } from './drafts.ts';
 import { startEditorSession } from './editor-session.ts';
 import { Editor, goToLine } from './editor.tsx';
 import { faultOf } from './exam-state.ts';
@@ -14,9 +15,10 @@ let started: BuildSession | undefined;
 
 /** Build, with the editor. */
 export function EditorPage() {
+  const actions = useActions();
   const [session] = useState(() => (started ??= startEditorSession()));
   const mistake = useStore(drafts, (state) => (state.shown === 'repair' ? state.mistake : undefined));
-  const isKept = useStore(drafts, (state) => state.isKept);
+  const isKept = useStore(drafts, (state) => state.isKept[state.shown]);
   const line = useStore(session.store, ({ exam }) => faultOf(exam)?.line);
   const isRepaired = useStore(session.store, ({ exam: { checks, outcomes } }) =>
     checks.every(({ id, scenario }) => (outcomes.get(id)?.type ?? (scenario ? 'failed' : 'passed')) === 'passed'),
@@ -35,7 +37,7 @@ export function EditorPage() {
         <>
           {line !== undefined && <Button onClick={() => goToLine(line)}>Go to line {line}</Button>}
           {mistake !== undefined && isRepaired && (
-            <Button look="primary" icon={ArrowRight} onClick={hideNextMistake}>
+            <Button look="primary" icon={ArrowRight} onClick={() => replaceDraft(actions, hideNextMistake)}>
               Next mistake
             </Button>
           )}

@@ -1,16 +1,29 @@
 import { SandboxExaminer } from '../../../cluster/build/sandbox-examiner.ts';
+import { recall, remember } from '../../widgets/memory.ts';
 import { BuildSession } from './build-session.ts';
 import { drafts, shownCode } from './drafts.ts';
 
 /** The pause in typing after which the exam runs, in milliseconds. */
 const PAUSE_MS = 300;
 
+/** The mark outlasts only a tab that crashes. Code that uses up the memory would crash it again after each reload. */
+function markRunning(isRunning: boolean): void {
+  remember('build.running', String(isRunning), 'sessionStorage');
+}
+
 /** Examines the editor's code now, and after each change. */
 export function startEditorSession(): BuildSession {
   const examiner = new SandboxExaminer();
   const session = new BuildSession(examiner);
   // The failure that the person works on comes first.
-  const examine = (): void => examiner.examine(shownCode(drafts.getState()), session.failing);
+  const examine = (): void => {
+    markRunning(true);
+    examiner.examine(shownCode(drafts.getState()), session.failing);
+  };
+  examiner.subscribe(({ type }) => {
+    if (type === 'ended' || type === 'broken') markRunning(false);
+  });
+  addEventListener('pagehide', () => markRunning(false));
   let timer: ReturnType<typeof setTimeout> | undefined;
   drafts.subscribe((now, before) => {
     if (now.shown !== before.shown || now.mistake !== before.mistake) session.forget();
@@ -20,6 +33,8 @@ export function startEditorSession(): BuildSession {
     clearTimeout(timer);
     timer = setTimeout(examine, PAUSE_MS);
   });
-  examine();
+  if (recall('build.running', 'sessionStorage') === 'true') {
+    session.hold('The tab ended while this code ran, perhaps for lack of memory. Change the code to run it again.');
+  } else examine();
   return session;
 }

@@ -12,7 +12,7 @@ import { Button, IconButton } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { Segmented } from '../../widgets/segmented.tsx';
 import type { BuildSession } from './build-session.ts';
-import { type DraftId, drafts, showDraft, shownCode, startOver, writeCode } from './drafts.ts';
+import { type DraftId, drafts, replaceDraft, showDraft, shownCode, startOver, writeCode } from './drafts.ts';
 import { editorSetup } from './editor-setup.ts';
 import { faultOf } from './exam-state.ts';
 
@@ -28,28 +28,19 @@ export function Editor({ session }: { readonly session: BuildSession }) {
   const actions = useActions();
   const shown = useStore(drafts, (state) => state.shown);
   const picker = useRef<HTMLInputElement>(null);
-  const replace = (change: () => void): void => {
-    const before = shownCode(drafts.getState());
-    change();
-    const restore = (): void => {
-      showDraft(shown);
-      writeCode(before);
-    };
-    actions.notify('info', 'The code is replaced.', { label: 'Undo', accept: restore });
-  };
   const open = (file: File | undefined): void =>
     actions.attempt(async () => {
       if (file === undefined) return;
       if (file.size > MAX_FILE_BYTES) throw new Error(`${file.name} is larger than ${byteCount(MAX_FILE_BYTES)}.`);
       const { text } = decodeText(new Uint8Array(await file.arrayBuffer()));
       if (text.includes('\0')) throw new Error(`${file.name} is no text. Open a file in TypeScript or JavaScript.`);
-      replace(() => writeCode(text.replaceAll(/\r\n?/g, '\n')));
+      replaceDraft(actions, () => writeCode(text.replaceAll(/\r\n?/g, '\n')));
     });
   return (
     <section className="build-editor" aria-label="Editor">
       <div className="build-editor-tools">
         <Segmented label="Start" choices={choices} value={shown} onChange={showDraft} />
-        <IconButton icon={RotateCcw} label="Start over" onClick={() => replace(startOver)} />
+        <IconButton icon={RotateCcw} label="Start over" onClick={() => replaceDraft(actions, startOver)} />
         <IconButton icon={FolderOpen} label="Open a file of code" onClick={() => picker.current?.click()} />
         <Button
           look="quiet"

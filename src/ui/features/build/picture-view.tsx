@@ -32,6 +32,14 @@ interface PictureViewProps {
 export function PictureView({ opened: { picture, playground }, isFailure, onContinue }: PictureViewProps) {
   const panels = useMemo(() => ({ ...playground, drawnStore: playground.panelStore }), [playground]);
   const numbered = useMemo(() => ({ steps: picture.steps, isFailure }), [picture, isFailure]);
+  const hasEntries = useMemo(
+    () =>
+      playground.store
+        .getState()
+        .liveTimeline.slice()
+        .some(({ event }) => event.type === 'entries-appended'),
+    [playground],
+  );
   return (
     <PlaygroundContext value={playground}>
       <BareStage />
@@ -53,6 +61,7 @@ export function PictureView({ opened: { picture, playground }, isFailure, onCont
           <Tabs.Content
             className="build-logs"
             value="logs"
+            data-no-entries={hasEntries ? undefined : ''}
             tabIndex={-1}
             style={{ '--nodes': picture.run.config.nodes } as object}
           >
@@ -197,7 +206,12 @@ function Prints() {
   const count = usePlayground(({ cursor = Infinity }) => prints.filter(({ index }) => index <= cursor).length);
   const list = useRef<HTMLOListElement>(null);
   useEffect(() => {
-    if (count > 0) list.current?.scrollTo({ top: list.current.scrollHeight });
+    const box = list.current;
+    if (count === 0 || box === null) return undefined;
+    // An observer also reports once when it starts.
+    const observer = new ResizeObserver(() => box.scrollTo({ top: box.scrollHeight }));
+    observer.observe(box);
+    return () => observer.disconnect();
   }, [count]);
   return (
     <section className="build-prints" aria-label="Output">

@@ -32,6 +32,13 @@ const FIRST_SENTENCE = /^(.*?)(?:\.$|(?:\. (?=[A-Z]|n\d)|: (?=its? ))(.*))/s;
 
 const RANDOM_HINT = 'All rules hold under random crashes, partitions, and lost, late and repeated messages.';
 
+/** Faults of JavaScript whose words say more than the rule does. */
+const slips: readonly (readonly [words: RegExp, cause: string])[] = [
+  [/"ReferenceError: \S+ is not defined"/, 'A name is misspelled, or a field or method lacks "this." before it.'],
+  [/"TypeError: .* is not a function/, 'A method is misspelled, or is not written yet.'],
+  [/runs a loop that does not end/, 'Nothing in the loop changes its condition.'],
+];
+
 /** The rule at which a check aims. */
 export function hintOf({ scenario }: Check): { readonly text: string; readonly source?: string } {
   if (scenario === undefined) return { text: RANDOM_HINT };
@@ -71,7 +78,7 @@ export function verdictOf(exam: ExamState, focus: Check | undefined, outcome: Ou
         title,
         text: `${rest.startsWith('it') ? capitalize(rest) : rest} ${rule}`.trim(),
         source,
-        remark: `The usual cause: ${cause}`,
+        remark: `The usual cause: ${slips.find(([words]) => words.test(outcome.what))?.[1] ?? cause}`,
         pictured: focus.id,
       };
     }
