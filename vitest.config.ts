@@ -20,6 +20,7 @@ export const slowTests = [
   'test/etcd/local-cluster.test.ts',
   'test/etcd/watched-cluster.test.ts',
   'test/exam/etcd-raft.test.ts',
+  'test/exam/maelstrom/processes.test.ts',
   'test/scripts/start.test.ts',
   'test/server/api/limits.test.ts',
   'test/server/api/malformed-requests.test.ts',

@@ -42,7 +42,9 @@ function describeFailure(
       wrapText(text, WIDTH - INDENT.length).split('\n'),
     ),
     '',
-    `The shortest run that was found, with ${nodes} nodes:`,
+    failure.isRecorded === true
+      ? `The recorded run, with ${nodes} nodes. Their logs are inferred from their messages:`
+      : `The shortest run that was found, with ${nodes} nodes:`,
     ...steps.map(
       ({ atUs, text }, place) => `${String(place + 1).padStart(4)}. ${secondsOf(atUs).padStart(6)} s  ${text}`,
     ),
@@ -50,7 +52,7 @@ function describeFailure(
     ...prints.map(({ atUs, node = '', text }) => `${secondsOf(atUs).padStart(12)} s  ${node}  ${text}`),
     '',
     ...(file === undefined ? [] : [`To watch it, drop ${file} on the playground (whitewater play).`]),
-    `To repeat it, use the options --only ${id} --seed ${seed}${mapping === undefined ? '' : ` --mapping ${asWord(mapping)}`}`,
+    `To ${failure.isRecorded === true ? 'try it again, add' : 'repeat it, use'} the options --only ${id} --seed ${seed}${mapping === undefined ? '' : ` --mapping ${asWord(mapping)}`}`,
   ];
   return lines.map((line) => (line === '' ? '\n' : `${INDENT}${line}\n`)).join('');
 }

@@ -1,10 +1,12 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { shown } from '../../base/text.ts';
-import { checks } from '../../exam/checks.ts';
+import { checks as simulatedChecks } from '../../exam/checks.ts';
+import { maelstromChecks } from '../../exam/maelstrom/scenarios.ts';
 import { MAX_PORT } from '../../server/config/addresses.ts';
 import { MAX_SEED } from '../../timeline/run/run.ts';
 import { chooseProgram, suggestCommand } from '../../tools/exam/disk-program.ts';
 import { ExamCutShort, runExam } from '../../tools/exam/run-exam.ts';
+import { examineMaelstromNode, type MaelstromFlags } from '../exam-maelstrom.ts';
 import { readExamOptions } from '../exam-options.ts';
 import { ExamPrinter } from '../exam-printer.ts';
 import { watchExam, type WatchFlags } from '../exam-watch.ts';
@@ -13,7 +15,7 @@ import { parsePositiveInteger, parseUpTo } from '../option-parsers.ts';
 import { onStopSignal } from '../signals.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../terminal.ts';
 
-interface TestFlags extends WatchFlags {
+interface TestFlags extends WatchFlags, MaelstromFlags {
   readonly list?: true;
   readonly only?: string;
   readonly watch?: true;
@@ -26,6 +28,7 @@ rule of the paper that it breaks, and comes with the shortest run that shows it.
 Examples:
   whitewater test raft.ts                  a class in TypeScript or JavaScript
   whitewater test -- python3 raft.py       any program that speaks the protocol as JSON lines
+  whitewater test --maelstrom -- ./node    an unchanged node for Maelstrom's lin-kv, in real time
   whitewater test raft.ts --only crashes   one stage
   whitewater test raft.ts --watch          again after each change, with pictures in the browser
 
@@ -58,6 +61,8 @@ export const addTestCommand: AddCommand = (program, terminal, exit) => {
     .option('--mapping <file>', 'JSON file with your names of fields and messages')
     .option('--out <folder>', 'folder for the runs that fail', 'whitewater-failures')
     .option('--step-timeout <ms>', 'real time for one step; a start gets 12 times as much', parsePositiveInteger, 5_000)
+    .option('--maelstrom', "the command is a node for Maelstrom's workload lin-kv")
+    .option('--restarts', 'with --maelstrom, also kill and restart nodes')
     .option('--watch', 'show the exam on a page, and run it again when a file changes')
     .option('--port <port>', 'port of that page (default: a free one)', parseUpTo(MAX_PORT))
     .option('--no-open', 'do not open the browser')
@@ -72,6 +77,7 @@ function parseSeed(text: string): number {
 }
 
 async function test(words: readonly string[], flags: TestFlags, terminal: Terminal): Promise<number> {
+  const checks = flags.maelstrom === true ? maelstromChecks : simulatedChecks;
   if (flags.list === true) {
     for (const { id, stage, title } of checks) {
       printResult(terminal, flags, { id, stage, title }, `${stage.padEnd(13)}${id.padEnd(34)}${title}\n`);
@@ -79,6 +85,8 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
     return EXIT.ok;
   }
   const refuse = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
+  if (flags.maelstrom === true && words.length === 0)
+    return refuse('Name your node: whitewater test --maelstrom -- COMMAND.');
   if (words.length === 0) return refuse('Name your program: whitewater test raft.ts, or whitewater test -- COMMAND.');
   const names = flags.only?.split(',').map((name) => name.trim());
   const unknown = names?.find((name) => !checks.some(({ id, stage }) => name === id || name === stage));
@@ -88,6 +96,15 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
   const chosen = checks.filter(({ id, stage }) => names?.some((name) => name === id || name === stage) ?? true);
   const options = readExamOptions(chosen, flags);
   if ('error' in options) return refuse(options.error);
+  if (flags.maelstrom === true) {
+    if (flags.watch === undefined && flags.port === undefined)
+      return examineMaelstromNode(words, chosen, options, flags, terminal);
+    return refuse(
+      '--watch and --port do not work with --maelstrom, because its nodes run in real time. Drop a saved run on the playground instead.',
+    );
+  }
+  if (flags.restarts === true)
+    return refuse('--restarts needs --maelstrom. Other programs are restarted once they save something.');
   const suggestion = process.argv.includes('--') ? undefined : suggestCommand(words);
   if (suggestion !== undefined) return refuse(suggestion);
   const program = chooseProgram(words, process.argv.includes('--'));

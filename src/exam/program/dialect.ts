@@ -45,7 +45,8 @@ const typeNames = [
 
 /** From the names of the paper to those of a program. */
 export interface Mapping {
-  readonly fields?: Readonly<Record<string, string>>;
+  /** A field can have several names, such as one in each kind of message. */
+  readonly fields?: Readonly<Record<string, string | readonly string[]>>;
   readonly types?: Readonly<Record<string, string>>;
 }
 
@@ -59,7 +60,8 @@ export interface Shifts {
 }
 
 const names = v.exactOptional(v.record(v.string(), v.string()));
-export const mappingSchema: v.GenericSchema<unknown, Mapping> = v.strictObject({ fields: names, types: names });
+const nameLists = v.exactOptional(v.record(v.string(), v.union([v.string(), v.array(v.string())])));
+export const mappingSchema: v.GenericSchema<unknown, Mapping> = v.strictObject({ fields: nameLists, types: names });
 
 export function parseMapping(value: unknown): Mapping | { readonly error: string } {
   const parsed = v.safeParse(mappingSchema, value);
@@ -99,8 +101,7 @@ export class Dialect {
       }
     }
     for (const field of all) {
-      const own = fields[field];
-      if (own !== undefined) this.#fields.set(plain(own), { field, rank: -1 });
+      for (const own of [fields[field] ?? []].flat()) this.#fields.set(plain(own), { field, rank: -1 });
     }
     this.#types = new Map(Object.entries(types).map(([ours, own]) => [plain(own), plain(ours)]));
   }

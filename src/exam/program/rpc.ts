@@ -95,13 +95,17 @@ export function readRpc(body: unknown, dialect: Dialect): Rpc {
 /** The arguments can be an object of their own: `{"type":"…","args":{…}}` or `{"RequestVote":{…}}`. */
 function unwrap(body: unknown, dialect: Dialect): Pick<Shape, 'fields' | 'name' | 'args'> {
   const fields = dialect.fieldsOf(body);
-  const name = typeof fields.type === 'string' || typeof fields.type === 'number' ? String(fields.type) : undefined;
+  const name = nameIn(fields);
   if (fields.term !== undefined || !isRecord(body)) return { fields, name, args: body };
   for (const [key, value] of Object.entries(body)) {
     const inner = dialect.fieldsOf(value);
-    if (inner.term !== undefined) return { fields: inner, name: name ?? key, args: value };
+    if (inner.term !== undefined) return { fields: inner, name: nameIn(inner) ?? name ?? key, args: value };
   }
   return { fields, name, args: body };
+}
+
+function nameIn({ type }: Fields): string | undefined {
+  return typeof type === 'string' || typeof type === 'number' ? String(type) : undefined;
 }
 
 function kindOf(name: string, fields: Fields): Rpc['kind'] {

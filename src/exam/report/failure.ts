@@ -1,9 +1,8 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { Run } from '../../timeline/run/run.ts';
-import type { ExamPlay } from '../exam-play.ts';
 import { type ExamRuleId, examRules, type Finding } from '../rules/exam-rules.ts';
 import type { Subject } from '../subject.ts';
-import { type Picture, pictureOf } from './picture.ts';
+import { type Picture, type Pictured, pictureOf } from './picture.ts';
 
 /** A broken rule, explained with the shortest run that was found. */
 export interface ExamFailure extends Picture {
@@ -18,9 +17,16 @@ export interface ExamFailure extends Picture {
   readonly cause: string;
   readonly seed: number;
   readonly nodes: number;
+  /** The run was recorded in real time. It is not shrunk, its states are inferred, and its seed need not repeat it. */
+  readonly isRecorded?: true;
 }
 
-export function describeFailure(subject: Subject, run: Run, play: ExamPlay, finding: Finding): ExamFailure {
+export function describeFailure(
+  subject: Pick<Subject, 'reportsLog'>,
+  run: Run,
+  play: Pictured,
+  finding: Finding,
+): ExamFailure {
   const { rule, node, what } = finding;
   const { source, rule: requirement, cause } = examRules[rule];
   const picture = pictureOf(subject, run, play, finding);

@@ -22,8 +22,11 @@ export interface Picture {
 const MAX_STEPS = 40;
 const MAX_PRINTS = 12;
 
+/** As much of a play as its picture needs. `caveat` ends the remark of its timeline. */
+export type Pictured = Pick<ExamPlay, 'events' | 'steps'> & { readonly caveat?: string };
+
 /** A finding becomes the last step. */
-export function pictureOf(subject: Subject, run: Run, play: ExamPlay, finding?: Finding): Picture {
+export function pictureOf(subject: Pick<Subject, 'reportsLog'>, run: Run, play: Pictured, finding?: Finding): Picture {
   const { seed, config } = run;
   const told = tellSteps(config, play.events, play.steps);
   const gap = { atUs: told[MAX_STEPS - 6]?.atUs ?? 0, text: `(${told.length - MAX_STEPS + 1} more steps)` };
@@ -38,7 +41,7 @@ export function pictureOf(subject: Subject, run: Run, play: ExamPlay, finding?: 
     config,
     firstIndex: 0,
     dropped: 0,
-    ...(finding && { remark: remarkOn(finding) }),
+    ...(finding && { remark: remarkOn(finding) + (play.caveat ?? '') }),
     invariants: invariantsOf(subject),
   };
   const last = finding ? [{ atUs: play.events.at(-1)?.atUs ?? 0, node: finding.node, text: finding.what }] : [];

@@ -258,6 +258,12 @@ export const examRules = {
     rule: 'A follower that needs discarded entries gets the leader’s snapshot, and then the entries after it.',
     cause: 'The leader does not compare nextIndex with its snapshot, or does not advance it after the reply.',
   },
+  'not-linearizable': {
+    source: '§8',
+    rule: 'Each request appears to take effect once, at one moment between its call and its answer.',
+    cause:
+      'A node reads its own store without the log, answers before the commit, or reports a definite error for a request that can still be committed.',
+  },
   'program-fails': {
     source: PROTOCOL,
     rule: 'A node answers every input, whatever the network delivers.',

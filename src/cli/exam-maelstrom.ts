@@ -1,0 +1,37 @@
+import type { Check } from '../exam/checks.ts';
+import type { ExamOptions } from '../exam/exam.ts';
+import { examineMaelstrom } from '../exam/maelstrom/examine.ts';
+import { ProcessHost } from '../tools/exam/maelstrom/process-host.ts';
+import { ExamPrinter, type PrinterFlags } from './exam-printer.ts';
+import { onStopSignal } from './signals.ts';
+import type { Terminal } from './terminal.ts';
+
+export interface MaelstromFlags extends PrinterFlags {
+  readonly maelstrom?: true;
+  readonly restarts?: true;
+}
+
+/** `whitewater test --maelstrom`. Returns the exit code, and leaves no process behind. */
+export async function examineMaelstromNode(
+  command: readonly string[],
+  chosen: readonly Check[],
+  options: ExamOptions,
+  flags: MaelstromFlags,
+  terminal: Terminal,
+): Promise<number> {
+  const printer = new ExamPrinter(chosen, flags, terminal);
+  const host = new ProcessHost(command);
+  const close = (): void => host.close();
+  const { signal, stopped } = onStopSignal();
+  process.on('exit', close);
+  try {
+    const exam = examineMaelstrom(host, { ...options, canRestart: flags.restarts === true }, (event) =>
+      printer.print(event),
+    );
+    await Promise.race([exam, stopped]);
+  } finally {
+    close();
+    process.off('exit', close);
+  }
+  return printer.finish(signal.aborted);
+}

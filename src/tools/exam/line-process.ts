@@ -1,0 +1,105 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { existsSync, statSync } from 'node:fs';
+import { extname } from 'node:path';
+import { errorMessage } from '../../base/errors.ts';
+import { oneLine } from '../../base/text.ts';
+
+/** Windows has no process groups. */
+const hasGroups = process.platform !== 'win32';
+
+/** How long the last prints of a process that has exited can take. A child of its own can keep the pipes open for ever. */
+const DRAIN_MS = 200;
+
+const interpreters: Readonly<Record<string, string>> = {
+  '.py': 'python3',
+  '.rb': 'ruby',
+  '.go': 'go run',
+  '.java': 'java',
+  '.sh': 'sh',
+  '.js': 'node',
+  '.mjs': 'node',
+  '.cjs': 'node',
+};
+
+function describeSpawnError(file: string, error: NodeJS.ErrnoException): string {
+  if (error.code !== 'ENOENT' && error.code !== 'EACCES') return errorMessage(error);
+  if (!existsSync(file)) return error.code === 'ENOENT' ? `there is no command ${file}` : errorMessage(error);
+  const isFolder = statSync(file).isDirectory();
+  const command = isFolder ? 'COMMAND' : `${interpreters[extname(file)] ?? 'COMMAND'} ${file}`;
+  return `${file} is ${isFolder ? 'a folder' : 'no command'}; name the command that runs your node, as in "whitewater test -- ${command}"`;
+}
+
+export interface LineListener {
+  readonly onOutput: (line: string) => void;
+  readonly onPrint: (line: string) => void;
+  /** Gets the length of each piece that the process writes, before its lines. Returns false if that is too much. */
+  readonly admits: (length: number) => boolean;
+  /** `fault` continues "it …". It can be called more than once. */
+  readonly onEnd: (fault: string) => void;
+  /** The last prints, among which one may say why the process has ended. */
+  readonly lastPrints: () => readonly string[];
+}
+
+/** A process of an examined command, which reads and writes lines. */
+export class LineProcess {
+  readonly #child: ChildProcessWithoutNullStreams;
+
+  constructor([file = '', ...args]: readonly string[], listener: LineListener) {
+    // Its own group, so that the children of a wrapper such as `go run` end with it.
+    this.#child = spawn(file, args, { detached: hasGroups });
+    this.#child.on('error', (error) => listener.onEnd(`cannot be started, because ${describeSpawnError(file, error)}`));
+    this.#child.stdin.on('error', () => undefined);
+    const ended = (code: number | null, signal: string | null): void => {
+      const prints = listener.lastPrints();
+      const fault =
+        prints.find((line) => /^(?:panic|fatal)|^\S*(?:Error|Exception)\b|panicked/.test(line)) ?? prints.at(-1);
+      const words = fault === undefined ? '' : ` after it prints "${oneLine(fault)}"`;
+      listener.onEnd(`${signal === null ? `exits with code ${code}` : `is ended by ${signal}`}${words}`);
+    };
+    this.#child.on('close', ended).on('exit', (code, signal) => setTimeout(ended, DRAIN_MS, code, signal).unref());
+    readLines(this.#child.stdout, listener.admits, listener.onOutput);
+    readLines(this.#child.stderr, listener.admits, listener.onPrint);
+  }
+
+  write(line: string): void {
+    this.#child.stdin.write(`${line}\n`);
+  }
+
+  /** Signals the process and its children. It does nothing on Windows. */
+  signal(name: NodeJS.Signals): void {
+    const { pid } = this.#child;
+    if (pid === undefined || this.#child.killed) return;
+    try {
+      if (hasGroups) process.kill(-pid, name);
+    } catch {
+      // The group has ended already.
+    }
+  }
+
+  kill(): void {
+    this.#child.stdin.destroy();
+    this.#child.stdout.destroy();
+    this.#child.stderr.destroy();
+    if (this.#child.pid === undefined || this.#child.killed) return;
+    this.signal('SIGKILL');
+    this.#child.kill('SIGKILL');
+  }
+}
+
+function readLines(
+  stream: NodeJS.ReadableStream,
+  admits: LineListener['admits'],
+  onLine: (line: string) => void,
+): void {
+  let rest = '';
+  const take = (line: string): void => (line.trim() === '' ? undefined : onLine(line.trimEnd()));
+  stream.setEncoding('utf8');
+  stream.on('end', () => take(rest));
+  stream.on('data', (text: string) => {
+    if (!admits(text.length)) return;
+    const lines = text.split('\n');
+    lines[0] = rest + (lines[0] ?? '');
+    rest = lines.pop() ?? '';
+    for (const line of lines) take(line);
+  });
+}

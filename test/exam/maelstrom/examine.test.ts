@@ -1,0 +1,81 @@
+import { describe, expect, it } from 'vitest';
+import type { Outcome } from '../../../src/exam/exam.ts';
+import { examineVirtually, type Subject } from './virtual-host.ts';
+
+function idsOf(outcomes: Readonly<Record<string, Outcome>>, type: Outcome['type']): readonly string[] {
+  return Object.keys(outcomes).filter((id) => outcomes[id]?.type === type);
+}
+
+describe('a correct Maelstrom node', () => {
+  it('reaches and passes all scenarios, and all its nodes are killed', async () => {
+    const { outcomes, running } = await examineVirtually({}, { canRestart: true });
+    expect(idsOf(outcomes, 'passed')).toEqual(Object.keys(outcomes));
+    expect(Object.keys(outcomes)).toHaveLength(20);
+    expect(running).toBe(0);
+  });
+
+  it.each<Subject>([
+    { traits: ['counts-from-0', 'commit-is-a-count', 'appends-no-op'] },
+    { traits: ['has-placeholder', 'writes-late'], lagMs: 60 },
+    { traits: ['omits-reply-ids', 'writes-late'], lagMs: 60 },
+  ])('gets no verdict with %j', async (subject) => {
+    const { outcomes, refusal } = await examineVirtually(subject);
+    expect([idsOf(outcomes, 'failed'), refusal]).toEqual([[], undefined]);
+    expect(idsOf(outcomes, 'passed').length).toBeGreaterThan(12);
+  });
+
+  it('is told which name needs a mapping, and is examined with it', async () => {
+    const rewrite = {
+      output: (line: string) => line.replace('prev_log_index', 'before'),
+      input: (line: string) => line.replace('"before"', '"prev_log_index"'),
+    };
+    const checks = ['catches-up'];
+    expect((await examineVirtually({ rewrite }, { checks })).refusal).toContain('AppendEntries has no prevLogIndex.');
+    const mapped = await examineVirtually(
+      { rewrite },
+      { checks, mapping: { fields: { prevLogIndex: ['after', 'before'] } } },
+    );
+    expect(mapped.outcomes).toEqual({ 'catches-up': { type: 'passed' } });
+  });
+
+  it('is refused if it finds the data of an earlier cluster', async () => {
+    const { refusal } = await examineVirtually({ sharesDisks: true }, { checks: ['elects-a-leader'] });
+    expect(refusal).toContain('starts with the log of an earlier run');
+  });
+});
+
+describe('a Maelstrom node with one mistake', () => {
+  it.each([
+    ['half-is-majority', 'needs-a-majority', 'leads-without-majority'],
+    ['votes-twice', 'votes-once', 'votes-twice'],
+    ['counts-old-votes', 'ignores-old-votes', 'leads-without-majority'],
+    ['obeys-old-leader', 'refuses-an-old-leader', 'stale-append'],
+    ['keeps-leading', 'leader-steps-down', 'ignores-higher-term'],
+    ['ignores-log-length', 'refuses-a-shorter-log', 'vote-for-older-log'],
+    ['longer-log-wins', 'refuses-an-older-log', 'vote-for-older-log'],
+    ['ignores-previous-term', 'repairs-a-conflict', 'accepts-gap'],
+    ['always-truncates', 'keeps-entries-that-agree', 'drops-matching-entries'],
+    ['credits-whole-log', 'reads-a-late-reply', 'commit-without-majority'],
+    ['commits-old-terms', 'figure-8', 'figure-8'],
+    ['reads-locally', 'reads-nothing-stale', 'not-linearizable'],
+    ['answers-early', 'no-commit-in-a-minority', 'not-linearizable'],
+    ['cas-ignores-from', 'random-faults', 'not-linearizable'],
+    ['vote-not-saved', 'remembers-its-vote', 'vote-not-saved'],
+  ])('%s fails %s with the rule %s', async (trait, id, rule) => {
+    const { outcomes } = await examineVirtually(
+      { traits: [trait] },
+      { checks: [id], canRestart: trait === 'vote-not-saved' },
+    );
+    expect(outcomes[id]).toMatchObject({ type: 'failed', rule });
+  });
+
+  it('is shown the write that its early commit loses', async () => {
+    const id = 'no-commit-in-a-minority';
+    const outcome = (await examineVirtually({ traits: ['credits-wrong-follower'] }, { checks: [id] })).outcomes[id];
+    const failure = outcome?.type === 'failed' ? outcome.failure : undefined;
+    expect(failure?.what).toMatch(
+      /It needs 3 nodes\. Clients see the result\. .* is acknowledged\. Afterwards .* returns 1\./,
+    );
+    expect(failure?.timeline.split('\n')[0]).toContain('inferred from the messages');
+  });
+});
