@@ -84,9 +84,8 @@ export class Recording {
   }
 
   send({ id, from, to, rpc, request }: Message, isCut: boolean): void {
-    // The vote is told with the log of its candidate.
-    const input =
-      rpc.kind === 'vote-reply' && request !== undefined ? inputOf(id, to, request) : { type: 'wake' as const };
+    // A vote is told with the log of its candidate, and entries with their leader.
+    const input = request !== undefined ? inputOf(id, to, request) : { type: 'wake' as const };
     this.#step(from, input, [{ type: 'send', from, to, rpc, request }]);
     this.depart(id, from, to, summarizeRpc(rpc, request), isCut);
   }

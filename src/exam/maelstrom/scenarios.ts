@@ -133,8 +133,11 @@ export const scenarios: Readonly<Record<string, RealTimeScenario>> = {
       const { leader: old, term, one, other } = await elect(cluster);
       cluster.connect([one, other]);
       await elect(cluster, [one, other], term);
+      // The old leader hears of the new term from a reply, if it gets one.
+      const appends = cluster.hold(is('append', undefined, old), `AppendEntries to ${old} is lost for a while.`);
       cluster.connect(cluster.nodes);
       const news = next(cluster.delivered, ({ to, rpc }) => to === old && rpc.term > term);
+      if ((await cluster.waitFor(news, answerMs(cluster))) === undefined) appends.end();
       await until(cluster, news, `${old} got no message of a later term`);
       await react(cluster, old);
     },
