@@ -85,8 +85,9 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
     return EXIT.ok;
   }
   const refuse = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
-  if (flags.maelstrom === true && words.length === 0)
+  if (flags.maelstrom === true && words.length === 0) {
     return refuse('Name your node: whitewater test --maelstrom -- COMMAND.');
+  }
   if (words.length === 0) return refuse('Name your program: whitewater test raft.ts, or whitewater test -- COMMAND.');
   const names = flags.only?.split(',').map((name) => name.trim());
   const unknown = names?.find((name) => !checks.some(({ id, stage }) => name === id || name === stage));
@@ -97,14 +98,16 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
   const options = readExamOptions(chosen, flags);
   if ('error' in options) return refuse(options.error);
   if (flags.maelstrom === true) {
-    if (flags.watch === undefined && flags.port === undefined)
+    if (flags.watch === undefined && flags.port === undefined) {
       return examineMaelstromNode(words, chosen, options, flags, terminal);
+    }
     return refuse(
       '--watch and --port do not work with --maelstrom, because its nodes run in real time. Drop a saved run on the playground instead.',
     );
   }
-  if (flags.restarts === true)
+  if (flags.restarts === true) {
     return refuse('--restarts needs --maelstrom. Other programs are restarted once they save something.');
+  }
   const suggestion = process.argv.includes('--') ? undefined : suggestCommand(words);
   if (suggestion !== undefined) return refuse(suggestion);
   const program = chooseProgram(words, process.argv.includes('--'));

@@ -101,8 +101,9 @@ function outcomeOf({ type }: Operation, body: Body): Outcome {
     return { type: 'saw', value: /^\d+$/.test(text) ? Number(text) : oneLine(text) };
   }
   if (body['type'] !== 'error') return { type: 'unknown' };
-  if (code !== KEY_DOES_NOT_EXIST && code !== PRECONDITION_FAILED)
+  if (code !== KEY_DOES_NOT_EXIST && code !== PRECONDITION_FAILED) {
     return { type: definiteErrors.has(code) ? 'none' : 'unknown' };
+  }
   if (type === 'cas') return { type: 'mismatch' };
   return type === 'read' && code === KEY_DOES_NOT_EXIST ? { type: 'saw', value: undefined } : { type: 'none' };
 }
@@ -122,8 +123,9 @@ export function describeOperation(operation: Operation): string {
 
 /** Continues "The request to …". */
 export function describeAnswer({ operation, outcome }: ClientRequest): string {
-  if (outcome.type === 'saw')
+  if (outcome.type === 'saw') {
     return outcome.value === undefined ? 'finds no such key' : `returns ${JSON.stringify(outcome.value)}`;
+  }
   if (outcome.type === 'ok') return 'is acknowledged';
   if (outcome.type === 'unknown') return 'has no known outcome';
   return outcome.type === 'none' || operation.type !== 'cas' ? 'is refused' : 'finds another value';

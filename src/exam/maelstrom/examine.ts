@@ -96,8 +96,9 @@ class RealTimeExam {
       for (const cluster of this.#running) cluster.close();
     }
     const { passed: runs, missed } = this.#random;
-    if (random !== undefined)
+    if (random !== undefined) {
       this.#finish(random, runs === 0 && missed !== undefined ? missed : { type: 'passed', runs });
+    }
   }
 
   /** Runs one cluster after the other. */

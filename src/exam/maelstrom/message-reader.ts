@@ -87,8 +87,9 @@ export class MessageReader {
   read(body: Body): Rpc | undefined {
     const { dialect, commitExcess, knowsLastEntry } = this.#numbering;
     const rpc = readKnown(body, dialect);
-    if (rpc?.kind === 'vote' || rpc?.kind === 'pre-vote')
+    if (rpc?.kind === 'vote' || rpc?.kind === 'pre-vote') {
       return { ...rpc, last: knowsLastEntry ? rpc.last : undefined };
+    }
     if (rpc?.kind !== 'append') return rpc;
     const commit = rpc.commit === undefined ? undefined : Math.max(0, rpc.commit - commitExcess);
     return { ...rpc, commit, prev: placeOrStart(rpc.prev), entries: rpc.entries.map((entry) => this.#known(entry)) };

@@ -91,8 +91,9 @@ function explainUnknown({ sent, traits, finding }: Cluster, hasServed: boolean):
   const unread = sent.find(
     ({ body }) => shapeOf(body, dialect).kind === 'append' && readKnown(body, dialect) === undefined,
   );
-  if (unread !== undefined)
+  if (unread !== undefined) {
     return 'The entries of AppendEntries cannot be read. Each needs a term, which a mapping file can name.';
+  }
   if (sent.some(asksForVotes) || (sent.length === 0 && !hasServed)) return undefined;
   if (sent.length === 0) return 'The nodes serve writes without a message to each other.';
   const names = [...new Set(sent.map(({ rpc }) => nameRpc(rpc)))].slice(0, 4);

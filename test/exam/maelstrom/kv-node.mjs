@@ -11,6 +11,9 @@
  *   load(): string | undefined, save(text: string): void }} Ports
  */
 
+/** @type {(text: string) => unknown} */
+const parse = JSON.parse;
+
 /**
  * Returns the function that takes a line of input.
  * @param {Ports} ports
@@ -21,8 +24,9 @@ export function startNode(ports, traits, electionMs) {
   const has = (/** @type {string} */ trait) => traits.includes(trait);
   /** Added to each index in a message. */
   const base = has('counts-from-0') ? -1 : has('has-placeholder') ? 1 : 0;
-  /** @type {{ term: number, vote: string | null, log: Entry[] }} */
-  const disk = JSON.parse(ports.load() ?? '{"term":0,"vote":null,"log":[]}');
+  const disk = /** @type {{ term: number, vote: string | null, log: Entry[] }} */ (
+    parse(ports.load() ?? '{"term":0,"vote":null,"log":[]}')
+  );
   const { log } = disk;
   let [id, role, leader, commit, applied, lastId] = ['', 'follower', '', 0, 0, 0];
   /** @type {string[]} */
@@ -180,8 +184,7 @@ export function startNode(ports, traits, electionMs) {
   };
 
   return (/** @type {string} */ line) => {
-    /** @type {Message} */
-    const message = JSON.parse(line);
+    const message = /** @type {Message} */ (parse(line));
     if (message.body.term > disk.term) {
       const wasLeader = role === 'leader';
       [disk.term, disk.vote, leader] = [message.body.term, null, ''];
