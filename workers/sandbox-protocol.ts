@@ -1,14 +1,16 @@
 import type { ExamEvent, ExamOptions } from '../src/exam/exam.ts';
+import type { GoBinary } from '../src/exam/go-lab/go-program.ts';
 import type { ProgramError, ProgramOutput } from '../src/exam/program/protocol.ts';
 import type { NodeId } from '../src/raft/types.ts';
 
 /** The name of the editor's file, in errors and on the disk. */
 export const SOURCE_NAME = 'raft.ts';
 
-/** A worker in the sandbox runs one exam, or one node: it loads the source, and then gets steps. */
+/** A worker in the sandbox runs one exam, or one node: it loads the source or the WebAssembly, and then gets steps. */
 export type SandboxRequest =
   | { readonly type: 'examine'; readonly source: string; readonly options: ExamOptions }
   | { readonly type: 'load'; readonly source: string }
+  | { readonly type: 'load-go'; readonly binary: GoBinary }
   | { readonly type: 'step'; readonly node: NodeId; readonly line: string };
 
 export type SandboxMessage =

@@ -1,6 +1,7 @@
 import { errorMessage } from '../src/base/errors.ts';
 import { examine, type ExamOptions } from '../src/exam/exam.ts';
 import { type Program, ProgramError } from '../src/exam/program/protocol.ts';
+import { loadGoInBrowser } from './go-host.ts';
 import type { SandboxFault, SandboxMessage, SandboxRequest } from './sandbox-protocol.ts';
 import { compileSource } from './source-program.ts';
 
@@ -38,8 +39,8 @@ function serve(port: MessagePort): void {
   let program: ReturnType<typeof compileSource> = { error: 'It has no source.' };
   const handle = (request: SandboxRequest): void => {
     if (request.type === 'step') return post(answer(program, request.node, request.line));
-    program = compileSource(request.source);
-    if (request.type === 'load') return;
+    program = request.type === 'load-go' ? loadGoInBrowser(request.binary) : compileSource(request.source);
+    if (request.type !== 'examine') return;
     if ('error' in program) post({ type: 'refused', reason: 'does-not-start', message: program.error });
     else runExam(program, request.options, post);
     post({ type: 'ended' });

@@ -111,7 +111,13 @@ export class ExamPlay {
     this.#check();
   }
 
+  /** Ends the play because the cluster makes no progress. A node that has long been blocked explains that better. */
   fail(finding: Finding): never {
+    const longUs = this.#options.subject.heartbeatMs * 1_000;
+    for (const [node, { blocked }] of this.#machines) {
+      if (blocked === undefined || blocked.sinceUs + longUs > this.nowUs) continue;
+      this.#find({ rule: 'deadlock', node, what: `${node} is deadlocked. ${blocked.waits}.` });
+    }
     this.#find(finding);
     throw new PlayEnded();
   }

@@ -27,6 +27,7 @@ export const watchRequestSchema = v.variant('type', [
     node,
     line: v.pipe(text, v.regex(/^[^\r\n]+$/)),
   }),
+  v.strictObject({ type: v.literal('build'), call: serial }),
   v.strictObject({ type: v.literal('stop'), program: serial, node }),
   v.strictObject({ type: v.literal('dispose'), program: serial }),
 ]);
@@ -43,7 +44,9 @@ const updateSchema = v.union([
 export type WatchUpdate = v.InferOutput<typeof updateSchema>;
 
 export const watchMessageSchema = v.variant('type', [
-  v.object({ type: v.literal('welcome'), name: text, kind: text }),
+  v.object({ type: v.literal('welcome'), name: text, kind: text, hasBinary: v.boolean() }),
+  /** The fields of a `GoBinary`. `wasm` is in Base64. */
+  v.object({ type: v.literal('built'), call: serial, wasm: text, support: text, files: v.record(text, text) }),
   v.object({ type: v.literal('update'), update: updateSchema }),
   v.object({ type: v.literal('explained'), call: serial, outcome: outcomeSchema }),
   v.object({ type: v.literal('stepped'), call: serial, answer: text, prints: v.pipe(prints, v.readonly()) }),

@@ -16,10 +16,8 @@ export interface Examiner {
   runAgain(): void;
   /** Runs one check beside the exam, so that its outcome has a picture. Rejects with a sentence. */
   explain(id: string): Promise<Outcome>;
-  /** Nodes of the program as it is now. */
-  openProgram(): RemoteProgram;
-  /** Returns an {@link openProgram} that later changes of the program do not reach, if the page has the program itself. */
-  keepProgram?(): () => RemoteProgram;
+  /** Resolves to a function that gives new nodes of the program. If they run in the page, later changes do not reach them. */
+  keepProgram(): Promise<() => RemoteProgram>;
 }
 
 /** The examiner of the `whitewater test --watch` that serves this page. */

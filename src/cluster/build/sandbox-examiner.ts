@@ -60,11 +60,7 @@ export class SandboxExaminer implements Examiner {
     return outcomes[0];
   }
 
-  openProgram(): RemoteProgram {
-    return this.keepProgram()();
-  }
-
-  keepProgram(): () => RemoteProgram {
+  async keepProgram(): Promise<() => RemoteProgram> {
     const source = this.#source;
     return () => new SandboxProgram({ type: 'load', source });
   }

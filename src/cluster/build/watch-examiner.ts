@@ -11,6 +11,7 @@ import {
   withUpdate,
   WRONG_TOKEN_CODE,
 } from '../../exam/watch-protocol.ts';
+import { loadChunk } from '../cluster-control.ts';
 import { readPageToken, servedAddress } from '../remote/served-page.ts';
 import type { ExamUpdate, WatchExaminer } from './examiner.ts';
 
@@ -43,7 +44,7 @@ export function connectWatchExaminer(
     socket.addEventListener('message', ({ data }) => {
       const message = parseWatchJson(watchMessageSchema, data);
       if (message === undefined) end(UNREADABLE);
-      else if (message.type === 'welcome') resolve((examiner = new SocketExaminer(message.name, message.kind, send)));
+      else if (message.type === 'welcome') resolve((examiner = new SocketExaminer(message, send)));
       else if (message.type === 'update') examiner?.publish(message.update);
       else examiner?.settle(message);
     });
@@ -53,6 +54,7 @@ export function connectWatchExaminer(
 class SocketExaminer implements WatchExaminer {
   readonly name: string;
   readonly kind: string;
+  readonly #hasBinary: boolean;
   readonly #write: (request: WatchRequest) => void;
   readonly #listeners = new Set<(update: ExamUpdate) => void>();
   readonly #calls = new Map<number, (reply: Reply | undefined) => void>();
@@ -61,9 +63,13 @@ class SocketExaminer implements WatchExaminer {
   /** The reason why the socket is closed. */
   #end: string | undefined;
 
-  constructor(name: string, kind: string, write: (request: WatchRequest) => void) {
+  constructor(
+    { name, kind, hasBinary }: Extract<WatchMessage, { readonly type: 'welcome' }>,
+    write: (request: WatchRequest) => void,
+  ) {
     this.name = name;
     this.kind = kind;
+    this.#hasBinary = hasBinary;
     this.#write = write;
   }
 
@@ -83,7 +89,18 @@ class SocketExaminer implements WatchExaminer {
     throw new Error(reply?.type === 'rejected' ? reply.message : (this.#end ?? UNREADABLE));
   }
 
-  openProgram(): RemoteProgram {
+  /** The nodes of a Go lab run in the page. Those of any other program run in the command. */
+  async keepProgram(): Promise<() => RemoteProgram> {
+    if (!this.#hasBinary) return () => this.#openProgram();
+    const reply = await this.#call((call) => ({ type: 'build', call }));
+    if (reply?.type !== 'built')
+      throw new Error(reply?.type === 'rejected' ? reply.message : (this.#end ?? UNREADABLE));
+    const wasm = Uint8Array.from(atob(reply.wasm), (byte) => byte.charCodeAt(0));
+    const { SandboxProgram } = await loadChunk(import('./sandbox-program.ts'));
+    return () => new SandboxProgram({ type: 'load-go', binary: { wasm, support: reply.support, files: reply.files } });
+  }
+
+  #openProgram(): RemoteProgram {
     this.#serial += 1;
     const program = this.#serial;
     let isDisposed = false;

@@ -13,14 +13,14 @@ const fieldNames = {
   voteGranted: ['granted'],
   preVote: ['isPreVote'],
   leaderId: ['leader'],
-  prevLogIndex: ['prevIndex'],
-  prevLogTerm: ['prevTerm'],
-  entries: [],
+  prevLogIndex: ['prevIndex', 'preLogIndex'],
+  prevLogTerm: ['prevTerm', 'preLogTerm'],
+  entries: ['logEntries', 'logs'],
   leaderCommit: ['leaderCommitIndex'],
   success: [],
   matchIndex: [],
-  lastIncludedIndex: [],
-  lastIncludedTerm: [],
+  lastIncludedIndex: ['lastIncludeIndex', 'snapshotIndex'],
+  lastIncludedTerm: ['lastIncludeTerm', 'snapshotTerm'],
   command: ['cmd', 'op', 'value', 'data'],
   role: [],
   vote: ['votedFor'],
@@ -79,7 +79,10 @@ export function parseMapping(value: unknown): Mapping | { readonly error: string
 }
 
 function plain(name: string): string {
-  return name.toLowerCase().replaceAll(/[^a-z\d]/g, '');
+  return name
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]/g, '')
+    .replace(/idx$/, 'index');
 }
 
 export type Fields = Partial<Record<FieldName, unknown>>;

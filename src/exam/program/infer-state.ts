@@ -1,7 +1,7 @@
 import type { Entry, LogPlace, NodeId } from '../../raft/types.ts';
 import { endOf, holds, type Log, type NodeState, termAt } from './node-state.ts';
 import type { RpcOf } from './rpc.ts';
-import { rpcIn, type Send, type Step } from './step.ts';
+import { rpcIn, type Send, snapshotIn, type Step } from './step.ts';
 
 /** Stands for the command of an entry that no message has shown. */
 const UNKNOWN = '?';
@@ -12,10 +12,6 @@ export function inferState(step: Pick<Step, 'node' | 'input' | 'outputs' | 'befo
   let state = step.before;
   const isNews = rpc !== undefined && ['append', 'append-reply', 'snapshot', 'vote-reply'].includes(rpc.kind);
   if (isNews) state = inTerm(state, rpc.term);
-  if (step.input.type === 'snapshot') {
-    const { index } = step.input;
-    state = { ...state, log: compacted(state.log, { index, term: termAt(state.log, index) ?? 0 }) };
-  }
   for (const output of step.outputs) {
     if (output.type === 'send') state = afterSend(step.node, state, output);
     if (output.type === 'apply' || output.type === 'restore') {
@@ -25,7 +21,16 @@ export function inferState(step: Pick<Step, 'node' | 'input' | 'outputs' | 'befo
       state = { ...state, log: compacted(state.log, rpc.last) };
     }
   }
-  return state;
+  const { index } = snapshotIn(step) ?? {};
+  return index === undefined
+    ? state
+    : { ...state, log: compacted(state.log, { index, term: termAt(state.log, index) ?? 0 }) };
+}
+
+/** The inferred state, corrected by what the node reports. `leads` is undefined unless the node says only that of its role. */
+export function withReport(inferred: NodeState, reported: Partial<NodeState>, leads: unknown): NodeState {
+  const state = { ...inTerm(inferred, reported.term ?? 0), ...reported };
+  return leads === false && state.role === 'leader' ? { ...state, role: 'follower' } : state;
 }
 
 function inTerm(state: NodeState, term: number): NodeState {

@@ -1,6 +1,7 @@
+import { isRecord } from '../../base/guards.ts';
 import type { Entry, LogPlace, NodeId } from '../../raft/types.ts';
 import type { Dialect } from './dialect.ts';
-import { nonsense, quoted } from './protocol.ts';
+import { nonsense, ProgramError, quoted } from './protocol.ts';
 import { indexOf, logStart, placeOf, readEntries, wholeOf } from './rpc.ts';
 
 /** The state of Figure 2 that can be drawn. */
@@ -53,11 +54,26 @@ export function readState(state: unknown, dialect: Dialect, maySnapshot: boolean
   const hasLog = fields.log !== undefined && (fields.snapshot !== undefined || !maySnapshot);
   return {
     ...(term !== undefined && { term }),
+    ...(isRecord(state) && state['leads'] === true && { role: 'leader' }),
     ...(fields.role !== undefined && { role: roleOf(fields.role) }),
     ...(fields.vote !== undefined && { vote: voteOf(fields.vote) }),
     ...(commit !== undefined && { commit }),
     ...(hasLog && { log: logOf(fields.log, fields.snapshot, dialect) }),
   };
+}
+
+/** The parts of a state that are only drawn. */
+export type DrawnState = Partial<Pick<NodeState, 'vote' | 'commit' | 'log'>>;
+
+/** Reads the `drawn` of a state. It is a guess, so nonsense in it is no fault of the node. */
+export function readDrawn(drawn: unknown, dialect: Dialect): DrawnState {
+  try {
+    const { term: _term, role: _role, ...rest } = readState(drawn, dialect, true);
+    return rest;
+  } catch (error) {
+    if (error instanceof ProgramError) return {};
+    throw error;
+  }
 }
 
 function roleOf(value: unknown): NodeState['role'] {

@@ -18,13 +18,13 @@ import {
   type World,
 } from '../../timeline/run/world.ts';
 import type { Dialect } from './dialect.ts';
-import { inferState } from './infer-state.ts';
-import { firstState, type NodeState, readState } from './node-state.ts';
+import { inferState, withReport } from './infer-state.ts';
+import { type DrawnState, firstState, type NodeState, readDrawn, readState } from './node-state.ts';
 import { type Answer, ProgramError, type ProgramEvent, type ProgramOutput, readAnswer } from './protocol.ts';
 import { commandOf, readRpc, type Rpc, summarizeRpc } from './rpc.ts';
 import { commandOfSnapshot, formatSnapshot, formatWrite } from './service-data.ts';
 import { type SnapshotKeys, StepEvents } from './step-events.ts';
-import { describeInput, type Send, type Step, type StepInput, type StepOutput } from './step.ts';
+import { describeInput, type Send, snapshotIn, type Step, type StepInput, type StepOutput } from './step.ts';
 
 /** The most prints of one step on the timeline. */
 const MAX_PRINTS = 50;
@@ -37,6 +37,12 @@ export class ProgramMachine {
   /** The node has sent a reply in a later step than that of its request, so it is not certain which request a reply answers. */
   answersLate = false;
   hasSnapshot = false;
+  /** The state at its last save. */
+  saved: NodeState = firstState;
+  /** These parts of its state are in the picture, but no scenario or rule sees them. */
+  drawn: DrawnState = {};
+  /** The node says where its threads wait, because a call into it does not return. */
+  blocked: { readonly sinceUs: number; readonly waits: string } | undefined;
 
   constructor(nodes: readonly NodeId[], snapshots?: SnapshotKeys) {
     this.events = new StepEvents(nodes, snapshots);
@@ -188,7 +194,8 @@ export class ProgramNode implements SimulatedNode {
 
   #start(nowUs: number): Rest | undefined {
     const { machine } = this.#ports;
-    const { saved } = machine.events;
+    const { saved } = machine;
+    machine.drawn = {};
     this.#isStarted = true;
     machine.state = { ...saved, role: 'follower', commit: saved.log.base.index };
     // Half of the range fits a signed integer of any language.
@@ -244,19 +251,27 @@ export class ProgramNode implements SimulatedNode {
 
   #execute(head: StepHead, { effects, state, wakeAtMs }: Answer): void {
     const { machine, dialect, onStep } = this.#ports;
-    const { atUs, clockMs, input } = head;
+    const { atUs, clockMs } = head;
+    // A message that does not reach the node's Raft proves nothing about it.
+    const input: StepInput = effects.some(({ type }) => type === 'ignore') ? { type: 'wake' } : head.input;
     // A failing disk stops the node at the last save of the step, because the most has happened by then.
     const error = injectedWriteError(this.id, this.#world.machines[this.id]?.writes ?? 'kept');
     const failedAt = error === undefined ? -1 : effects.map(({ type }) => type).lastIndexOf('save');
-    const done = (failedAt === -1 ? effects : effects.slice(0, failedAt)).filter((effect) => effect.type !== 'note');
+    const done = (failedAt === -1 ? effects : effects.slice(0, failedAt)).filter(
+      (effect) => effect.type !== 'note' && effect.type !== 'ignore',
+    );
     const outputs = done.map((effect) => this.#readOutput(input, effect));
-    machine.hasSnapshot ||= input.type === 'snapshot' || (input.type === 'message' && input.rpc.kind === 'snapshot');
+    machine.hasSnapshot ||=
+      snapshotIn({ input, outputs }) !== undefined || (input.type === 'message' && input.rpc.kind === 'snapshot');
     const reported = failedAt === -1 ? readState(state, dialect, machine.hasSnapshot) : {};
-    const partial = { node: this.id, before: machine.state, outputs, ...head };
-    const after = failedAt === -1 ? { ...inferState(partial), ...reported } : machine.state;
+    const partial = { node: this.id, before: machine.state, outputs, ...head, input };
+    const after = failedAt === -1 ? withReport(inferState(partial), reported, state?.['leads']) : machine.state;
     const step: Step = { after, reported, isCutShort: failedAt !== -1, ...partial };
     machine.state = after;
-    machine.events.describe(step, (body) => this.#emit(atUs, body));
+    if (failedAt === -1 && outputs.some(({ type }) => type === 'save')) machine.saved = after;
+    const waits = state?.['waits'];
+    machine.blocked = typeof waits === 'string' ? { sinceUs: machine.blocked?.sinceUs ?? atUs, waits } : undefined;
+    this.#draw(step, failedAt === -1 ? state?.['drawn'] : undefined);
     for (const [place, effect] of done.entries()) {
       const output = outputs[place];
       if (effect.type !== 'send' || output?.type !== 'send') continue;
@@ -267,7 +282,19 @@ export class ProgramNode implements SimulatedNode {
     onStep(step);
   }
 
-  #readOutput(input: StepInput, effect: Exclude<Answer['effects'][number], { readonly type: 'note' }>): StepOutput {
+  #draw(step: Step, drawn: unknown): void {
+    const { machine, dialect } = this.#ports;
+    const before = { ...step.before, ...machine.drawn };
+    if (drawn !== undefined) machine.drawn = readDrawn(drawn, dialect);
+    machine.events.describe({ ...step, before, after: { ...step.after, ...machine.drawn } }, (body) =>
+      this.#emit(step.atUs, body),
+    );
+  }
+
+  #readOutput(
+    input: StepInput,
+    effect: Exclude<Answer['effects'][number], { readonly type: 'note' | 'ignore' }>,
+  ): StepOutput {
     const { machine, dialect } = this.#ports;
     switch (effect.type) {
       case 'save':
@@ -280,8 +307,15 @@ export class ProgramNode implements SimulatedNode {
       case 'apply': {
         const command = commandOf(effect.command);
         this.#service = { index: effect.index, command: command ?? this.#service?.command };
-        return { type: 'apply', index: effect.index + dialect.shifts.apply, command };
+        return {
+          type: 'apply',
+          index: effect.index + dialect.shifts.apply,
+          command,
+          skipsNothing: effect.skipsNothing,
+        };
       }
+      case 'compact':
+        return { ...effect, index: effect.index + dialect.shifts.apply };
       case 'restore':
         this.#service = { index: effect.index, command: commandOfSnapshot(commandOf(effect.data)) };
         return { type: 'restore', index: effect.index + dialect.shifts.apply, data: effect.data };

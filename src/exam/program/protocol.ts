@@ -65,8 +65,10 @@ export type ProgramEvent =
 export type ProgramEffect =
   | { readonly type: 'save'; readonly disk: unknown }
   | { readonly type: 'send'; readonly to: NodeId; readonly body: unknown }
-  | { readonly type: 'apply'; readonly index: number; readonly command: unknown }
+  | { readonly type: 'apply'; readonly index: number; readonly command: unknown; readonly skipsNothing: boolean }
   | { readonly type: 'restore'; readonly index: number; readonly data: unknown }
+  | { readonly type: 'compact'; readonly index: number; readonly data: string }
+  | { readonly type: 'ignore' }
   | { readonly type: 'note'; readonly text: string };
 
 export interface Answer {
@@ -126,14 +128,20 @@ function parseObject(line: string): Readonly<Record<string, unknown>> {
 }
 
 function readEffect(effect: unknown, nodes: readonly NodeId[]): ProgramEffect {
-  const { save, send, apply, restore, note } = isRecord(effect) ? effect : {};
+  const { save, send, apply, restore, note, compact, ignore } = isRecord(effect) ? effect : {};
   if (isRecord(send)) {
     const to = nodes.find((node) => node === send['to']);
     if (to === undefined) throw nonsense(`sends a message to ${quoted(send['to'])}; the nodes are ${nodes.join(', ')}`);
     if (!isRecord(send['body'])) throw nonsense(`sends ${quoted(send['body'])}, but a message must be an object`);
     return { type: 'send', to, body: send['body'] };
   }
-  if (isRecord(apply)) return { type: 'apply', index: indexOf(apply, 'applies an entry'), command: apply['command'] };
+  if (isRecord(apply)) {
+    const { command, skipsNothing } = apply;
+    return { type: 'apply', index: indexOf(apply, 'applies an entry'), command, skipsNothing: skipsNothing === true };
+  }
+  if (isRecord(compact))
+    return { type: 'compact', index: indexOf(compact, 'compacts its log'), data: String(compact['data']) };
+  if (ignore === true) return { type: 'ignore' };
   if (isRecord(restore)) {
     return { type: 'restore', index: indexOf(restore, 'restores a snapshot'), data: restore['data'] };
   }

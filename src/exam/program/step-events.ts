@@ -144,6 +144,7 @@ export class StepEvents {
     this.#log = after.log;
     this.#advanceCommit(step, Math.min(after.commit, endOf(after.log).index));
     for (const output of outputs) {
+      if (output.type === 'compact') this.#snapshots?.set(output.data, [...this.#store]);
       if (output.type === 'restore') this.#restore(output.index, typeof output.data === 'string' ? output.data : '');
       const written = output.type === 'apply' ? parseWrite(output.command) : undefined;
       if (written !== undefined) this.#store.set(written.key, written.value);

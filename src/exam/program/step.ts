@@ -46,11 +46,26 @@ export interface Send {
 export type StepOutput =
   | Send
   | { readonly type: 'save' }
-  | { readonly type: 'apply'; readonly index: number; readonly command: string | undefined }
+  | {
+      readonly type: 'apply';
+      readonly index: number;
+      readonly command: string | undefined;
+      readonly skipsNothing?: boolean;
+    }
+  /** The node's own service has made a snapshot. */
+  | { readonly type: 'compact'; readonly index: number; readonly data: string }
   | { readonly type: 'restore'; readonly index: number; readonly data: unknown };
 
 export function sendsOf({ outputs }: Pick<Step, 'outputs'>): readonly Send[] {
   return outputs.filter((output) => output.type === 'send');
+}
+
+/** The snapshot that the node's service has made in this step. */
+export function snapshotIn({
+  input,
+  outputs,
+}: Pick<Step, 'input' | 'outputs'>): { readonly index: number; readonly data: string } | undefined {
+  return outputs.find((output) => output.type === 'compact') ?? (input.type === 'snapshot' ? input : undefined);
 }
 
 /** The message that the step handles. */

@@ -2,7 +2,7 @@ import { listed, shown } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { endOf, termAt } from '../program/node-state.ts';
 import { quoted } from '../program/protocol.ts';
-import { rpcIn, sendsOf, type StepInput } from '../program/step.ts';
+import { rpcIn, sendsOf, snapshotIn, type Step, type StepOutput } from '../program/step.ts';
 import type { ExamRuleId, Finding } from './exam-rules.ts';
 import { ancestorAt, type KnownEntry, nameEntry } from './known-entries.ts';
 import { type Case, checkNotStale, finding, promiseEntry } from './node-record.ts';
@@ -14,9 +14,10 @@ export class CommitRules {
   /** The snapshots of the service, as `index/data`. */
   readonly #snapshots = new Set<string>();
 
-  noteInput(input: StepInput): void {
-    if (input.type === 'propose') this.#proposed.add(input.command);
-    if (input.type === 'snapshot') this.#snapshots.add(`${input.index}/${input.data}`);
+  noteInput(step: Step): void {
+    if (step.input.type === 'propose') this.#proposed.add(step.input.command);
+    const snapshot = snapshotIn(step);
+    if (snapshot !== undefined) this.#snapshots.add(`${snapshot.index}/${snapshot.data}`);
   }
 
   /** The node treats the entry at that index as committed. */
@@ -47,7 +48,10 @@ export class CommitRules {
     return finding(one, followerRuleOf(one), `commits ${name}, but ${fault}.`);
   }
 
-  checkApply(one: Case, index: number, command: string | undefined): Finding | undefined {
+  checkApply(
+    one: Case,
+    { index, command, skipsNothing }: Extract<StepOutput, { readonly type: 'apply' }>,
+  ): Finding | undefined {
     const { step, record } = one;
     const { applied } = record.life;
     if (index <= applied) return finding(one, 'applies-out-of-order', `applies entry ${index} after entry ${applied}.`);
@@ -57,9 +61,13 @@ export class CommitRules {
     // A node may keep its no-ops from the service.
     for (let skipped = applied + 1; skipped < index; skipped += 1) {
       const missed = this.#commandAt(one, skipped);
-      if (missed === undefined) continue;
+      if (missed === undefined && skipsNothing !== true) continue;
       const rule = skipped <= record.snapshotIndex ? 'snapshot-not-restored' : 'applies-out-of-order';
-      return finding(one, rule, `applies entry ${index}, but its service has not got entry ${skipped}, ${missed}.`);
+      return finding(
+        one,
+        rule,
+        `applies entry ${index}, but its service has not got entry ${skipped}${missed === undefined ? '' : `, ${missed}`}.`,
+      );
     }
     const [expected, first] = [this.#commandAt(one, index), this.#applied.get(index)];
     if (first === undefined) this.#applied.set(index, { command, node: step.node });

@@ -275,6 +275,12 @@ export const examRules = {
     cause:
       'A loop never ends, or the program waits for something. A process that speaks JSON lines may not have flushed its output.',
   },
+  deadlock: {
+    source: 'Figure 2, Followers, rule 1',
+    rule: 'A node always goes on answering, so no thread keeps the others waiting.',
+    cause:
+      'The lock is held during a send on a channel, an RPC or a sleep. Or it is taken twice, or a return leaves it locked.',
+  },
   'program-floods': {
     source: PROTOCOL,
     rule: 'A node does a bounded amount of work for each input.',

@@ -1,6 +1,6 @@
 import { endOf, entryAt, holds, termAt } from '../program/node-state.ts';
 import { commandIn, lastIndexIn, type RpcOf } from '../program/rpc.ts';
-import { rpcIn, type Send, sendsOf } from '../program/step.ts';
+import { rpcIn, type Send, sendsOf, snapshotIn } from '../program/step.ts';
 import type { ExamRuleId, Finding } from './exam-rules.ts';
 import { ancestorAt, isNewer, nameEntry } from './known-entries.ts';
 import {
@@ -24,7 +24,7 @@ export function noteInput(one: Case): void {
     const isInSnapshot = record.snapshotIndex > 0 && record.entry.index <= record.snapshotIndex;
     record.suspect = lostInRestart(one, isInSnapshot ? 'snapshot-not-saved' : 'log-not-saved');
   }
-  const snapshotIndex = input.type === 'snapshot' ? input.index : rpc?.kind === 'snapshot' ? rpc.last.index : undefined;
+  const snapshotIndex = snapshotIn(step)?.index ?? (rpc?.kind === 'snapshot' ? rpc.last.index : undefined);
   if (snapshotIndex !== undefined) {
     record.snapshotIndex = Math.max(record.snapshotIndex, snapshotIndex);
     if (record.suspect === 'drops-matching-entries') record.suspect = 'snapshot-drops-entries';

@@ -27,7 +27,7 @@ export class Referee {
     const { role, commit = 0 } = step.reported;
     if (step.input.type === 'start') one.record.life = newLife();
     noteInput(one);
-    this.#commits.noteInput(step.input);
+    this.#commits.noteInput(step);
     this.#elections.noteNews(one);
     for (const output of step.outputs) {
       const found = output.type === 'send' ? this.#checkSend(one, output) : undefined;
@@ -67,7 +67,7 @@ export class Referee {
   }
 
   #checkService(one: Case, output: StepOutput): Finding | undefined {
-    if (output.type === 'apply') return this.#commits.checkApply(one, output.index, output.command);
+    if (output.type === 'apply') return this.#commits.checkApply(one, output);
     return output.type === 'restore' ? this.#commits.checkRestore(one, output.index, output.data) : undefined;
   }
 

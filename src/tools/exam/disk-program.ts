@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { basename, extname, resolve } from 'node:path';
 import { filesOfFolder, isSourceCode } from './folder-files.ts';
+import { LabBuilder } from './go-lab/build-lab.ts';
 import type { Launch } from './run-exam.ts';
 import { filesOfScript } from './script-file.ts';
 
@@ -8,7 +9,7 @@ import { filesOfScript } from './script-file.ts';
 export interface DiskProgram {
   /** The file or command, as the person typed it. */
   readonly name: string;
-  /** `TypeScript`, `A command`. */
+  /** `TypeScript`, `Go`, `A command`. */
   readonly kind: string;
   readonly launch: Launch;
   /** Its files as they are now, without the runs that the exam saves in the folder `out`. */
@@ -27,6 +28,9 @@ export interface ProgramFiles {
 /** The program that the arguments of `whitewater test` name. */
 export function chooseProgram(words: readonly string[], isAfterDashes: boolean): DiskProgram {
   const [first = ''] = words;
+  const isFolder =
+    words.length === 1 && !isAfterDashes && statSync(first, { throwIfNoEntry: false })?.isDirectory() === true;
+  if (isFolder) return labAt(first);
   const isScript = words.length === 1 && /\.[cm]?[jt]s$/.test(first) && !isAfterDashes;
   return isScript ? scriptAt(first) : commandOf(words);
 }
@@ -50,6 +54,11 @@ function scriptAt(path: string): DiskProgram {
     launch: { script: path },
     files: () => ({ sources: filesOfScript(path), others: [] }),
   };
+}
+
+function labAt(folder: string): DiskProgram {
+  const lab = new LabBuilder(folder);
+  return { name: folder, kind: 'Go', launch: { lab }, files: () => ({ sources: lab.files(), others: [] }) };
 }
 
 function commandOf(words: readonly string[]): DiskProgram {

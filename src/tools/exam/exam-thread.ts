@@ -2,6 +2,7 @@ import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_thread
 import { examine } from '../../exam/exam.ts';
 import { type Program, ProgramError } from '../../exam/program/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
+import { loadGoProgram } from './go-lab/node-host.ts';
 import { BuildError } from './script-file.ts';
 import { loadScriptProgram } from './thread-script.ts';
 import { SHARED, type StepRequest, type StepResult, type ThreadMessage, type ThreadTask } from './thread-protocol.ts';
@@ -52,7 +53,13 @@ function watched(program: Program, { shared, fatalSteps }: ThreadTask): Program 
 
 function run(task: ThreadTask): void {
   try {
-    const program = task.script === undefined ? processProgram(task) : loadScriptProgram(task.script);
+    const { code } = task;
+    const program =
+      code === undefined
+        ? processProgram(task)
+        : typeof code === 'string'
+          ? loadScriptProgram(code)
+          : loadGoProgram(code);
     for (const event of examine(watched(program, task), task.options, () => performance.now())) post(event);
   } catch (error) {
     if (!(error instanceof BuildError)) throw error;

@@ -1,11 +1,14 @@
 import { MessageChannel } from 'node:worker_threads';
 import type { ExamEvent, ExamOptions } from '../../exam/exam.ts';
+import type { LabBuilder } from './go-lab/build-lab.ts';
 import { NodeProcesses } from './node-processes.ts';
+import { BuildError } from './script-file.ts';
 import { faultOfThread, START_FACTOR, startThread, watchSteps } from './step-limits.ts';
 import { type Fault, SHARED, type StepRequest, type ThreadMessage, type ThreadTask } from './thread-protocol.ts';
 
-/** A file in TypeScript or JavaScript, or a command with its arguments. */
-export type Launch = { readonly script: string } | { readonly command: readonly string[] };
+/** A file in TypeScript or JavaScript, a command with its arguments, or a Go lab. */
+export type Launch =
+  { readonly script: string } | { readonly command: readonly string[] } | { readonly lab: LabBuilder };
 
 export interface ExamRun {
   readonly program: Launch;
@@ -24,6 +27,15 @@ const MAX_THREADS = 6;
 
 /** Runs the exam in a thread. If a step hangs or ends the thread, a new one continues, and fails at that step. Leaves no process behind. */
 export async function runExam(run: ExamRun): Promise<void> {
+  const { program, signal } = run;
+  let code: ThreadTask['code'] = 'script' in program ? program.script : undefined;
+  try {
+    if ('lab' in program) code = await program.lab.build(signal);
+  } catch (error) {
+    if (!(error instanceof BuildError)) throw error;
+    if (!signal.aborted) run.onEvent({ type: 'refused', reason: 'does-not-start', message: error.message });
+    return;
+  }
   const fatalSteps = new Map<number, Fault>();
   const endMs = performance.now() + run.options.budgetMs;
   let { checks, explained } = run.options;
@@ -34,7 +46,7 @@ export async function runExam(run: ExamRun): Promise<void> {
   };
   for (let threads = 1; ; threads += 1) {
     const options = { ...run.options, checks, explained, budgetMs: Math.max(0, endMs - performance.now()) };
-    const fatal = await runThread({ ...run, options, onEvent }, fatalSteps);
+    const fatal = await runThread({ ...run, options, onEvent }, { code, fatalSteps });
     if (fatal === undefined) return;
     fatalSteps.set(fatal.key, fatal.fault);
     if (threads === MAX_THREADS) {
@@ -53,17 +65,11 @@ interface FatalStep {
   readonly fault: Fault;
 }
 
-async function runThread(run: ExamRun, fatalSteps: ThreadTask['fatalSteps']): Promise<FatalStep | undefined> {
+async function runThread(run: ExamRun, given: Pick<ThreadTask, 'code' | 'fatalSteps'>): Promise<FatalStep | undefined> {
   const { program, options, signal, stepMs } = run;
   const shared = new Int32Array(new SharedArrayBuffer(4 * Object.keys(SHARED).length));
   const { port1: own, port2: port } = new MessageChannel();
-  const task: ThreadTask = {
-    script: 'script' in program ? program.script : undefined,
-    options,
-    shared,
-    port,
-    fatalSteps,
-  };
+  const task: ThreadTask = { ...given, options, shared, port };
   const processes = new NodeProcesses('command' in program ? program.command : []);
   const killAll = (): void => processes.killAll();
   process.on('exit', killAll);

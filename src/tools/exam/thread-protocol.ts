@@ -1,12 +1,13 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ExamEvent, ExamOptions } from '../../exam/exam.ts';
+import type { GoBinary } from '../../exam/go-lab/go-program.ts';
 import type { ProgramError } from '../../exam/program/protocol.ts';
 import type { NodeId } from '../../raft/types.ts';
 
 /** The data with which the thread of an exam starts. */
 export interface ThreadTask {
-  /** The file of a script. Undefined: the main thread runs the processes of a command. */
-  readonly script: string | undefined;
+  /** The file of a script, or a built lab. Undefined: the main thread runs the processes of a command. */
+  readonly code: string | GoBinary | undefined;
   readonly options: ExamOptions;
   /** Has the fields of {@link SHARED}. */
   readonly shared: Int32Array;

@@ -124,7 +124,7 @@ describe('whitewater test --watch', () => {
   it('runs each node of a script in its own thread, with a limit of time', slow, async () => {
     const script = 'export class Raft { constructor(host) { console.log(host.id); } onTimer() { for (;;); } }';
     const { examiner } = await watch({ 'raft.ts': script }, '--step-timeout=1000', 'raft.ts');
-    const program = examiner.openProgram();
+    const program = (await examiner.keepProgram())();
     expect((await program.step('n1', startOf('n1'))).prints).toEqual(['n1']);
     const hanging = program.step('n1', WAKE).catch((error: unknown) => error);
     expect((await program.step('n2', startOf('n2'))).prints).toEqual(['n2']);
@@ -136,7 +136,7 @@ describe('whitewater test --watch', () => {
     const { command, examiner, address, token, pids } = await watch(nodeWith(), ...nodeCommand);
     const living = (): number => pids().filter(isRunning).length;
     await command.waitForFact('totals');
-    const program = examiner.openProgram();
+    const program = (await examiner.keepProgram())();
     for (let at = 0; at < MAX_NODES; at += 1) await program.step(`n${at}`, startOf('n1'));
     await expect(program.step('more', startOf('n1'))).rejects.toThrow(`runs ${MAX_NODES} nodes already`);
     program.stop('n1');
@@ -150,7 +150,7 @@ describe('whitewater test --watch', () => {
     await expect.poll(living).toBe(1);
     socket.terminate();
     await expect.poll(living).toBe(0);
-    await examiner.openProgram().step('n1', startOf('n1'));
+    await (await examiner.keepProgram())().step('n1', startOf('n1'));
     expect((await command.end()).code).toBe(0);
     await expect.poll(living).toBe(0);
     expect(startsOf(command)).toHaveLength(1);

@@ -19,7 +19,7 @@ export class LiveNode {
   #fault: Fault | undefined;
   #settle: ((result: StepResult) => void) | undefined;
 
-  constructor(id: NodeId, launch: Launch, stepMs: number) {
+  constructor(id: NodeId, launch: Exclude<Launch, { readonly lab: unknown }>, stepMs: number) {
     this.#id = id;
     this.#stepMs = stepMs;
     this.#runner =

@@ -23,7 +23,12 @@ export class PageSession {
   constructor(exam: WatchedExam, send: (message: WatchMessage) => void) {
     this.#exam = exam;
     this.#send = send;
-    send({ type: 'welcome', name: exam.program.name, kind: exam.program.kind });
+    send({
+      type: 'welcome',
+      name: exam.program.name,
+      kind: exam.program.kind,
+      hasBinary: 'lab' in exam.program.launch,
+    });
     this.#unsubscribe = exam.subscribe((update) => send({ type: 'update', update }));
   }
 
@@ -33,6 +38,8 @@ export class PageSession {
         return this.#exam.runAgain();
       case 'explain':
         return this.#reply(request.call, this.#explain(request.call, request.id));
+      case 'build':
+        return this.#reply(request.call, this.#build(request.call));
       case 'step':
         return this.#reply(request.call, this.#step(request));
       case 'stop':
@@ -65,6 +72,11 @@ export class PageSession {
     } finally {
       this.#explanations.delete(explanation);
     }
+  }
+
+  async #build(call: number): Promise<WatchMessage> {
+    const { wasm, support, files } = await this.#exam.build();
+    return { type: 'built', call, wasm: Buffer.from(wasm).toString('base64'), support, files };
   }
 
   async #step({ call, program, node: id, line }: StepCall): Promise<WatchMessage> {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../base/errors.ts';
 import { shown } from '../../../base/text.ts';
 import type { ExamEvent, ExamOptions, Outcome } from '../../../exam/exam.ts';
+import type { GoBinary } from '../../../exam/go-lab/go-program.ts';
 import { type WatchUpdate, withUpdate } from '../../../exam/watch-protocol.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import type { DiskProgram, ProgramFiles } from '../disk-program.ts';
@@ -110,7 +111,16 @@ export class WatchedExam {
   }
 
   startNode(id: NodeId): LiveNode {
-    return new LiveNode(id, this.program.launch, this.#settings.stepMs);
+    const { launch } = this.program;
+    if ('lab' in launch) throw new Error('cannot start here, because the nodes of a lab run in the page');
+    return new LiveNode(id, launch, this.#settings.stepMs);
+  }
+
+  /** The WebAssembly of a lab as it is now. Rejects with a sentence. */
+  async build(): Promise<GoBinary> {
+    const { launch } = this.program;
+    if (!('lab' in launch)) throw new Error('Only a lab has a binary.');
+    return launch.lab.build(this.#present.signal);
   }
 
   /** During `work` the program runs, so it may write files. */

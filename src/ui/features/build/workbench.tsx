@@ -38,8 +38,7 @@ export function Workbench({ session, name, remark, editor, tools }: WorkbenchPro
     actions.attempt(async () => {
       if (traits === undefined) return;
       const { playProgram } = await loadChunk(import('../../shell/runs/program.ts'));
-      const { examiner } = session;
-      const openProgram = examiner.keepProgram?.() ?? (() => examiner.openProgram());
+      const openProgram = await session.examiner.keepProgram();
       await playProgram(store, actions, { name, traits, openProgram, ...(from && { from }) });
     });
   const watch = (): void => {

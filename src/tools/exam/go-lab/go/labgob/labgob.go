@@ -1,0 +1,17 @@
+// Package labgob stands in for that of the course, if the folder has none. It gives no warnings.
+package labgob
+
+import (
+	"encoding/gob"
+	"io"
+)
+
+type (
+	LabEncoder = gob.Encoder
+	LabDecoder = gob.Decoder
+)
+
+func NewEncoder(w io.Writer) *LabEncoder          { return gob.NewEncoder(w) }
+func NewDecoder(r io.Reader) *LabDecoder          { return gob.NewDecoder(r) }
+func Register(value interface{})                  { gob.Register(value) }
+func RegisterName(name string, value interface{}) { gob.RegisterName(name, value) }

@@ -1,0 +1,41 @@
+package service
+
+import (
+	"runtime"
+	"strconv"
+
+	"lab/whitewater/bridge"
+)
+
+// watch reports the state of the node, and the calls into it that have not returned.
+type watch struct {
+	picture   picture
+	isProbing bool
+}
+
+func (w *watch) track(name string, work func()) {
+	bridge.Do("enter", name)
+	work()
+	bridge.Do("leave", name)
+}
+
+// probe reports the state. GetState can wait for a lock, so it has a goroutine of its own.
+func (s *service) probe() {
+	if s.isProbing || !s.node.IsValid() {
+		return
+	}
+	s.isProbing = true
+	go s.call("GetState", func() {
+		state := s.invoke("GetState")
+		s.isProbing = false
+		drawn := s.picture.draw(s.snapshotIndex(), *bridge.Placeholder(s.disk))
+		bridge.Do("state", `{"term":`+bridge.JSON(state[0])+`,"leads":`+strconv.FormatBool(state[1].Bool())+`,"drawn":`+drawn+`}`)
+	})
+}
+
+const maxStackBytes = 1 << 18
+
+func reportStacks() {
+	text := make([]byte, maxStackBytes)
+	bridge.Do("stacks", string(text[:runtime.Stack(text, true)]))
+}
