@@ -38,6 +38,16 @@ export const mistakes: readonly Mistake[] = [
   mistake('the same timeout on all nodes', 'elects-a-leader', 'split-votes', [
     ['ELECTION_MS * (1 + this.host.random())', 'ELECTION_MS'],
   ]),
+  mistake(
+    'a vote in a term that is not adopted',
+    'elects-a-leader',
+    'ignores-higher-term',
+    [
+      [enterTerm, "if (message.type !== 'RequestVote' && message.term > this.currentTerm) this.enterTerm"],
+      ['const isCurrent = term === this.currentTerm;', 'const isCurrent = term >= this.currentTerm;'],
+    ],
+    null,
+  ),
   mistake('no reply to RequestVote', 'elects-a-leader', 'no-answer', [[voteReply, '']]),
   mistake('a majority of all nodes', 'replaces-a-leader', 'never-leads', [
     ['if (this.isMajority(this.votes.size))', 'if (this.votes.size > this.host.peers.length)'],

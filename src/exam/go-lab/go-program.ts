@@ -62,6 +62,7 @@ class GoNode {
   #written = '';
   #state: string | undefined;
   #stacks = '';
+  #hasSnapshot = false;
   /** The calls into the node that have not returned, the oldest first. `waits` is set once one has taken long. */
   #calls: { readonly name: string; readonly sinceMs: number; waits?: string }[] = [];
 
@@ -72,11 +73,15 @@ class GoNode {
 
   step(input: ProgramInput): ProgramOutput {
     [this.#effects, this.#written, this.#state] = [[], '', undefined];
+    if ('start' in input) this.#hasSnapshot = textOf(input.start.disk, 'snapshot') !== '';
+    const hadSnapshot = this.#hasSnapshot;
     const instance = this.#guarded(() => this.#run(input));
     if (instance.exitCode !== undefined) {
       const { message, prints } = describeExit(instance.exitCode, this.#written, this.#files);
       throw new ProgramError('program-fails', message, prints);
     }
+    // Only the last save counts, because a node may save its state and its snapshot one after the other.
+    if (hadSnapshot && !this.#hasSnapshot) this.#effects.push('{"erase":true}');
     const waits = this.#calls[0]?.waits;
     const state = waits === undefined ? (this.#state ?? 'null') : JSON.stringify({ waits });
     const wakeAt = JSON.stringify(instance.wakeAtMs);
@@ -142,6 +147,7 @@ class GoNode {
   }
 
   readonly #take = (kind: string, value: string): void => {
+    if (kind === 'save') this.#hasSnapshot = !value.includes('"snapshot":""');
     if (kind === 'state') this.#state = value;
     else if (kind === 'stacks') this.#stacks = value;
     else if (kind === 'enter') this.#calls.push({ name: value, sinceMs: this.#instance?.nowMs ?? 0 });

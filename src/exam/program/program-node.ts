@@ -314,6 +314,8 @@ export class ProgramNode implements SimulatedNode {
           skipsNothing: effect.skipsNothing,
         };
       }
+      case 'erase':
+        return effect;
       case 'compact':
         return { ...effect, index: effect.index + dialect.shifts.apply };
       case 'restore':

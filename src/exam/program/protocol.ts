@@ -69,6 +69,7 @@ export type ProgramEffect =
   | { readonly type: 'restore'; readonly index: number; readonly data: unknown }
   | { readonly type: 'compact'; readonly index: number; readonly data: string }
   | { readonly type: 'ignore' }
+  | { readonly type: 'erase' }
   | { readonly type: 'note'; readonly text: string };
 
 export interface Answer {
@@ -128,7 +129,7 @@ function parseObject(line: string): Readonly<Record<string, unknown>> {
 }
 
 function readEffect(effect: unknown, nodes: readonly NodeId[]): ProgramEffect {
-  const { save, send, apply, restore, note, compact, ignore } = isRecord(effect) ? effect : {};
+  const { save, send, apply, restore, note, compact, ignore, erase } = isRecord(effect) ? effect : {};
   if (isRecord(send)) {
     const to = nodes.find((node) => node === send['to']);
     if (to === undefined) throw nonsense(`sends a message to ${quoted(send['to'])}; the nodes are ${nodes.join(', ')}`);
@@ -141,6 +142,7 @@ function readEffect(effect: unknown, nodes: readonly NodeId[]): ProgramEffect {
   }
   if (isRecord(compact))
     return { type: 'compact', index: indexOf(compact, 'compacts its log'), data: String(compact['data']) };
+  if (erase === true) return { type: 'erase' };
   if (ignore === true) return { type: 'ignore' };
   if (isRecord(restore)) {
     return { type: 'restore', index: indexOf(restore, 'restores a snapshot'), data: restore['data'] };

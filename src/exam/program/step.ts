@@ -46,6 +46,8 @@ export interface Send {
 export type StepOutput =
   | Send
   | { readonly type: 'save' }
+  /** The last save has removed the snapshot from the disk. */
+  | { readonly type: 'erase' }
   | {
       readonly type: 'apply';
       readonly index: number;

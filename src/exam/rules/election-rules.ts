@@ -23,6 +23,13 @@ export class ElectionRules {
     const { step, record } = one;
     const { term, role } = step.reported;
     if (term === undefined) return undefined;
+    if (term < record.life.term && term >= step.before.term) {
+      return finding(
+        one,
+        'ignores-higher-term',
+        `stays in term ${term}, although it has acted in term ${record.life.term}.`,
+      );
+    }
     if (term < record.life.term) {
       return finding(one, 'term-goes-back', `goes back from term ${record.life.term} to term ${term}.`);
     }

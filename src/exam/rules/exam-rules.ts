@@ -233,6 +233,11 @@ export const examRules = {
     rule: 'A snapshot is on the disk, together with the log after it, before the node answers.',
     cause: 'A save is missing after a snapshot is installed, or the start does not read it.',
   },
+  'snapshot-erased': {
+    source: '§7',
+    rule: 'A snapshot stays on the disk until a newer one replaces it, because the entries in it are discarded.',
+    cause: 'persist() still calls Save with nil as the snapshot, or with a field that the start does not fill.',
+  },
   'snapshot-drops-entries': {
     source: 'Figure 13, rule 6, and §7',
     rule: 'If the log has the last entry of a snapshot, the entries after it stay.',
@@ -267,7 +272,7 @@ export const examRules = {
   'program-fails': {
     source: PROTOCOL,
     rule: 'A node answers every input, whatever the network delivers.',
-    cause: 'Often an index outside the log, for a late message or after a snapshot.',
+    cause: 'An index is outside the log, for a late message or after a snapshot.',
   },
   'program-hangs': {
     source: PROTOCOL,

@@ -5,7 +5,7 @@ import { ElectionRules } from './election-rules.ts';
 import type { Finding } from './exam-rules.ts';
 import { KnownEntries } from './known-entries.ts';
 import { checkAppend, checkAppendReply, checkLog, noteInput } from './log-rules.ts';
-import { type Case, newLife, type NodeRecord } from './node-record.ts';
+import { type Case, finding, newLife, type NodeRecord } from './node-record.ts';
 
 /**
  * Checks each step against Figures 2 and 13. It judges only what is certain: messages, what the service gets, and the state that a node
@@ -67,6 +67,8 @@ export class Referee {
   }
 
   #checkService(one: Case, output: StepOutput): Finding | undefined {
+    if (output.type === 'erase')
+      return finding(one, 'snapshot-erased', 'saves its state, and erases its snapshot with that save.');
     if (output.type === 'apply') return this.#commits.checkApply(one, output);
     return output.type === 'restore' ? this.#commits.checkRestore(one, output.index, output.data) : undefined;
   }
