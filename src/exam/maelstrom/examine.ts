@@ -29,7 +29,8 @@ export async function examineMaelstrom(
   try {
     const surveyed = await survey(host, options.mapping);
     if (surveyed.startFault !== undefined) {
-      return onEvent({ type: 'refused', reason: 'does-not-start', message: surveyed.startFault });
+      onEvent({ type: 'refused', reason: 'does-not-start', message: surveyed.startFault });
+      return;
     }
     await new RealTimeExam(host, options, surveyed, endMs, onEvent).run();
     if (surveyed.unknownName === undefined) return;
@@ -87,7 +88,10 @@ class RealTimeExam {
     const [first] = this.#open.keys();
     const failure = explainRecording(this.#survey.cluster, this.#options.seed, undefined);
     // A node that ends without any fault would end in every scenario.
-    if (failure !== undefined && first !== undefined) return this.#finish(first, { type: 'failed', failure });
+    if (failure !== undefined && first !== undefined) {
+      this.#finish(first, { type: 'failed', failure });
+      return;
+    }
     const random = [...this.#open.keys()].find(({ stage }) => stage === 'random');
     try {
       await Promise.all(Array.from({ length: this.#host.maxClusters }, () => this.#work(random)));
@@ -108,7 +112,10 @@ class RealTimeExam {
     }
     if (random === undefined) return;
     const skipped = this.#skipped(random);
-    if (skipped !== undefined) return this.#finish(random, skipped);
+    if (skipped !== undefined) {
+      this.#finish(random, skipped);
+      return;
+    }
     const { seed: firstSeed, randomRuns, canRestart } = this.#options;
     const counts = this.#random;
     const hasTime = (): boolean => this.#host.nowMs() + RUN_TIMEOUTS * this.#survey.traits.electionMs < this.#endMs;

@@ -14,6 +14,8 @@ export interface Numbering {
   readonly commitExcess: number;
   /** False: the last entry in RequestVote is numbered in a way that is not understood. */
   readonly knowsLastEntry: boolean;
+  /** The place of the term in an entry that is a list. Undefined: no single place has the terms of leaders. */
+  readonly termPlace: number | undefined;
 }
 
 /** The survey reads all indexes this much higher, so that an index of -1 stays visible. */
@@ -21,7 +23,7 @@ const MARGIN = 2;
 
 export function surveyNumbering(mapping: Mapping): Numbering {
   const dialect = new Dialect(mapping, { log: MARGIN, vote: MARGIN, apply: 0 });
-  return { dialect, commitExcess: 0, knowsLastEntry: false };
+  return { dialect, commitExcess: 0, knowsLastEntry: false, termPlace: 0 };
 }
 
 /** Learns from all messages of a cluster that has begun with empty logs, and has ended with an election after its last write. */
@@ -29,7 +31,8 @@ export function learnNumbering(mapping: Mapping, bodies: readonly Body[]): Numbe
   const first = surveyNumbering(mapping).dialect;
   const omitted = omittedFields(bodies.map((body) => shapeOf(body, first)));
   const dialect = new Dialect(mapping, { ...first.shifts, omitted });
-  const rpcs = bodies.map((body) => readKnown(body, dialect));
+  const termPlace = findTermPlace(bodies, dialect);
+  const rpcs = bodies.map((body) => readKnown(withTermsFirst(body, dialect, termPlace), dialect));
   const appends = rpcs.filter((rpc) => rpc?.kind === 'append');
   const lasts = rpcs.flatMap((rpc) =>
     rpc?.kind === 'vote' || rpc?.kind === 'pre-vote' ? (rpc.last?.index ?? []) : [],
@@ -45,9 +48,42 @@ export function learnNumbering(mapping: Mapping, bodies: readonly Body[]): Numbe
   return {
     dialect: new Dialect(mapping, { log: MARGIN - start, vote: MARGIN - voteStart, apply: 0, omitted }),
     commitExcess: Math.max(0, (lowest(appends.flatMap(({ commit }) => commit ?? [])) ?? 0) - start),
+    termPlace,
     // If no last entry follows the log, the field may mean something else.
     knowsLastEntry: indexes.length === 0 || (highest(lasts) ?? 0) - voteStart === (highest(indexes) ?? 0) - start,
   };
+}
+
+function findTermPlace(bodies: readonly Body[], dialect: Dialect): number | undefined {
+  const appends = bodies.map((body) => shapeOf(body, dialect)).filter(({ kind }) => kind === 'append');
+  const terms = new Set(appends.map(({ fields }) => fields.term));
+  const lists = appends
+    .flatMap(({ fields }) => listOf(fields.entries) ?? [])
+    .flatMap((entry) => [listOf(entry) ?? []])
+    .filter(({ length }) => length > 0);
+  const places = [...(lists[0] ?? [0]).keys()].filter((place) => lists.every((list) => terms.has(list[place])));
+  return places.length === 1 ? places[0] : undefined;
+}
+
+function listOf(value: unknown): readonly unknown[] | undefined {
+  return Array.isArray(value) ? value : undefined;
+}
+
+/** Gives entries that are lists the form that {@link readRpc} expects. */
+function withTermsFirst(body: Body, dialect: Dialect, place = 0): Body {
+  if (place === 0) return body;
+  const turn = (entry: unknown): unknown => {
+    const list = listOf(entry);
+    return list === undefined ? entry : [list[place], list.filter((_, other) => other !== place)];
+  };
+  const change = ([name, value]: readonly [string, unknown]): readonly [string, unknown] => {
+    if (dialect.fieldOf(name) === 'entries') return [name, listOf(value)?.map(turn) ?? value];
+    return [
+      name,
+      isRecord(value) && !Array.isArray(value) ? Object.fromEntries(Object.entries(value).map(change)) : value,
+    ];
+  };
+  return Object.fromEntries(Object.entries(body).map(change));
 }
 
 function lowest(numbers: readonly number[]): number | undefined {
@@ -59,7 +95,7 @@ function highest(numbers: readonly number[]): number | undefined {
 }
 
 /** Undefined for a message of Raft whose content cannot be read. */
-export function readKnown(body: Body, dialect: Dialect): Rpc | undefined {
+function readKnown(body: Body, dialect: Dialect): Rpc | undefined {
   try {
     const rpc = readRpc(body, dialect);
     if (rpc.kind === 'other') return shapeOf(body, dialect).kind === 'other' ? rpc : undefined;
@@ -83,10 +119,10 @@ export class MessageReader {
     this.#numbering = numbering;
   }
 
-  /** As {@link readKnown}. */
+  /** Returns undefined for a message of Raft whose content cannot be read. */
   read(body: Body): Rpc | undefined {
-    const { dialect, commitExcess, knowsLastEntry } = this.#numbering;
-    const rpc = readKnown(body, dialect);
+    const { dialect, commitExcess, knowsLastEntry, termPlace } = this.#numbering;
+    const rpc = readKnown(withTermsFirst(body, dialect, termPlace), dialect);
     if (rpc?.kind === 'vote' || rpc?.kind === 'pre-vote') {
       return { ...rpc, last: knowsLastEntry ? rpc.last : undefined };
     }

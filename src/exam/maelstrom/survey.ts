@@ -7,7 +7,7 @@ import { nameRpc, shapeOf } from '../program/rpc.ts';
 import { Cluster, type Traits } from './cluster.ts';
 import { othersThan } from './envelope.ts';
 import type { Host } from './host.ts';
-import { learnNumbering, readKnown, surveyNumbering } from './message-reader.ts';
+import { learnNumbering, MessageReader, type Numbering, surveyNumbering } from './message-reader.ts';
 import { asksForVotes, next, patienceMs, react, serve, start, write } from './moves.ts';
 
 export interface Survey {
@@ -44,7 +44,7 @@ export async function survey(host: Host, mapping: Mapping): Promise<Survey> {
   }
   const bodies = cluster.sent.map(({ body }) => body);
   const numbering = learnNumbering(mapping, bodies);
-  const unknownName = explainUnknown(cluster, seen.hasServed);
+  const unknownName = explainUnknown(cluster, numbering, seen.hasServed);
   const flush = 'A node must flush its standard output after each message.';
   return {
     traits: { numbering, electionMs: seen.electionMs, areMessagesJudged: unknownName === undefined },
@@ -83,15 +83,18 @@ async function measureTimeouts(cluster: Cluster): Promise<number | undefined> {
   return known.length === 0 ? undefined : Math.ceil(Math.max(MIN_ELECTION_MS, 1.4 * Math.max(...known)));
 }
 
-function explainUnknown({ sent, traits, finding }: Cluster, hasServed: boolean): string | undefined {
+function explainUnknown(
+  { sent, traits, finding }: Cluster,
+  learned: Numbering,
+  hasServed: boolean,
+): string | undefined {
   const { dialect } = traits.numbering;
   const shapes = sent.map(({ body }) => shapeOf(body, dialect));
   const field = explainUnknownName({ shapes, appliers: hasServed ? 2 : 0, isCutShort: finding !== undefined }, dialect);
   if (field !== undefined) return field;
-  const unread = sent.find(
-    ({ body }) => shapeOf(body, dialect).kind === 'append' && readKnown(body, dialect) === undefined,
-  );
-  if (unread !== undefined) {
+  const reader = new MessageReader(learned);
+  const unread = sent.find(({ body }) => shapeOf(body, dialect).kind === 'append' && reader.read(body) === undefined);
+  if (unread !== undefined || learned.termPlace === undefined) {
     return 'The entries of AppendEntries cannot be read. Each needs a term, which a mapping file can name.';
   }
   if (sent.some(asksForVotes) || (sent.length === 0 && !hasServed)) return undefined;

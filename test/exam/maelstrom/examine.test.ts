@@ -38,6 +38,15 @@ describe('a correct Maelstrom node', () => {
     expect(mapped.outcomes).toEqual({ 'catches-up': { type: 'passed' } });
   });
 
+  it('may write an entry as a list that ends with its term', async () => {
+    const rewrite = {
+      output: (line: string) => line.replaceAll(/\{"term":(\d+),"op":(\{[^}]*\})\}/g, '[0,$2,$1]'),
+      input: (line: string) => line.replaceAll(/\[0,(\{[^}]*\}),(\d+)\]/g, '{"term":$2,"op":$1}'),
+    };
+    const { outcomes } = await examineVirtually({ rewrite }, { checks: ['catches-up'] });
+    expect(outcomes).toEqual({ 'catches-up': { type: 'passed' } });
+  });
+
   it('is refused if it finds the data of an earlier cluster', async () => {
     const { refusal } = await examineVirtually({ sharesDisks: true }, { checks: ['elects-a-leader'] });
     expect(refusal).toContain('starts with the log of an earlier run');

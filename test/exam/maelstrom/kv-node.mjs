@@ -158,12 +158,14 @@ export function startNode(ports, traits, electionMs) {
   /** @param {Message} message */
   function onRequest(message) {
     const { src, body } = message;
-    if (role !== 'leader' && leader === '') return reply(src, body, { type: 'error', code: 11 });
-    if (role !== 'leader') return ports.write(JSON.stringify({ ...message, dest: leader }));
-    if (body.type === 'read' && has('reads-locally')) return reply(src, body, execute(body));
-    if (body.type === 'write' && has('answers-early')) reply(src, body, { type: 'write_ok' });
-    log.push({ term: disk.term, op: { ...body, client: src } });
-    replicate();
+    if (role !== 'leader' && leader === '') reply(src, body, { type: 'error', code: 11 });
+    else if (role !== 'leader') ports.write(JSON.stringify({ ...message, dest: leader }));
+    else if (body.type === 'read' && has('reads-locally')) reply(src, body, execute(body));
+    else {
+      if (body.type === 'write' && has('answers-early')) reply(src, body, { type: 'write_ok' });
+      log.push({ term: disk.term, op: { ...body, client: src } });
+      replicate();
+    }
   }
 
   /** @param {Message} message */
