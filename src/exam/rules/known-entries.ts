@@ -26,8 +26,8 @@ export class KnownEntries {
   readonly #nodes: readonly NodeId[];
   /** The last index of a snapshot that was delivered to each node. */
   readonly #snapshots = new Map<NodeId, number>();
-  /** The newest entry that has reached a majority in its own term. Every committed entry precedes it (§5.4.2). */
-  #committable: KnownEntry = this.root;
+  /** The last entry of each term that has reached a majority in that term, newest first. Every committed entry precedes the newest (§5.4.2). */
+  #committable: readonly KnownEntry[] = [];
   /** The last entry that has reached all nodes. A leader may commit that in any term (§5.4.2). */
   #everywhere: KnownEntry = this.root;
 
@@ -74,8 +74,10 @@ export class KnownEntries {
       const entry = this.at(shown);
       entry.receivers.add(node);
       if (entry.term === inTerm) entry.receiversInTerm.add(node);
-      if (entry.receiversInTerm.size + 1 >= this.majority && isNewer(entry, this.#committable)) {
-        this.#committable = entry;
+      const last = this.#committable.find(({ term }) => term === entry.term) ?? this.root;
+      if (entry.receiversInTerm.size + 1 >= this.majority && isNewer(entry, last)) {
+        const others = this.#committable.filter((one) => one !== last);
+        this.#committable = [entry, ...others].sort((one, other) => other.term - one.term);
       }
       if (this.holdersOf(entry).length === this.#nodes.length && isNewer(entry, this.#everywhere)) {
         this.#everywhere = entry;
@@ -99,7 +101,13 @@ export class KnownEntries {
 
   /** The entry at that index, if any leader may have committed one. */
   committableAt(index: number): KnownEntry | undefined {
-    return ancestorAt(this.#committable, index) ?? ancestorAt(this.#everywhere, index);
+    for (const last of this.#committable) {
+      if (last.index < index) break;
+      // A leader can build on an entry that it has not sent yet. Then only an older term shows the entries before it.
+      const entry = ancestorAt(last, index);
+      if (entry !== undefined) return entry;
+    }
+    return ancestorAt(this.#everywhere, index);
   }
 
   /** The last entry that the logs with these ends are known to share. */
