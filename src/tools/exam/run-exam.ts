@@ -25,6 +25,8 @@ export class ExamCutShort extends Error {}
 /** A step that hangs can be met in the survey, in a scenario and while shrinking. A program that needs more threads is not deterministic. */
 const MAX_THREADS = 6;
 
+const NEVER_BLOCKS = ', because a goroutine runs a loop that never blocks; each loop must sleep or wait';
+
 /** Runs the exam in a thread. If a step hangs or ends the thread, a new one continues, and fails at that step. Leaves no process behind. */
 export async function runExam(run: ExamRun): Promise<void> {
   const { program, signal } = run;
@@ -104,7 +106,9 @@ async function runThread(run: ExamRun, given: Pick<ThreadTask, 'code' | 'fatalSt
         () => {
           const turn = Atomics.load(shared, SHARED.turns);
           const limitMs = stepMs * (processes.isStarting || turn === 1 ? START_FACTOR : 1);
-          return turn % 2 === 1 ? { turn, limitMs, hint: processes.hangHint } : undefined;
+          return turn % 2 === 1
+            ? { turn, limitMs, hint: 'lab' in program ? NEVER_BLOCKS : processes.hangHint }
+            : undefined;
         },
         (fault) => resolve({ key: Atomics.load(shared, SHARED.key), fault }),
       );
