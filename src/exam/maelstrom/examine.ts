@@ -8,7 +8,7 @@ import { stages } from '../subject.ts';
 import { CannotExamine, Cluster } from './cluster.ts';
 import type { Host } from './host.ts';
 import { judgeClients } from './judge-clients.ts';
-import { elect, read, serve, start } from './moves.ts';
+import { elect, read, serve, start, write } from './moves.ts';
 import { playRandomFaults, randomSize } from './random-faults.ts';
 import { explainRecording } from './recorded-failure.ts';
 import { maelstromChecks, scenarios } from './scenarios.ts';
@@ -163,7 +163,9 @@ class RealTimeExam {
         await scenario?.play(cluster);
         if (cluster.finding !== undefined) return;
         cluster.heal();
-        await (this.#survey.hasWrites ? serve(cluster, read) : elect(cluster));
+        // A read shows a lost write. Before any write it would only test the error for a missing key.
+        const request = cluster.clients.requests.length === 0 ? write : read;
+        await (this.#survey.hasWrites ? serve(cluster, request) : elect(cluster));
       });
       const isFinal = attempt === MAX_ATTEMPTS || this.#isStopped || this.#host.nowMs() > lastTryMs;
       if (result.type !== 'not-reached' || isFinal) return result;

@@ -4,7 +4,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { ClientRequest } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import { othersThan } from './envelope.ts';
-import { answers, read, serve, start } from './moves.ts';
+import { answers, read, serve, start, write } from './moves.ts';
 
 export interface Faults {
   readonly canPause: boolean;
@@ -30,7 +30,7 @@ export async function playRandomFaults(cluster: Cluster, seed: number, faults: F
       await cluster.wait(between(requests, 1, Math.ceil(Math.max(40, electionMs / 8))));
     }
   };
-  await serve(cluster, read);
+  await serve(cluster, write);
   for (let phase = 0; phase < PHASES; phase += 1) {
     const end = await inject(cluster, random, faults, seed + phase);
     await load((electionMs * between(random, 50, 200)) / 100);
