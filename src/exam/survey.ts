@@ -81,7 +81,9 @@ export function survey(program: Program, mapping: Mapping): Survey {
   const rpcs = bodies.map((body) => readRpc(body, withZeros));
   const subject = { ...learned, reportsLog, dialect: new Dialect(mapping, { ...shiftsOf(rpcs, steps), omitted }) };
   const appliers = director.nodes.filter((node) => steps.some(applies(node, 'x=1'))).length;
-  const unknownName = explainUnknownName({ shapes, appliers, isCutShort }, dialect);
+  const unknownName =
+    explainUnknownName({ shapes, appliers, isCutShort }, dialect) ??
+    explainOwnCount(rpcs, steps, subject.dialect.shifts);
   if (has.crashes && !isCutShort) restartAll(director);
   const names = [
     ...new Set(steps.flatMap(sendsOf).flatMap(({ rpc }) => (rpc.kind === 'other' ? [rpc.name] : []))),
@@ -204,4 +206,16 @@ function shiftsOf(rpcs: readonly Rpc[], steps: readonly Step[]): Shifts {
   // A log that starts at 0 can still count from 1 for its service.
   const countsFromOne = sent !== undefined && applied?.type === 'apply' && applied.index === sent.index + log;
   return { log, vote, apply: countsFromOne ? 0 : log };
+}
+
+/** A solution of the Go lab can hide its no-ops from the service, which takes no gaps, by a count of its own. Its applied entries cannot be judged. */
+function explainOwnCount(rpcs: readonly Rpc[], steps: readonly Step[], { log }: Shifts): string | undefined {
+  const first = steps.flatMap(({ outputs }) => outputs).find((output) => output.type === 'apply');
+  const sent = rpcs
+    .flatMap((rpc) => (rpc.kind === 'append' ? rpc.entries : []))
+    .find((entry) => commandIn(entry) === 'x=1');
+  const index = (sent?.index ?? 0) - MARGIN + log;
+  if (first?.skipsNothing !== true || first.command !== 'x=1' || first.index - MARGIN !== 1 || index <= 1)
+    return undefined;
+  return `The first write is entry ${index} of the log, but the service gets it as entry 1. The exam needs the same index in both.`;
 }

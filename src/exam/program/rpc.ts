@@ -156,10 +156,16 @@ export function readEntries(value: unknown, firstIndex: number, dialect: Dialect
     if (index < 1) return [];
     const parts: readonly unknown[] | undefined = Array.isArray(item) ? item : undefined;
     const fields = parts === undefined ? dialect.fieldsOf(item) : { term: parts[0], command: parts[1] };
-    const [term, command] = [wholeOf(fields.term), commandOf(fields.command)];
+    const [term, command] = [wholeOf(fields.term ?? onlyTermIn(item)), commandOf(fields.command)];
     if (term === undefined) throw nonsense(`has an entry without a term: ${quoted(item)}`);
     return [command === undefined ? { type: 'no-op', index, term } : { type: 'command', index, term, command }];
   });
+}
+
+/** An entry has only one term, so any name that mentions it will do: `ElectionTerm`, `termReceived`. */
+function onlyTermIn(entry: unknown): unknown {
+  const terms = Object.entries(isRecord(entry) ? entry : {}).filter(([name]) => /term/i.test(name));
+  return terms.length === 1 ? terms[0]?.[1] : undefined;
 }
 
 /** Undefined for a no-op. */

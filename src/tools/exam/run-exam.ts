@@ -105,7 +105,7 @@ async function runThread(run: ExamRun, given: Pick<ThreadTask, 'code' | 'fatalSt
       watchdog = watchSteps(
         () => {
           const turn = Atomics.load(shared, SHARED.turns);
-          const limitMs = stepMs * (processes.isStarting || turn === 1 ? START_FACTOR : 1);
+          const limitMs = stepMs * (processes.isStarting || (turn === 1 && !('lab' in program)) ? START_FACTOR : 1);
           return turn % 2 === 1
             ? { turn, limitMs, hint: 'lab' in program ? NEVER_BLOCKS : processes.hangHint }
             : undefined;

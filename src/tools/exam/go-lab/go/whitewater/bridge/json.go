@@ -95,7 +95,12 @@ func writeFields(out *strings.Builder, value reflect.Value, prefix string, depth
 		if out.Len() > start {
 			out.WriteByte(',')
 		}
-		out.WriteString(`"` + prefix + field.Name + `":`)
+		name := prefix + field.Name
+		// In an entry, only the command has this type.
+		if field.Type.Kind() == reflect.Interface && depth > 1 {
+			name = "Command"
+		}
+		out.WriteString(`"` + name + `":`)
 		write(out, value.Field(place), depth)
 	}
 }
