@@ -27,6 +27,7 @@ rule of the paper that it breaks, and comes with the shortest run that shows it.
 
 Examples:
   whitewater test raft.ts                  a class in TypeScript or JavaScript
+  whitewater test 6.5840/src               an unchanged solution of the Go lab of MIT 6.5840
   whitewater test -- python3 raft.py       any program that speaks the protocol as JSON lines
   whitewater test --maelstrom -- ./node    an unchanged node for Maelstrom's lin-kv, in real time
   whitewater test raft.ts --only crashes   one stage
@@ -51,7 +52,7 @@ export const addTestCommand: AddCommand = (program, terminal, exit) => {
   program
     .command('test')
     .description('Examine your own Raft, and name the rule that it breaks')
-    .argument('[program...]', 'a file in TypeScript or JavaScript, or after -- a command')
+    .argument('[program...]', 'a file in TypeScript or JavaScript, the folder of a Go lab, or after -- a command')
     .option('--only <names>', 'stages or scenarios to run, with commas between them')
     .option('--list', 'print the names of the stages and scenarios')
     .addOption(

@@ -1,0 +1,14 @@
+import { beforeEach, expect, it } from 'vitest';
+import { listOf } from '../subjects.ts';
+import { hasGo, NO_GO, placeOf, subjectWith } from './labs.ts';
+import { mistakes } from './mistakes.ts';
+import { examineLab } from './outcomes.ts';
+
+beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
+
+it.each(mistakes)('names $name', async ({ scenario, rule, edits, at }) => {
+  const files = subjectWith(edits);
+  const outcomes = await examineLab(files, [scenario]);
+  expect(outcomes, JSON.stringify(outcomes)).toMatchObject({ [scenario]: { type: 'failed', rule } });
+  if (at !== undefined) expect(listOf(outcomes, 'failed').join().replaceAll('\\', '/')).toContain(placeOf(files, at));
+});

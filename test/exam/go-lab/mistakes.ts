@@ -1,0 +1,96 @@
+import type { ExamRuleId } from '../../../src/exam/rules/exam-rules.ts';
+import type { Edits } from '../subjects.ts';
+
+interface Mistake {
+  readonly name: string;
+  readonly scenario: string;
+  readonly rule: ExamRuleId;
+  readonly edits: Edits;
+  /** The failure gives the file and the line of this text. */
+  readonly at?: string;
+}
+
+export const secondVote: Mistake = {
+  name: 'a second vote in a term',
+  scenario: 'votes-once',
+  rule: 'votes-twice',
+  edits: [['rf.votedFor == nobody || rf.votedFor == args.CandidateId', 'true']],
+};
+
+export const mistakes: readonly Mistake[] = [
+  secondVote,
+  {
+    name: 'a vote for a shorter log',
+    scenario: 'refuses-a-shorter-log',
+    rule: 'vote-for-older-log',
+    edits: [[' && args.LastLogIndex >= rf.lastIndex()', '']],
+  },
+  {
+    name: 'a vote that is not saved',
+    scenario: 'remembers-its-vote',
+    rule: 'vote-not-saved',
+    edits: [['args.CandidateId\n\t\trf.persist()', 'args.CandidateId']],
+  },
+  {
+    name: 'entries that are not saved',
+    scenario: 'remembers-its-log',
+    rule: 'log-not-saved',
+    edits: [['rf.persist()\n\t\t\tbreak', 'break']],
+  },
+  {
+    name: 'a late AppendEntries that cuts the log',
+    scenario: 'keeps-entries-that-agree',
+    rule: 'drops-matching-entries',
+    edits: [['index > rf.lastIndex() || rf.at(index).Term != entry.Term', 'entry.Term > 0']],
+  },
+  {
+    name: 'a commit of an entry of an earlier term',
+    scenario: 'figure-8',
+    rule: 'figure-8',
+    edits: [[' && rf.at(index).Term == rf.currentTerm', '']],
+  },
+  {
+    name: 'a gap in the applied entries',
+    scenario: 'catches-up',
+    rule: 'applies-out-of-order',
+    edits: [['rf.lastApplied++', 'rf.lastApplied = rf.commitIndex']],
+  },
+  {
+    name: 'a save that drops the snapshot',
+    scenario: 'restarts-from-a-snapshot',
+    rule: 'snapshot-not-saved',
+    edits: [['Save(state.Bytes(), rf.snapshot)', 'Save(state.Bytes(), nil)']],
+  },
+  {
+    name: 'a snapshot that drops the later entries',
+    scenario: 'compacts-only-applied',
+    rule: 'snapshot-drops-entries',
+    edits: [['kept = append(kept, rf.log[index+1-rf.base:]...)', '']],
+  },
+  {
+    name: 'an index before the snapshot',
+    scenario: 'entries-before-a-snapshot',
+    rule: 'program-fails',
+    edits: [['args.PrevLogIndex > rf.base && ', '']],
+    at: 'return rf.log[index-rf.base]',
+  },
+  {
+    name: 'a lock that is taken twice',
+    scenario: 'commits-a-write',
+    rule: 'deadlock',
+    edits: [
+      [
+        'rf.log = append(rf.log, Entry{rf.currentTerm,',
+        'term, _ := rf.GetState()\n\trf.log = append(rf.log, Entry{term,',
+      ],
+    ],
+    at: 'term, _ := rf.GetState()',
+  },
+  {
+    name: 'a lock that is held during a send on applyCh',
+    scenario: 'switches-to-a-newer-snapshot',
+    rule: 'deadlock',
+    edits: [['rf.mu.Unlock()\n\t\tapplyCh <- message\n\t\trf.mu.Lock()', 'applyCh <- message']],
+    at: 'applyCh <- message',
+  },
+];
