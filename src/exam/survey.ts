@@ -59,9 +59,11 @@ export function survey(program: Program, mapping: Mapping): Survey {
       const followers = director.nodes.filter((node) => node !== leader);
       learned.heartbeatMs = measureHeartbeats(director, leader);
       reaching = 'replication';
-      has.replication = replicates(director, leader);
+      // A leader that deadlocks has begun the stage. Its scenarios will name the deadlock.
+      const isBlocked = (): boolean => director.play.machineOf(leader).blocked !== undefined;
+      has.replication = replicates(director, leader) || isBlocked();
       reaching = 'snapshots';
-      has.snapshots = has.replication && compacts(director, leader, followers);
+      has.snapshots = has.replication && !isBlocked() && (compacts(director, leader, followers) || isBlocked());
       director.runClocks(...director.nodes);
       learned.electionMs = Math.max(learned.electionMs, measureTimeouts(director, followers));
     }
