@@ -58,8 +58,12 @@ export const mistakes: readonly Mistake[] = [
   {
     name: 'a save that drops the snapshot',
     scenario: 'restarts-from-a-snapshot',
-    rule: 'snapshot-not-saved',
-    edits: [['Save(state.Bytes(), rf.snapshot)', 'Save(state.Bytes(), nil)']],
+    rule: 'snapshot-erased',
+    edits: [
+      ['persist() {', 'persist() { rf.save(nil) }\n\nfunc (rf *Raft) save(snapshot []byte) {'],
+      ['Save(state.Bytes(), rf.snapshot)', 'Save(state.Bytes(), snapshot)'],
+      ['index, snapshot\n\trf.persist()', 'index, snapshot\n\trf.save(snapshot)'],
+    ],
   },
   {
     name: 'a snapshot that drops the later entries',
@@ -88,7 +92,7 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     name: 'a lock that is held during a send on applyCh',
-    scenario: 'switches-to-a-newer-snapshot',
+    scenario: 'compacts-only-applied',
     rule: 'deadlock',
     edits: [['rf.mu.Unlock()\n\t\tapplyCh <- message\n\t\trf.mu.Lock()', 'applyCh <- message']],
     at: 'applyCh <- message',

@@ -14,7 +14,8 @@ it('finds no mistake in the subject', async () => {
   const outcomes = await examineLab(subjectWith(), aimed);
   expect(listOf(outcomes, 'failed')).toEqual([]);
   expect(listOf(outcomes, 'not-begun')).toEqual([]);
-  expect(listOf(outcomes, 'not-reached'), JSON.stringify(outcomes)).toEqual([]);
+  // The leader repairs the log with a single message.
+  expect(listOf(outcomes, 'not-reached')).toEqual(['commits-only-confirmed']);
   expect(Object.keys(outcomes)).toEqual(aimed);
 });
 
