@@ -22,7 +22,7 @@ function eventsOf(program: Program, options: Partial<ExamOptions>): ExamEvent[] 
 describe('A field with an unknown name', () => {
   it.each([
     ['voteGranted', 'vote', 'The reply to RequestVote'],
-    ['entries', 'logEntries', 'AppendEntries'],
+    ['entries', 'newEntries', 'AppendEntries'],
     ['prevLogIndex', 'prefixLen', 'AppendEntries'],
     ['prevLogTerm', 'prefixTerm', 'AppendEntries'],
     ['leaderCommit', 'commitLength', 'AppendEntries'],

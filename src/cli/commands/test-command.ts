@@ -4,7 +4,7 @@ import { checks as simulatedChecks } from '../../exam/checks.ts';
 import { maelstromChecks } from '../../exam/maelstrom/scenarios.ts';
 import { MAX_PORT } from '../../server/config/addresses.ts';
 import { MAX_SEED } from '../../timeline/run/run.ts';
-import { chooseProgram, suggestCommand } from '../../tools/exam/disk-program.ts';
+import { chooseProgram } from '../../tools/exam/disk-program.ts';
 import { ExamCutShort, runExam } from '../../tools/exam/run-exam.ts';
 import { examineMaelstromNode, type MaelstromFlags } from '../exam-maelstrom.ts';
 import { readExamOptions } from '../exam-options.ts';
@@ -109,8 +109,6 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
   if (flags.restarts === true) {
     return refuse('--restarts needs --maelstrom. Other programs are restarted once they save something.');
   }
-  const suggestion = process.argv.includes('--') ? undefined : suggestCommand(words);
-  if (suggestion !== undefined) return refuse(suggestion);
   const program = chooseProgram(words, process.argv.includes('--'));
   if (flags.watch === true) return watchExam(program, chosen, flags, terminal);
   if (flags.port !== undefined) return refuse('--port needs --watch, which serves the page.');

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { basename, extname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { filesOfFolder, isSourceCode } from './folder-files.ts';
 import { LabBuilder } from './go-lab/build-lab.ts';
 import type { Launch } from './run-exam.ts';
@@ -33,18 +33,6 @@ export function chooseProgram(words: readonly string[], isAfterDashes: boolean):
   if (isFolder) return labAt(first);
   const isScript = words.length === 1 && /\.[cm]?[jt]s$/.test(first) && !isAfterDashes;
   return isScript ? scriptAt(first) : commandOf(words);
-}
-
-const runners: Readonly<Record<string, string>> = { '.py': 'python3', '.go': 'go run', '.rb': 'ruby', '.java': 'java' };
-
-/** Says how to start a file of source code that was named like a script, and is no command by itself. */
-export function suggestCommand(words: readonly string[]): string | undefined {
-  const [path = ''] = words;
-  const runner = runners[extname(path)];
-  if (words.length !== 1 || runner === undefined) return undefined;
-  const isExecutable = ((statSync(path, { throwIfNoEntry: false })?.mode ?? 0) & 0o111) !== 0;
-  if (isExecutable && basename(path) !== path) return undefined;
-  return `${path} is not TypeScript or JavaScript, so name the command that runs it: whitewater test -- ${runner} ${path}`;
 }
 
 function scriptAt(path: string): DiskProgram {

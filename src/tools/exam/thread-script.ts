@@ -1,6 +1,6 @@
 import { promiseHooks } from 'node:v8';
 import { isRecord } from '../../base/guards.ts';
-import { type Program, ProgramError } from '../../exam/program/protocol.ts';
+import { type Program, ProgramError, type ProgramOutput } from '../../exam/program/protocol.ts';
 import { type Script, ScriptProgram } from '../../exam/program/script-program.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { readScript } from './script-file.ts';
@@ -18,8 +18,11 @@ export function loadScriptProgram(path: string): Program {
       return script.load(globals);
     },
   });
-  // An error keeps the thread alive, and has the line of the call.
+  let isInStep = false;
+  const exit = process.exit.bind(process);
+  // An error keeps the thread alive, and has the line of the call. Between steps, Node.js itself calls this to end the thread.
   process.exit = (code = 0): never => {
+    if (!isInStep) exit(code);
     throw new ProgramError('program-fails', `exits with code ${code}`);
   };
   printWrites(() => consoles.get(present));
@@ -33,7 +36,13 @@ export function loadScriptProgram(path: string): Program {
     step: (node, line) => {
       present = node;
       takeLater();
-      const output = program.step(node, line);
+      let output: ProgramOutput;
+      try {
+        isInStep = true;
+        output = program.step(node, line);
+      } finally {
+        isInStep = false;
+      }
       const place = takeLater();
       if (place === undefined) return output;
       const message = `leaves work for later at ${place}, but a step must be complete when it returns`;

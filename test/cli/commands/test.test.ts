@@ -240,7 +240,7 @@ describe('a bad script', slow, () => {
       scriptWith('process.stdout.write("a\\n"); console.log("b"); process.stderr.write("c"); throw 1;'),
     );
     expect(linesOf(result)[0]).toMatchObject({
-      prints: ['n1', 'n2', 'n3'].flatMap((node) => ['a', 'b', 'c'].map((text) => ({ node, text }))),
+      prints: ['a', 'b', 'c'].map((text) => ({ node: 'n1', text })),
     });
     expect(result.note).toBe('');
   });
