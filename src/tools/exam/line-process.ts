@@ -23,8 +23,10 @@ const interpreters: Readonly<Record<string, string>> = {
 
 function describeSpawnError(file: string, error: NodeJS.ErrnoException): string {
   if (error.code !== 'ENOENT' && error.code !== 'EACCES') return errorMessage(error);
-  if (!existsSync(file)) return error.code === 'ENOENT' ? `there is no command ${file}` : errorMessage(error);
-  const isFolder = statSync(file).isDirectory();
+  if (!existsSync(file) && interpreters[extname(file)] === undefined) {
+    return error.code === 'ENOENT' ? `there is no command ${file}` : errorMessage(error);
+  }
+  const isFolder = existsSync(file) && statSync(file).isDirectory();
   const command = isFolder ? 'COMMAND' : `${interpreters[extname(file)] ?? 'COMMAND'} ${file}`;
   return `${file} is ${isFolder ? 'a folder' : 'no command'}; name the command that runs your node, as in "whitewater test -- ${command}"`;
 }
