@@ -146,7 +146,8 @@ export async function buildBundle() {
     'exam-thread': `${root}src/tools/exam/exam-thread.ts`,
     'node-thread': `${root}src/tools/exam/node-thread.ts`,
   });
-  const modules = chunks.flatMap(({ moduleIds }) => moduleIds);
+  // A file that is imported as text has `?raw` behind its path.
+  const modules = chunks.flatMap(({ moduleIds }) => moduleIds.map((id) => id.replace(/\?raw$/, '')));
   await mkdir(folder, { recursive: true });
   const write = async (/** @type {string} */ name, /** @type {string} */ text) => {
     const part = `${folder}/${name}.${process.pid}.part`;
