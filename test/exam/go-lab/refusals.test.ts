@@ -1,6 +1,7 @@
-import { chmodSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { LabBuilder } from '../../../src/tools/exam/go-lab/build-lab.ts';
 import { runWhitewater } from '../../cli/run-whitewater.ts';
 import { SUBJECT, subjectWith, writeFolder } from './labs.ts';
 
@@ -18,6 +19,24 @@ it.skipIf(process.platform === 'win32')('says that Go is too old', async () => {
   const go = join(writeFolder({ go: '#!/bin/sh\necho go version go1.19.8 linux/amd64\n' }), 'go');
   chmodSync(go, 0o755);
   expect(await refusalOf(SUBJECT, go)).toContain(`needs Go 1.22 or newer, but ${go} is go1.19.8.`);
+});
+
+it.skipIf(process.platform === 'win32')('leaves no work folder of a Go that is killed in its build', async () => {
+  const script = `#!/bin/sh
+    home=$(dirname "$0")
+    case $1 in
+      version) echo go version go1.22.0 ;;
+      env) echo "$home" ;;
+      build) mktemp -d "\${GOTMPDIR:-$home}/go-buildXXXXXX" > "$home/work" && kill $$ ;;
+    esac`;
+  const home = writeFolder({ go: script, 'lib/wasm/wasm_exec.js': '' });
+  chmodSync(join(home, 'go'), 0o755);
+  vi.stubEnv('GO', join(home, 'go'));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(new LabBuilder(SUBJECT).build(new AbortController().signal)).rejects.toThrow('does not compile');
+  const work = readFileSync(join(home, 'work'), 'utf8').trim();
+  expect(work).toContain('go-build');
+  expect(existsSync(work)).toBe(false);
 });
 
 it('says that a folder has no lab', async () => {

@@ -115,8 +115,10 @@ function runGo(
   cwd: string,
   signal: AbortSignal,
 ): Promise<{ readonly isOk: boolean; readonly text: string }> {
+  // A Go that is stopped leaves its work folder behind, so that lies in ours.
+  const env = { ...process.env, ...goSettings, GOTMPDIR: cwd };
   return new Promise((resolve) => {
-    execFile(goCommand(), args, { cwd, signal, env: { ...process.env, ...goSettings } }, (error, stdout, stderr) =>
+    execFile(goCommand(), args, { cwd, signal, env }, (error, stdout, stderr) =>
       resolve({ isOk: error === null, text: error === null ? stdout : stderr }),
     );
   });
