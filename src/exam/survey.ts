@@ -53,17 +53,19 @@ export function survey(program: Program, mapping: Mapping): Survey {
   let reaching: keyof typeof has = 'elections';
   try {
     learned.electionMs = measureTimeouts(director, director.nodes);
-    has.elections = steps.some(asksForVotes);
-    if (has.elections) {
+    const hasCandidates = steps.some(asksForVotes);
+    // A node that deadlocks has begun the stage. Its scenarios will name the deadlock.
+    const isBlocked = (node: NodeId): boolean => director.play.machineOf(node).blocked !== undefined;
+    has.elections = hasCandidates || director.nodes.some(isBlocked);
+    if (hasCandidates) {
       const leader = findLeader(director);
       const followers = director.nodes.filter((node) => node !== leader);
       learned.heartbeatMs = measureHeartbeats(director, leader);
       reaching = 'replication';
-      // A leader that deadlocks has begun the stage. Its scenarios will name the deadlock.
-      const isBlocked = (): boolean => director.play.machineOf(leader).blocked !== undefined;
-      has.replication = replicates(director, leader) || isBlocked();
+      has.replication = replicates(director, leader) || isBlocked(leader);
       reaching = 'snapshots';
-      has.snapshots = has.replication && !isBlocked() && (compacts(director, leader, followers) || isBlocked());
+      has.snapshots =
+        has.replication && !isBlocked(leader) && (compacts(director, leader, followers) || isBlocked(leader));
       director.runClocks(...director.nodes);
       learned.electionMs = Math.max(learned.electionMs, measureTimeouts(director, followers));
     }

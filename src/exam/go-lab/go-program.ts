@@ -54,6 +54,9 @@ const peerOf = (node: NodeId): number => Number(node.slice(1)) - 1;
 /** A call into a node that takes this long by its clock is reported as blocked. */
 const BLOCKED_MS = 50;
 
+/** A node that does nothing is asked for its state this often, because only a call into it shows a deadlock. */
+const PROBE_MS = 1_000;
+
 class GoNode {
   readonly #runtime: GoRuntime;
   readonly #files: FileNames;
@@ -63,6 +66,7 @@ class GoNode {
   #state: string | undefined;
   #stacks = '';
   #hasSnapshot = false;
+  #probedMs = 0;
   /** The calls into the node that have not returned, the oldest first. `waits` is set once one has taken long. */
   #calls: { readonly name: string; readonly sinceMs: number; waits?: string }[] = [];
 
@@ -82,9 +86,12 @@ class GoNode {
     }
     // Only the last save counts, because a node may save its state and its snapshot one after the other.
     if (hadSnapshot && !this.#hasSnapshot) this.#effects.push('{"erase":true}');
-    const waits = this.#calls[0]?.waits;
+    const [oldest] = this.#calls;
+    const waits = oldest?.waits;
     const state = waits === undefined ? (this.#state ?? 'null') : JSON.stringify({ waits });
-    const wakeAt = JSON.stringify(instance.wakeAtMs);
+    // A node whose goroutines all wait has no timer, but needs one more step to say where.
+    const needsStep = instance.wakeAtMs === Infinity && oldest !== undefined && waits === undefined;
+    const wakeAt = JSON.stringify(needsStep ? oldest.sinceMs + BLOCKED_MS : instance.wakeAtMs);
     return { answer: `{"do":[${this.#effects.join(',')}],"wakeAt":${wakeAt},"state":${state}}`, prints: this.#prints };
   }
 
@@ -134,8 +141,10 @@ class GoNode {
     else if ('snapshot' in input) instance.call('snapshot', input.snapshot.index, input.snapshot.data);
     else instance.wake();
     // Most steps are those of goroutines that poll and find nothing to do.
-    if (!('wake' in input) || this.#effects.length > 0) {
+    const isPolling = 'wake' in input && this.#effects.length === 0 && instance.wakeAtMs < Infinity;
+    if (!isPolling || input.now >= this.#probedMs + PROBE_MS) {
       this.#state = undefined;
+      this.#probedMs = input.now;
       instance.call('probe');
     }
     const [oldest] = this.#calls;

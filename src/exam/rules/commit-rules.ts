@@ -62,12 +62,12 @@ export class CommitRules {
     for (let skipped = applied + 1; skipped < index; skipped += 1) {
       const missed = this.#commandAt(one, skipped);
       if (missed === undefined && skipsNothing !== true) continue;
-      const rule = skipped <= record.snapshotIndex ? 'snapshot-not-restored' : 'applies-out-of-order';
-      return finding(
-        one,
-        rule,
-        `applies entry ${index}, but its service has not got entry ${skipped}${missed === undefined ? '' : `, ${missed}`}.`,
-      );
+      const what = `applies entry ${index}, but its service has not got entry ${skipped}${missed === undefined ? '' : `, ${missed}`}.`;
+      if (skipped > record.snapshotIndex) return finding(one, 'applies-out-of-order', what);
+      // The service that takes no gaps is that of the Go lab. It reads the saved snapshot itself at each start.
+      return skipsNothing === true && record.snapshotIndex === record.life.earlierSnapshotIndex
+        ? finding(one, 'snapshot-not-saved', `${what} The snapshot with that entry was not saved before the restart.`)
+        : finding(one, 'snapshot-not-restored', what);
     }
     const [expected, first] = [this.#commandAt(one, index), this.#applied.get(index)];
     if (first === undefined) this.#applied.set(index, { command, node: step.node });

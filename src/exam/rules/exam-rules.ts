@@ -231,7 +231,8 @@ export const examRules = {
   'snapshot-not-saved': {
     source: 'Figure 13, rule 5',
     rule: 'A snapshot is on the disk, together with the log after it, before the node answers.',
-    cause: 'A save is missing after a snapshot is installed, or the start does not read it.',
+    cause:
+      'A save is missing after a snapshot is installed, the save leaves the snapshot out, or the start does not read it.',
   },
   'snapshot-erased': {
     source: '§7',

@@ -21,6 +21,7 @@ export function noteInput(one: Case): void {
   const { input, node } = step;
   const rpc = rpcIn(step);
   if (input.type === 'start') {
+    record.life.earlierSnapshotIndex = record.snapshotIndex;
     const isInSnapshot = record.snapshotIndex > 0 && record.entry.index <= record.snapshotIndex;
     record.suspect = lostInRestart(one, isInSnapshot ? 'snapshot-not-saved' : 'log-not-saved');
   }

@@ -32,6 +32,8 @@ export interface Life {
   heardMs: number;
   /** The end of the last snapshot of a leader that it has restored. */
   installed: LogPlace | undefined;
+  /** The last index of a snapshot that it was given before this start. */
+  earlierSnapshotIndex: number;
   commit: number;
   applied: number;
 }
@@ -44,6 +46,7 @@ export function newLife(): Life {
     hasHeardLeader: false,
     heardMs: -Infinity,
     installed: undefined,
+    earlierSnapshotIndex: 0,
     commit: 0,
     applied: 0,
   };

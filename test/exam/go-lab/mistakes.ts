@@ -17,6 +17,11 @@ export const secondVote: Mistake = {
   edits: [['rf.votedFor == nobody || rf.votedFor == args.CandidateId', 'true']],
 };
 
+const locksTwiceToCampaign: Edits[number] = [
+  'rf.currentTerm, rf.votedFor, rf.role = rf.currentTerm+1,',
+  'term, _ := rf.GetState()\n\trf.currentTerm, rf.votedFor, rf.role = term+1,',
+];
+
 export const mistakes: readonly Mistake[] = [
   secondVote,
   {
@@ -66,6 +71,18 @@ export const mistakes: readonly Mistake[] = [
     ],
   },
   {
+    name: 'a snapshot that is never saved',
+    scenario: 'restarts-from-a-snapshot',
+    rule: 'snapshot-not-saved',
+    edits: [['Save(state.Bytes(), rf.snapshot)', 'Save(state.Bytes(), nil)']],
+  },
+  {
+    name: 'a snapshot that never reaches applyCh',
+    scenario: 'sends-a-snapshot',
+    rule: 'snapshot-not-restored',
+    edits: [['rf.lastApplied = rf.base\n\t\t\tmessage =', 'rf.lastApplied = rf.base\n\t\t\tcontinue\n\t\t\tmessage =']],
+  },
+  {
     name: 'a snapshot that drops the later entries',
     scenario: 'compacts-only-applied',
     rule: 'snapshot-drops-entries',
@@ -77,6 +94,23 @@ export const mistakes: readonly Mistake[] = [
     rule: 'program-fails',
     edits: [['args.PrevLogIndex > rf.base && ', '']],
     at: 'return rf.log[index-rf.base]',
+  },
+  {
+    name: 'a deadlock before the first vote',
+    scenario: 'elects-a-leader',
+    rule: 'deadlock',
+    edits: [locksTwiceToCampaign],
+    at: 'term, _ := rf.GetState()',
+  },
+  {
+    name: 'a deadlock beside a polling goroutine',
+    scenario: 'elects-a-leader',
+    rule: 'deadlock',
+    edits: [
+      locksTwiceToCampaign,
+      ['go rf.ticker()', 'go rf.ticker()\n\tgo func() { for { time.Sleep(time.Second / 4) } }()'],
+    ],
+    at: 'term, _ := rf.GetState()',
   },
   {
     name: 'a lock that is taken twice',
