@@ -23,6 +23,7 @@ export const slowTests = [
   'test/exam/go-lab/command.test.ts',
   'test/exam/go-lab/mistakes.test.ts',
   'test/exam/go-lab/subject.test.ts',
+  'test/exam/maelstrom/command.test.ts',
   'test/exam/maelstrom/processes.test.ts',
   'test/scripts/start.test.ts',
   'test/server/api/limits.test.ts',

@@ -86,10 +86,11 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
     return EXIT.ok;
   }
   const refuse = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
-  if (flags.maelstrom === true && words.length === 0) {
+  const isUnnamed = (words[0] ?? '') === '';
+  if (flags.maelstrom === true && isUnnamed) {
     return refuse('Name your node: whitewater test --maelstrom -- COMMAND.');
   }
-  if (words.length === 0) return refuse('Name your program: whitewater test raft.ts, or whitewater test -- COMMAND.');
+  if (isUnnamed) return refuse('Name your program: whitewater test raft.ts, or whitewater test -- COMMAND.');
   const names = flags.only?.split(',').map((name) => name.trim());
   const unknown = names?.find((name) => !checks.some(({ id, stage }) => name === id || name === stage));
   if (unknown !== undefined) {

@@ -21,14 +21,16 @@ const interpreters: Readonly<Record<string, string>> = {
   '.cjs': 'node',
 };
 
-function describeSpawnError(file: string, error: NodeJS.ErrnoException): string {
-  if (error.code !== 'ENOENT' && error.code !== 'EACCES') return errorMessage(error);
+function describeSpawnError(file: string, error: unknown, usage: string): string {
+  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const isMissing = code === 'ENOENT' || code === 'ENOTDIR';
+  if (!isMissing && code !== 'EACCES') return errorMessage(error);
   if (!existsSync(file) && interpreters[extname(file)] === undefined) {
-    return error.code === 'ENOENT' ? `there is no command ${file}` : errorMessage(error);
+    return isMissing ? `there is no command ${file}` : errorMessage(error);
   }
   const isFolder = existsSync(file) && statSync(file).isDirectory();
   const command = isFolder ? 'COMMAND' : `${interpreters[extname(file)] ?? 'COMMAND'} ${file}`;
-  return `${file} is ${isFolder ? 'a folder' : 'no command'}; name the command that runs your node, as in "whitewater test -- ${command}"`;
+  return `${file} is ${isFolder ? 'a folder' : 'no command'}; name the command that runs your node, as in "${usage} -- ${command}"`;
 }
 
 export interface LineListener {
@@ -44,12 +46,22 @@ export interface LineListener {
 
 /** A process of an examined command, which reads and writes lines. */
 export class LineProcess {
-  readonly #child: ChildProcessWithoutNullStreams;
+  /** Undefined if the system has refused the command at once. */
+  readonly #child: ChildProcessWithoutNullStreams | undefined;
 
-  constructor([file = '', ...args]: readonly string[], listener: LineListener) {
-    // Its own group, so that the children of a wrapper such as `go run` end with it.
-    this.#child = spawn(file, args, { detached: hasGroups });
-    this.#child.on('error', (error) => listener.onEnd(`cannot be started, because ${describeSpawnError(file, error)}`));
+  /** `usage` begins the command line that is suggested if the command cannot be started. */
+  constructor([file = '', ...args]: readonly string[], listener: LineListener, usage = 'whitewater test') {
+    const fail = (error: unknown): void =>
+      listener.onEnd(`cannot be started, because ${describeSpawnError(file, error, usage)}`);
+    try {
+      // Its own group, so that the children of a wrapper such as `go run` end with it.
+      this.#child = spawn(file, args, { detached: hasGroups });
+    } catch (error) {
+      // Node.js throws some errors of a start, and emits the others later.
+      process.nextTick(fail, error);
+      return;
+    }
+    this.#child.on('error', fail);
     this.#child.stdin.on('error', () => undefined);
     const ended = (code: number | null, signal: string | null): void => {
       const prints = listener.lastPrints();
@@ -64,21 +76,21 @@ export class LineProcess {
   }
 
   write(line: string): void {
-    this.#child.stdin.write(`${line}\n`);
+    this.#child?.stdin.write(`${line}\n`);
   }
 
   /** Signals the process and its children. It does nothing on Windows. */
   signal(name: NodeJS.Signals): void {
-    const { pid } = this.#child;
-    if (pid === undefined || this.#child.killed) return;
+    if (this.#child?.pid === undefined || this.#child.killed) return;
     try {
-      if (hasGroups) process.kill(-pid, name);
+      if (hasGroups) process.kill(-this.#child.pid, name);
     } catch {
       // The group has ended already.
     }
   }
 
   kill(): void {
+    if (this.#child === undefined) return;
     this.#child.stdin.destroy();
     this.#child.stdout.destroy();
     this.#child.stderr.destroy();

@@ -3,7 +3,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Host, HostedNode, NodeListener } from '../../../exam/maelstrom/host.ts';
 import { MAX_STEP_LENGTH } from '../../../exam/program/protocol.ts';
-import { LineProcess } from '../line-process.ts';
+import { type LineListener, LineProcess } from '../line-process.ts';
 
 /** Stands in a command for a folder that only one node has. */
 const DATA = '{data}';
@@ -61,7 +61,7 @@ export class ProcessHost implements Host {
     const command = this.#command.map((word) =>
       word.includes(DATA) ? word.split(DATA).join(this.#folderOf(disk)) : word,
     );
-    const child: LineProcess = new LineProcess(command, {
+    const lines: LineListener = {
       onOutput: (line) => take(line, listener.onOutput),
       onPrint: (line) => {
         if (prints.push(line) > MAX_PRINTS) prints.shift();
@@ -74,7 +74,8 @@ export class ProcessHost implements Host {
       },
       onEnd: end,
       lastPrints: () => prints,
-    });
+    };
+    const child = new LineProcess(command, lines, 'whitewater test --maelstrom');
     this.#processes.add(child);
     return {
       write: (line) => child.write(line),
