@@ -1,5 +1,5 @@
-import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { filesOfFolder, isSourceCode } from './folder-files.ts';
 import { LabBuilder } from './go-lab/build-lab.ts';
 import type { Launch } from './run-exam.ts';
@@ -7,7 +7,7 @@ import { filesOfScript } from './script-file.ts';
 
 /** A program on the disk: what it is, which files it has, and how it is started. */
 export interface DiskProgram {
-  /** The file or command, as the person typed it. */
+  /** The file or command, as the person typed it. A folder such as `.` has its own name here. */
   readonly name: string;
   /** `TypeScript`, `Go`, `A command`. */
   readonly kind: string;
@@ -28,8 +28,7 @@ export interface ProgramFiles {
 /** The program that the arguments of `whitewater test` name. */
 export function chooseProgram(words: readonly string[], isAfterDashes: boolean): DiskProgram {
   const [first = ''] = words;
-  const isFolder =
-    words.length === 1 && !isAfterDashes && statSync(first, { throwIfNoEntry: false })?.isDirectory() === true;
+  const isFolder = words.length === 1 && !isAfterDashes && existsSync(first) && statSync(first).isDirectory();
   if (isFolder) return labAt(first);
   const isScript = words.length === 1 && /\.[cm]?[jt]s$/.test(first) && !isAfterDashes;
   return isScript ? scriptAt(first) : commandOf(words);
@@ -46,7 +45,8 @@ function scriptAt(path: string): DiskProgram {
 
 function labAt(folder: string): DiskProgram {
   const lab = new LabBuilder(folder);
-  return { name: folder, kind: 'Go', launch: { lab }, files: () => ({ sources: lab.files(), others: [] }) };
+  const name = /^[./\\]+$/.test(folder) ? basename(resolve(folder)) : folder;
+  return { name, kind: 'Go', launch: { lab }, files: () => ({ sources: lab.files(), others: [] }) };
 }
 
 function commandOf(words: readonly string[]): DiskProgram {
