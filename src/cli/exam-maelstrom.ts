@@ -4,7 +4,7 @@ import { examineMaelstrom } from '../exam/maelstrom/examine.ts';
 import { ProcessHost } from '../tools/exam/maelstrom/process-host.ts';
 import { ExamPrinter, type PrinterFlags } from './exam-printer.ts';
 import { onStopSignal } from './signals.ts';
-import type { Terminal } from './terminal.ts';
+import { EXIT, reportError, type Terminal } from './terminal.ts';
 
 export interface MaelstromFlags extends PrinterFlags {
   readonly maelstrom?: true;
@@ -19,6 +19,11 @@ export async function examineMaelstromNode(
   flags: MaelstromFlags,
   terminal: Terminal,
 ): Promise<number> {
+  if (flags.restarts === true && !command.some((word) => word.includes('{data}'))) {
+    const message =
+      '--restarts needs {data} in the command, so that each node has its own folder: ./node --data {data}';
+    return reportError(terminal, flags, message, EXIT.invalid);
+  }
   const printer = new ExamPrinter(chosen, flags, terminal);
   const host = new ProcessHost(command);
   const close = (): void => host.close();

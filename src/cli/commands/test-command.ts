@@ -1,4 +1,7 @@
-import { InvalidArgumentError, Option } from 'commander';
+import { randomUUID } from 'node:crypto';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { shown } from '../../base/text.ts';
 import { checks as simulatedChecks } from '../../exam/checks.ts';
 import { maelstromChecks } from '../../exam/maelstrom/scenarios.ts';
@@ -61,7 +64,7 @@ export const addTestCommand: AddCommand = (program, terminal, exit) => {
     .option('--runs <count>', 'number of runs with random faults', parsePositiveInteger, 200)
     .option('--mapping <file>', 'JSON file with your names of fields and messages')
     .option('--out <folder>', 'folder for the runs that fail', 'whitewater-failures')
-    .option('--step-timeout <ms>', 'real time for one step; a start gets 12 times as much', parsePositiveInteger, 5_000)
+    .option('--step-timeout <ms>', 'real time for one step; a start gets more', parsePositiveInteger, 5_000)
     .option('--maelstrom', "the command is a node for Maelstrom's workload lin-kv")
     .option('--restarts', 'with --maelstrom, also kill and restart nodes')
     .option('--watch', 'show the exam on a page, and run it again when a file changes')
@@ -69,7 +72,23 @@ export const addTestCommand: AddCommand = (program, terminal, exit) => {
     .option('--no-open', 'do not open the browser')
     .option('--json', 'print JSON')
     .addHelpText('after', helpText(help))
-    .action(async (words: string[], flags: TestFlags) => exit(await test(words, flags, terminal)));
+    .action(async (words: string[], flags: TestFlags, command: Command) => {
+      const isGiven = (option: keyof TestFlags): boolean => command.getOptionValueSource(option) === 'cli';
+      if (flags.maelstrom === true && isGiven('stepTimeout')) {
+        return exit(
+          reportError(
+            terminal,
+            flags,
+            '--step-timeout does not work with --maelstrom, whose nodes have no steps.',
+            EXIT.invalid,
+          ),
+        );
+      }
+      // The exam changes nothing in the folder of a lab, and people run it there.
+      const isLab = 'lab' in chooseProgram(words, process.argv.includes('--')).launch;
+      const out = isLab && !isGiven('out') ? join(tmpdir(), `${flags.out}-${randomUUID().slice(0, 8)}`) : flags.out;
+      exit(await test(words, { ...flags, out }, terminal));
+    });
 };
 
 function parseSeed(text: string): number {

@@ -25,6 +25,9 @@ export class ExamCutShort extends Error {}
 /** A step that hangs can be met in the survey, in a scenario and while shrinking. A program that needs more threads is not deterministic. */
 const MAX_THREADS = 6;
 
+/** A lab is built by its first step, but the engine still compiles it. The course's skeleton has a loop that never blocks right there. */
+const LAB_START_FACTOR = 3;
+
 const NEVER_BLOCKS = ', because a goroutine runs a loop that never blocks; each loop must sleep or wait';
 
 /** Runs the exam in a thread. If a step hangs or ends the thread, a new one continues, and fails at that step. Leaves no process behind. */
@@ -76,6 +79,7 @@ async function runThread(run: ExamRun, given: Pick<ThreadTask, 'code' | 'fatalSt
   const killAll = (): void => processes.killAll();
   process.on('exit', killAll);
   const worker = startThread('exam-thread', task, [port]);
+  const startFactor = 'lab' in program ? LAB_START_FACTOR : START_FACTOR;
   let watchdog: NodeJS.Timeout | undefined;
   try {
     return await new Promise<FatalStep | undefined>((resolve, reject) => {
@@ -105,7 +109,7 @@ async function runThread(run: ExamRun, given: Pick<ThreadTask, 'code' | 'fatalSt
       watchdog = watchSteps(
         () => {
           const turn = Atomics.load(shared, SHARED.turns);
-          const limitMs = stepMs * (processes.isStarting || (turn === 1 && !('lab' in program)) ? START_FACTOR : 1);
+          const limitMs = stepMs * (processes.isStarting || turn === 1 ? startFactor : 1);
           return turn % 2 === 1
             ? { turn, limitMs, hint: 'lab' in program ? NEVER_BLOCKS : processes.hangHint }
             : undefined;

@@ -7,8 +7,8 @@ beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
 /** Also checks that the folder stays as it is. */
 async function runOn(files: Files, ...args: string[]): Promise<CommandResult> {
   const folder = writeFolder(files);
-  const command = ['test', '.', '--only', 'elects-a-leader', '--out', writeFolder({}), ...args];
-  const result = await new RunningCommand(command, {}, '', folder).ended;
+  const command = ['test', '.', '--only', 'elects-a-leader', ...args];
+  const result = await new RunningCommand(command, { TMPDIR: writeFolder({}) }, '', folder).ended;
   expect(readFolder(folder)).toEqual(files);
   return result;
 }

@@ -36,6 +36,8 @@ describe('whitewater test --maelstrom', () => {
 
   it.each([
     ['no command', [], 'Name your node'],
+    ['a limit for steps', ['--step-timeout', '9', '--', 'node'], '--step-timeout does not work'],
+    ['restarts without a folder', ['--restarts', '--', 'node'], '--restarts needs {data}'],
     ['an empty command', ['--', ''], 'Name your node'],
     ['a command that does not exist', ['--', 'no-such-node'], 'there is no command no-such-node'],
     ['a path that leads through a file', ['--', join(script, 'node')], 'there is no command'],
