@@ -219,7 +219,8 @@ function explainOwnCount(rpcs: readonly Rpc[], steps: readonly Step[], { log }: 
     .flatMap((rpc) => (rpc.kind === 'append' ? rpc.entries : []))
     .find((entry) => commandIn(entry) === 'x=1');
   const index = (sent?.index ?? 0) - MARGIN + log;
-  if (first?.skipsNothing !== true || first.command !== 'x=1' || first.index - MARGIN !== 1 || index <= 1)
+  if (first?.skipsNothing !== true || first.command !== 'x=1' || first.index - MARGIN !== 1 || index <= 1) {
     return undefined;
+  }
   return `The first write is entry ${index} of the log, but the service gets it as entry 1. The exam needs the same index in both.`;
 }

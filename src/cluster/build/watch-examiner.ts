@@ -93,8 +93,9 @@ class SocketExaminer implements WatchExaminer {
   async keepProgram(): Promise<() => RemoteProgram> {
     if (!this.#hasBinary) return () => this.#openProgram();
     const reply = await this.#call((call) => ({ type: 'build', call }));
-    if (reply?.type !== 'built')
+    if (reply?.type !== 'built') {
       throw new Error(reply?.type === 'rejected' ? reply.message : (this.#end ?? UNREADABLE));
+    }
     const wasm = Uint8Array.from(atob(reply.wasm), (byte) => byte.charCodeAt(0));
     const { SandboxProgram } = await loadChunk(import('./sandbox-program.ts'));
     return () => new SandboxProgram({ type: 'load-go', binary: { wasm, support: reply.support, files: reply.files } });

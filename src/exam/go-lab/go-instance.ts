@@ -103,7 +103,7 @@ export class GoInstance {
   }
 
   wake(): void {
-    for (const [timer, { dueMs, run }] of [...this.#timers]) {
+    for (const [timer, { dueMs, run }] of this.#timers) {
       if (dueMs <= this.nowMs && this.exitCode === undefined && this.#timers.delete(timer)) run();
     }
   }

@@ -68,7 +68,7 @@ class GoNode {
   #hasSnapshot = false;
   #probedMs = 0;
   /** The calls into the node that have not returned, the oldest first. `waits` is set once one has taken long. */
-  #calls: { readonly name: string; readonly sinceMs: number; waits?: string }[] = [];
+  readonly #calls: { readonly name: string; readonly sinceMs: number; waits?: string }[] = [];
 
   constructor(runtime: GoRuntime, files: FileNames) {
     this.#runtime = runtime;
@@ -76,7 +76,7 @@ class GoNode {
   }
 
   step(input: ProgramInput): ProgramOutput {
-    [this.#effects, this.#written, this.#state] = [[], '', undefined];
+    this.#clear();
     if ('start' in input) this.#hasSnapshot = textOf(input.start.disk, 'snapshot') !== '';
     const hadSnapshot = this.#hasSnapshot;
     const instance = this.#guarded(() => this.#run(input));
@@ -93,6 +93,10 @@ class GoNode {
     const needsStep = instance.wakeAtMs === Infinity && oldest !== undefined && waits === undefined;
     const wakeAt = JSON.stringify(needsStep ? oldest.sinceMs + BLOCKED_MS : instance.wakeAtMs);
     return { answer: `{"do":[${this.#effects.join(',')}],"wakeAt":${wakeAt},"state":${state}}`, prints: this.#prints };
+  }
+
+  #clear(): void {
+    [this.#effects, this.#written, this.#state] = [[], '', undefined];
   }
 
   get #prints(): readonly string[] {

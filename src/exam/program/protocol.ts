@@ -140,8 +140,9 @@ function readEffect(effect: unknown, nodes: readonly NodeId[]): ProgramEffect {
     const { command, skipsNothing } = apply;
     return { type: 'apply', index: indexOf(apply, 'applies an entry'), command, skipsNothing: skipsNothing === true };
   }
-  if (isRecord(compact))
+  if (isRecord(compact)) {
     return { type: 'compact', index: indexOf(compact, 'compacts its log'), data: String(compact['data']) };
+  }
   if (erase === true) return { type: 'erase' };
   if (ignore === true) return { type: 'ignore' };
   if (isRecord(restore)) {

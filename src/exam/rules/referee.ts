@@ -67,8 +67,9 @@ export class Referee {
   }
 
   #checkService(one: Case, output: StepOutput): Finding | undefined {
-    if (output.type === 'erase')
+    if (output.type === 'erase') {
       return finding(one, 'snapshot-erased', 'saves its state, and erases its snapshot with that save.');
+    }
     if (output.type === 'apply') return this.#commits.checkApply(one, output);
     return output.type === 'restore' ? this.#commits.checkRestore(one, output.index, output.data) : undefined;
   }

@@ -91,16 +91,19 @@ async function readSupport(folder: string, signal: AbortSignal): Promise<string>
   const { isOk, text } = await runGo(['version'], folder, signal);
   const [version, minor] = /go1\.(\d+)\S*/.exec(text) ?? [];
   const needed = `The lab needs Go 1.${MIN_VERSION} or newer`;
-  if (!isOk || version === undefined)
+  if (!isOk || version === undefined) {
     throw new BuildError(
       `${needed}, but ${goCommand()} does not run. Install Go, or set GO to its command.\n${text}`.trim(),
     );
-  if (Number(minor) < MIN_VERSION)
+  }
+  if (Number(minor) < MIN_VERSION) {
     throw new BuildError(`${needed}, but ${goCommand()} is ${version}. Install a newer one, or set GO to its command.`);
+  }
   const home = (await runGo(['env', 'GOROOT'], folder, signal)).text.trim();
   const path = ['lib', 'misc'].map((part) => join(home, part, 'wasm', 'wasm_exec.js')).find((one) => existsSync(one));
-  if (path === undefined)
+  if (path === undefined) {
     throw new BuildError(`The Go in ${home} lacks lib/wasm/wasm_exec.js. Install a complete one.`);
+  }
   return readFile(path, 'utf8');
 }
 

@@ -29,8 +29,9 @@ function* findPackages(folder: string, depth: number): Generator<string, void, v
   if (isLikely && readPackage(folder).some(({ text }) => MAKE.test(text))) return yield folder;
   if (depth === MAX_DEPTH) return;
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    if (entry.isDirectory() && !/^[._]|^(?:node_modules|vendor)$/.test(entry.name))
+    if (entry.isDirectory() && !/^[._]|^(?:node_modules|vendor)$/.test(entry.name)) {
       yield* findPackages(join(folder, entry.name), depth + 1);
+    }
   }
 }
 

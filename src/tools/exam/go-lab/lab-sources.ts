@@ -42,7 +42,8 @@ export function collectSources(given: string): LabSources {
   const paths: string[] = [];
   const addOurs = (path: string, text: string): unknown => texts.set(path, text.replaceAll('"lab/', `"${lab.name}/`));
   const wanted = new Set([lab.raft, ...Object.keys(standIns)]);
-  let hasOthers = false;
+  /** Imports of other modules. */
+  const others = new Set<string>();
   // The loop also visits the packages that it adds.
   for (const name of wanted) {
     const own = name in standIns ? [] : readPackage(name === lab.raft ? folder : join(lab.root, name));
@@ -55,13 +56,13 @@ export function collectSources(given: string): LabSources {
       const resolved = text.replaceAll(IMPORTS, (imports) =>
         imports.replaceAll(/\/\/.*|"([^"\s]+)"/g, (whole, imported: string | undefined) => {
           const local = imported === undefined ? undefined : localFolderOf(imported, name, lab);
-          hasOthers ||= local === undefined && /^[^/]*\./.test(imported ?? '');
+          if (local === undefined && /^[^/]*\./.test(imported ?? '')) others.add(whole);
           if (local !== undefined) wanted.add(local);
           return local === undefined ? whole : `"${lab.name}/${local}"`;
         }),
       );
       texts.set(inModule, resolved);
-      names[inModule] = names[`${lab.name}/${inModule}`] = nameOf(path);
+      for (const key of [inModule, `${lab.name}/${inModule}`]) names[key] = nameOf(path);
       paths.push(path);
     }
     const all = kept.map(({ text }) => text).join('\n');
@@ -72,9 +73,10 @@ export function collectSources(given: string): LabSources {
     );
   }
   addOurs(`${MAIN_FOLDER}/main.go`, mainFor(lab.raft));
-  texts.set('go.mod', goModOf(lab, hasOthers));
-  if (hasOthers && existsSync(join(lab.root, 'go.sum')))
+  texts.set('go.mod', goModOf(lab, others.size > 0));
+  if (others.size > 0 && existsSync(join(lab.root, 'go.sum'))) {
     texts.set('go.sum', readFileSync(join(lab.root, 'go.sum'), 'utf8'));
+  }
   return { texts, names, paths };
 }
 
