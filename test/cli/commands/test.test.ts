@@ -192,7 +192,6 @@ describe('whitewater test', () => {
 
   it.each([
     [[], 'Name your program'],
-    [['raft.py'], 'whitewater test -- python3 raft.py'],
     [['raft.ts', '--only', 'votes'], 'There is no stage or scenario'],
     [['raft.ts', '--seed', '-1'], 'It must be a whole number'],
     [['raft.ts', '--mapping', join(folder, 'absent.json')], 'absent.json'],
@@ -310,6 +309,7 @@ describe('a bad process', slow, () => {
 
   it.each([
     ['a Python file', write('raft.py', ''), /"whitewater test -- python3 .*raft\.py"/],
+    ['a Python file that is not there', 'raft.py', /"whitewater test -- python3 raft\.py"/],
     ['a folder', folder, /is no lab of MIT 6.5840.*whitewater test -- COMMAND/],
   ])('is told how to name %s', (_, path, words) => expectRefusal([path], 2, words));
 
