@@ -19,3 +19,9 @@ describe('A legal variation of the example fails nothing, and reaches most scena
     });
   }
 });
+
+// A goroutine whose sleep has ended runs in the same step as a handler.
+it('a node may install a snapshot and start an election in one step', () => {
+  const source = edited([['this.acknowledge(leader, index);', 'if (term === 1) this.startElection();']]);
+  expect(listOf(outcomesOf(programOf(source), { checks: ['sends-a-snapshot'] }), 'failed')).toEqual([]);
+});

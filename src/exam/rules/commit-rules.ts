@@ -89,7 +89,9 @@ export class CommitRules {
     // Some programs begin with an empty snapshot.
     if (index === 0) return undefined;
     const stale =
-      rpc?.kind === 'snapshot' ? checkNotStale(one, rpc.term, 'stale-snapshot', 'installs a snapshot') : undefined;
+      rpc?.kind === 'snapshot' && rpc.last.index === index
+        ? checkNotStale(one, rpc.term, 'stale-snapshot', 'installs a snapshot')
+        : undefined;
     if (stale !== undefined) return stale;
     if (typeof data !== 'string' || !this.#snapshots.has(`${index}/${data}`)) {
       return finding(

@@ -129,6 +129,10 @@ export class ElectionRules {
     const { step, record } = one;
     const { term } = request ?? rpc;
     record.life.term = Math.max(record.life.term, request === undefined ? 0 : rpc.term);
+    // The reply has the term in which its handler ran.
+    if (request !== undefined && rpc.term > record.life.before.term) {
+      record.life.before = { ...record.life.before, term: rpc.term };
+    }
     const found =
       (request && checkNotStale(one, term, 'stale-vote', `votes for ${to}, a candidate`)) ?? this.#vote(one, term, to);
     if (found !== undefined) return found;

@@ -23,6 +23,8 @@ export interface NodeRecord {
 export interface Life {
   /** It has been in this term or a higher one. */
   term: number;
+  /** That term, and the promised one, before the present step. The threads of a node can send in any order within a step. */
+  before: { readonly term: number; readonly promised: number };
   /** Its last candidacy. */
   campaign: { readonly term: number; readonly last: KnownEntry | undefined } | undefined;
   /** The highest term that it must adopt, and its clock when that arrived. */
@@ -41,6 +43,7 @@ export interface Life {
 export function newLife(): Life {
   return {
     term: 0,
+    before: { term: 0, promised: 0 },
     campaign: undefined,
     news: undefined,
     hasHeardLeader: false,
@@ -84,8 +87,8 @@ export function lostEntry(one: Case, sign: string): Finding {
 
 /** The finding if the node accepts a request of that term although it has been in a later one. */
 export function checkNotStale(one: Case, term: number, rule: ExamRuleId, deed: string): Finding | undefined {
-  const { term: promised, life } = one.record;
-  if (term < life.term) return finding(one, rule, `${deed} of term ${term}, although it is in term ${life.term}.`);
+  const { term: present, promised } = one.record.life.before;
+  if (term < present) return finding(one, rule, `${deed} of term ${term}, although it is in term ${present}.`);
   if (term >= promised) return undefined;
   const what = `${deed} of term ${term}, although it was in term ${promised} before its restart.`;
   return finding(one, lostInRestart(one, 'term-not-saved'), what);

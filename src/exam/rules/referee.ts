@@ -26,6 +26,7 @@ export class Referee {
     const one: Case = { step, record: this.#recordOf(step.node), entries: this.#entries };
     const { role, commit = 0 } = step.reported;
     if (step.input.type === 'start') one.record.life = newLife();
+    one.record.life.before = { term: one.record.life.term, promised: one.record.term };
     noteInput(one);
     this.#commits.noteInput(step);
     this.#elections.noteNews(one);
