@@ -13,7 +13,7 @@ import type { Subject } from './subject.ts';
 export interface Trial {
   readonly director: Director;
   readonly hasWrites: boolean;
-  /** What did not happen, if the scenario did not reach its situation. */
+  /** The missing event, if the scenario did not reach its situation. */
   readonly missing: string | undefined;
   /** The run up to the end of the faults, if the play came that far. */
   readonly faults: Run | undefined;

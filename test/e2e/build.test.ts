@@ -64,7 +64,7 @@ it('Play loads neither the editor nor the exam', slow, async () => {
 it('errors and a loop that never ends show at their line, and markup stays text', slow, async () => {
   const { page, pageErrors } = await openPlayground(options);
   const node = (line: string): string =>
-    `export class Raft {\nconstructor(host: any) { host.setTimer(10); }\nonTimer() {\n${line}\n}\n}`;
+    `export class Raft {\nconstructor(host: Host) { host.setTimer(10); }\nonTimer() {\n${line}\n}\n}`;
   for (const [line, words] of [
     ['let a = ;', 'raft.ts:4: Unexpected token'],
     ['const a = 1; const a = 2;', "raft.ts:4: Identifier 'a' has already been declared"],

@@ -3,7 +3,7 @@ import type { Program } from '../../src/exam/program/protocol.ts';
 import { compileSource } from '../../workers/source-program.ts';
 
 function start(lines: string): readonly string[] {
-  const program = compileSource(`export class Raft { constructor(host: any) {\n${lines}\n} }`) as Program;
+  const program = compileSource(`export class Raft { constructor(host: Host) {\n${lines}\n} }`) as Program;
   return program.step('n1', '{"now":0,"start":{"id":"n1","nodes":["n1"],"seed":1,"disk":null}}').prints;
 }
 

@@ -7,7 +7,7 @@ import { Referee } from '../rules/referee.ts';
 import type { Message } from './envelope.ts';
 import { OpenRequests } from './open-requests.ts';
 
-/** What a node has written so far. */
+/** The output of a node so far. */
 interface Shown {
   /** The highest term in any message. */
   readonly term: number;

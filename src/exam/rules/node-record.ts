@@ -3,7 +3,7 @@ import type { Step } from '../program/step.ts';
 import type { ExamRuleId, Finding } from './exam-rules.ts';
 import { type KnownEntries, type KnownEntry, nameEntry } from './known-entries.ts';
 
-/** What a node has promised to others, which a crash must not undo. */
+/** The promises of a node to others, which a crash must not undo. */
 export interface NodeRecord {
   /** The highest term in which it has voted, acknowledged or led. */
   term: number;
@@ -19,7 +19,7 @@ export interface NodeRecord {
   life: Life;
 }
 
-/** What a node has shown since its last start. */
+/** The facts that a node has shown since its last start. */
 export interface Life {
   /** It has been in this term or a higher one. */
   term: number;

@@ -6,7 +6,7 @@ import type { Step } from '../program/step.ts';
 import { explainStall } from '../rules/stall.ts';
 import { asksForVotes, is, receives } from './moves.ts';
 
-// What a cluster must achieve. These judge only while all clocks of the nodes concerned run.
+// The goals of a cluster. These judge only while all clocks of the nodes concerned run.
 
 /** How many election timeouts a healthy majority gets. Split votes that often in a row are no chance. */
 const PATIENCE = 40;

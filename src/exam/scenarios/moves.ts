@@ -4,7 +4,7 @@ import { type Director, type MessageFilter, NotReached } from '../director.ts';
 import { lastIndexIn, type Rpc } from '../program/rpc.ts';
 import { sendsOf, type Step } from '../program/step.ts';
 
-// What scenarios are made of. A move that cannot succeed throws `NotReached`.
+// The parts of scenarios. A move that cannot succeed throws `NotReached`.
 
 /** Matches messages of a kind. Without `from` or `to`, those of all nodes. */
 export function is(kind: Rpc['kind'], from?: NodeId, to?: NodeId | readonly NodeId[]): MessageFilter {

@@ -24,7 +24,7 @@ export interface TimelineHeader {
   readonly omits?: 'heartbeats' | 'events';
   /** The hue of each term, if the events that follow do not suffice to find it. */
   readonly termHues?: readonly (readonly [term: number, hue: number])[];
-  /** What the file shows, in a few sentences. */
+  /** The content of the file, in a few sentences. */
   readonly remark?: string;
   /** The invariants that the events suffice to check. Left out: all. */
   readonly invariants?: readonly string[];
