@@ -11,6 +11,7 @@ import {
   contains,
   distance,
   distanceToLane,
+  distanceToSegment,
   type NodePlace,
   overlaps,
   type Point,
@@ -64,6 +65,8 @@ const RADII = [28, SMALL_RADIUS, 20, 17, 15, 13, 11, 9];
 const SMALLEST_RADIUS = 7;
 /** The sites cover at most this share of the area, so that the map and the arcs stay visible. */
 const MAX_COVER = 0.42;
+/** An arc that is this far from the clients does not cross their name, in pixels. */
+const FREE_DISTANCE = 64;
 
 export function shorten(region: string): string {
   return region.length > MAX_NAME_LENGTH ? `${region.slice(0, MAX_NAME_LENGTH - 1)}…` : region;
@@ -127,12 +130,11 @@ export function layOutMap(nodes: readonly NodeId[], regions: Regions, { room, wi
     };
     const home = anchorOf(regions.clients);
     const name = signAround(home, `in ${regions.clients}`);
-    // Clients in a region with nodes stand beside them, away from the arcs.
     const host = wanted[hosts.indexOf(regions.clients)];
-    const aside = host
-      ? ((host.width + name.width) / 2 + nodeRadius) * (home.x < centerOf(area).x + nodeRadius ? -1 : 1)
-      : 0;
-    const clientBox = { ...name, x: name.x + aside, y: home.y - CLIENT_RADIUS, height: 2 * CLIENT_RADIUS + 36 };
+    const atHome = { ...name, y: home.y - CLIENT_RADIUS, height: 2 * CLIENT_RADIUS + 36 };
+    const clientBox = host
+      ? placeBeside(atHome, grow(host, nodeRadius, nodeRadius / 2), hosts.map(anchorOf), area)
+      : atHome;
     const pushed = pushApart(host ? wanted : [...wanted, clientBox], used.map(anchorOf), nodeRadius * 2.2, area);
     const spots = pushed.slice(0, wanted.length).map((box) => take(box, 0));
     const sites = groups.map(({ region, ids }, at) => {
@@ -148,6 +150,20 @@ export function layOutMap(nodes: readonly NodeId[], regions: Regions, { room, wi
     if (layout.fits) return layout;
   }
   return arrange(SMALLEST_RADIUS);
+}
+
+/** Moves the clients from the place of a site to the side of it that is farthest from its arcs, the outer side if that is free. */
+function placeBeside(clients: Box, site: Box, anchors: readonly Point[], area: Box): Box {
+  const markOf = (box: Box): Point => ({ x: centerOf(box).x, y: box.y + CLIENT_RADIUS });
+  const home = markOf(clients);
+  const aside = ((site.width + clients.width) / 2) * (home.x < centerOf(area).x + CLIENT_RADIUS ? -1 : 1);
+  const clearanceOf = (box: Box): number =>
+    contains(area, box) ? Math.min(FREE_DISTANCE, ...anchors.map((at) => distanceToSegment(markOf(box), home, at))) : 0;
+  return [
+    { ...clients, x: clients.x + aside },
+    { ...clients, y: site.y + site.height },
+    { ...clients, x: clients.x - aside },
+  ].reduce((best, box) => (clearanceOf(box) > clearanceOf(best) ? box : best));
 }
 
 /** Shows all regions of the table if that costs little, because the map then stays still when a node moves. */

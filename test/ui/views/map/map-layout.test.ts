@@ -8,6 +8,7 @@ import {
   between,
   contains,
   distance,
+  distanceToSegment,
   laneOf,
   overlaps,
   pointOn,
@@ -99,4 +100,12 @@ it('a drop on the dot of a city chooses that city, also if the node of another c
   const { layout } = draw(place(['Washington', 'London', 'Tokyo'], 'São Paulo'), 860, 520);
   const spots = placeDropSpots(layout);
   expect([...layout.locations.values()].map((dot) => findDropRegion(spots, dot))).toEqual([...layout.locations.keys()]);
+});
+
+it.each(['Washington', 'London', 'Tokyo'])('clients in %s stand off the lines between three continents', (region) => {
+  const { layout } = draw(place(['Washington', 'London', 'Tokyo'], region));
+  const [home] = layout.sites.filter((site) => site.region === region).map(({ center }) => center);
+  for (const { center } of layout.sites) {
+    expect(distanceToSegment(layout.clients, home!, center)).toBeGreaterThan(60);
+  }
 });
