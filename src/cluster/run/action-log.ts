@@ -119,12 +119,13 @@ export class UndoStack {
   push(undoable: Undoable): void {
     const { atUs, action, inverse } = undoable;
     const starts = action.type === 'change-membership' ? this.#takeStarts(addedBy(action.change), atUs) : [];
-    const stops = inverse.length === 0 ? [] : (starts[0]?.inverse ?? []);
+    const reverted = starts.filter((start, at) => at === 0 || start.action.type === 'cut');
+    const stops = inverse.length === 0 ? [] : reverted.flatMap((start) => start.inverse);
     this.#undoables.push({ ...(starts[0] ?? undoable), action, inverse: [...inverse, ...stops] });
     if (this.#undoables.length > MAX_UNDO) this.#undoables.shift();
   }
 
-  /** Removes the actions on top that started these nodes and set their disks, because they are one step with the change. */
+  /** Removes the actions on top that started these nodes and set their disks and links, because they are one step with the change. */
   #takeStarts(added: readonly NodeId[], atUs: number): readonly Undoable[] {
     const all = this.#undoables;
     let first = all.length;
@@ -132,9 +133,7 @@ export class UndoStack {
       const earlier = all[place];
       const action = earlier !== undefined && atUs - earlier.atUs <= this.#maxStepUs ? earlier.action : undefined;
       if (action?.type === 'start-node' && added.includes(action.node)) first = place;
-      else if (action?.type !== 'set-disk' || action.nodes?.every((node) => added.includes(node)) !== true) {
-        return all.splice(first);
-      }
+      else if (action === undefined || !isSetupOf(added, action)) return all.splice(first);
     }
   }
 
@@ -167,4 +166,10 @@ export class RequestIds {
     while (this.#used.has(`r${number}`)) number += 1;
     return `r${number}`;
   }
+}
+
+function isSetupOf(added: readonly NodeId[], action: Action): boolean {
+  if (action.type === 'set-disk') return action.nodes?.every((node) => added.includes(node)) === true;
+  if (action.type !== 'cut' || action.region === undefined) return false;
+  return action.links.every(({ from, to }) => added.includes(from) || added.includes(to));
 }

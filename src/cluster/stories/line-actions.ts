@@ -1,4 +1,5 @@
 import type { MembershipChange } from '../../raft/membership-change.ts';
+import { planCutsOfNewNodes } from '../../timeline/regions/region-actions.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { cannotStart, unknownNode } from '../../timeline/run/validate-action.ts';
 import { nextNode } from '../../timeline/run/world.ts';
@@ -47,8 +48,12 @@ function planCommand(
 /** Starts the nodes that do not exist yet first. */
 function planChange(change: MembershipChange, view: View): readonly Action[] {
   const named = change.type === 'set-voters' ? change.voters : 'node' in change ? [change.node] : [];
+  const starts = named
+    .filter((node) => !view.world.nodes.includes(node))
+    .map((node): Action => ({ type: 'start-node', node }));
   return [
-    ...named.filter((node) => !view.world.nodes.includes(node)).map((node): Action => ({ type: 'start-node', node })),
+    ...starts,
+    ...planCutsOfNewNodes(view.world, starts),
     { type: 'change-membership', from: leaderOf(view) ?? 'n1', change },
   ];
 }

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { Action, DirectedLink } from '../run/action.ts';
 import { CLIENTS, linkKey, linksAmong } from '../run/links.ts';
-import type { World } from '../run/world.ts';
+import { changeWorld, type World } from '../run/world.ts';
 import { nodesIn, regionOf } from './regions.ts';
 
 /** Stops the nodes of the region. Its clients go on. */
@@ -26,6 +26,22 @@ export function reconnectRegion(world: World, region: string): Action {
     regions !== undefined && regionOf(regions, actor) !== region && isRegionCutOff(world, regionOf(regions, actor));
   const links = all.filter(({ from, to }) => !staysCut(from) && !staysCut(to));
   return { type: 'heal', links: links.length > 0 ? links : all, region };
+}
+
+/** The cuts that keep regions cut off after these actions have started new nodes. */
+export function planCutsOfNewNodes(world: World, starts: readonly Action[]): readonly Action[] {
+  const { regions, cuts } = world;
+  if (regions === undefined || starts.length === 0) return [];
+  const grown = starts.reduce((before, start) => changeWorld(before, start, 0), world);
+  const used = new Set([...Object.values(regions.nodes), regions.clients]);
+  const planned = new Set(cuts);
+  return [...used]
+    .filter((region) => isRegionCutOff(world, region))
+    .flatMap((region): Action[] => {
+      const links = linksAcross(grown, region).filter(({ from, to }) => !planned.has(linkKey(from, to)));
+      for (const { from, to } of links) planned.add(linkKey(from, to));
+      return links.length === 0 ? [] : [{ type: 'cut', links, region }];
+    });
 }
 
 export function isRegionCutOff(world: World, region: string): boolean {

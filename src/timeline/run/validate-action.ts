@@ -12,7 +12,7 @@ import {
 } from '../../raft/membership-change.ts';
 import { defaultRules } from '../../raft/rules.ts';
 import type { Action, DirectedLink } from './action.ts';
-import { describeBlockedMove } from '../regions/region-actions.ts';
+import { describeBlockedMove, planCutsOfNewNodes } from '../regions/region-actions.ts';
 import { describeUnknownRegion, type Regions, tableOf } from '../regions/regions.ts';
 import { CLIENTS } from './links.ts';
 import { loadRate, MAX_LOAD_RATE } from './load.ts';
@@ -90,9 +90,11 @@ export function cannotStart(node: NodeId, nodes: readonly NodeId[]): string | un
  * The actions that start the nodes that a change of the membership adds and that do not exist yet. If no disk has the latency of new
  * ones any more, the fastest counts as normal, and new nodes get the same.
  */
-export function planStarts({ nodes, machines, newDisk }: World, change: MembershipChange): readonly Action[] {
+export function planStarts(world: World, change: MembershipChange): readonly Action[] {
+  const { nodes, machines, newDisk } = world;
   const added = addedBy(change).filter((node) => !nodes.includes(node));
-  const starts = added.map((node): Action => ({ type: 'start-node', node }));
+  const bare = added.map((node): Action => ({ type: 'start-node', node }));
+  const starts = [...bare, ...planCutsOfNewNodes(world, bare)];
   const disks = nodes.flatMap((node) => machines[node]?.disk ?? []).sort((one, other) => one.meanMs - other.meanMs);
   const [latency] = disks;
   if (added.length === 0 || latency === undefined || disks.some(({ meanMs }) => meanMs === newDisk.meanMs)) {

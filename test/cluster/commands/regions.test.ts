@@ -6,7 +6,8 @@ import { playStory } from '../../../src/cluster/stories/play-story.ts';
 import { recordStory } from '../../../src/cluster/stories/record-story.ts';
 import { parseStory } from '../../../src/cluster/stories/story.ts';
 import { configForRegions } from '../../../src/timeline/regions/presets.ts';
-import { initialWorld } from '../../../src/timeline/run/world.ts';
+import { isRegionCutOff } from '../../../src/timeline/regions/region-actions.ts';
+import { changeWorld, initialWorld } from '../../../src/timeline/run/world.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 
 const regions = { nodes: { n1: 'Washington', n2: 'London', n3: 'Tokyo' }, clients: 'São Paulo' };
@@ -143,6 +144,27 @@ test.each([
   await control.undo();
   await control.undo();
   await control.move(actor, region);
+});
+
+test.each(['Washington', 'Tokyo'])('%s stays cut off when a node is added in Washington', async (region) => {
+  const lines = ['wait 5000ms', `cut off ${region}`, 'wait 10000ms', 'add'];
+  const { run } = playStory(storyOf(lines));
+  const world = run.actions.reduce((before, { action }) => changeWorld(before, action, 0), initialWorld(run.config));
+  expect(world.regions?.nodes['n4']).toBe('Washington');
+  expect(isRegionCutOff(world, region)).toBe(true);
+  expect(playStory(parseStory((await recordStory(run)).yaml)).run.actions).toEqual(run.actions);
+
+  const { control } = await start('reset regions world');
+  await control.cutOffRegion(region);
+  await control.advanceTo(15_000);
+  const { cuts } = await control.status();
+  await control.addNode();
+  expect(new Set((await control.status()).cuts)).toEqual(world.cuts);
+  await control.advanceTo(18_000);
+  await control.undo();
+  expect((await control.status()).cuts).toEqual(cuts);
+  await control.undo();
+  expect((await control.status()).cuts).toEqual([]);
 });
 
 test('clients can move to a failed region, because its failure stops no client', async () => {
