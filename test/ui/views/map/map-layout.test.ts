@@ -104,8 +104,8 @@ it('a drop on the dot of a city chooses that city, also if the node of another c
 
 it.each(['Washington', 'London', 'Tokyo'])('clients in %s stand off the lines between three continents', (region) => {
   const { layout } = draw(place(['Washington', 'London', 'Tokyo'], region));
-  const [home] = layout.sites.filter((site) => site.region === region).map(({ center }) => center);
-  for (const { center } of layout.sites) {
-    expect(distanceToSegment(layout.clients, home!, center)).toBeGreaterThan(60);
-  }
+  const distances = layout.sites
+    .filter((site) => site.region === region)
+    .flatMap((home) => layout.sites.map(({ center }) => distanceToSegment(layout.clients, home.center, center)));
+  expect(distances.map((one) => one > 60)).toEqual([true, true, true]);
 });
