@@ -41,8 +41,7 @@ describe('the command palette', () => {
       }
     });
     await act(() => vi.dynamicImportSettled());
-    await drawn.frame();
-    expect(input()).toHaveProperty('value', ' hea');
+    expect(await drawn.until(input)).toHaveProperty('value', ' hea');
     expect((await drawn.control.status()).clock.playing).toBe(playing);
     await drawn.press(input(), 'Escape');
   });
