@@ -168,6 +168,7 @@ export class RequestIds {
   }
 }
 
+/** True if the action only sets the disks of these new nodes, or keeps a region cut off from them. */
 function isSetupOf(added: readonly NodeId[], action: Action): boolean {
   if (action.type === 'set-disk') return action.nodes?.every((node) => added.includes(node)) === true;
   if (action.type !== 'cut' || action.region === undefined) return false;

@@ -88,7 +88,7 @@ export function cannotStart(node: NodeId, nodes: readonly NodeId[]): string | un
 
 /**
  * The actions that start the nodes that a change of the membership adds and that do not exist yet. If no disk has the latency of new
- * ones any more, the fastest counts as normal, and new nodes get the same.
+ * ones any more, the fastest counts as normal, and new nodes get the same. A region that is cut off stays so.
  */
 export function planStarts(world: World, change: MembershipChange): readonly Action[] {
   const { nodes, machines, newDisk } = world;

@@ -65,7 +65,7 @@ const RADII = [28, SMALL_RADIUS, 20, 17, 15, 13, 11, 9];
 const SMALLEST_RADIUS = 7;
 /** The sites cover at most this share of the area, so that the map and the arcs stay visible. */
 const MAX_COVER = 0.42;
-/** An arc that is this far from the clients does not cross their name, in pixels. */
+/** A place for the clients counts as free at this distance from the lines to other sites, in pixels. */
 const FREE_DISTANCE = 64;
 
 export function shorten(region: string): string {
