@@ -4,6 +4,9 @@
 /** One node, without its surroundings. */
 const core = ['src/host', 'src/storage', 'src/timeline', 'src/kv', 'src/raft'];
 
+/** A simulated cluster, with its checks. */
+const simulator = ['src/sim', 'src/check', ...core];
+
 /** @type {Readonly<Record<string, Folder>>} */
 const folders = {
   'src/base': { folders: [], packages: [] },
@@ -28,46 +31,43 @@ const folders = {
     folders: ['src/check', 'src/storage', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [],
   },
-  'src/exam': {
+  'src/lab': { folders: simulator, packages: [] },
+  'src/exam/core': {
     folders: ['src/sim', 'src/check', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
     packages: ['sucrase', 'valibot'],
   },
+  'src/exam/sandbox': { folders: ['src/exam/core', ...simulator], packages: ['@lezer/javascript'] },
   'src/attach': {
     folders: ['src/host', 'src/timeline', 'src/kv', 'src/raft'],
     packages: ['@noble/hashes', 'valibot'],
   },
   workers: {
-    folders: [
-      'src/postmortem',
-      'src/exam',
-      'src/sim',
-      'src/check',
-      'src/storage',
-      'src/host',
-      'src/timeline',
-      'src/kv',
-      'src/raft',
-    ],
-    packages: ['@lezer/javascript', 'comlink'],
+    folders: ['src/postmortem', 'src/exam/sandbox', 'src/exam/core', 'src/lab', ...simulator],
+    packages: ['comlink'],
   },
   'src/cluster': {
+    folders: ['workers', 'src/attach', 'src/lab', ...simulator],
+    packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
+  },
+  'src/learn': { folders: ['src/cluster', 'src/yaml', ...simulator], packages: ['valibot', 'yaml'] },
+  'src/exam/browser': {
+    folders: ['src/cluster', 'workers', 'src/exam/sandbox', 'src/exam/core', 'src/attach', ...simulator],
+    packages: ['valibot'],
+  },
+  'src/ui': {
     folders: [
-      'workers',
-      'src/yaml',
+      'src/learn',
+      'src/lab',
+      'src/exam/browser',
+      'src/exam/core',
+      'src/cluster',
       'src/attach',
-      'src/exam',
-      'src/sim',
+      'examples',
       'src/check',
-      'src/storage',
-      'src/host',
       'src/timeline',
       'src/kv',
       'src/raft',
     ],
-    packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot', 'yaml'],
-  },
-  'src/ui': {
-    folders: ['src/cluster', 'src/attach', 'src/exam', 'examples', 'src/check', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [
       'react',
       'react-dom',
@@ -77,12 +77,9 @@ const folders = {
       '@fontsource-variable/[a-z-]+',
       'valibot',
       'immutable',
-      'd3-drag',
       'd3-geo',
-      'd3-interpolate',
       'd3-scale',
       'd3-selection',
-      'd3-shape',
       'd3-zoom',
       'topojson-client',
       'world-atlas',
@@ -116,32 +113,52 @@ const folders = {
     packages: ['@types/node', '@types/ws', 'valibot', 'ws'],
     node: true,
   },
-  'src/tools': {
-    folders: ['src/server', 'src/attach', 'src/postmortem', 'src/exam', 'src/sim', 'src/check', ...core],
-    packages: ['@types/node', '@types/ws', 'classic-level', 'valibot', 'ws', 'yaml'],
+  'src/exam/node': {
+    folders: ['src/exam/core', 'src/server', 'src/attach', ...simulator],
+    packages: ['@types/node', '@types/ws', 'valibot', 'ws', 'yaml'],
+    node: true,
+  },
+  'src/ops': {
+    folders: ['src/server', 'src/attach', 'src/lab', ...core],
+    packages: ['@types/node', 'classic-level', 'valibot', 'yaml'],
     node: true,
   },
   'src/cli': {
     folders: [
-      'src/tools',
+      'src/ops',
       'src/etcd',
-      'src/exam',
+      'src/exam/node',
+      'src/exam/core',
       'src/server',
+      'src/learn',
+      'src/lab',
       'src/cluster',
       'src/yaml',
       'src/attach',
       'src/postmortem',
-      'src/sim',
-      'src/check',
-      ...core,
+      ...simulator,
     ],
     packages: ['@types/node', '@types/ws', 'commander', 'valibot', 'ws', 'yaml'],
     node: true,
   },
 };
 
-/** The folders of `src/server`. Each imports only those before it, and none imports the files of `src/server` itself. */
-const serverLayers = ['system', 'config', 'disk', 'net', 'peers', 'node', 'api'];
+/** The order of the parts of a folder. Each part imports only those before it, and no file that is not in a part. */
+const layers = {
+  'src/server': ['system/', 'config/', 'disk/', 'net/', 'peers/', 'node/', 'api/'],
+  'src/timeline': [
+    'regions/',
+    'run/',
+    'events/',
+    'view/',
+    'timeline.ts',
+    'describe/',
+    'input/',
+    'analysis/',
+    'export/',
+  ],
+  'src/ui': ['widgets/', 'state/', 'narration/', 'views/', 'features/', 'shell/'],
+};
 
 const patternOf = (/** @type {string} */ name) => `^${name}/`;
 const pathsOf = (/** @type {string} */ name, /** @type {Folder} */ { folders: others, packages }) => [
@@ -163,16 +180,28 @@ const importsOf = (/** @type {string} */ name, /** @type {Folder} */ folder) => 
   },
 });
 
+/** @returns {import('dependency-cruiser').IForbiddenRuleType[]} */
+const orderOf = (/** @type {string} */ name, /** @type {readonly string[]} */ parts) => [
+  ...parts.map((part, place) => ({
+    name: `layer-of-${name}/${part}`,
+    severity: /** @type {const} */ ('error'),
+    from: { path: `^${name}/${part}` },
+    to: { path: patternOf(name), pathNot: `^${name}/(${parts.slice(0, place + 1).join('|')})` },
+  })),
+  {
+    name: `unknown-layer-of-${name}`,
+    comment: 'A new folder needs a place in `layers`.',
+    severity: 'error',
+    from: { path: `^${name}/[^/]+/`, pathNot: `^${name}/(${parts.join('|')})` },
+    to: {},
+  },
+];
+
 /** @type {import('dependency-cruiser').IConfiguration} */
 export default {
   forbidden: [
     ...Object.entries(folders).map(([name, folder]) => importsOf(name, folder)),
-    ...serverLayers.map((layer, place) => ({
-      name: `layer-of-src/server/${layer}`,
-      severity: /** @type {const} */ ('error'),
-      from: { path: `^src/server/${layer}/` },
-      to: { path: '^src/server/', pathNot: `^src/server/(${serverLayers.slice(0, place + 1).join('|')})/` },
-    })),
+    ...Object.entries(layers).flatMap(([name, parts]) => orderOf(name, parts)),
     {
       name: 'unknown-folder',
       comment: 'A new folder needs an entry in the table above.',
@@ -189,12 +218,6 @@ export default {
         pathNot: '^src/kv/(limits|command|parse-command|sizes|client-message)\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
-    },
-    {
-      name: 'widgets-import-only-widgets',
-      severity: 'error',
-      from: { path: '^src/ui/widgets/' },
-      to: { path: '^src/ui/', pathNot: '^src/ui/widgets/' },
     },
     {
       name: 'only-the-registry-imports-features',

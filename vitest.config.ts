@@ -44,11 +44,11 @@ export const slowTests = [
   'test/sim/fuzz/shrink.test.ts',
   'test/sim/sabotage.test.ts',
   'test/timeline/view/fold-properties.test.ts',
-  'test/tools/maelstrom/maelstrom.test.ts',
-  'test/tools/recovery/new-cluster.test.ts',
-  'test/tools/recovery/random-logs.test.ts',
-  'test/tools/recovery/recover.test.ts',
-  'test/tools/recovery/small-heap.test.ts',
+  'test/server/maelstrom-node/maelstrom.test.ts',
+  'test/ops/recovery/new-cluster.test.ts',
+  'test/ops/recovery/random-logs.test.ts',
+  'test/ops/recovery/recover.test.ts',
+  'test/ops/recovery/small-heap.test.ts',
 ];
 
 /** A mock does not reach modules that an earlier file has loaded, so these files get modules of their own. */

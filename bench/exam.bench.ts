@@ -1,4 +1,4 @@
-import type { Program } from '../src/exam/program/protocol.ts';
+import type { Program } from '../src/exam/core/program/protocol.ts';
 import { OwnNodes } from '../test/exam/own-nodes.ts';
 import { aimed, example, listOf, outcomesOf, programOf } from '../test/exam/subjects.ts';
 import { measureCommand, reportWithLimit, type Usage } from './exam-command.ts';

@@ -1,5 +1,5 @@
 import { parentPort, Worker, workerData } from 'node:worker_threads';
-import { experiments, playSample } from '../src/sim/lab/experiments.ts';
+import { experiments, playSample } from '../src/lab/experiments.ts';
 import { measureRegionsTable } from './lab-regions.ts';
 import type { Report } from './report.ts';
 

@@ -1,5 +1,5 @@
 import type { Browser } from 'playwright-core';
-import { configForRegions, regionPresets } from '../src/timeline/regions/presets.ts';
+import { configForRegions, regionPresets } from '../src/timeline/run/region-presets.ts';
 import type { RunConfig } from '../src/timeline/run/run.ts';
 import { countFrames, openPage, readMainThread } from './page-probe.ts';
 import { withBuiltSite } from './page-site.ts';

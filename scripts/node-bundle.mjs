@@ -143,8 +143,8 @@ export async function buildBundle() {
   const { chunks, licenses } = await buildChunks({
     whitewater: `${root}src/cli/main.ts`,
     'raft-store': root + storeModule,
-    'exam-thread': `${root}src/tools/exam/exam-thread.ts`,
-    'node-thread': `${root}src/tools/exam/node-thread.ts`,
+    'exam-thread': `${root}src/exam/node/exam-thread.ts`,
+    'node-thread': `${root}src/exam/node/node-thread.ts`,
   });
   // A file that is imported as text has `?raw` behind its path.
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds.map((id) => id.replace(/\?raw$/, '')));

@@ -6,7 +6,7 @@ import {
   type LabReport,
   playSample,
   SEEDS,
-} from '../src/sim/lab/experiments.ts';
+} from '../src/lab/experiments.ts';
 
 /** Real time between two reports, milliseconds. */
 const REPORT_EVERY_MS = 80;

@@ -1,9 +1,9 @@
 import { errorMessage } from '../src/base/errors.ts';
-import { examine, type ExamOptions } from '../src/exam/exam.ts';
-import { type Program, ProgramError } from '../src/exam/program/protocol.ts';
-import { loadGoInBrowser } from './go-host.ts';
-import type { SandboxFault, SandboxMessage, SandboxRequest } from './sandbox-protocol.ts';
-import { compileSource } from './source-program.ts';
+import { examine, type ExamOptions } from '../src/exam/core/exam.ts';
+import { type Program, ProgramError } from '../src/exam/core/program/protocol.ts';
+import { loadGoInBrowser } from '../src/exam/sandbox/go-host.ts';
+import type { SandboxFault, SandboxMessage, SandboxRequest } from '../src/exam/sandbox/sandbox-protocol.ts';
+import { compileSource } from '../src/exam/sandbox/source-program.ts';
 
 // Runs a person's code, in a worker of public/sandbox.html. The first message brings the port to the page.
 

@@ -1,5 +1,5 @@
 import { type DecodedText, decodeText, invalidLinesOf } from '../base/decode-text.ts';
-import { parseRun, type ReadRun } from '../timeline/run/run-file.ts';
+import { parseRun, type ReadRun } from '../timeline/input/run-file.ts';
 import { detectFormat, type FileFormat, isTraceLine } from './file-format.ts';
 import { isHistoryLine } from './history/history-lines.ts';
 import { LeftOutLines, remarkOf } from './left-out-lines.ts';

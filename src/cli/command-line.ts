@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { type AddCommand, EXIT, type Terminal } from './terminal.ts';
-import { addCheckCommand } from './commands/check-command.ts';
-import { addAttachCommand } from './commands/attach-command.ts';
+import { addCheckCommand } from './commands/check/check-command.ts';
+import { addAttachCommand } from './commands/attach/attach-command.ts';
 import { addRecoverCommands } from './commands/recovery-commands.ts';
 import { addClusterCommand } from './commands/cluster-command.ts';
 import { addCompletionCommand } from './commands/completion-command.ts';
@@ -11,7 +11,7 @@ import { addKvCommands } from './commands/kv-commands.ts';
 import { addLabCommand } from './commands/lab-command.ts';
 import { addMaelstromCommand } from './commands/maelstrom-command.ts';
 import { addMemberCommands } from './commands/member-commands.ts';
-import { addOpenCommand } from './commands/open-command.ts';
+import { addOpenCommand } from './commands/open/open-command.ts';
 import { addPlayCommand } from './commands/play-command.ts';
 import { addServeCommand } from './commands/serve-command.ts';
 import { addShellCommand } from './commands/shell-command.ts';
@@ -20,7 +20,7 @@ import { addStatusCommand } from './commands/status-command.ts';
 import { addTransferCommand } from './commands/transfer-command.ts';
 import { addSnapshotCommand } from './commands/snapshot-command.ts';
 import { addExportKeysCommand } from './commands/export-keys-command.ts';
-import { addTestCommand } from './commands/test-command.ts';
+import { addTestCommand } from './commands/exam/test-command.ts';
 import { addBackupCommand } from './commands/backup-command.ts';
 
 const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {

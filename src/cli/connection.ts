@@ -5,7 +5,7 @@ import type { TokenSource } from '../attach/token-source.ts';
 import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from '../server/net/http-client.ts';
 import { findLocalNodes, findLocalToken } from './local-tokens.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
-import { DEFAULT_PORT } from '../tools/supervisor/cluster-folder.ts';
+import { DEFAULT_PORT } from '../ops/supervisor/cluster-folder.ts';
 import { decodeText } from '../base/decode-text.ts';
 import { errorMessage } from '../base/errors.ts';
 import { describeReadError } from '../server/system/system-errors.ts';

@@ -1,11 +1,5 @@
 import { formatTable } from '../base/table.ts';
-import {
-  describeMethod,
-  describeOutage,
-  explainGaps,
-  flattenTable,
-  markOf,
-} from '../sim/lab/regions/describe-table.ts';
+import { describeMethod, describeOutage, explainGaps, flattenTable, markOf } from '../lab/regions/describe-table.ts';
 import {
   assembleTable,
   FAILURES,
@@ -13,13 +7,13 @@ import {
   type MeasuredRow,
   measureRow,
   planRows,
-} from '../sim/lab/regions/latency-table.ts';
-import { type Latency, requestKinds } from '../sim/lab/regions/measure-requests.ts';
-import { type PlacedConfig, regionsWithNodes } from '../sim/lab/regions/placement.ts';
-import { recommendLeader } from '../sim/lab/regions/recommend-leader.ts';
-import { csvOf, jsonLinesOf } from '../sim/lab/summary.ts';
-import { regionsConfig } from '../sim/lab/regions-config.ts';
-import { completeConfig } from '../timeline/run/run-file.ts';
+} from '../lab/regions/latency-table.ts';
+import { type Latency, requestKinds } from '../lab/regions/measure-requests.ts';
+import { type PlacedConfig, regionsWithNodes } from '../lab/regions/placement.ts';
+import { recommendLeader } from '../lab/regions/recommend-leader.ts';
+import { csvOf, jsonLinesOf } from '../lab/summary.ts';
+import { regionsConfig } from '../lab/regions-config.ts';
+import { completeConfig } from '../timeline/input/run-file.ts';
 import { findTimingWarnings } from '../timeline/run/timing-warnings.ts';
 import { type RegionFlags, regionsOfFlags } from './region-flags.ts';
 import { onStopSignal } from './signals.ts';

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeId } from '../raft/types.ts';
 import { readBackup } from '../server/disk/backup-file.ts';
-import { LOCAL_CLUSTER } from '../tools/supervisor/cluster-folder.ts';
+import { LOCAL_CLUSTER } from '../ops/supervisor/cluster-folder.ts';
 import { CommandError } from './connection.ts';
 import { isPresent } from '../server/system/files.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
 import { loadLevel } from '../server/disk/load-level.ts';
-import { buildStore, type Choice, compareLogs, estimateLosses } from '../tools/recovery/compare-logs.ts';
+import { buildStore, type Choice, compareLogs, estimateLosses } from '../ops/recovery/compare-logs.ts';
 import {
   findNodeFolders,
   type FoundDisk,
@@ -17,8 +17,8 @@ import {
   nameOf,
   readDisk,
   selectDisks,
-} from '../tools/recovery/read-disks.ts';
-import { describeSurvey, reportOf, type Survey } from '../tools/recovery/report.ts';
+} from '../ops/recovery/read-disks.ts';
+import { describeSurvey, reportOf, type Survey } from '../ops/recovery/report.ts';
 import { listed, pluralize } from '../base/text.ts';
 import { errorMessage } from '../base/errors.ts';
 import { describeFolderError, isSystemError } from '../server/system/system-errors.ts';
@@ -31,7 +31,7 @@ import {
   newCluster,
   type NewCluster,
   requireOutside,
-} from '../tools/recovery/new-cluster.ts';
+} from '../ops/recovery/new-cluster.ts';
 
 /** Options of `whitewater recover`. */
 export interface RecoverFlags extends OutputOptions {

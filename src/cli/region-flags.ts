@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { listed } from '../base/text.ts';
 import { describeReadError } from '../server/system/system-errors.ts';
-import { regionPresets } from '../timeline/regions/presets.ts';
+import { regionPresets } from '../timeline/run/region-presets.ts';
 import { publishedTable, type RoundTripTable } from '../timeline/regions/published-table.ts';
 import { readRoundTripFile } from '../timeline/regions/read-table.ts';
 import { findRegion, type Regions } from '../timeline/regions/regions.ts';

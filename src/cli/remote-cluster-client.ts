@@ -3,7 +3,7 @@ import { ClusterError } from '../cluster/cluster-control.ts';
 import { RemoteActionDispatcher, unsupportedReason } from '../cluster/remote/remote-actions.ts';
 import { type ClusterIntroduction, RemoteNodes } from '../cluster/remote/remote-nodes.ts';
 import type { Action } from '../timeline/run/action.ts';
-import { validateAction } from '../timeline/run/validate-action.ts';
+import { validateAction } from '../timeline/input/validate-action.ts';
 import { monotonicNowUs } from '../server/system/thread-timers.ts';
 import type { Access } from './connection.ts';
 import { errorMessage } from '../base/errors.ts';

@@ -13,8 +13,8 @@ import { HttpClient } from '../server/net/http-client.ts';
 import { builtPageFolder } from '../server/system/installation.ts';
 import { containerWarning } from '../server/system/memory-limits.ts';
 import { describeFolderError } from '../server/system/system-errors.ts';
-import { ClusterFolder, heartbeatMsFor } from '../tools/supervisor/cluster-folder.ts';
-import { Supervisor } from '../tools/supervisor/supervisor.ts';
+import { ClusterFolder, heartbeatMsFor } from '../ops/supervisor/cluster-folder.ts';
+import { Supervisor } from '../ops/supervisor/supervisor.ts';
 
 export async function runCluster(flags: ClusterFlags, terminal: Terminal): Promise<number> {
   const { stopped, signal } = onStopSignal();

@@ -9,8 +9,8 @@ import { LocalTokens } from './local-tokens.ts';
 import { onStopSignal } from './signals.ts';
 import { EXIT, printResult, reportError, type Terminal } from './terminal.ts';
 import { LocalEtcdCluster } from '../etcd/local-cluster.ts';
-import { Supervisor } from '../tools/supervisor/supervisor.ts';
-import { DEFAULT_PORT } from '../tools/supervisor/cluster-folder.ts';
+import { Supervisor } from '../ops/supervisor/supervisor.ts';
+import { DEFAULT_PORT } from '../ops/supervisor/cluster-folder.ts';
 
 const DEFAULT_NODES = 3;
 /** The defaults of etcd. */

@@ -15,7 +15,7 @@ export interface MemberProcessOptions {
   readonly onEnded: (node: NodeId, how: string) => void;
 }
 
-/** The processes of the members. The `Supervisor` of `src/tools` fits. */
+/** The processes of the members. The `Supervisor` of `src/ops` fits. */
 export interface MemberProcesses extends Pick<Supervision, 'states' | 'subscribe'> {
   launch(node: NodeId, joins?: boolean): Promise<string>;
   control(verb: SupervisionVerb, node: NodeId): Promise<void>;

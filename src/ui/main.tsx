@@ -13,13 +13,13 @@ import { isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/re
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';
 import { recall, remember } from './widgets/memory.ts';
-import { type WiredPlayground, wirePlayground } from './shell/playground.ts';
+import { type WiredPlayground, wirePlayground } from './state/playground.ts';
 import { showFailure } from './shell/failure.ts';
 import { loadChallengeOpener, loadFileOpener } from './shell/registry.ts';
-import { openPlace, placeInAddress, startPlaces } from './shell/places.ts';
-import { startPresenting } from './shell/presenting.ts';
+import { openPlace, placeInAddress, startPlaces } from './state/places.ts';
+import { startPresenting } from './state/presenting.ts';
 import { startTheme } from './widgets/theme.ts';
-import { createFrameScheduler } from './shell/frame-scheduler.ts';
+import { createFrameScheduler } from './state/frame-scheduler.ts';
 
 // Before anything else can read the address.
 takeTokenFromAddress();
@@ -90,7 +90,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     savedActions = length;
     // When this tab is closed, only the list of saved runs still has the person's changes.
     playground.actions.attempt(async () =>
-      (await import('./shell/runs/links.ts')).saveChanges(playground.store, playground.actions),
+      (await import('./state/runs/links.ts')).saveChanges(playground.store, playground.actions),
     );
   });
   /** A link can hold a run or a token. It can also be pasted into the address of an open page. */
@@ -102,7 +102,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
       playground.actions.attempt(() => playground.actions.clusters.attach(servedAddress()));
     }
     if (location.hash === '' && !recall('story', 'sessionStorage')) return;
-    playground.actions.attempt(async () => (await import('./shell/runs/open-link.ts')).openLink(playground));
+    playground.actions.attempt(async () => (await import('./shell/open-link.ts')).openLink(playground));
   };
   addEventListener('hashchange', openLink);
   openLink();
@@ -145,7 +145,7 @@ async function startLinked(source: 'address' | 'challenge'): Promise<void> {
   try {
     const open =
       source === 'address'
-        ? (await import('./shell/runs/open-link.ts')).openLink
+        ? (await import('./shell/open-link.ts')).openLink
         : (await loadChallengeOpener()).resumeChallenge;
     await open((control, opened) => (playground = start(control, { opened, isNew: true })));
   } catch (error) {

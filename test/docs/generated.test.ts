@@ -14,7 +14,7 @@ import { commandHelp } from '../../src/cluster/commands/help.ts';
 import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import { commandFile } from '../../src/server/system/installation.ts';
 import { wrapText } from '../../src/cli/help-text.ts';
-import { experiments } from '../../src/sim/lab/experiments.ts';
+import { experiments } from '../../src/lab/experiments.ts';
 import { listLimits, listMetrics } from './server-lists.ts';
 
 const metrics = await listMetrics();

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { NodeId } from '../../src/raft/types.ts';
 import { playRun } from '../../src/sim/simulator.ts';
-import { isNoise } from '../../src/timeline/analysis/step.ts';
+import { isNoise } from '../../src/timeline/view/step.ts';
 import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock } from './playground.ts';
 
 const followersOf = (leader: NodeId): NodeId[] => ['n1', 'n2', 'n3', 'n4', 'n5'].filter((node) => node !== leader);

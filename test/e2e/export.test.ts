@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { formatNames } from '../../src/timeline/export/formats.ts';
-import { parseRun } from '../../src/timeline/run/run-file.ts';
+import { parseRun } from '../../src/timeline/input/run-file.ts';
 import type { OpenedPage } from './browser.ts';
 import { getEvents, getRun, openPlayground, openShare, saveExport, saveShared } from './playground.ts';
 

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterEach, describe, expect, it } from 'vitest';
 import { decodeStory, encodeStory } from '../../src/cluster/run/run-link.ts';
-import { course, ladder } from '../../src/cluster/stories/library.ts';
+import { course, ladder } from '../../src/learn/library.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from './browser.ts';
 import { getStatus, waitForStatus } from './playground.ts';
 import { findViolations } from './screen-checks.ts';

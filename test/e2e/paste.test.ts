@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { formatRun } from '../../src/timeline/run/run-file.ts';
+import { formatRun } from '../../src/timeline/input/run-file.ts';
 import { openPlayground, waitForStatus } from './playground.ts';
 
 const elected = (id: string, term: number): string =>

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { playRun } from '../../src/sim/simulator.ts';
 import { readTrace } from '../../src/check/traces/read-content.ts';
-import { formatRun, parseRun } from '../../src/timeline/run/run-file.ts';
+import { formatRun, parseRun } from '../../src/timeline/input/run-file.ts';
 import type { OpenedPage } from './browser.ts';
 import {
   findCenter,

@@ -198,7 +198,7 @@ describe('With blocked storage', () => {
   });
 
   it('the link of a story opens', async () => {
-    const link = await encodeStory(await readFile('src/cluster/stories/library/03-commits.yaml', 'utf8'));
+    const link = await encodeStory(await readFile('src/learn/course/03-commits.yaml', 'utf8'));
     const { page, pageErrors } = await openPlayground({ path: `${classroom}#${link}`, initScript: forbidAll });
     await waitForStatus(page, 'the story has begun', ({ nodes, leader }) => nodes.length === 3 && leader === 'n1');
     await page.getByText(UNSAVED).filter({ visible: true }).first().waitFor();

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { playStory } from '../../src/cluster/stories/play-story.ts';
-import { parseStory } from '../../src/cluster/stories/story.ts';
+import { playStory } from '../../src/learn/stories/play-story.ts';
+import { parseStory } from '../../src/learn/stories/story.ts';
 import type { OpenedPage } from './browser.ts';
 import { getRun, openPlayground, openShare, saveShared } from './playground.ts';
 

@@ -8,7 +8,7 @@ import { findOnPath } from '../../scripts/apt.mjs';
 import { findEtcd } from '../../scripts/etcd.mjs';
 import { EtcdClient } from '../../src/etcd/etcd-client.ts';
 import { LocalEtcdCluster } from '../../src/etcd/local-cluster.ts';
-import { Supervisor } from '../../src/tools/supervisor/supervisor.ts';
+import { Supervisor } from '../../src/ops/supervisor/supervisor.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { program, startCluster } from '../cli/run-whitewater.ts';
 

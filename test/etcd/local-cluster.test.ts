@@ -8,7 +8,7 @@ import { findEtcd } from '../../scripts/etcd.mjs';
 import { EtcdClient } from '../../src/etcd/etcd-client.ts';
 import { EtcdLogin } from '../../src/etcd/etcd-login.ts';
 import { LocalEtcdCluster } from '../../src/etcd/local-cluster.ts';
-import { Supervisor } from '../../src/tools/supervisor/supervisor.ts';
+import { Supervisor } from '../../src/ops/supervisor/supervisor.ts';
 import { WatchedEtcdCluster } from '../../src/etcd/watched-cluster.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { ClusterError, type ClusterStatus } from '../../src/cluster/cluster-control.ts';

@@ -6,7 +6,7 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
-import { checks } from '../../src/exam/checks.ts';
+import { checks } from '../../src/exam/core/checks.ts';
 import { runWhitewater } from '../cli/run-whitewater.ts';
 
 const source = 'examples/etcd-raft/main.go';

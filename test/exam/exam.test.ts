@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { examine, type ExamEvent, type ExamOptions } from '../../src/exam/exam.ts';
-import type { Program } from '../../src/exam/program/protocol.ts';
-import { examRules, type ExamRuleId } from '../../src/exam/rules/exam-rules.ts';
+import { examine, type ExamEvent, type ExamOptions } from '../../src/exam/core/exam.ts';
+import type { Program } from '../../src/exam/core/program/protocol.ts';
+import { examRules, type ExamRuleId } from '../../src/exam/core/rules/exam-rules.ts';
 import { mistakes } from './mistakes.ts';
 import { edited, type Edits, listOf, outcomesOf, programOf, withoutState } from './subjects.ts';
 import { rename, translated } from './variations.ts';

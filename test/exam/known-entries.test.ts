@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { KnownEntries } from '../../src/exam/rules/known-entries.ts';
+import { KnownEntries } from '../../src/exam/core/rules/known-entries.ts';
 
 it('keeps an entry committable if a later leader builds on an entry that it has not sent', () => {
   const entries = new KnownEntries(['n1', 'n2', 'n3']);

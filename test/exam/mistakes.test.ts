@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { examRules, type ExamRuleId } from '../../src/exam/rules/exam-rules.ts';
+import { examRules, type ExamRuleId } from '../../src/exam/core/rules/exam-rules.ts';
 import { mistakes } from './mistakes.ts';
 import { aimed, edited, type Edits, listOf, outcomesOf, programOf, withoutState } from './subjects.ts';
 import { noOp, preVote } from './variations.ts';

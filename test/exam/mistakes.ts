@@ -1,4 +1,4 @@
-import type { ExamRuleId } from '../../src/exam/rules/exam-rules.ts';
+import type { ExamRuleId } from '../../src/exam/core/rules/exam-rules.ts';
 import type { Edits } from './subjects.ts';
 import { chunked } from './variations.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { examRules, type ExamRuleId } from '../../src/exam/rules/exam-rules.ts';
+import { examRules, type ExamRuleId } from '../../src/exam/core/rules/exam-rules.ts';
 import { type SabotageName, sabotageNames } from '../../src/raft/rules.ts';
 import { sabotageCatalog } from '../../src/raft/sabotage.ts';
 import { scaled } from '../support/scale.ts';

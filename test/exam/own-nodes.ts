@@ -1,4 +1,9 @@
-import { type Program, ProgramError, type ProgramInput, type ProgramOutput } from '../../src/exam/program/protocol.ts';
+import {
+  type Program,
+  ProgramError,
+  type ProgramInput,
+  type ProgramOutput,
+} from '../../src/exam/core/program/protocol.ts';
 import type { Persisted, RaftConfig } from '../../src/raft/config.ts';
 import type { Effect, Input } from '../../src/raft/inputs-and-effects.ts';
 import type { Message } from '../../src/raft/message.ts';

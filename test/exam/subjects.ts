@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
-import { checks } from '../../src/exam/checks.ts';
-import { examine, type ExamOptions, type Outcome } from '../../src/exam/exam.ts';
-import type { Program } from '../../src/exam/program/protocol.ts';
-import { scriptGlobals, ScriptProgram } from '../../src/exam/program/script-program.ts';
-import { stripTypes } from '../../src/exam/program/strip-types.ts';
+import { checks } from '../../src/exam/core/checks.ts';
+import { examine, type ExamOptions, type Outcome } from '../../src/exam/core/exam.ts';
+import type { Program } from '../../src/exam/core/program/protocol.ts';
+import { scriptGlobals, ScriptProgram } from '../../src/exam/core/program/script-program.ts';
+import { stripTypes } from '../../src/exam/core/program/strip-types.ts';
 
 export const example = readFileSync('examples/raft.ts', 'utf8');
 

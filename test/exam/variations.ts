@@ -1,4 +1,4 @@
-import type { Mapping } from '../../src/exam/program/dialect.ts';
+import type { Mapping } from '../../src/exam/core/program/dialect.ts';
 import { type Edits, withoutState } from './subjects.ts';
 
 /** Translates the messages of the node on their way out and in. Both arguments are functions, as source text. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { between, createRandom } from '../../src/raft/random.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
 import { defaultRunConfig, leasesToSee } from '../../src/timeline/run/run.ts';
-import { validateAction } from '../../src/timeline/run/validate-action.ts';
+import { validateAction } from '../../src/timeline/input/validate-action.ts';
 import { initialWorld, nodeIds } from '../../src/timeline/run/world.ts';
 import { watchOver } from '../support/watched.ts';
 

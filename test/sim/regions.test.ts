@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { Simulator } from '../../src/sim/simulator.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
-import { nearestMajority } from '../../src/timeline/regions/nearest-majority.ts';
-import { configForRegions } from '../../src/timeline/regions/presets.ts';
-import { cutOffRegion, failRegion, reviveRegion } from '../../src/timeline/regions/region-actions.ts';
+import { nearestMajority } from '../../src/timeline/analysis/nearest-majority.ts';
+import { configForRegions } from '../../src/timeline/run/region-presets.ts';
+import { cutOffRegion, failRegion, reviveRegion } from '../../src/timeline/run/region-actions.ts';
 import type { Action } from '../../src/timeline/run/action.ts';
 import { initialWorld } from '../../src/timeline/run/world.ts';
 import { fold, initialView } from '../../src/timeline/view/fold.ts';

@@ -3,7 +3,7 @@ import { SLICE_UNITS } from '../../src/kv/store-snapshot.ts';
 import { configurationOf } from '../../src/raft/types.ts';
 import { Simulator } from '../../src/sim/simulator.ts';
 import type { Action } from '../../src/timeline/run/action.ts';
-import { validateAction } from '../../src/timeline/run/validate-action.ts';
+import { validateAction } from '../../src/timeline/input/validate-action.ts';
 import { describe as wordsOf } from '../../src/timeline/describe/describe.ts';
 import type { EventBody, TimelineEvent } from '../../src/timeline/events/event.ts';
 import { fold, initialView } from '../../src/timeline/view/fold.ts';

@@ -1,5 +1,5 @@
-import type { RemoteProgram } from '../../src/exam/program/protocol.ts';
-import type { Traits } from '../../src/exam/subject.ts';
+import type { RemoteProgram } from '../../src/exam/core/program/protocol.ts';
+import type { Traits } from '../../src/exam/core/subject.ts';
 import { programOf } from '../exam/subjects.ts';
 
 /** Those of examples/raft.ts. */

@@ -8,7 +8,7 @@ import { fold, initialView } from '../../src/timeline/view/fold.ts';
 import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts';
 import { configSchema } from '../../src/timeline/run/run-schema.ts';
 import type { NodeView, View } from '../../src/timeline/view/view.ts';
-import { type PlayedScenario, ScenarioPlayer } from '../../src/cluster/stories/scenario-player.ts';
+import { type PlayedScenario, ScenarioPlayer } from '../../src/learn/stories/scenario-player.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../src/kv/command.ts';
 import { readTrace } from '../../src/check/traces/read-content.ts';
 import { defaultRunConfig, MAX_ACTIONS, MAX_ACTIONS_IN_ALL } from '../../src/timeline/run/run.ts';
-import { MAX_RUN_BYTES, parseRun } from '../../src/timeline/run/run-file.ts';
+import { MAX_RUN_BYTES, parseRun } from '../../src/timeline/input/run-file.ts';
 import {
   MAX_CHUNK_BYTES,
   MAX_DELAY_MS,

@@ -3,10 +3,10 @@ import { createRoot } from 'react-dom/client';
 import { vi } from 'vitest';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 import type { ClusterControl } from '../../src/cluster/cluster-control.ts';
-import { PlaygroundContext } from '../../src/ui/shell/hooks.ts';
-import { type WiredPlayground, wirePlayground } from '../../src/ui/shell/playground.ts';
+import { PlaygroundContext } from '../../src/ui/state/hooks.ts';
+import { type WiredPlayground, wirePlayground } from '../../src/ui/state/playground.ts';
 import { eventually } from '../support/eventually.ts';
-import { createFrameScheduler } from '../../src/ui/shell/frame-scheduler.ts';
+import { createFrameScheduler } from '../../src/ui/state/frame-scheduler.ts';
 
 /** A part of the screen with a simulated cluster, drawn in happy-dom. The test controls the time. */
 export interface TestScreen {

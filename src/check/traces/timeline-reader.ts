@@ -8,7 +8,7 @@ import { configSchema, faultOf, moment, seed } from '../../timeline/run/run-sche
 import { type InvariantName, invariantNames } from '../invariants/invariant-catalog.ts';
 import { countOf } from '../../base/text.ts';
 import { jsonFault } from '../../base/json-fault.ts';
-import { upgradeEvent } from '../../timeline/run/run-version-1.ts';
+import { upgradeEvent } from '../../timeline/input/run-version-1.ts';
 import { describeCutLine, LeftOutLines, remarkOf } from '../left-out-lines.ts';
 import { jsonLinesOf, readOrFail, type ReadResult, type Trace, TraceError } from './trace.ts';
 

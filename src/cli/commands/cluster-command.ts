@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import type { AddCommand } from '../terminal.ts';
-import { DEFAULT_PORT, MAX_LOCAL_NODES } from '../../tools/supervisor/cluster-folder.ts';
+import { DEFAULT_PORT, MAX_LOCAL_NODES } from '../../ops/supervisor/cluster-folder.ts';
 import { helpText } from '../help-text.ts';
 import { parseTimeoutRange, parseUpTo } from '../option-parsers.ts';
 import type { ClusterFlags } from '../cluster-flags.ts';

@@ -19,7 +19,7 @@ import {
   withMember,
 } from '../connection.ts';
 import { parseCommand, parseOpenSession } from '../../kv/parse-command.ts';
-import { upgradeEvent } from '../../timeline/run/run-version-1.ts';
+import { upgradeEvent } from '../../timeline/input/run-version-1.ts';
 import { describeFolderError, isSystemError } from '../../server/system/system-errors.ts';
 import { restrictDataFolder, writePrivateFile } from '../../server/system/permissions.ts';
 import { makeFolder } from '../../server/system/durable-writes.ts';

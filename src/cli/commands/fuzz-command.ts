@@ -7,7 +7,7 @@ import { type SabotageName, sabotageNames } from '../../raft/rules.ts';
 import { sabotageCatalog } from '../../raft/sabotage.ts';
 import type { DrawOptions } from '../../sim/fuzz/draw-run.ts';
 import { type FailingSeed, SeedPlan, type SeedShare, type SeedsPlayed } from '../../sim/fuzz/play-seeds.ts';
-import { formatRun } from '../../timeline/run/run-file.ts';
+import { formatRun } from '../../timeline/input/run-file.ts';
 import { MAX_SEED, type Run } from '../../timeline/run/run.ts';
 import { EXIT, type Terminal } from '../terminal.ts';
 import { Worker } from 'node:worker_threads';

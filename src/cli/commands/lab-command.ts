@@ -13,19 +13,19 @@ import {
   SEEDS,
   settingsOf,
   withRegions,
-} from '../../sim/lab/experiments.ts';
-import { csvOf, explainDashes, hasStalls, jsonLinesOf, summarize, tableOf } from '../../sim/lab/summary.ts';
+} from '../../lab/experiments.ts';
+import { csvOf, explainDashes, hasStalls, jsonLinesOf, summarize, tableOf } from '../../lab/summary.ts';
 import { type AddCommand, EXIT, reportError, type Terminal } from '../terminal.ts';
 import { environmentVariables } from '../../server/config/read-config.ts';
 import { onStopSignal } from '../signals.ts';
 import { addRegionOptions, type RegionFlags, regionsOfFlags } from '../region-flags.ts';
 import { regionsHelp, runLabRegions } from '../lab-regions.ts';
-import { describeConditions, findOwnError, findOwnWarnings } from '../../sim/lab/conditions.ts';
-import { STALL_MODEL } from '../../sim/lab/needless-elections.ts';
+import { describeConditions, findOwnError, findOwnWarnings } from '../../lab/conditions.ts';
+import { STALL_MODEL } from '../../lab/needless-elections.ts';
 import { helpText } from '../help-text.ts';
 import { parsePositiveInteger, parseTimeoutRange } from '../option-parsers.ts';
 import { formatTable } from '../../base/table.ts';
-import { measureReal, SLOW_SYNC_MS } from '../../tools/lab/process-cluster.ts';
+import { measureReal, SLOW_SYNC_MS } from '../../ops/lab/process-cluster.ts';
 
 const MAX_TIMEOUT_MS = 60_000;
 

@@ -47,7 +47,7 @@ export const addMaelstromCommand: AddCommand = (program, terminal, exit) => {
     .option('--json', 'no effect: the output is always JSON')
     .addHelpText('after', helpText(help))
     .action(async ({ data, deadline }: { readonly data?: string; readonly deadline: number }) => {
-      const { MaelstromSession } = await import('../../tools/maelstrom/maelstrom.ts');
+      const { MaelstromSession } = await import('../../server/maelstrom-node.ts');
       const lines = createInterface({ input: process.stdin });
       let code: number = EXIT.ok;
       const stop = (exitCode: number, message: string): void => {

@@ -2,7 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { sabotageCatalog } from '../../raft/sabotage.ts';
 import { sabotageNames } from '../../raft/rules.ts';
 import { splitShapes } from '../../timeline/run/links.ts';
-import { regionPresets } from '../../timeline/regions/presets.ts';
+import { regionPresets } from '../../timeline/run/region-presets.ts';
 import { type Regions, simplifyName, tableOf } from '../../timeline/regions/regions.ts';
 import { commandAliases, commandHelp, type CommandHelp } from './help.ts';
 import { findCommand, isResetSetting, resetLimits, resetNumbers, resetSwitches } from './parse.ts';

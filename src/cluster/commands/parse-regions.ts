@@ -1,7 +1,7 @@
 import { listed } from '../../base/text.ts';
-import { regionPresets } from '../../timeline/regions/presets.ts';
+import { regionPresets } from '../../timeline/run/region-presets.ts';
 import { publishedTable } from '../../timeline/regions/published-table.ts';
-import { describeBlockedMove } from '../../timeline/regions/region-actions.ts';
+import { describeBlockedMove } from '../../timeline/run/region-actions.ts';
 import { findRegion, type Regions, type RoundTripTable, tableOf } from '../../timeline/regions/regions.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { CLIENTS } from '../../timeline/run/links.ts';

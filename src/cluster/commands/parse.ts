@@ -31,8 +31,8 @@ import {
   usageError,
   type Word,
 } from './arguments.ts';
-import { configForRegions } from '../../timeline/regions/presets.ts';
-import { cutOffRegion, failRegion, reconnectRegion, reviveRegion } from '../../timeline/regions/region-actions.ts';
+import { configForRegions } from '../../timeline/run/region-presets.ts';
+import { cutOffRegion, failRegion, reconnectRegion, reviveRegion } from '../../timeline/run/region-actions.ts';
 import { placeNodes, type Regions } from '../../timeline/regions/regions.ts';
 import { MAX_NODES } from '../../timeline/run/run-schema.ts';
 import { nodeIds, type World } from '../../timeline/run/world.ts';

@@ -6,7 +6,7 @@ import { describeBreakpoint, withBreakpoint } from '../../timeline/analysis/brea
 import { describeAction } from '../../timeline/describe/describe-action.ts';
 import { describe } from '../../timeline/describe/describe.ts';
 import { electionWarning } from '../../timeline/analysis/diagnosis.ts';
-import { isNoise } from '../../timeline/analysis/step.ts';
+import { isNoise } from '../../timeline/view/step.ts';
 import { describeChange } from '../../timeline/describe/describe-membership.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { commandHelp } from './help.ts';

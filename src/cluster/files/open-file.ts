@@ -4,7 +4,7 @@ import { FILE_TOO_LARGE, MAX_FILE_BYTES } from '../../check/read-file.ts';
 import { type FileContent, readContent } from '../../check/traces/read-content.ts';
 import { hasOwnClock } from '../../check/traces/shiviz-reader.ts';
 import { linesOf, type ReadOptions } from '../../check/traces/trace.ts';
-import type { ReadRun } from '../../timeline/run/run-file.ts';
+import type { ReadRun } from '../../timeline/input/run-file.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { type ClusterControl, ClusterError } from '../cluster-control.ts';

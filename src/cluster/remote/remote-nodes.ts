@@ -5,7 +5,7 @@ import type { Action } from '../../timeline/run/action.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import { linksOfKeys } from '../../timeline/run/links.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
-import { validateAction } from '../../timeline/run/validate-action.ts';
+import { validateAction } from '../../timeline/input/validate-action.ts';
 import { changeWorld, initialWorld, nodeIds, withoutMachine, type World } from '../../timeline/run/world.ts';
 import { ClusterError, type RealNode } from '../cluster-control.ts';
 import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from '../../attach/attach-protocol.ts';

@@ -12,10 +12,10 @@ import type {
   LinkQuality,
   Timing,
 } from '../../timeline/run/action.ts';
-import { cutOffRegion, failRegion, reconnectRegion, reviveRegion } from '../../timeline/regions/region-actions.ts';
+import { cutOffRegion, failRegion, reconnectRegion, reviveRegion } from '../../timeline/run/region-actions.ts';
 import { findRegion, tableOf } from '../../timeline/regions/regions.ts';
 import type { Load } from '../../timeline/run/load.ts';
-import type * as Validation from '../../timeline/run/validate-action.ts';
+import type * as Validation from '../../timeline/input/validate-action.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
 import { changeWorld, nextNode, type World } from '../../timeline/run/world.ts';
 import {
@@ -327,7 +327,7 @@ let validation: typeof Validation | undefined;
 
 /** Loads the rules for actions and their schemas once. The first picture does not need them. */
 async function loadValidation(): Promise<typeof Validation> {
-  validation ??= await loadChunk(import('../../timeline/run/validate-action.ts'));
+  validation ??= await loadChunk(import('../../timeline/input/validate-action.ts'));
   return validation;
 }
 

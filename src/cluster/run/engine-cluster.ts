@@ -137,7 +137,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   async reset(options: { nodes?: number; seed?: number; config?: Partial<RunConfig> } = {}): Promise<void> {
     const { nodes, config, seed } = options;
     // The schema needs a parser that is not worth loading with the page.
-    const { completeConfig } = await import('../../timeline/run/run-file.ts');
+    const { completeConfig } = await import('../../timeline/input/run-file.ts');
     const completed = completeConfig({ ...config, ...(nodes === undefined ? {} : { nodes }) });
     if ('error' in completed) throw new ClusterError(completed.error);
     if (seed !== undefined && !(Number.isInteger(seed) && seed >= 0 && seed <= MAX_SEED)) {
@@ -148,7 +148,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
 
   async load(given: Run, { atMs }: LoadOptions = {}): Promise<void> {
     const atUs = atMs === undefined ? undefined : momentOf(atMs);
-    const { checkRun } = await import('../../timeline/run/run-file.ts');
+    const { checkRun } = await import('../../timeline/input/run-file.ts');
     const checked = checkRun(given);
     if ('error' in checked) throw new ClusterError(checked.error);
     const { seed, config, untilUs, actions } = checked.run;

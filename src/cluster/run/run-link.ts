@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { checkRun, type ReadRun } from '../../timeline/run/run-file.ts';
+import { checkRun, type ReadRun } from '../../timeline/input/run-file.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { countOf } from '../../base/text.ts';
 

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { commonPart, isBeginningOf } from '../../timeline/analysis/branch.ts';
-import { checkRun } from '../../timeline/run/run-file.ts';
+import { checkRun } from '../../timeline/input/run-file.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { createRandomId } from '../browser/random-id.ts';

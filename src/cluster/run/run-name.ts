@@ -1,7 +1,7 @@
 import { describeAction } from '../../timeline/describe/describe-action.ts';
 import { describeOperation } from '../../timeline/describe/describe-message.ts';
 import { describeDifferentSettings } from '../../timeline/describe/describe-settings.ts';
-import { checkRun } from '../../timeline/run/run-file.ts';
+import { checkRun } from '../../timeline/input/run-file.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { isSameData } from '../../timeline/run/world.ts';
 import { capitalize, pluralize, secondsOf } from '../../base/text.ts';

@@ -2,7 +2,7 @@ import type { Action } from '../../timeline/run/action.ts';
 import { type Breakpoint, findBreakpoint } from '../../timeline/analysis/breakpoint.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Run } from '../../timeline/run/run.ts';
-import { stepEnd } from '../../timeline/analysis/step.ts';
+import { stepEnd } from '../../timeline/view/step.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
 import type { Engine, Progress } from './engine.ts';

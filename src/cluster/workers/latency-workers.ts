@@ -4,10 +4,10 @@ import {
   type LatencyTable,
   type MeasuredRow,
   planRows,
-} from '../../sim/lab/regions/latency-table.ts';
-import type { PlacedConfig } from '../../sim/lab/regions/placement.ts';
+} from '../../lab/regions/latency-table.ts';
+import type { PlacedConfig } from '../../lab/regions/placement.ts';
 
-export { quantile } from '../../sim/lab/load.ts';
+export { quantile } from '../../lab/load.ts';
 export {
   describeMethod,
   describeOutage,
@@ -16,10 +16,10 @@ export {
   formatMs,
   markOf,
   requestTitles,
-} from '../../sim/lab/regions/describe-table.ts';
-export type { LatencyTable } from '../../sim/lab/regions/latency-table.ts';
-export { type LatencyRow, type RequestKind, requestKinds, REQUESTS } from '../../sim/lab/regions/measure-requests.ts';
-export { recommendLeader } from '../../sim/lab/regions/recommend-leader.ts';
+} from '../../lab/regions/describe-table.ts';
+export type { LatencyTable } from '../../lab/regions/latency-table.ts';
+export { type LatencyRow, type RequestKind, requestKinds, REQUESTS } from '../../lab/regions/measure-requests.ts';
+export { recommendLeader } from '../../lab/regions/recommend-leader.ts';
 
 /** Two, because the cluster on the page needs the other processors. */
 const WORKERS = 2;

@@ -1,4 +1,4 @@
-import { checkRun } from '../../timeline/run/run-file.ts';
+import { checkRun } from '../../timeline/input/run-file.ts';
 import type { ActionMark, RecordedAction } from '../run/action-log.ts';
 import {
   ACTION_PREFIX,

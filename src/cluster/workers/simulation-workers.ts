@@ -1,4 +1,4 @@
-import type { LabTask, LabReport } from '../../sim/lab/experiments.ts';
+import type { LabTask, LabReport } from '../../lab/experiments.ts';
 import type { FuzzUpdate, FuzzSettings, FuzzTotals } from '../../sim/fuzz/play-seeds.ts';
 
 export {
@@ -15,10 +15,10 @@ export {
   settingsOf,
   stretchOfPaper,
   withRegions,
-} from '../../sim/lab/experiments.ts';
-export { describeConditions, findOwnError, findOwnWarnings } from '../../sim/lab/conditions.ts';
-export { regionsConfig } from '../../sim/lab/regions-config.ts';
-export { STALL_MODEL } from '../../sim/lab/needless-elections.ts';
+} from '../../lab/experiments.ts';
+export { describeConditions, findOwnError, findOwnWarnings } from '../../lab/conditions.ts';
+export { regionsConfig } from '../../lab/regions-config.ts';
+export { STALL_MODEL } from '../../lab/needless-elections.ts';
 export {
   csvOf,
   explainDashes,
@@ -28,7 +28,7 @@ export {
   summarize,
   type Summary,
   tableOf,
-} from '../../sim/lab/summary.ts';
+} from '../../lab/summary.ts';
 
 /** Two, because the cluster on the page needs the other processors. */
 const WORKERS = 2;

@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import type { ServerResponse } from 'node:http';
 import { describe } from '../../timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
-import { isNoise } from '../../timeline/analysis/step.ts';
+import { isNoise } from '../../timeline/view/step.ts';
 import { cacheForTurn, eventText } from '../../attach/event-feed.ts';
 import { Problem } from '../net/problem.ts';
 import type { ServedNode } from '../node/served-node.ts';

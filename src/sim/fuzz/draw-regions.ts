@@ -1,6 +1,6 @@
 import { chance, createRandom, type Random } from '../../raft/random.ts';
 import { publishedTable } from '../../timeline/regions/published-table.ts';
-import { cutOffRegion, failRegion, reconnectRegion, reviveRegion } from '../../timeline/regions/region-actions.ts';
+import { cutOffRegion, failRegion, reconnectRegion, reviveRegion } from '../../timeline/run/region-actions.ts';
 import { regionOf, type RoundTripTable, roundTripMs } from '../../timeline/regions/regions.ts';
 import type { TimedAction } from '../../timeline/run/action.ts';
 import { CLIENTS } from '../../timeline/run/links.ts';

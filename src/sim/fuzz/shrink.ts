@@ -4,7 +4,7 @@ import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run/r
 import { type Failure, isSameFailure, playChecked } from './play-checked.ts';
 import { goalOf, isGoalReachable } from './progress.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { isAction } from '../../timeline/run/validate-action.ts';
+import { isAction } from '../../timeline/input/validate-action.ts';
 import { changedQuality, CLIENTS, notLate, sameQuality } from '../../timeline/run/links.ts';
 import { regionOf } from '../../timeline/regions/regions.ts';
 

@@ -1,7 +1,7 @@
 import type { Action, MessageChange, TimedAction } from '../run/action.ts';
 import type { ActorId, AnyMessage, TimelineEvent } from '../events/event.ts';
 import type { Run } from '../run/run.ts';
-import type { Steps } from './step.ts';
+import type { Steps } from '../view/step.ts';
 import { describeAction } from '../describe/describe-action.ts';
 import { nameMessage } from '../describe/describe-message.ts';
 import { describe } from '../describe/describe.ts';

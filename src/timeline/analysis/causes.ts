@@ -2,7 +2,7 @@ import type { Action } from '../run/action.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../events/event.ts';
 import { linkKey } from '../run/links.ts';
 import { spanAt } from '../view/outline.ts';
-import { isHeartbeat } from './step.ts';
+import { isHeartbeat } from '../view/step.ts';
 import type { Timeline } from '../timeline.ts';
 
 /** An event that follows from another one, by their indexes. */

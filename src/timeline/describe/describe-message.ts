@@ -2,7 +2,7 @@ import type { ClientReply, RequestOutcome } from '../../kv/client-message.ts';
 import type { ClientReadMode, LogCommand, Operation, OperationResult } from '../../kv/command.ts';
 import { assertUnreachable } from '../../raft/types.ts';
 import type { ActorId, AnyMessage } from '../events/event.ts';
-import { isHeartbeat } from '../analysis/step.ts';
+import { isHeartbeat } from '../view/step.ts';
 import { byteRange, entryRange } from './words.ts';
 import { byteCount, countOf, milliseconds, oneLine, shown } from '../../base/text.ts';
 

@@ -2,7 +2,7 @@ import { ruleCatalog, type RuleId } from '../../raft/rule-catalog.ts';
 import { explainAction } from './describe-action.ts';
 import type { AnyMessage, EventBody, TimelineEvent } from '../events/event.ts';
 import { textOf, textsByKind } from './event-texts.ts';
-import { isNoise } from '../analysis/step.ts';
+import { isNoise } from '../view/step.ts';
 import type { LeaderChange, View } from '../view/view.ts';
 import { countOf, pluralize } from '../../base/text.ts';
 

@@ -3,7 +3,7 @@ import { describe, type EventDescription, type EventKind, kindOf } from '../desc
 import type { ActorId, TimelineEvent } from '../events/event.ts';
 import { fold } from '../view/fold.ts';
 import type { RunConfig } from '../run/run.ts';
-import { isNoise } from '../analysis/step.ts';
+import { isNoise } from '../view/step.ts';
 import type { TermHues } from '../view/term-hues.ts';
 import type { Timeline } from '../timeline.ts';
 import type { View } from '../view/view.ts';

@@ -3,7 +3,7 @@ import type { Action } from '../run/action.ts';
 import { describe, type EventDescription } from '../describe/describe.ts';
 import type { EventBody, TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
-import { isNoise } from '../analysis/step.ts';
+import { isNoise } from '../view/step.ts';
 import { hueOf } from '../view/term-hues.ts';
 import type { View } from '../view/view.ts';
 import { describeRegions } from '../describe/describe-regions.ts';

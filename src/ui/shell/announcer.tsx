@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'react';
 import { describe } from '../../timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
-import { usePlaygroundStore } from './hooks.ts';
-import { useChapter } from './places.ts';
+import { usePlaygroundStore } from '../state/hooks.ts';
+import { useChapter } from '../state/places.ts';
 
 /** The least time between two announcements, in real milliseconds, so that a fast cluster does not talk without end. */
 const INTERVAL_MS = 1_500;

@@ -1,6 +1,6 @@
 import { type ReactNode, useMemo } from 'react';
-import { EmphasisContext } from '../views/emphasis.ts';
-import { usePlayground } from './hooks.ts';
+import { EmphasisContext } from '../state/emphasis.ts';
+import { usePlayground } from '../state/hooks.ts';
 
 /** Gives the views the words of a challenge for its writes, and points at the damage while the winning moment is shown. */
 export function ChallengeEmphasis({ children }: { readonly children: ReactNode }) {

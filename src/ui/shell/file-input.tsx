@@ -1,7 +1,7 @@
 import { type DragEvent, useEffect, useEffectEvent, useRef, useState } from 'react';
 import { loadChunk } from '../../cluster/cluster-control.ts';
-import { useActions, usePlaygroundStore, useShown } from './hooks.ts';
-import { onOpenRequest } from './open-requests.ts';
+import { useActions, usePlaygroundStore, useShown } from '../state/hooks.ts';
+import { onOpenRequest } from '../state/open-requests.ts';
 import { loadFileOpener, loadStoryOpener } from './registry.ts';
 
 /** The readers load while the person still holds or chooses the file. A failure shows when the file is opened. */

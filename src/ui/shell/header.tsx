@@ -1,11 +1,11 @@
 import { Ellipsis, Search, Share, Waves } from 'lucide-react';
 import { useCallback, useRef, useState } from 'react';
 import { Button, IconButton } from '../widgets/button.tsx';
-import { useActions } from './hooks.ts';
-import { lazyPart } from './lazy-part.tsx';
-import { addressOf, openPlace, places, usePlace } from './places.ts';
-import { usePresenting } from './presenting.ts';
-import { commandKey } from './shortcuts.ts';
+import { useActions } from '../state/hooks.ts';
+import { lazyPart } from '../state/lazy-part.tsx';
+import { addressOf, openPlace, places, usePlace } from '../state/places.ts';
+import { usePresenting } from '../state/presenting.ts';
+import { commandKey } from '../state/shortcuts.ts';
 import { StopPresenting } from './stop-presenting.tsx';
 import { Tagline } from './tagline.tsx';
 import './header.css';

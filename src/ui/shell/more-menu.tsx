@@ -13,12 +13,12 @@ import {
 } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { type RefObject, useState } from 'react';
-import { FIXED_CLUSTER } from '../../cluster/build/program-limits.ts';
+import { FIXED_CLUSTER } from '../../exam/browser/program-limits.ts';
 import { hasRun } from '../../cluster/cluster-control.ts';
 import { chooseTheme, type ThemeChoice, themeChoices, useTheme } from '../widgets/theme.ts';
-import { useActions, usePlayground } from './hooks.ts';
-import { setPresenting, usePresenting } from './presenting.ts';
-import type { ScreenRequest } from './store.ts';
+import { useActions, usePlayground } from '../state/hooks.ts';
+import { setPresenting, usePresenting } from '../state/presenting.ts';
+import type { ScreenRequest } from '../state/store.ts';
 
 const themeIcons: Readonly<Record<ThemeChoice, LucideIcon>> = { light: Sun, dark: Moon, system: Monitor };
 

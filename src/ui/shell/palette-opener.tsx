@@ -1,5 +1,5 @@
 import { type RefObject, useCallback, useEffect, useRef, useState } from 'react';
-import { useShown } from './hooks.ts';
+import { useShown } from '../state/hooks.ts';
 import { CommandPalette } from './registry.ts';
 
 /** The most characters that are kept until the palette is loaded. */

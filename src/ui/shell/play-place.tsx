@@ -1,8 +1,8 @@
 import { useEffect, useMemo } from 'react';
-import { PlaygroundContext, usePlayground } from './hooks.ts';
-import { lazyPart } from './lazy-part.tsx';
-import { Notices } from './notices.tsx';
-import type { WiredPlayground } from './playground.ts';
+import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
+import { lazyPart } from '../state/lazy-part.tsx';
+import { Notices } from '../views/notices.tsx';
+import type { WiredPlayground } from '../state/playground.ts';
 import { ChallengeCard, ClockBar, diagramPanel, FileCard, ProgramCard, RealCard, WriteBox } from './registry.ts';
 import { Splitter } from './splitter.tsx';
 import { StageArea } from './stage-area.tsx';

@@ -1,6 +1,6 @@
-import { type LazyPart, lazyPart } from './lazy-part.tsx';
-import type { PlaceId } from './places.ts';
-import type { ScreenRequest } from './store.ts';
+import { type LazyPart, lazyPart } from '../state/lazy-part.tsx';
+import type { PlaceId } from '../state/places.ts';
+import type { ScreenRequest } from '../state/store.ts';
 
 // The only file that imports features. Each loads after the stage, when it is drawn or asked for.
 

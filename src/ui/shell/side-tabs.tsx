@@ -1,8 +1,8 @@
 import { Tabs } from 'radix-ui';
-import { usePlayground, usePlaygroundStore, useShown } from './hooks.ts';
-import { MaximizeButton } from './maximize-button.tsx';
+import { usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
+import { MaximizeButton } from '../views/maximize-button.tsx';
 import { diagramPanel, type Panel, sideTabs } from './registry.ts';
-import type { Playground, ScreenRequest } from './store.ts';
+import type { Playground, ScreenRequest } from '../state/store.ts';
 
 /** Links can name the data as a panel of its own. */
 const tabOf = (panel: string): string => (panel === 'state' ? 'logs' : panel);

@@ -2,11 +2,11 @@ import { useEffect } from 'react';
 import { hasRun } from '../../cluster/cluster-control.ts';
 import { Stage } from '../views/stage/stage.tsx';
 import { recall, remember } from '../widgets/memory.ts';
-import { useActions, usePlayground, usePlaygroundStore } from './hooks.ts';
-import { lazyPart } from './lazy-part.tsx';
-import { usePresenting } from './presenting.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
+import { lazyPart } from '../state/lazy-part.tsx';
+import { usePresenting } from '../state/presenting.ts';
 import { Invitation, StageTools } from './registry.ts';
-import { findWatchableSpeed, placementOf, stageViewOf } from './stage-view.ts';
+import { findWatchableSpeed, placementOf, stageViewOf } from '../state/stage-view.ts';
 
 const StageSwitch = lazyPart('The switch to the map', async () => (await import('./stage-switch.tsx')).StageSwitch);
 

@@ -1,8 +1,8 @@
 import { Globe, Pentagon } from 'lucide-react';
 import { IconButton } from '../widgets/button.tsx';
 import { Segmented } from '../widgets/segmented.tsx';
-import { usePlayground, usePlaygroundStore } from './hooks.ts';
-import { canShowMap, placementOf, type StageView, stageViewOf } from './stage-view.ts';
+import { usePlayground, usePlaygroundStore } from '../state/hooks.ts';
+import { canShowMap, placementOf, type StageView, stageViewOf } from '../state/stage-view.ts';
 
 const choices = [
   { value: 'ring', label: 'Ring' },

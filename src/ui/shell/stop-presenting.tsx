@@ -1,7 +1,7 @@
 import { useEffect } from 'react';
 import { Button } from '../widgets/button.tsx';
-import { usePlaygroundStore } from './hooks.ts';
-import { setPresenting } from './presenting.ts';
+import { usePlaygroundStore } from '../state/hooks.ts';
+import { setPresenting } from '../state/presenting.ts';
 
 const CLOSED_BY_ESCAPE = '[role="dialog"], [role="menu"], input[aria-expanded="true"]';
 

@@ -1,9 +1,9 @@
 import { ArrowLeft } from 'lucide-react';
 import { Button } from '../widgets/button.tsx';
-import { useActions, usePlayground, usePlaygroundStore } from './hooks.ts';
-import { openPlace, usePlace } from './places.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
+import { openPlace, usePlace } from '../state/places.ts';
 import { SabotageMark } from './registry.ts';
-import { returnToOwnCluster } from './runs/own-cluster.ts';
+import { returnToOwnCluster } from '../state/runs/own-cluster.ts';
 
 /** Describes the page, or what is special about the cluster: it is from a link, a story, a file or a program, it is real, or it breaks rules. */
 export function Tagline() {

@@ -1,4 +1,4 @@
-import type { Target } from '../../cluster/stories/picture.ts';
+import type { Target } from '../../learn/stories/picture.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { lastIndexOf, type MessageView, type View } from '../../timeline/view/view.ts';
 

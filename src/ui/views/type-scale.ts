@@ -1,4 +1,4 @@
-import { usePresenting } from '../shell/presenting.ts';
+import { usePresenting } from '../state/presenting.ts';
 
 /** The ratio of `--text-2` on a projector to its usual size; see tokens.css. */
 const PRESENTING_SCALE = 18 / 14;

@@ -6,7 +6,7 @@ import type { TimedAction } from '../../../src/timeline/run/action.ts';
 import { exportTimeline } from '../../../src/timeline/export/formats.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
-import { sampleTraces } from '../../../src/ui/shell/runs/files.ts';
+import { sampleTraces } from '../../../src/ui/state/runs/files.ts';
 
 // The sample traces that the page offers. `npx vitest run --project unit test/check/traces/samples.test.ts --update`
 // updates them.

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defaultRunConfig, type Run } from '../../../src/timeline/run/run.ts';
-import { formatRun } from '../../../src/timeline/run/run-file.ts';
+import { formatRun } from '../../../src/timeline/input/run-file.ts';
 import { runInProcess as run } from '../run-in-process.ts';
 
 const saved: Run = {

@@ -5,7 +5,7 @@ import { runCommandLine } from '../../../src/cli/command-line.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { exportTimeline } from '../../../src/timeline/export/formats.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
-import { formatRun } from '../../../src/timeline/run/run-file.ts';
+import { formatRun } from '../../../src/timeline/input/run-file.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { runInProcess } from '../run-in-process.ts';
 

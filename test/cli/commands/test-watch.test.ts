@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import type { ExamUpdate, WatchExaminer } from '../../../src/cluster/build/examiner.ts';
-import { connectWatchExaminer } from '../../../src/cluster/build/watch-examiner.ts';
-import { checks } from '../../../src/exam/checks.ts';
-import { MAX_NODES } from '../../../src/tools/exam/watch/page-session.ts';
+import type { ExamUpdate, WatchExaminer } from '../../../src/exam/browser/examiner.ts';
+import { connectWatchExaminer } from '../../../src/exam/browser/watch-examiner.ts';
+import { checks } from '../../../src/exam/core/checks.ts';
+import { MAX_NODES } from '../../../src/exam/node/watch/page-session.ts';
 import { example } from '../../exam/subjects.ts';
 import { isRunning, RunningCommand, runWhitewater } from '../run-whitewater.ts';
 

@@ -6,7 +6,7 @@ import { completeLine, MAX_COMPLETIONS } from '../../../src/cluster/commands/com
 import { commandHelp } from '../../../src/cluster/commands/help.ts';
 import { sabotageNames } from '../../../src/raft/rules.ts';
 import { leasesToSee } from '../../../src/timeline/run/run.ts';
-import { configForRegions } from '../../../src/timeline/regions/presets.ts';
+import { configForRegions } from '../../../src/timeline/run/region-presets.ts';
 import { initialWorld } from '../../../src/timeline/run/world.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];

@@ -2,11 +2,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import { completeLine } from '../../../src/cluster/commands/complete.ts';
 import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
 import { runCommand } from '../../../src/cluster/commands/run.ts';
-import { playStory } from '../../../src/cluster/stories/play-story.ts';
-import { recordStory } from '../../../src/cluster/stories/record-story.ts';
-import { parseStory } from '../../../src/cluster/stories/story.ts';
-import { configForRegions } from '../../../src/timeline/regions/presets.ts';
-import { isRegionCutOff } from '../../../src/timeline/regions/region-actions.ts';
+import { playStory } from '../../../src/learn/stories/play-story.ts';
+import { recordStory } from '../../../src/learn/stories/record-story.ts';
+import { parseStory } from '../../../src/learn/stories/story.ts';
+import { configForRegions } from '../../../src/timeline/run/region-presets.ts';
+import { isRegionCutOff } from '../../../src/timeline/run/region-actions.ts';
 import { changeWorld, initialWorld } from '../../../src/timeline/run/world.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ActionLog, MAX_UNDO } from '../../../src/cluster/run/action-log.ts';
 import type { Action } from '../../../src/timeline/run/action.ts';
-import { validateAction } from '../../../src/timeline/run/validate-action.ts';
+import { validateAction } from '../../../src/timeline/input/validate-action.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { changeWorld, initialWorld, type World } from '../../../src/timeline/run/world.ts';
 import { anyRun } from '../../support/random-run.ts';

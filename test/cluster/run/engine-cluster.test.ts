@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type ClusterControl, ClusterError } from '../../../src/cluster/cluster-control.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import type { Action } from '../../../src/timeline/run/action.ts';
-import { formatRun, parseRun } from '../../../src/timeline/run/run-file.ts';
+import { formatRun, parseRun } from '../../../src/timeline/input/run-file.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 import { openPage as open, restore } from '../../support/simulated-page.ts';

@@ -3,7 +3,7 @@ import { type ClusterControl, ClusterError, type ClusterStatus } from '../../../
 import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
 import { runCommand } from '../../../src/cluster/commands/run.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
-import { formatRun, parseRun } from '../../../src/timeline/run/run-file.ts';
+import { formatRun, parseRun } from '../../../src/timeline/input/run-file.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 import { openPage } from '../../support/simulated-page.ts';

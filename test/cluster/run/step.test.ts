@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClusterControl } from '../../../src/cluster/cluster-control.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
-import { isNoise } from '../../../src/timeline/analysis/step.ts';
+import { isNoise } from '../../../src/timeline/view/step.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { fold, initialView } from '../../../src/timeline/view/fold.ts';
 

@@ -3,7 +3,7 @@ import type { ClusterControl } from '../../../src/cluster/cluster-control.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { MAX_UNDO } from '../../../src/cluster/run/action-log.ts';
 import type { TimedAction } from '../../../src/timeline/run/action.ts';
-import { checkRun } from '../../../src/timeline/run/run-file.ts';
+import { checkRun } from '../../../src/timeline/input/run-file.ts';
 import { MAX_ACTIONS, type Run } from '../../../src/timeline/run/run.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 import { openPage } from '../../support/simulated-page.ts';

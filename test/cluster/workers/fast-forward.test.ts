@@ -7,7 +7,7 @@ import { StorageError } from '../../../src/host/ports.ts';
 import { playRun, Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
 import { defaultLoad } from '../../../src/timeline/run/load.ts';
-import { checkRun } from '../../../src/timeline/run/run-file.ts';
+import { checkRun } from '../../../src/timeline/input/run-file.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 import { anyRun, smallSize, withLies } from '../../support/random-run.ts';
 import { ThreadWorker, type NodeDatabases, type WorkerFaults } from '../../support/thread-worker.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeExit, describeWaits } from '../../../src/exam/go-lab/go-stacks.ts';
+import { describeExit, describeWaits } from '../../../src/exam/core/go-lab/go-stacks.ts';
 
 const files = { '6.5840/raft1/raft.go': 'src/raft1/raft.go' };
 

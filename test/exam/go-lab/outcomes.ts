@@ -1,7 +1,7 @@
-import type { Outcome } from '../../../src/exam/exam.ts';
-import { examRules, type ExamRuleId } from '../../../src/exam/rules/exam-rules.ts';
-import { LabBuilder } from '../../../src/tools/exam/go-lab/build-lab.ts';
-import { loadGoProgram } from '../../../src/tools/exam/go-lab/node-host.ts';
+import type { Outcome } from '../../../src/exam/core/exam.ts';
+import { examRules, type ExamRuleId } from '../../../src/exam/core/rules/exam-rules.ts';
+import { LabBuilder } from '../../../src/exam/node/go-lab/build-lab.ts';
+import { loadGoProgram } from '../../../src/exam/node/go-lab/node-host.ts';
 import { outcomesOf } from '../subjects.ts';
 import { type Files, writeFolder } from './labs.ts';
 

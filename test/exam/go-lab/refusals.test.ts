@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { LabBuilder } from '../../../src/tools/exam/go-lab/build-lab.ts';
+import { LabBuilder } from '../../../src/exam/node/go-lab/build-lab.ts';
 import { runWhitewater } from '../../cli/run-whitewater.ts';
 import { SUBJECT, subjectWith, writeFolder } from './labs.ts';
 

@@ -6,7 +6,7 @@ import { type Files, go, hasGo, NO_GO, SUBJECT, subjectWith } from './labs.ts';
 import { secondVote } from './mistakes.ts';
 import { examineLab } from './outcomes.ts';
 
-const STAND_INS = 'src/tools/exam/go-lab/go';
+const STAND_INS = 'src/exam/node/go-lab/go';
 
 beforeEach(({ skip }) => skip(!hasGo(), NO_GO));
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Outcome } from '../../../src/exam/exam.ts';
+import type { Outcome } from '../../../src/exam/core/exam.ts';
 import { examineVirtually, type Subject } from './virtual-host.ts';
 
 function idsOf(outcomes: Readonly<Record<string, Outcome>>, type: Outcome['type']): readonly string[] {

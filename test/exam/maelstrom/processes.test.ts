@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { ExamEvent } from '../../../src/exam/exam.ts';
-import { examineMaelstrom } from '../../../src/exam/maelstrom/examine.ts';
-import type { Host } from '../../../src/exam/maelstrom/host.ts';
-import { ProcessHost } from '../../../src/tools/exam/maelstrom/process-host.ts';
+import type { ExamEvent } from '../../../src/exam/core/exam.ts';
+import { examineMaelstrom } from '../../../src/exam/core/maelstrom/examine.ts';
+import type { Host } from '../../../src/exam/core/maelstrom/host.ts';
+import { ProcessHost } from '../../../src/exam/node/maelstrom/process-host.ts';
 
 const node = [process.execPath, `${import.meta.dirname}/kv-process.mjs`];
 

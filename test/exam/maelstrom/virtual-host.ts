@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import type { ExamEvent, Outcome } from '../../../src/exam/exam.ts';
-import { examineMaelstrom, type MaelstromOptions } from '../../../src/exam/maelstrom/examine.ts';
-import type { Host, HostedNode, NodeListener } from '../../../src/exam/maelstrom/host.ts';
-import { maelstromChecks } from '../../../src/exam/maelstrom/scenarios.ts';
+import type { ExamEvent, Outcome } from '../../../src/exam/core/exam.ts';
+import { examineMaelstrom, type MaelstromOptions } from '../../../src/exam/core/maelstrom/examine.ts';
+import type { Host, HostedNode, NodeListener } from '../../../src/exam/core/maelstrom/host.ts';
+import { maelstromChecks } from '../../../src/exam/core/maelstrom/scenarios.ts';
 import { createRandom, nextUint32, type Random } from '../../../src/raft/random.ts';
 import { startNode } from './kv-node.mjs';
 

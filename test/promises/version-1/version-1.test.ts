@@ -12,18 +12,18 @@ import { readJournal } from '../../../src/cluster/workers/read-journal.ts';
 import { readSnapshot } from '../../../src/kv/store-snapshot.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
 import type { EventBody } from '../../../src/timeline/events/event.ts';
-import { parseRun } from '../../../src/timeline/run/run-file.ts';
-import { openFile } from '../../../src/ui/shell/runs/files.ts';
-import { showLinked } from '../../../src/ui/shell/runs/links.ts';
-import { wirePlayground } from '../../../src/ui/shell/playground.ts';
+import { parseRun } from '../../../src/timeline/input/run-file.ts';
+import { openFile } from '../../../src/ui/state/runs/files.ts';
+import { showLinked } from '../../../src/ui/state/runs/links.ts';
+import { wirePlayground } from '../../../src/ui/state/playground.ts';
 import { runWhitewater } from '../../cli/run-whitewater.ts';
 import { MemoryJournal } from '../../support/memory-journal.ts';
 import { readTrace } from '../../../src/check/traces/read-content.ts';
 import { openPage } from '../../support/simulated-page.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { eventBodies } from '../../timeline/samples.ts';
-import { upgradeEvent } from '../../../src/timeline/run/run-version-1.ts';
-import { createFrameScheduler } from '../../../src/ui/shell/frame-scheduler.ts';
+import { upgradeEvent } from '../../../src/timeline/input/run-version-1.ts';
+import { createFrameScheduler } from '../../../src/ui/state/frame-scheduler.ts';
 
 // Commit a315414, the last one with version 1 of the formats, has written the files in this folder.
 

@@ -4,7 +4,7 @@ import { type Failure, playChecked } from '../../../src/sim/fuzz/play-checked.ts
 import { shrink } from '../../../src/sim/fuzz/shrink.ts';
 import { describeAction } from '../../../src/timeline/describe/describe-action.ts';
 import { regionOf } from '../../../src/timeline/regions/regions.ts';
-import { formatRun, parseRun } from '../../../src/timeline/run/run-file.ts';
+import { formatRun, parseRun } from '../../../src/timeline/input/run-file.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 import { changeWorld, initialWorld } from '../../../src/timeline/run/world.ts';
 

@@ -3,7 +3,7 @@ import { sabotageNames } from '../../../src/raft/rules.ts';
 import { drawRun } from '../../../src/sim/fuzz/draw-run.ts';
 import { faultCatalog } from '../../../src/sim/fuzz/faults.ts';
 import { goalOf, isGoalReachable } from '../../../src/sim/fuzz/progress.ts';
-import { formatRun, parseRun } from '../../../src/timeline/run/run-file.ts';
+import { formatRun, parseRun } from '../../../src/timeline/input/run-file.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
 
 const drawn = Array.from({ length: 300 }, (_, seed) => drawRun(seed));

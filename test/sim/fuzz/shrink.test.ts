@@ -5,7 +5,7 @@ import { type FailingSeed, playSeeds } from '../../../src/sim/fuzz/play-seeds.ts
 import { isGoalReachable } from '../../../src/sim/fuzz/progress.ts';
 import { shrink } from '../../../src/sim/fuzz/shrink.ts';
 import { playRun } from '../../../src/sim/simulator.ts';
-import { formatRun, parseRun } from '../../../src/timeline/run/run-file.ts';
+import { formatRun, parseRun } from '../../../src/timeline/input/run-file.ts';
 
 /** The search starts at the seed in docs/playground/sabotages.md, because the seeds before it do not fail. */
 function failing(sabotage: SabotageName, firstSeed: number): FailingSeed {

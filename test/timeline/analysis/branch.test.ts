@@ -4,7 +4,7 @@ import { playRun, Simulator } from '../../../src/sim/simulator.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { branchFrom, type BranchPoint, commonPart, isBeginningOf } from '../../../src/timeline/analysis/branch.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
-import type { Steps } from '../../../src/timeline/analysis/step.ts';
+import type { Steps } from '../../../src/timeline/view/step.ts';
 import { anyRun } from '../../support/random-run.ts';
 import { scaled } from '../../support/scale.ts';
 

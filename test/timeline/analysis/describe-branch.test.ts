@@ -9,7 +9,7 @@ import {
 } from '../../../src/timeline/analysis/branch.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/timeline/run/run.ts';
-import type { Steps } from '../../../src/timeline/analysis/step.ts';
+import type { Steps } from '../../../src/timeline/view/step.ts';
 
 const run: Run = {
   format: 'whitewater-run',

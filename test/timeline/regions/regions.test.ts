@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { parseStory, readStory } from '../../../src/cluster/stories/story.ts';
+import { parseStory, readStory } from '../../../src/learn/stories/story.ts';
 import { describeAction } from '../../../src/timeline/describe/describe-action.ts';
-import { configForRegions, regionPresets } from '../../../src/timeline/regions/presets.ts';
+import { configForRegions, regionPresets } from '../../../src/timeline/run/region-presets.ts';
 import {
   cutOffRegion,
   failRegion,
   isRegionCutOff,
   reconnectRegion,
   reviveRegion,
-} from '../../../src/timeline/regions/region-actions.ts';
+} from '../../../src/timeline/run/region-actions.ts';
 import type { Action } from '../../../src/timeline/run/action.ts';
 import { inverseOf } from '../../../src/timeline/run/inverse.ts';
-import { checkRun } from '../../../src/timeline/run/run-file.ts';
+import { checkRun } from '../../../src/timeline/input/run-file.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
-import { validateAction } from '../../../src/timeline/run/validate-action.ts';
+import { validateAction } from '../../../src/timeline/input/validate-action.ts';
 import {
   changeWorld,
   initialWorld,

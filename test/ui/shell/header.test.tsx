@@ -3,7 +3,7 @@ import { act } from 'react';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { sabotageCatalog } from '../../../src/raft/sabotage.ts';
 import { Header } from '../../../src/ui/shell/header.tsx';
-import { openPlace } from '../../../src/ui/shell/places.ts';
+import { openPlace } from '../../../src/ui/state/places.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { drawScreen, type TestScreen } from '../screen.tsx';
 

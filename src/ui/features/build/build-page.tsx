@@ -1,5 +1,5 @@
 import { WATCH_PAGE_MARK } from '../../../attach/served-page-mark.ts';
-import { lazyPart } from '../../shell/lazy-part.tsx';
+import { lazyPart } from '../../state/lazy-part.tsx';
 
 const EditorPage = lazyPart('The editor', async () => (await import('./editor-page.tsx')).EditorPage);
 const WatchPage = lazyPart('The exam', async () => (await import('./watch-page.tsx')).WatchPage);

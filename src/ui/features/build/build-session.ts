@@ -1,8 +1,8 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { errorMessage } from '../../../base/errors.ts';
-import type { Examiner } from '../../../cluster/build/examiner.ts';
-import type { Outcome } from '../../../exam/exam.ts';
-import type { Picture } from '../../../exam/report/picture.ts';
+import type { Examiner } from '../../../exam/browser/examiner.ts';
+import type { Outcome } from '../../../exam/core/exam.ts';
+import type { Picture } from '../../../exam/core/report/picture.ts';
 import { type ExamState, focusOf, noExam, takeUpdate } from './exam-state.ts';
 import { type Verdict, verdictOf } from './verdict.ts';
 

@@ -1,9 +1,9 @@
 import { ChevronRight, CircleCheck, CircleDashed, CircleMinus, CircleX, type LucideIcon } from 'lucide-react';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useStore } from 'zustand';
-import type { Check } from '../../../exam/checks.ts';
-import type { Outcome } from '../../../exam/exam.ts';
-import { type Stage, stages } from '../../../exam/subject.ts';
+import type { Check } from '../../../exam/core/checks.ts';
+import type { Outcome } from '../../../exam/core/exam.ts';
+import { type Stage, stages } from '../../../exam/core/subject.ts';
 import type { BuildSession } from './build-session.ts';
 import type { ExamState } from './exam-state.ts';
 import { hintOf } from './verdict.ts';

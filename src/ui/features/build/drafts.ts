@@ -1,5 +1,5 @@
 import { createStore } from 'zustand/vanilla';
-import type { PlaygroundActions } from '../../shell/store.ts';
+import type { PlaygroundActions } from '../../state/store.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 import { hiddenMistakes, skeleton, withMistake } from './starts.ts';
 

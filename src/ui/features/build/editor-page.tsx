@@ -1,7 +1,7 @@
 import { ArrowRight } from 'lucide-react';
 import { useState } from 'react';
 import { useStore } from 'zustand';
-import { useActions } from '../../shell/hooks.ts';
+import { useActions } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { BuildSession } from './build-session.ts';
 import { drafts, hideNextMistake, replaceDraft } from './drafts.ts';

@@ -1,4 +1,4 @@
-import { SandboxExaminer } from '../../../cluster/build/sandbox-examiner.ts';
+import { SandboxExaminer } from '../../../exam/browser/sandbox-examiner.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 import { BuildSession } from './build-session.ts';
 import { drafts, shownCode } from './drafts.ts';

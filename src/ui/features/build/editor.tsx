@@ -7,7 +7,7 @@ import { useEffect, useRef } from 'react';
 import { useStore } from 'zustand';
 import { decodeText } from '../../../base/decode-text.ts';
 import { byteCount } from '../../../base/text.ts';
-import { useActions } from '../../shell/hooks.ts';
+import { useActions } from '../../state/hooks.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { Segmented } from '../../widgets/segmented.tsx';

@@ -1,7 +1,7 @@
-import type { ExamUpdate } from '../../../cluster/build/examiner.ts';
-import { type Check, checks } from '../../../exam/checks.ts';
-import type { Outcome } from '../../../exam/exam.ts';
-import type { Traits } from '../../../exam/subject.ts';
+import type { ExamUpdate } from '../../../exam/browser/examiner.ts';
+import { type Check, checks } from '../../../exam/core/checks.ts';
+import type { Outcome } from '../../../exam/core/exam.ts';
+import type { Traits } from '../../../exam/core/subject.ts';
 
 /** The page's knowledge of an exam. */
 export interface ExamState {

@@ -2,17 +2,17 @@ import { GitBranch, Pause, Play, StepBack, StepForward } from 'lucide-react';
 import { Tabs } from 'radix-ui';
 import { useCallback, useEffect, useMemo, useRef } from 'react';
 import { secondsOf } from '../../../base/text.ts';
-import type { FailureStep } from '../../../exam/report/failure-steps.ts';
-import type { Picture } from '../../../exam/report/picture.ts';
+import type { FailureStep } from '../../../exam/core/report/failure-steps.ts';
+import type { Picture } from '../../../exam/core/report/picture.ts';
 import {
   PlaygroundContext,
   useActions,
   usePlayground,
   usePlaygroundStore,
   useThrottledSelector,
-} from '../../shell/hooks.ts';
-import { useClockKeys } from '../../shell/shortcuts.ts';
-import type { PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
+} from '../../state/hooks.ts';
+import { useClockKeys } from '../../state/shortcuts.ts';
+import type { PlaygroundActions, PlaygroundStore } from '../../state/store.ts';
 import { DiagramPanel } from '../../views/diagram/diagram-panel.tsx';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { EventsPanel } from '../../views/events/events-panel.tsx';

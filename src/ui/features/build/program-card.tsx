@@ -1,6 +1,6 @@
 import { Code } from 'lucide-react';
-import { usePlayground } from '../../shell/hooks.ts';
-import { openPlace } from '../../shell/places.ts';
+import { usePlayground } from '../../state/hooks.ts';
+import { openPlace } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import './program-card.css';

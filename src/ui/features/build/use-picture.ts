@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'react';
 import { readOpenedFile } from '../../../cluster/files/open-file.ts';
-import type { Picture } from '../../../exam/report/picture.ts';
-import { useActions, useScheduler } from '../../shell/hooks.ts';
-import { type WiredPlayground, wirePlayground } from '../../shell/playground.ts';
+import type { Picture } from '../../../exam/core/report/picture.ts';
+import { useActions, useScheduler } from '../../state/hooks.ts';
+import { type WiredPlayground, wirePlayground } from '../../state/playground.ts';
 
 export interface OpenedPicture {
   readonly picture: Picture;

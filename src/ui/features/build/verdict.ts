@@ -1,8 +1,8 @@
 import { capitalize, listed, pluralize } from '../../../base/text.ts';
-import { type Check, checks as allChecks } from '../../../exam/checks.ts';
-import type { Outcome } from '../../../exam/exam.ts';
-import { examRules } from '../../../exam/rules/exam-rules.ts';
-import { type Stage, stages } from '../../../exam/subject.ts';
+import { type Check, checks as allChecks } from '../../../exam/core/checks.ts';
+import type { Outcome } from '../../../exam/core/exam.ts';
+import { examRules } from '../../../exam/core/rules/exam-rules.ts';
+import { type Stage, stages } from '../../../exam/core/subject.ts';
 import type { ExamState } from './exam-state.ts';
 
 /** The words above the picture. */

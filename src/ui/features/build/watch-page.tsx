@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
 import { errorMessage } from '../../../base/errors.ts';
-import { connectWatchExaminer } from '../../../cluster/build/watch-examiner.ts';
+import { connectWatchExaminer } from '../../../exam/browser/watch-examiner.ts';
 import { Button } from '../../widgets/button.tsx';
 import { BuildSession } from './build-session.ts';
 import { Workbench } from './workbench.tsx';

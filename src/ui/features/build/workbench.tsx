@@ -3,7 +3,7 @@ import { type ReactNode, useState } from 'react';
 import { useStore } from 'zustand';
 import { loadChunk } from '../../../cluster/cluster-control.ts';
 import type { Run } from '../../../timeline/run/run.ts';
-import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { sectionAddress } from '../../widgets/explained-text.tsx';
 import type { BuildSession } from './build-session.ts';
@@ -37,7 +37,7 @@ export function Workbench({ session, name, remark, editor, tools }: WorkbenchPro
   const play = (from?: { readonly run: Run; readonly atUs: number }): void =>
     actions.attempt(async () => {
       if (traits === undefined) return;
-      const { playProgram } = await loadChunk(import('../../shell/runs/program.ts'));
+      const { playProgram } = await loadChunk(import('../../state/runs/program.ts'));
       const openProgram = await session.examiner.keepProgram();
       await playProgram(store, actions, { name, traits, openProgram, ...(from && { from }) });
     });

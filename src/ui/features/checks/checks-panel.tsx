@@ -12,12 +12,12 @@ import {
 import { memo } from 'react';
 import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
 import type { RunChecker, RunReport } from '../../../check/run-checker.ts';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { ClientEvidence, ViolationEvidence } from './violation-evidence.tsx';
 import { countOf, pluralize, secondsOf } from '../../../base/text.ts';
-import { useRunMonitor } from '../../shell/runs/use-run-monitor.ts';
+import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
 import './checks.css';
 
 /** Lists every check with its result, and the evidence of a violation. It fills its box. */

@@ -6,7 +6,7 @@ import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { MAX_SEED, type Run } from '../../../timeline/run/run.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
-import { useActions, useControl, usePlayground, useShown } from '../../shell/hooks.ts';
+import { useActions, useControl, usePlayground, useShown } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { type Choice, Select } from '../../widgets/select.tsx';
 import { type FuzzSession, fuzzStore, replayCounterexample, startFuzzing, stopFuzzing } from './fuzz-session.ts';

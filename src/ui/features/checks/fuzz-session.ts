@@ -7,7 +7,7 @@ import {
   nothingPlayed,
   startFuzzWorker,
 } from '../../../cluster/workers/simulation-workers.ts';
-import type { PlaygroundActions } from '../../shell/store.ts';
+import type { PlaygroundActions } from '../../state/store.ts';
 
 /** The state of the fuzzer, which runs on while the dialog is closed. */
 export type FuzzSession =

@@ -1,8 +1,8 @@
 import { type SyntheticEvent, useState } from 'react';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { sabotageCatalog, type SabotageNeed } from '../../../raft/sabotage.ts';
-import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
-import { useReplacingDialog } from '../../shell/use-replacing-dialog.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { useReplacingDialog } from '../../state/use-replacing-dialog.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';

@@ -1,5 +1,5 @@
 import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
-import { useRunMonitor } from '../../shell/runs/use-run-monitor.ts';
+import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
 
 /** Checks the run while it is mounted, whichever panel is open. It tells screen readers of a violation, once. */
 export function InvariantWatcher() {

@@ -4,8 +4,8 @@ import { type EventRef, invariantCatalog, type Violation } from '../../../check/
 import type { RunReport } from '../../../check/run-checker.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
-import { describeOnScreen, OWN_CLIENT } from '../../views/events/event-words.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
+import { describeOnScreen, OWN_CLIENT } from '../../narration/event-words.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { listed, secondsOf } from '../../../base/text.ts';
 import './violation-evidence.css';

@@ -1,7 +1,7 @@
 import { ChevronDown, ChevronUp, X } from 'lucide-react';
 import { useState } from 'react';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
-import { MaximizeButton } from '../../shell/maximize-button.tsx';
+import { useActions, usePlayground } from '../../state/hooks.ts';
+import { MaximizeButton } from '../../views/maximize-button.tsx';
 import { RequestList } from '../../views/requests/request-list.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { CommandHelp } from './command-help.tsx';

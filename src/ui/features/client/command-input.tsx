@@ -1,7 +1,7 @@
 import { CornerDownLeft } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useEffectEvent, useId, useRef } from 'react';
 import { findCommand } from '../../../cluster/commands/parse.ts';
-import { usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { Suggestion } from './suggestions.ts';
 import { type LineEditing, useLineEditing } from './use-line-editing.ts';

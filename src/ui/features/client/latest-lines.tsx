@@ -1,9 +1,9 @@
 import { Activity, Info, TriangleAlert } from 'lucide-react';
 import { type CSSProperties, useRef } from 'react';
 import { type Load, loadRate } from '../../../timeline/run/load.ts';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { progressOf, RequestLine } from '../../views/requests/request-line.tsx';
-import { nameBriefly } from '../../views/requests/request-words.ts';
+import { nameBriefly } from '../../narration/request-words.ts';
 import type { Answer } from './use-commands.ts';
 import { countOf, percent, pluralize } from '../../../base/text.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';

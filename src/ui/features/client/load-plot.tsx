@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'react';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { outagesIn, type View } from '../../../timeline/view/view.ts';
-import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
+import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { medianOf, RequestHistory, type RequestSpan } from '../../views/requests/request-history.ts';
 import { countOf, durationOf, secondsOf } from '../../../base/text.ts';
 import './load-plot.css';

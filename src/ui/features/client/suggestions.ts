@@ -1,10 +1,10 @@
-import { ONLY_WRITES } from '../../../cluster/build/program-limits.ts';
+import { ONLY_WRITES } from '../../../exam/browser/program-limits.ts';
 import { leaderOf, READ_ONLY } from '../../../cluster/cluster-control.ts';
 import { quoteWord } from '../../../cluster/commands/arguments.ts';
 import { type Completion, completeLine } from '../../../cluster/commands/complete.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
 import type { View } from '../../../timeline/view/view.ts';
-import type { Playground } from '../../shell/store.ts';
+import type { Playground } from '../../state/store.ts';
 import { actionItem, clusterActions, halves, reviveItem, withLimits } from '../../views/actions/cluster-actions.ts';
 
 /** A line that the write box offers. */

@@ -3,10 +3,10 @@ import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
 import { nameOf } from '../../../cluster/commands/run.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
-import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
-import { runOnPage } from '../../shell/run-on-page.ts';
-import type { Playground } from '../../shell/store.ts';
-import { wasOverwritten } from '../../views/requests/request-entries.ts';
+import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { runOnPage } from '../../state/run-on-page.ts';
+import type { Playground } from '../../state/store.ts';
+import { wasOverwritten } from '../../narration/request-entries.ts';
 import { errorMessage } from '../../../base/errors.ts';
 
 /** The answer to a typed line. */

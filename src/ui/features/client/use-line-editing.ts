@@ -1,7 +1,7 @@
 import { useRef, useState } from 'react';
 import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { parseCommandLine } from '../../../cluster/commands/parse.ts';
-import { usePlaygroundStore } from '../../shell/hooks.ts';
+import { usePlaygroundStore } from '../../state/hooks.ts';
 import { type Suggestion, suggestCompletions, suggestStarters } from './suggestions.ts';
 
 export const MAX_HISTORY = 100;

@@ -1,5 +1,5 @@
 import { type Breakpoint, describeBreakpoint, withBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
-import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
+import { useActions, useControl, usePlayground } from '../../state/hooks.ts';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 
 const usual: readonly Breakpoint[] = [

@@ -1,11 +1,11 @@
 import { Pause, Play, StepBack, StepForward } from 'lucide-react';
 import { memo, useCallback } from 'react';
-import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
-import { lazyPart } from '../../shell/lazy-part.tsx';
-import { MaximizeButton } from '../../shell/maximize-button.tsx';
-import { usePresenting } from '../../shell/presenting.ts';
-import { useClockKeys } from '../../shell/shortcuts.ts';
-import type { Playground } from '../../shell/store.ts';
+import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
+import { MaximizeButton } from '../../views/maximize-button.tsx';
+import { usePresenting } from '../../state/presenting.ts';
+import { useClockKeys } from '../../state/shortcuts.ts';
+import type { Playground } from '../../state/store.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { ClockState } from './clock-state.tsx';
 import { SpeedMenu } from './speed-menu.tsx';

@@ -1,6 +1,6 @@
 import type { ClockStatus } from '../../../cluster/cluster-control.ts';
 import { describeBreakpoint, findBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
-import type { Playground } from '../../shell/store.ts';
+import type { Playground } from '../../state/store.ts';
 
 /** Describes what the screen shows in one short phrase, which is empty while the cluster runs as chosen. */
 export function statePhrase({ clock, playback, replayedShare, liveTimeline }: Playground): string {

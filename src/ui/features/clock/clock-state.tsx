@@ -2,7 +2,7 @@ import { GitBranch, Scan } from 'lucide-react';
 import { memo } from 'react';
 import { useStore } from 'zustand';
 import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
-import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { isZoomed, wholeRun } from '../../views/diagram/time-window.ts';
 import { Button } from '../../widgets/button.tsx';

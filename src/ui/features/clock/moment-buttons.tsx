@@ -1,7 +1,7 @@
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { useEffect, useState } from 'react';
-import { useClicker } from '../../shell/clicker.ts';
-import { useActions, useControl, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useClicker } from '../../state/clicker.ts';
+import { useActions, useControl, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { MomentPlayer } from './moment-player.ts';
 

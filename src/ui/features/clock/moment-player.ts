@@ -1,6 +1,6 @@
 import { isSimulated } from '../../../cluster/cluster-control.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import type { PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
+import type { PlaygroundActions, PlaygroundStore } from '../../state/store.ts';
 import { findKeyMoment, type KeyMoment } from './key-moments.ts';
 
 /** The longest time that an audience waits for a moment, in real microseconds. The rest is skipped. */

@@ -1,7 +1,7 @@
 import { Check, ChevronDown } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { speedInWords } from '../../../cluster/cluster-control.ts';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 
 /** Virtual time per real time. */

@@ -1,7 +1,7 @@
 import { Undo2 } from 'lucide-react';
 import { describeUndo } from '../../../timeline/describe/describe-action.ts';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
-import { commandKey } from '../../shell/shortcuts.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
+import { commandKey } from '../../state/shortcuts.ts';
 import { Button } from '../../widgets/button.tsx';
 
 /** Undoes the last action, and names it. Absent while there is nothing to undo. */

@@ -1,14 +1,14 @@
 import { Popover } from 'radix-ui';
 import { Fragment, type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
 import { Button } from '../../widgets/button.tsx';
-import { programLimitOf } from '../../../cluster/build/program-limits.ts';
+import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
 import type { Action, Lateness, LinkQuality } from '../../../timeline/run/action.ts';
 import { notLate } from '../../../timeline/run/links.ts';
-import { validateAction } from '../../../timeline/run/validate-action.ts';
+import { validateAction } from '../../../timeline/input/validate-action.ts';
 import { initialWorld, isSameData } from '../../../timeline/run/world.ts';
-import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
-import type { ScreenRequest } from '../../shell/store.ts';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import type { ScreenRequest } from '../../state/store.ts';
 import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
 import { Select } from '../../widgets/select.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';

@@ -1,8 +1,8 @@
 import { type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
 import { DropdownMenu, Popover } from 'radix-ui';
 import { type ComponentProps, type ReactNode, useState } from 'react';
-import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
-import { lazyPart } from '../../shell/lazy-part.tsx';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
 import { clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../../views/actions/cluster-items.tsx';
 import { Button } from '../../widgets/button.tsx';

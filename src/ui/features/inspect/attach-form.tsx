@@ -1,8 +1,8 @@
 import { Plug } from 'lucide-react';
 import { type SyntheticEvent, useRef, useState } from 'react';
 import { isServedPage, servedAddress } from '../../../cluster/remote/served-page.ts';
-import { useActions, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
-import { openPlace } from '../../shell/places.ts';
+import { useActions, usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import { openPlace } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { errorMessage } from '../../../base/errors.ts';
 

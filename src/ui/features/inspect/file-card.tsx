@@ -1,8 +1,8 @@
 import { FileText } from 'lucide-react';
 import { useId } from 'react';
 import type { TimeUnit } from '../../../check/traces/trace.ts';
-import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
-import { openFile } from '../../shell/runs/files.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { openFile } from '../../state/runs/files.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { type Choice, Select } from '../../widgets/select.tsx';

@@ -1,8 +1,8 @@
 import { ArrowRight, FileUp } from 'lucide-react';
 import { useStore } from 'zustand';
-import { useActions, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
-import { openPlace } from '../../shell/places.ts';
-import { openSample, sampleTraces } from '../../shell/runs/files.ts';
+import { useActions, usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import { openPlace } from '../../state/places.ts';
+import { openSample, sampleTraces } from '../../state/runs/files.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Page, PageSection } from '../../widgets/page-layout.tsx';
 import { AttachForm } from './attach-form.tsx';

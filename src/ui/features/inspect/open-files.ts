@@ -8,9 +8,9 @@ import {
   joinTraces,
 } from '../../../cluster/files/open-file.ts';
 import { readPageToken, servedAddress } from '../../../cluster/remote/served-page.ts';
-import { openPlace } from '../../shell/places.ts';
-import { openFile } from '../../shell/runs/files.ts';
-import type { PlaygroundActions, PlaygroundStore } from '../../shell/store.ts';
+import { openPlace } from '../../state/places.ts';
+import { openFile } from '../../state/runs/files.ts';
+import type { PlaygroundActions, PlaygroundStore } from '../../state/store.ts';
 import { noPastes, reportStore, startReading } from './report-store.ts';
 
 /** Draws the chosen Raft group on the stage. The title names it if there are several. */

@@ -1,7 +1,7 @@
 import { ChevronDown, Server } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import type { RealNode, RealTime } from '../../../cluster/cluster-control.ts';
-import { useActions, useThrottledSelector } from '../../shell/hooks.ts';
+import { useActions, useThrottledSelector } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { pluralize } from '../../../base/text.ts';

@@ -1,8 +1,8 @@
 import { Copy, Download, Play } from 'lucide-react';
 import { useId } from 'react';
 import { useStore } from 'zustand';
-import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
-import { openPlace } from '../../shell/places.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { openPlace } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { download } from '../../widgets/download.ts';

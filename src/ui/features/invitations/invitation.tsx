@@ -1,9 +1,9 @@
 import { GraduationCap, type LucideIcon, PenLine, Power, Scissors, X } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../shell/hooks.ts';
-import { openPlace } from '../../shell/places.ts';
-import type { Playground } from '../../shell/store.ts';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import { openPlace } from '../../state/places.ts';
+import type { Playground } from '../../state/store.ts';
 import { halves } from '../../views/actions/cluster-actions.ts';
 import { between, type Lane, type Point, type Scene } from '../../views/stage/geometry.ts';
 import { IconButton } from '../../widgets/button.tsx';

@@ -6,12 +6,12 @@ import {
   settingsOf,
   withRegions,
 } from '../../../cluster/workers/simulation-workers.ts';
-import { regionPresets } from '../../../timeline/regions/presets.ts';
+import { regionPresets } from '../../../timeline/run/region-presets.ts';
 import { regionsSchema } from '../../../timeline/regions/regions-schema.ts';
 import { type Regions, roundTripMs } from '../../../timeline/regions/regions.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
 import { listed } from '../../../base/text.ts';
-import { addressOf } from '../../shell/places.ts';
+import { addressOf } from '../../state/places.ts';
 
 /** The most nodes of a simulated cluster. */
 export const MAX_NODES = 11;

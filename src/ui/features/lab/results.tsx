@@ -16,8 +16,8 @@ import {
   type Summary,
   tableOf,
 } from '../../../cluster/workers/simulation-workers.ts';
-import { useActions, useControl } from '../../shell/hooks.ts';
-import { openPlace } from '../../shell/places.ts';
+import { useActions, useControl } from '../../state/hooks.ts';
+import { openPlace } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { createInk } from '../../widgets/ink.ts';

@@ -5,7 +5,7 @@ import type { RunConfig } from '../../../timeline/run/run.ts';
 import { checkWorldTiming, spellRemedy, type Warning } from '../../../timeline/run/timing-warnings.ts';
 import { obstacleOf, presentConfiguration } from '../../../timeline/view/membership.ts';
 import type { View } from '../../../timeline/view/view.ts';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { actionItem, withLimits } from '../../views/actions/cluster-actions.ts';
 import { MeasuredLatency } from '../../views/regions/measured-latency.tsx';
 import { Button } from '../../widgets/button.tsx';

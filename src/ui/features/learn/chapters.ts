@@ -1,6 +1,6 @@
 import { shown } from '../../../base/text.ts';
-import { course } from '../../../cluster/stories/library.ts';
-import { parseStory, type Story } from '../../../cluster/stories/story.ts';
+import { course } from '../../../learn/library.ts';
+import { parseStory, type Story } from '../../../learn/stories/story.ts';
 
 export interface Chapter {
   readonly id: string;

@@ -1,11 +1,11 @@
 import { ArrowRight, Check, FileUp, Hammer, Presentation } from 'lucide-react';
 import { useRef } from 'react';
 import { useStore } from 'zustand';
-import { course } from '../../../cluster/stories/library.ts';
-import { useClicker } from '../../shell/clicker.ts';
-import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
-import { addressOf, addressOfChapter, openChapter, openPlace } from '../../shell/places.ts';
-import { setPresenting, usePresenting } from '../../shell/presenting.ts';
+import { course } from '../../../learn/library.ts';
+import { useClicker } from '../../state/clicker.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { addressOf, addressOfChapter, openChapter, openPlace } from '../../state/places.ts';
+import { setPresenting, usePresenting } from '../../state/presenting.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Page, PageSection } from '../../widgets/page-layout.tsx';
 import { Ladder } from './challenge/ladder.tsx';

@@ -1,6 +1,6 @@
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import type { PlaygroundActions } from '../../shell/store.ts';
+import type { PlaygroundActions } from '../../state/store.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import './story.css';
 

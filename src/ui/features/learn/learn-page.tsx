@@ -1,11 +1,11 @@
 import { Share, X } from 'lucide-react';
 import { type ComponentProps, useEffect } from 'react';
 import { useStore } from 'zustand';
-import { playStory } from '../../../cluster/stories/play-story.ts';
-import { parseStory } from '../../../cluster/stories/story.ts';
-import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
-import { openChapter, openPlace, useChapter } from '../../shell/places.ts';
-import { showBeside } from '../../shell/runs/links.ts';
+import { playStory } from '../../../learn/stories/play-story.ts';
+import { parseStory } from '../../../learn/stories/story.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { openChapter, openPlace, useChapter } from '../../state/places.ts';
+import { showBeside } from '../../state/runs/links.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { type Chapter, chapters, describeUnknownChapter } from './chapters.ts';
 import { CoursePage } from './course-page.tsx';

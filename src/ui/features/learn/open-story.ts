@@ -1,11 +1,11 @@
 import { decodeText } from '../../../base/decode-text.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import { isChallengeFile } from '../../../cluster/challenges/challenge.ts';
-import { playStory } from '../../../cluster/stories/play-story.ts';
-import { parseStory } from '../../../cluster/stories/story.ts';
-import { MAX_STORY_BYTES, STORY_TOO_LARGE } from '../../../cluster/stories/story-file.ts';
-import type { PlaygroundContextValue } from '../../shell/hooks.ts';
-import { openChapter, placeInAddress } from '../../shell/places.ts';
+import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
+import { playStory } from '../../../learn/stories/play-story.ts';
+import { parseStory } from '../../../learn/stories/story.ts';
+import { MAX_STORY_BYTES, STORY_TOO_LARGE } from '../../../learn/stories/story-file.ts';
+import type { PlaygroundContextValue } from '../../state/hooks.ts';
+import { openChapter, placeInAddress } from '../../state/places.ts';
 import { openChallenge } from './challenge/open-challenge.ts';
 import { closeFaults, showFaults } from './faults-dialog.tsx';
 import { keepOwnStory, OWN_STORY_ID, ownStoryStore } from './own-story.ts';

@@ -1,6 +1,6 @@
 import { Server, ServerOff, TriangleAlert, UserRound, X } from 'lucide-react';
 import { Fragment } from 'react';
-import type { DrawnScene } from '../../../cluster/stories/picture.ts';
+import type { DrawnScene } from '../../../learn/stories/picture.ts';
 import './scene.css';
 
 const serverIcons = { up: Server, down: ServerOff, wrong: TriangleAlert } as const;

@@ -1,4 +1,4 @@
-import type { Story } from '../../../cluster/stories/story.ts';
+import type { Story } from '../../../learn/stories/story.ts';
 import { type Bookmark, NO_ANSWER } from './story-session.ts';
 
 interface QuestionResult {

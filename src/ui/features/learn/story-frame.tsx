@@ -1,8 +1,8 @@
 import { ArrowUpRight } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { errorMessage } from '../../../base/errors.ts';
-import { isChallengeFile, parseChallenge } from '../../../cluster/challenges/challenge.ts';
-import { chapterInAddress, placeInAddress } from '../../shell/places.ts';
+import { isChallengeFile, parseChallenge } from '../../../learn/challenges/challenge.ts';
+import { chapterInAddress, placeInAddress } from '../../state/places.ts';
 import { chapters, describeUnknownChapter } from './chapters.ts';
 import { FaultList } from './faults-dialog.tsx';
 import { BROKEN_LINK, readStoryLink } from './story-link.ts';

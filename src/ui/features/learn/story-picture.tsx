@@ -1,8 +1,8 @@
 import { useMemo } from 'react';
-import type { Story } from '../../../cluster/stories/story.ts';
-import { usePlayground } from '../../shell/hooks.ts';
-import { lazyPart } from '../../shell/lazy-part.tsx';
-import { EmphasisContext } from '../../views/emphasis.ts';
+import type { Story } from '../../../learn/stories/story.ts';
+import { usePlayground } from '../../state/hooks.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
+import { EmphasisContext } from '../../state/emphasis.ts';
 import { PlainData } from '../../views/logs/plain-data.tsx';
 import { PlainLogs } from '../../views/logs/plain-logs.tsx';
 import { PlainRequests } from '../../views/requests/plain-requests.tsx';

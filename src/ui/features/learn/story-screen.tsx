@@ -1,9 +1,9 @@
 import { ArrowLeft, ArrowRight, Repeat, RotateCcw } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
 import { useStore } from 'zustand';
-import { useClicker } from '../../shell/clicker.ts';
-import { PlaygroundContext } from '../../shell/hooks.ts';
-import { Notices } from '../../shell/notices.tsx';
+import { useClicker } from '../../state/clicker.ts';
+import { PlaygroundContext } from '../../state/hooks.ts';
+import { Notices } from '../../views/notices.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { FaultList } from './faults-dialog.tsx';
 import { StoryPicture } from './story-picture.tsx';

@@ -1,7 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { ClusterControl } from '../../../cluster/cluster-control.ts';
-import type { PlayedStory } from '../../../cluster/stories/play-story.ts';
-import type { Story } from '../../../cluster/stories/story.ts';
+import type { PlayedStory } from '../../../learn/stories/play-story.ts';
+import type { Story } from '../../../learn/stories/story.ts';
 
 /** How far a person is in a story. */
 export interface Bookmark {

@@ -2,11 +2,11 @@ import { Copy, Download } from 'lucide-react';
 import { useRef, useState } from 'react';
 import { errorMessage } from '../../../base/errors.ts';
 import { encodeStory } from '../../../cluster/run/run-link.ts';
-import { htmlOfStoryFrame } from '../../shell/embed-parts.ts';
-import { useActions, useShown } from '../../shell/hooks.ts';
-import { addressOfLink, remarkOnLength } from '../../shell/runs/copy-link.ts';
+import { htmlOfStoryFrame } from '../../state/embed-parts.ts';
+import { useActions, useShown } from '../../state/hooks.ts';
+import { addressOfLink, remarkOnLength } from '../../state/runs/copy-link.ts';
 import { Button } from '../../widgets/button.tsx';
-import { copyField } from '../../shell/copy-field.ts';
+import { copyField } from '../../state/copy-field.ts';
 import { download } from '../../widgets/download.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 

@@ -1,7 +1,7 @@
 import { Check, Minus, X } from 'lucide-react';
 import { useEffect, useState } from 'react';
-import type { Question, Story, StoryStep } from '../../../cluster/stories/story.ts';
-import { usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import type { Question, Story, StoryStep } from '../../../learn/stories/story.ts';
+import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { gradeAnswers, scoreOf } from './score.ts';
 import type { Bookmark, StoryState } from './story-session.ts';

@@ -2,10 +2,10 @@ import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { errorMessage } from '../../../base/errors.ts';
 import { pageFrames } from '../../../cluster/run/clock.ts';
 import { createSimulatedCluster } from '../../../cluster/run/simulated-engine.ts';
-import { playStory } from '../../../cluster/stories/play-story.ts';
-import { parseStory } from '../../../cluster/stories/story.ts';
-import { createFrameScheduler } from '../../shell/frame-scheduler.ts';
-import { type WiredPlayground, wirePlayground } from '../../shell/playground.ts';
+import { playStory } from '../../../learn/stories/play-story.ts';
+import { parseStory } from '../../../learn/stories/story.ts';
+import { createFrameScheduler } from '../../state/frame-scheduler.ts';
+import { type WiredPlayground, wirePlayground } from '../../state/playground.ts';
 import { type Bookmark, type PlayedFile, StorySession } from './story-session.ts';
 
 interface RunningStory {

@@ -11,13 +11,13 @@ import {
 } from '../../../timeline/run/run.ts';
 import { electionWarning } from '../../../timeline/analysis/diagnosis.ts';
 import { MAX_BYTES_LIMIT } from '../../../timeline/run/run-schema.ts';
-import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
-import { useReplacingDialog } from '../../shell/use-replacing-dialog.ts';
-import { openPlace } from '../../shell/places.ts';
-import type { ScreenRequest } from '../../shell/store.ts';
+import { useActions, useControl, usePlayground } from '../../state/hooks.ts';
+import { useReplacingDialog } from '../../state/use-replacing-dialog.ts';
+import { openPlace } from '../../state/places.ts';
+import type { ScreenRequest } from '../../state/store.ts';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
-import { configForRegions, regionPresets } from '../../../timeline/regions/presets.ts';
+import { configForRegions, regionPresets } from '../../../timeline/run/region-presets.ts';
 import { placeNodes, type Regions } from '../../../timeline/regions/regions.ts';
 import { nodeIds, type World } from '../../../timeline/run/world.ts';
 import { RegionsFields } from '../../views/regions/regions-fields.tsx';

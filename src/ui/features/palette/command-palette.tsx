@@ -1,8 +1,8 @@
 import { Search } from 'lucide-react';
 import { Dialog } from 'radix-ui';
 import { type KeyboardEvent, useId, useState } from 'react';
-import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
-import { openPlace } from '../../shell/places.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { openPlace } from '../../state/places.ts';
 import { glossary } from '../../widgets/explained-text.tsx';
 import { findItems, type PaletteItem, paletteItems } from './palette-items.ts';
 import './palette.css';

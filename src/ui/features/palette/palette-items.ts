@@ -5,29 +5,29 @@ import {
   NO_PROGRAM_RUN,
   ONLY_WRITES,
   OWN_TIMEOUTS,
-} from '../../../cluster/build/program-limits.ts';
+} from '../../../exam/browser/program-limits.ts';
 import { hasRun, leaderOf } from '../../../cluster/cluster-control.ts';
 import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
 import { describeUndo } from '../../../timeline/describe/describe-action.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
-import { validateAction } from '../../../timeline/run/validate-action.ts';
+import { validateAction } from '../../../timeline/input/validate-action.ts';
 import type { View } from '../../../timeline/view/view.ts';
-import { openPlace, type PlaceId } from '../../shell/places.ts';
-import { presentingStore, setPresenting } from '../../shell/presenting.ts';
-import { openSample, sampleTraces, saveRun } from '../../shell/runs/files.ts';
-import { returnToOwnCluster } from '../../shell/runs/own-cluster.ts';
-import { jumpKinds } from '../../shell/shortcuts.ts';
+import { openPlace, type PlaceId } from '../../state/places.ts';
+import { presentingStore, setPresenting } from '../../state/presenting.ts';
+import { openSample, sampleTraces, saveRun } from '../../state/runs/files.ts';
+import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
+import { jumpKinds } from '../../state/shortcuts.ts';
 import type {
   PlaybackActions,
   Playground,
   PlaygroundActions,
   PlaygroundStore,
   ScreenRequest,
-} from '../../shell/store.ts';
+} from '../../state/store.ts';
 import { addNodeItems, leaveJointAction, nodeActions } from '../../views/actions/action-list.ts';
 import { type ActionItem, clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
 import { chooseTheme, themeChoices } from '../../widgets/theme.ts';
-import { runOnPage } from '../../shell/run-on-page.ts';
+import { runOnPage } from '../../state/run-on-page.ts';
 import { listRegionCommands } from './region-commands.ts';
 
 export interface PaletteItem {
@@ -172,7 +172,7 @@ export function paletteItems({ view, clock, cursor, timeline, playback, opened }
       label,
       group: 'Run',
       run: ({ store, actions }: Page) =>
-        actions.attempt(async () => (await import('../../shell/runs/copy-link.ts')).copyLink(store, actions, form)),
+        actions.attempt(async () => (await import('../../state/runs/copy-link.ts')).copyLink(store, actions, form)),
       reason: noRun,
     })),
     {

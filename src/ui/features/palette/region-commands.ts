@@ -1,5 +1,5 @@
 import { quoteWord } from '../../../cluster/commands/arguments.ts';
-import { regionPresets } from '../../../timeline/regions/presets.ts';
+import { regionPresets } from '../../../timeline/run/region-presets.ts';
 import { tableOf } from '../../../timeline/regions/regions.ts';
 import type { World } from '../../../timeline/run/world.ts';
 

@@ -1,5 +1,5 @@
 import { applyPalette, GIFEncoder, quantize } from 'gifenc';
-import type { Playground } from '../../shell/store.ts';
+import type { Playground } from '../../state/store.ts';
 import type { Drawer, Stretch } from './draw-picture.tsx';
 import { rasterize } from '../../widgets/picture.ts';
 

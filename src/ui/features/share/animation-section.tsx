@@ -1,7 +1,7 @@
 import { Download } from 'lucide-react';
 import { use, useEffect, useRef, useState } from 'react';
-import { PlaygroundContext } from '../../shell/hooks.ts';
-import type { Playground } from '../../shell/store.ts';
+import { PlaygroundContext } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { Segmented } from '../../widgets/segmented.tsx';

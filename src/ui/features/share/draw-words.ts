@@ -1,5 +1,5 @@
-import { captionOf } from '../../views/stage/caption.ts';
-import { headlineOf, type Narrated } from '../../views/stage/headline.ts';
+import { captionOf } from '../../narration/caption.ts';
+import { headlineOf, type Narrated } from '../../narration/headline.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import { measureText } from '../../widgets/svg-context.ts';
 import { escapeXml, hexOf, SANS } from '../../widgets/svg-values.ts';

@@ -1,10 +1,10 @@
 import { Copy } from 'lucide-react';
 import { useRef, useState } from 'react';
-import { addressOfFrame, type FramePart, frameParts, htmlOfFrame, layOutFrame } from '../../shell/embed-parts.ts';
-import { drawnViewOf } from '../../shell/stage-view.ts';
+import { addressOfFrame, type FramePart, frameParts, htmlOfFrame, layOutFrame } from '../../state/embed-parts.ts';
+import { drawnViewOf } from '../../state/stage-view.ts';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { Segmented } from '../../widgets/segmented.tsx';
-import { copyField } from '../../shell/copy-field.ts';
+import { copyField } from '../../state/copy-field.ts';
 import { Option, SectionForm, type SectionProps } from './section.tsx';
 import { useLink } from './use-link.ts';
 import { secondsOf } from '../../../base/text.ts';

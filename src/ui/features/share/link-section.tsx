@@ -1,8 +1,8 @@
 import { Copy } from 'lucide-react';
 import { useRef } from 'react';
-import { addressOfLink, CHALLENGE_LINK, remarkOnLength } from '../../shell/runs/copy-link.ts';
+import { addressOfLink, CHALLENGE_LINK, remarkOnLength } from '../../state/runs/copy-link.ts';
 import { useTheme } from '../../widgets/theme.ts';
-import { copyField } from '../../shell/copy-field.ts';
+import { copyField } from '../../state/copy-field.ts';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { useLink } from './use-link.ts';

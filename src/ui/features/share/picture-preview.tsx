@@ -1,6 +1,6 @@
 import { use, useEffect, useState } from 'react';
-import { PlaygroundContext } from '../../shell/hooks.ts';
-import type { Playground } from '../../shell/store.ts';
+import { PlaygroundContext } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
 import { embedFonts, type Picture, urlOf } from '../../widgets/picture.ts';
 import type { Theme } from '../../widgets/theme.ts';
 import { createDrawer, type Stretch, type Subject } from './draw-picture.tsx';

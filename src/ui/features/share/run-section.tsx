@@ -1,8 +1,8 @@
 import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { formatRun } from '../../../timeline/run/run-file.ts';
-import { saveRun } from '../../shell/runs/files.ts';
+import { formatRun } from '../../../timeline/input/run-file.ts';
+import { saveRun } from '../../state/runs/files.ts';
 import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 import { byteCount, pluralize } from '../../../base/text.ts';

@@ -1,7 +1,7 @@
 import { Check, type LucideIcon } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { NO_PROGRAM_RUN } from '../../../cluster/build/program-limits.ts';
-import type { Playground } from '../../shell/store.ts';
+import { NO_PROGRAM_RUN } from '../../../exam/browser/program-limits.ts';
+import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import { errorMessage } from '../../../base/errors.ts';
 

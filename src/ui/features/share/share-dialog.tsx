@@ -2,7 +2,7 @@ import { BookOpen, Code, Film, FileJson, Image, Link, ListOrdered, type LucideIc
 import { Tabs } from 'radix-ui';
 import { type FunctionComponent, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { usePlaygroundStore, useShown } from '../../shell/hooks.ts';
+import { usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { AnimationSection } from './animation-section.tsx';
 import { EmbedSection } from './embed-section.tsx';

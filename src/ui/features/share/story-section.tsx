@@ -15,7 +15,7 @@ interface Recording {
 
 async function record(control: ClusterControl): Promise<Recording> {
   const run = await control.run();
-  const { recordStory } = await loadChunk(import('../../../cluster/stories/record-story.ts'));
+  const { recordStory } = await loadChunk(import('../../../learn/stories/record-story.ts'));
   const { yaml, steps } = await recordStory(run);
   const size = `${pluralize(steps, 'step')}, ${byteCount(new Blob([yaml]).size)}`;
   return { name: `whitewater-${run.seed}.story.yaml`, yaml, size };

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'react';
 import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
 import { type FormatName, prepareExport } from '../../../timeline/export/formats.ts';
-import type { Playground } from '../../shell/store.ts';
+import type { Playground } from '../../state/store.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';
 import { errorMessage } from '../../../base/errors.ts';
 

@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'react';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
-import { createLink, nameOfRun, TOO_LONG } from '../../shell/runs/copy-link.ts';
-import type { Playground } from '../../shell/store.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { createLink, nameOfRun, TOO_LONG } from '../../state/runs/copy-link.ts';
+import type { Playground } from '../../state/store.ts';
 import { describeNoRun } from './section.tsx';
 import { errorMessage } from '../../../base/errors.ts';
 

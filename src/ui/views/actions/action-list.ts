@@ -14,7 +14,7 @@ import type {
 import { changedQuality, notLate, sameQuality, linkKey } from '../../../timeline/run/links.ts';
 import { describeForceRisk } from '../../../timeline/describe/describe-membership.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../timeline/view/membership.ts';
-import { findMembershipRefusal, validateAction } from '../../../timeline/run/validate-action.ts';
+import { findMembershipRefusal, validateAction } from '../../../timeline/input/validate-action.ts';
 import type { MessageView, View } from '../../../timeline/view/view.ts';
 import { shownDelay, shownDrift } from '../../../timeline/describe/words.ts';
 import { changeWorld, isSameData, nextNode, noDelay, settingsOfLink } from '../../../timeline/run/world.ts';

@@ -1,7 +1,7 @@
 import { ContextMenu, DropdownMenu } from 'radix-ui';
 import { Fragment, type ReactElement, type ReactNode, useState } from 'react';
 import type { Action } from '../../../timeline/run/action.ts';
-import { useActions, useControl, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, useControl, usePlaygroundStore } from '../../state/hooks.ts';
 import type { ActionGroups, ActionItem, ActionSubmenu } from './cluster-actions.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { type Breakpoint, describeBreakpoint, withBreakpoint } from '../../../timeline/analysis/breakpoint.ts';

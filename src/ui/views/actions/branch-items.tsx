@@ -2,12 +2,12 @@ import { Check, ChevronDown, GitBranch } from 'lucide-react';
 import { type ContextMenu, DropdownMenu } from 'radix-ui';
 import { type ReactNode, useState } from 'react';
 import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
-import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { type BranchPoint, findSending, messageOf } from '../../../timeline/analysis/branch.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import { isByMachine, type MessageChange } from '../../../timeline/run/action.ts';
 import type { ActorId } from '../../../timeline/events/event.ts';
-import type { Steps } from '../../../timeline/analysis/step.ts';
+import type { Steps } from '../../../timeline/view/step.ts';
 import { Button } from '../../widgets/button.tsx';
 
 interface BranchItemsProps {

@@ -1,10 +1,10 @@
 import { DropdownMenu } from 'radix-ui';
-import { FIXED_CLUSTER, programLimitOf } from '../../../cluster/build/program-limits.ts';
+import { FIXED_CLUSTER, programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
 import { shownDelay } from '../../../timeline/describe/words.ts';
 import { isSameData, type Machine, nextNode, noDelay } from '../../../timeline/run/world.ts';
-import { useActions, useControl, usePlayground } from '../../shell/hooks.ts';
-import type { Playground } from '../../shell/store.ts';
+import { useActions, useControl, usePlayground } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
 import { addNodeItems, leaveJointAction } from './action-list.ts';
 import { ActionMenu } from './action-menu.tsx';
 import { clusterActions, limitOf, withLimits } from './cluster-actions.ts';

@@ -1,7 +1,7 @@
 import { type SyntheticEvent, useState } from 'react';
 import { presentTimingWarning, timingWarningAfter } from '../../../timeline/analysis/diagnosis.ts';
 import type { Timing } from '../../../timeline/run/action.ts';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import type { RunConfig } from '../../../timeline/run/run.ts';
 import { initialWorld } from '../../../timeline/run/world.ts';

@@ -1,9 +1,9 @@
 import type { EventTrace } from '../../../timeline/analysis/causes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { presentingStore } from '../../shell/presenting.ts';
+import { presentingStore } from '../../state/presenting.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import type { EventIndex } from '../events/event-index.ts';
-import { isBusy } from '../busy.ts';
+import { isBusy } from '../../state/busy.ts';
 import { momentsOf, type NumberedSteps } from './draw-numbered.ts';
 import { drawOverview, OVERVIEW_PX } from './draw-overview.ts';
 import { drawDiagram } from './draw.ts';

@@ -1,6 +1,6 @@
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { useMemo } from 'react';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import type { EventFilter, EventIndex } from '../events/event-index.ts';
 import { EventFilters } from '../events/event-filters.tsx';

@@ -1,7 +1,7 @@
 import { type KeyboardEvent, type MouseEvent, type PointerEvent, useEffect, useRef, useState } from 'react';
 import type { EventTrace } from '../../../timeline/analysis/causes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { useScheduler } from '../../shell/hooks.ts';
+import { useScheduler } from '../../state/hooks.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import type { EventIndex } from '../events/event-index.ts';
 import { summarizeWindow } from './describe-window.ts';

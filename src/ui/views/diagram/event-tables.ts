@@ -3,7 +3,7 @@ import { describeOperation } from '../../../timeline/describe/describe-message.t
 import { isLoadClient } from '../../../timeline/run/load.ts';
 import { isLinkCut, linkKey } from '../../../timeline/run/links.ts';
 import { type OutlineMark, spanAt } from '../../../timeline/view/outline.ts';
-import { isHeartbeat } from '../../../timeline/analysis/step.ts';
+import { isHeartbeat } from '../../../timeline/view/step.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { Table } from './table.ts';
 import { durationOf } from '../../../base/text.ts';

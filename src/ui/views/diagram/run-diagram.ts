@@ -1,6 +1,6 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { createTimeWindow, type TimeWindowStore, wholeRun } from './time-window.ts';
 
 /** How the diagram shows a run. The diagram and the tools of the clock share it. */

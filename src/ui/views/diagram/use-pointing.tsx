@@ -1,7 +1,7 @@
 import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
 import { explainEvent } from '../events/explain-event.tsx';
 import { LeaderChangeCost } from '../events/leader-change.tsx';

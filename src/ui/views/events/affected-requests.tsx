@@ -12,11 +12,11 @@ import {
 import { describeOperation } from '../../../timeline/describe/describe-message.ts';
 import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
 import { describeUnsent, estimateAffected } from '../../../timeline/analysis/unsent-requests.ts';
-import { useActions, usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
-import type { Playground } from '../../shell/store.ts';
+import { useActions, usePlayground, useThrottledSelector } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
-import { wasOverwritten } from '../requests/request-entries.ts';
-import { OVERWRITTEN } from '../requests/request-words.ts';
+import { wasOverwritten } from '../../narration/request-entries.ts';
+import { OVERWRITTEN } from '../../narration/request-words.ts';
 import { countOf, durationOf, pluralize, secondsOf } from '../../../base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './affected-requests.css';

@@ -2,10 +2,10 @@ import { ListFilter, Search } from 'lucide-react';
 import { Popover } from 'radix-ui';
 import { memo } from 'react';
 import { eventKinds } from '../../../timeline/describe/describe.ts';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { EventFilter } from './event-index.ts';
-import { OWN_CLIENT } from './event-words.ts';
+import { OWN_CLIENT } from '../../narration/event-words.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import './event-filters.css';
 

@@ -1,11 +1,11 @@
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { describe, describeLeaderChange, type EventKind, kindOf } from '../../../timeline/describe/describe.ts';
-import { isNoise, repeatsAppend } from '../../../timeline/analysis/step.ts';
+import { isNoise, repeatsAppend } from '../../../timeline/view/step.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
 import { type LeaderChange, leaderChangeAt } from '../../../timeline/view/view.ts';
 import type { Operation } from '../../../kv/command.ts';
 import type { Entry } from '../../../raft/types.ts';
-import { describeOnScreen } from './event-words.ts';
+import { describeOnScreen } from '../../narration/event-words.ts';
 import { isMainEvent } from './main-events.ts';
 import { parseCommand } from '../../../kv/parse-command.ts';
 

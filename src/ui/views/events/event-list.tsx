@@ -6,7 +6,7 @@ import type { TimelineEvent } from '../../../timeline/events/event.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { leaderChangeAt } from '../../../timeline/view/view.ts';
-import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';

@@ -1,12 +1,12 @@
 import { Download } from 'lucide-react';
 import { memo, useMemo, useState } from 'react';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { EventFilters } from './event-filters.tsx';
 import { type EventFilter, everything, foldsDetails } from './event-index.ts';
 import { EventList } from './event-list.tsx';
-import { OWN_CLIENT } from './event-words.ts';
+import { OWN_CLIENT } from '../../narration/event-words.ts';
 import { SelectedEvent } from './selected-event.tsx';
 import { useEventIndex } from './use-event-index.ts';
 import { countOf } from '../../../base/text.ts';

@@ -2,7 +2,7 @@ import { costOf } from '../../../timeline/analysis/affected-requests.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { Interruption, LeaderChange } from '../../../timeline/view/view.ts';
 import { changeWorld, initialWorld, isSameData } from '../../../timeline/run/world.ts';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import { describeCause, describeInterruption, describeLostLease } from './leader-change.tsx';

@@ -2,13 +2,13 @@ import { useState } from 'react';
 import { causeOf } from '../../../timeline/analysis/causes.ts';
 import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
 import { leaderChangeAt } from '../../../timeline/view/view.ts';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { WhatIfButton } from '../actions/branch-items.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import type { EventIndex } from './event-index.ts';
-import { describeOnScreen } from './event-words.ts';
+import { describeOnScreen } from '../../narration/event-words.ts';
 import { explainReason } from './explain-event.tsx';
 import { WatchAgain } from './leader-change.tsx';
 

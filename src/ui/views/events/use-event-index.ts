@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useReducer } from 'react';
-import { usePlayground, useScheduler } from '../../shell/hooks.ts';
+import { usePlayground, useScheduler } from '../../state/hooks.ts';
 import { type EventFilter, EventIndex, type EventSource } from './event-index.ts';
 
 /** Time per frame for searching events. */

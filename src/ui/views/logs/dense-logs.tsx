@@ -2,7 +2,7 @@ import { type CSSProperties, memo, type PointerEvent, useState } from 'react';
 import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { committedSpan, PlaceDetails } from './log-details.tsx';
-import { isRemoved } from '../stage/node-status.ts';
+import { isRemoved } from '../../narration/node-status.ts';
 import { RoleMark } from './role-mark.tsx';
 import { Tip, type TipContent } from '../../widgets/explained-text.tsx';
 import { usePacedView } from './use-paced-view.ts';

@@ -4,9 +4,9 @@ import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, termAt, type View } from '../../../timeline/view/view.ts';
 import { entryBrief, isCommitted } from './log-details.tsx';
 import { columnLeft, type LogLayout } from './log-layout.ts';
-import { isPlain, shortenCommand } from './shorten.ts';
+import { isPlain, shortenCommand } from '../../narration/shorten.ts';
 import { cellId } from './use-log-pointing.tsx';
-import { findLabel, useEmphasis } from '../emphasis.ts';
+import { findLabel, useEmphasis } from '../../state/emphasis.ts';
 import { findEntryProminence, findPointedIndexes, type Prominence } from '../pointing.ts';
 
 /** The columns that are drawn, and how. */

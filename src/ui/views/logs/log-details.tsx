@@ -1,4 +1,4 @@
-import { useThrottledSelector } from '../../shell/hooks.ts';
+import { useThrottledSelector } from '../../state/hooks.ts';
 import { describeConfiguration } from '../../../timeline/describe/describe-membership.ts';
 import { describeOperation } from '../../../timeline/describe/describe-message.ts';
 import type { Entry } from '../../../raft/types.ts';

@@ -15,7 +15,7 @@ import { Button } from '../../widgets/button.tsx';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { BreakMenu } from '../actions/action-menu.tsx';
 import { useScrolledSpan } from '../events/scrolling.ts';
-import { isBusy } from '../busy.ts';
+import { isBusy } from '../../state/busy.ts';
 import type { LogWindow } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { columnLeft, countLetters, layOutLogs } from './log-layout.ts';
@@ -24,7 +24,7 @@ import { cellId, useLogPointing } from './use-log-pointing.tsx';
 import { usePacedView } from './use-paced-view.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { layOutPlainLogs } from './plain-layout.ts';
-import { useEmphasis } from '../emphasis.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
 import { useTypeScale } from '../type-scale.ts';
 import '../emphasis.css';
 

@@ -1,6 +1,6 @@
 import { entryAt, lastIndexOf, type View } from '../../../timeline/view/view.ts';
 import { entryBrief } from './log-details.tsx';
-import { type Emphasis, findLabel } from '../emphasis.ts';
+import { type Emphasis, findLabel } from '../../state/emphasis.ts';
 
 // All sizes are in pixels. They follow from counts of letters, because measuring a text would lay the page out.
 

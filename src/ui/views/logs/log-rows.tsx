@@ -5,14 +5,14 @@ import { termColor } from '../../../timeline/view/term-hues.ts';
 import { lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { shareOf } from '../../../timeline/describe/words.ts';
 import type { Machine } from '../../../timeline/run/world.ts';
-import { isRemoved } from '../stage/node-status.ts';
+import { isRemoved } from '../../narration/node-status.ts';
 import { LogCells, type LogWindow } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { columnLeft } from './log-layout.ts';
 import { RoleMark, roleWord } from './role-mark.tsx';
 import { cellId } from './use-log-pointing.tsx';
 import { pluralize } from '../../../base/text.ts';
-import { useEmphasis } from '../emphasis.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
 import { findEntryProminence, isNodePointed } from '../pointing.ts';
 
 /** How long an overwritten entry stays to be seen, in virtual microseconds. */

@@ -1,5 +1,5 @@
 import { useRef } from 'react';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { findLogHeights } from './log-layout.ts';
 import { LogsPanel } from './logs-panel.tsx';
 import { StatePanel } from './state-panel.tsx';

@@ -1,6 +1,6 @@
 import { useRef } from 'react';
-import { usePlayground } from '../../shell/hooks.ts';
-import { lazyPart } from '../../shell/lazy-part.tsx';
+import { usePlayground } from '../../state/hooks.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
 import { findLongestLog, LogGrid } from './log-grid.tsx';
 import { LogOptions, useSwitch } from './log-options.tsx';
 import { countOf } from '../../../base/text.ts';

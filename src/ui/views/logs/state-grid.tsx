@@ -4,11 +4,11 @@ import type { NodeId } from '../../../raft/types.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { LETTER_PX } from './log-layout.ts';
-import { shortenMiddle } from './shorten.ts';
+import { shortenMiddle } from '../../narration/shorten.ts';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
 import { stateCellId, useStatePointing } from './use-state-pointing.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
-import { useEmphasis } from '../emphasis.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
 import { isNodePointed } from '../pointing.ts';
 import '../emphasis.css';
 

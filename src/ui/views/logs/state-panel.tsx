@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'react';
-import { usePlayground } from '../../shell/hooks.ts';
-import { isBusy } from '../busy.ts';
+import { usePlayground } from '../../state/hooks.ts';
+import { isBusy } from '../../state/busy.ts';
 import { StateGrid } from './state-grid.tsx';
 import { StoreComparison } from './store-comparison.ts';
 import { summarizeStores } from './store-summary.ts';

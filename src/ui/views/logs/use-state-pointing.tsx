@@ -1,5 +1,5 @@
 import { type KeyboardEvent, type PointerEvent, useCallback, useMemo, useState } from 'react';
-import { usePlaygroundStore } from '../../shell/hooks.ts';
+import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
 

@@ -1,6 +1,6 @@
 import { useMemo } from 'react';
 import { regionOf, type Regions } from '../../../timeline/regions/regions.ts';
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { StageDrawing, type StageDrawingProps } from '../stage/stage-drawing.tsx';
 import type { Carried } from '../stage/stage-pointer.ts';
 import { useClients } from '../stage/use-scene.ts';

@@ -1,8 +1,8 @@
 import { geoNaturalEarth1 } from 'd3-geo';
 import { useMemo } from 'react';
-import { configForRegions, regionPresets } from '../../../timeline/regions/presets.ts';
+import { configForRegions, regionPresets } from '../../../timeline/run/region-presets.ts';
 import type { Regions } from '../../../timeline/regions/regions.ts';
-import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { drawLand } from './land.ts';
 

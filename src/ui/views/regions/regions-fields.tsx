@@ -1,6 +1,6 @@
 import { Minus, Plus } from 'lucide-react';
 import { useId, useState } from 'react';
-import { regionPresets } from '../../../timeline/regions/presets.ts';
+import { regionPresets } from '../../../timeline/run/region-presets.ts';
 import { TABLE_SOURCE } from '../../../timeline/regions/published-table.ts';
 import { type Regions, type RoundTripTable, tableOf } from '../../../timeline/regions/regions.ts';
 import { isSameData } from '../../../timeline/run/world.ts';

@@ -1,4 +1,4 @@
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { PlainRequestLine } from './request-line.tsx';
 
 const MAX_REQUESTS = 3;

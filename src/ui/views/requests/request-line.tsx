@@ -4,11 +4,11 @@ import { durationOf } from '../../../base/text.ts';
 import { nameOf } from '../../../cluster/commands/run.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { RequestView } from '../../../timeline/view/view.ts';
-import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
-import type { Playground } from '../../shell/store.ts';
-import { findDeletion, findLoggedEntry } from './request-entries.ts';
-import { describeDetails, describeProgress, nameBriefly, OVERWRITTEN } from './request-words.ts';
-import { findLabel, useEmphasis } from '../emphasis.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
+import { findDeletion, findLoggedEntry } from '../../narration/request-entries.ts';
+import { describeDetails, describeProgress, nameBriefly, OVERWRITTEN } from '../../narration/request-words.ts';
+import { findLabel, useEmphasis } from '../../state/emphasis.ts';
 import './requests.css';
 
 const MAX_TITLE_VALUE = 500;

@@ -2,7 +2,7 @@ import { Bandage, X } from 'lucide-react';
 import { useEffect } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import { linkKey } from '../../../timeline/run/links.ts';
-import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { halves } from '../actions/cluster-actions.ts';
 import { cutShare, lineOf, linksOf, pointOn, type Scene } from './geometry.ts';

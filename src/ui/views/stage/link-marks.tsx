@@ -1,6 +1,6 @@
 import { linkKey, linkState } from '../../../timeline/run/links.ts';
 import { qualityFault, qualityOf, type World } from '../../../timeline/run/world.ts';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import {
   angleOn,
   cutShare,

@@ -3,9 +3,9 @@ import { isLoadClient } from '../../../timeline/run/load.ts';
 import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
-import { chipLabel, personalOperation } from './followed-writes.ts';
+import { chipLabel, personalOperation } from '../../narration/followed-writes.ts';
 import { parseCommand } from '../../../kv/parse-command.ts';
-import type { Emphasis } from '../emphasis.ts';
+import type { Emphasis } from '../../state/emphasis.ts';
 
 /** A message that is drawn with a label, because it carries a person's request or decides an election. */
 export interface Chip {

@@ -2,8 +2,8 @@ import { useEffect, useState } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { View } from '../../../timeline/view/view.ts';
-import { usePlaygroundStore } from '../../shell/hooks.ts';
-import { followedWrites } from './followed-writes.ts';
+import { usePlaygroundStore } from '../../state/hooks.ts';
+import { followedWrites } from '../../narration/followed-writes.ts';
 import type { Scene } from './geometry.ts';
 
 /** A wave that spreads from a node. */

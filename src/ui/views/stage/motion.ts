@@ -4,8 +4,8 @@ import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { MessageView, NodeView, View } from '../../../timeline/view/view.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
-import { usePlaygroundStore, useScheduler } from '../../shell/hooks.ts';
-import { isBusy, isFlooded } from '../busy.ts';
+import { usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
+import { isBusy, isFlooded } from '../../state/busy.ts';
 import { type Box, lineOf, type Point, pointOn, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { dotOf, Dots } from './message-dots.ts';
 import { type Chip, chipOf, drawChip } from './message-chip.ts';
@@ -13,7 +13,7 @@ import { createStamps, drawBurst, type DrawMark, drawMessage, flightOf, shapeOf 
 import { createInk, type Ink } from '../../widgets/ink.ts';
 import { useMedia } from '../../widgets/use-media.ts';
 import { drawPointedMessages } from './pointed-messages.ts';
-import { type Emphasis, NO_EMPHASIS, useEmphasis } from '../emphasis.ts';
+import { type Emphasis, NO_EMPHASIS, useEmphasis } from '../../state/emphasis.ts';
 import { findNodeProminence, isMessagePointed } from '../pointing.ts';
 
 /** The most messages drawn at once, the oldest first. */

@@ -4,12 +4,12 @@ import { linkKey } from '../../../timeline/run/links.ts';
 import { obstacleOf, presentConfiguration } from '../../../timeline/view/membership.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { hasLinkFault } from '../../../timeline/run/world.ts';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { type Island, lineOf, type Link, linksOf, pathOf, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { titleBox } from './layout.ts';
 import { LinkMarks } from './link-marks.tsx';
-import { majorityOf } from './node-status.ts';
-import { useEmphasis } from '../emphasis.ts';
+import { majorityOf } from '../../narration/node-status.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
 import { isNodePointed } from '../pointing.ts';
 
 /** The network: the islands of a partition, the cuts, and the links. */

@@ -3,12 +3,12 @@ import { type CSSProperties, memo } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { type NodeView, termAt } from '../../../timeline/view/view.ts';
-import { usePlayground } from '../../shell/hooks.ts';
-import type { Playground } from '../../shell/store.ts';
-import { chipLabel, followedWrites } from './followed-writes.ts';
+import { usePlayground } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
+import { chipLabel, followedWrites } from '../../narration/followed-writes.ts';
 import { SMALL_RADIUS } from './geometry.ts';
-import { countConfirmed, countVotes } from './node-status.ts';
-import { type Emphasis, useEmphasis } from '../emphasis.ts';
+import { countConfirmed, countVotes } from '../../narration/node-status.ts';
+import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 
 /** The widths of characters in badges, in pixels. Measuring a text would force a layout. */
 const DIGIT_WIDTH = 7.8;

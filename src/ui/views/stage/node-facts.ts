@@ -4,7 +4,7 @@ import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts'
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
 import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view/view.ts';
 import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/describe/words.ts';
-import { majorityOf, membershipOf, roleText } from './node-status.ts';
+import { majorityOf, membershipOf, roleText } from '../../narration/node-status.ts';
 import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
 
 /** Returns the lines of a node's tooltip at the moment shown. `present` is the cluster's configuration at that moment. */

@@ -1,7 +1,7 @@
 import { User } from 'lucide-react';
 import { memo } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { CLIENT_RADIUS, type Point, type Scene } from './geometry.ts';
 import { NodeMark } from './node-mark.tsx';
 

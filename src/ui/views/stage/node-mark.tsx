@@ -4,16 +4,23 @@ import type { NodeId } from '../../../raft/types.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { NodeView } from '../../../timeline/view/view.ts';
-import { usePlayground, useThrottledSelector } from '../../shell/hooks.ts';
-import type { Playground } from '../../shell/store.ts';
-import { isBusy } from '../busy.ts';
+import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
+import { isBusy } from '../../state/busy.ts';
 import { badgeRoom, type NodePlace, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { labelBox } from './ring.ts';
 import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
-import { leaderTrouble, membershipNow, membershipWord, nodeLabel, shownStatusOf, voteShare } from './node-status.ts';
+import {
+  leaderTrouble,
+  membershipNow,
+  membershipWord,
+  nodeLabel,
+  shownStatusOf,
+  voteShare,
+} from '../../narration/node-status.ts';
 import { JointHalves, RimMarks } from './rim-marks.tsx';
 import { capitalize } from '../../../base/text.ts';
-import { useEmphasis } from '../emphasis.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
 import { findNodeProminence } from '../pointing.ts';
 
 interface NodeMarkProps {

@@ -3,7 +3,7 @@ import type { TermHues } from '../../../timeline/view/term-hues.ts';
 import type { MessageView } from '../../../timeline/view/view.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
-import type { Emphasis } from '../emphasis.ts';
+import type { Emphasis } from '../../state/emphasis.ts';
 import {
   angleOf,
   angleOn,

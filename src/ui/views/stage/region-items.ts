@@ -4,7 +4,7 @@ import {
   isRegionCutOff,
   reconnectRegion,
   reviveRegion,
-} from '../../../timeline/regions/region-actions.ts';
+} from '../../../timeline/run/region-actions.ts';
 import { regionOf, tableOf } from '../../../timeline/regions/regions.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { type ActionGroups, type ActionItem, actionItem } from '../actions/cluster-actions.ts';

@@ -1,7 +1,7 @@
 import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { useActions, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
-import { lazyPart } from '../../shell/lazy-part.tsx';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
 import { cutOff } from './cut-off.ts';
 import { CutPreview } from './cut-preview.tsx';
 import { type Scene, splitAlong, targetAt } from './geometry.ts';
@@ -13,7 +13,7 @@ import type { MenuRequest } from './stage-menu.tsx';
 import { type Carried, useStagePointer } from './stage-pointer.ts';
 import { focusNode, useNodeKeys } from './use-node-keys.ts';
 import { enlarge } from './layout.ts';
-import { useEmphasis } from '../emphasis.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
 
 const HealButton = lazyPart('The button that heals', async () => (await import('./cut-controls.tsx')).HealButton);
 const StageTooltip = lazyPart('The tooltip', async () => (await import('./stage-tooltip.tsx')).StageTooltip);

@@ -7,7 +7,7 @@ import { linkActions, messageActions, nodeActions } from '../actions/action-list
 import { type ActionGroups, withLimits } from '../actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../actions/cluster-items.tsx';
 import { ActionMenu, NodeBreakItems } from '../actions/action-menu.tsx';
-import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { clientItems, moveItems, regionItems } from './region-items.ts';
 import type { Point, Target } from './geometry.ts';
 import { MESSAGE_KEY, WRITE_KEY, writeLineFor } from './use-node-keys.ts';

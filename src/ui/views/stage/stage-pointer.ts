@@ -9,7 +9,7 @@ import {
   useState,
 } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { useActions } from '../../shell/hooks.ts';
+import { useActions } from '../../state/hooks.ts';
 import { distance, type Lane, type Point, REACH, type Target } from './geometry.ts';
 import type { MenuRequest } from './stage-menu.tsx';
 

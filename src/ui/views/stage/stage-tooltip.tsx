@@ -2,13 +2,13 @@ import { useLayoutEffect, useRef, useState } from 'react';
 import { describeMessage } from '../../../timeline/describe/describe-message.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import type { View } from '../../../timeline/view/view.ts';
-import { usePlayground } from '../../shell/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import type { Target } from './geometry.ts';
 import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
-import { membershipNow, nodeLabel } from './node-status.ts';
+import { membershipNow, nodeLabel } from '../../narration/node-status.ts';
 import { nameMessage } from './pointed-messages.ts';
-import { type Emphasis, useEmphasis } from '../emphasis.ts';
+import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 
 interface TooltipProps {
   readonly zoom: number;

@@ -1,14 +1,14 @@
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
 import { isSimulated } from '../../../cluster/cluster-control.ts';
-import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../shell/hooks.ts';
-import { lazyPart } from '../../shell/lazy-part.tsx';
-import type { Playground } from '../../shell/store.ts';
+import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
+import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
-import { captionOf, type CaptionText } from './caption.ts';
-import { headlineOf } from './headline.ts';
+import { captionOf, type CaptionText } from '../../narration/caption.ts';
+import { headlineOf } from '../../narration/headline.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
-import { useEmphasis } from '../emphasis.ts';
+import { useEmphasis } from '../../state/emphasis.ts';
 
 const Why = lazyPart('The explanation', async () => (await import('./why.tsx')).Why);
 

@@ -1,6 +1,6 @@
 import { type CSSProperties, type ReactNode, useMemo, useRef, useState } from 'react';
-import { usePlayground } from '../../shell/hooks.ts';
-import { lazyPart } from '../../shell/lazy-part.tsx';
+import { usePlayground } from '../../state/hooks.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
 import type { Scene } from './geometry.ts';
 import { StageDrawing } from './stage-drawing.tsx';
 import { bareRoomOf, findGuidedZoom, guidedRoomOf, roomOf, type StageShape, stageShapeOf } from './room.ts';

@@ -1,6 +1,6 @@
 import type { KeyboardEvent } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { useActions, usePlaygroundStore } from '../../shell/hooks.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 
 /** The keys of the items in a node's menu. */
 export const NODE_KEYS: ReadonlySet<string> = new Set(['K', 'R', 'P', 'T', 'L', 'I', 'H', 'S']);

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useState } from 'react';
 import { sidesOf } from '../../../timeline/run/links.ts';
-import { usePlayground, useScheduler, useThrottledSelector } from '../../shell/hooks.ts';
-import type { Playground } from '../../shell/store.ts';
+import { usePlayground, useScheduler, useThrottledSelector } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
 import type { Scene } from './geometry.ts';
 import { blend, clientsOf, layOut, type Room } from './layout.ts';
 import { useMedia } from '../../widgets/use-media.ts';

@@ -1,8 +1,8 @@
-import { useActions, usePlayground } from '../../shell/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
-import type { CaptionText } from './caption.ts';
+import type { CaptionText } from '../../narration/caption.ts';
 import { writeLineFor } from './use-node-keys.ts';
 
 interface WhyProps {

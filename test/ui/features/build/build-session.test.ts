@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Examiner, ExamUpdate } from '../../../../src/cluster/build/examiner.ts';
-import { examine, type Outcome } from '../../../../src/exam/exam.ts';
+import type { Examiner, ExamUpdate } from '../../../../src/exam/browser/examiner.ts';
+import { examine, type Outcome } from '../../../../src/exam/core/exam.ts';
 import { BuildSession } from '../../../../src/ui/features/build/build-session.ts';
 import { edited, example, outcomesOf, programOf } from '../../../exam/subjects.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type ExamRuleId, examRules } from '../../../../src/exam/rules/exam-rules.ts';
+import { type ExamRuleId, examRules } from '../../../../src/exam/core/rules/exam-rules.ts';
 import { hiddenMistakes, skeleton, withMistake } from '../../../../src/ui/features/build/starts.ts';
 import { aimed, example, listOf, outcomesOf, programOf } from '../../../exam/subjects.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Simulator } from '../../../../src/sim/simulator.ts';
-import { configForRegions } from '../../../../src/timeline/regions/presets.ts';
+import { configForRegions } from '../../../../src/timeline/run/region-presets.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
 import { presentConfig } from '../../../../src/ui/features/latency/present-config.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createSimulatedCluster } from '../../../../src/cluster/run/simulated-engine.ts';
-import { playStory } from '../../../../src/cluster/stories/play-story.ts';
-import { parseStory } from '../../../../src/cluster/stories/story.ts';
+import { playStory } from '../../../../src/learn/stories/play-story.ts';
+import { parseStory } from '../../../../src/learn/stories/story.ts';
 import { scoreOf } from '../../../../src/ui/features/learn/score.ts';
 import { START, StorySession } from '../../../../src/ui/features/learn/story-session.ts';
 

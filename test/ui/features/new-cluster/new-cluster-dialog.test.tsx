@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
-import { configForRegions } from '../../../../src/timeline/regions/presets.ts';
+import { configForRegions } from '../../../../src/timeline/run/region-presets.ts';
 import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../../../src/timeline/run/run.ts';
 import { NewClusterDialog, switchesOf } from '../../../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';

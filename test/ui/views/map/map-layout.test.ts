@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { regionPresets } from '../../../../src/timeline/regions/presets.ts';
+import { regionPresets } from '../../../../src/timeline/run/region-presets.ts';
 import { publishedTable } from '../../../../src/timeline/regions/published-table.ts';
 import { type Regions, tableOf } from '../../../../src/timeline/regions/regions.ts';
 import { findDropRegion, layOutMap, placeDropSpots, sceneOfMap } from '../../../../src/ui/views/map/map-layout.ts';

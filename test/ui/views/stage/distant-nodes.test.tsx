@@ -3,12 +3,12 @@ import { act } from 'react';
 import { afterEach, expect, test, vi } from 'vitest';
 import { parseCommandLine } from '../../../../src/cluster/commands/parse.ts';
 import { runCommand } from '../../../../src/cluster/commands/run.ts';
-import { configForRegions } from '../../../../src/timeline/regions/presets.ts';
+import { configForRegions } from '../../../../src/timeline/run/region-presets.ts';
 import { FaultForms } from '../../../../src/ui/features/faults/fault-forms.tsx';
 import { LatencyPanel } from '../../../../src/ui/features/latency/latency-panel.tsx';
 import { LeaderChangeList } from '../../../../src/ui/views/events/leader-change-list.tsx';
-import { captionOf } from '../../../../src/ui/views/stage/caption.ts';
-import { headlineOf } from '../../../../src/ui/views/stage/headline.ts';
+import { captionOf } from '../../../../src/ui/narration/caption.ts';
+import { headlineOf } from '../../../../src/ui/narration/headline.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let drawn: TestScreen;

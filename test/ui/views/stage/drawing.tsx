@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import { emptyRoom, sceneOf } from '../../../../src/ui/views/stage/layout.ts';
 import { NetworkLayer } from '../../../../src/ui/views/stage/network-layer.tsx';
 import { NodeLayer } from '../../../../src/ui/views/stage/node-layer.tsx';
-import { usePlayground } from '../../../../src/ui/shell/hooks.ts';
+import { usePlayground } from '../../../../src/ui/state/hooks.ts';
 
 /** The drawing in a room of this size, because happy-dom has no layout. */
 export function Drawing(): ReactNode {

@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { addNodeItems, leaveJointAction, membershipActions } from '../../../../src/ui/views/actions/action-list.ts';
-import { headlineOf } from '../../../../src/ui/views/stage/headline.ts';
+import { headlineOf } from '../../../../src/ui/narration/headline.ts';
 import { nodeFacts } from '../../../../src/ui/views/stage/node-facts.ts';
-import { voteShare } from '../../../../src/ui/views/stage/node-status.ts';
+import { voteShare } from '../../../../src/ui/narration/node-status.ts';
 import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
 import { presentConfiguration } from '../../../../src/timeline/view/membership.ts';
 import type { View } from '../../../../src/timeline/view/view.ts';

@@ -1,11 +1,11 @@
 import { ArrowRight, Circle, CircleCheck, Flag, Lightbulb, Link, Play, RotateCcw, Trophy, X } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import { useStore } from 'zustand';
-import type { Verdict } from '../../../../cluster/challenges/judge.ts';
-import { ladder } from '../../../../cluster/stories/library.ts';
-import { useActions, usePlaygroundStore } from '../../../shell/hooks.ts';
-import { openPlace } from '../../../shell/places.ts';
-import { copyLink } from '../../../shell/runs/copy-link.ts';
+import type { Verdict } from '../../../../learn/challenges/judge.ts';
+import { ladder } from '../../../../learn/library.ts';
+import { useActions, usePlaygroundStore } from '../../../state/hooks.ts';
+import { openPlace } from '../../../state/places.ts';
+import { copyLink } from '../../../state/runs/copy-link.ts';
 import { Button, IconButton } from '../../../widgets/button.tsx';
 import { ExplainedText } from '../../../widgets/explained-text.tsx';
 import { GuideCard } from '../../../widgets/guide-card.tsx';

@@ -1,13 +1,13 @@
 import { createStore } from 'zustand/vanilla';
-import type { Challenge } from '../../../../cluster/challenges/challenge.ts';
-import { Judge, type Verdict, type Win } from '../../../../cluster/challenges/judge.ts';
+import type { Challenge } from '../../../../learn/challenges/challenge.ts';
+import { Judge, type Verdict, type Win } from '../../../../learn/challenges/judge.ts';
 import type { ClusterControl, ClusterUpdate } from '../../../../cluster/cluster-control.ts';
 import { isBeginningOf } from '../../../../timeline/analysis/branch.ts';
 import type { Run } from '../../../../timeline/run/run.ts';
 import type { Timeline } from '../../../../timeline/timeline.ts';
-import type { PlaygroundContextValue } from '../../../shell/hooks.ts';
-import { waitFor } from '../../../shell/runs/links.ts';
-import type { ShownChallenge } from '../../../shell/store.ts';
+import type { PlaygroundContextValue } from '../../../state/hooks.ts';
+import { waitFor } from '../../../state/runs/links.ts';
+import type { ShownChallenge } from '../../../state/store.ts';
 import { saveResult } from './results.ts';
 import { isSameData } from '../../../../timeline/run/world.ts';
 

@@ -1,6 +1,6 @@
 import { Check, Star } from 'lucide-react';
-import { parseChallenge } from '../../../../cluster/challenges/challenge.ts';
-import { ladder } from '../../../../cluster/stories/library.ts';
+import { parseChallenge } from '../../../../learn/challenges/challenge.ts';
+import { ladder } from '../../../../learn/library.ts';
 import { openChallenge } from './open-challenge.ts';
 import { describeMoves, recallBestMoves } from './results.ts';
 import { useOpening } from './use-opening.ts';

@@ -1,13 +1,13 @@
 import * as v from 'valibot';
-import { parseChallenge } from '../../../../cluster/challenges/challenge.ts';
-import { solutionRun, startingRun } from '../../../../cluster/challenges/play-challenge.ts';
+import { parseChallenge } from '../../../../learn/challenges/challenge.ts';
+import { solutionRun, startingRun } from '../../../../learn/challenges/play-challenge.ts';
 import { type ClusterControl, ClusterError } from '../../../../cluster/cluster-control.ts';
 import { createWorkerCluster } from '../../../../cluster/workers/worker-cluster.ts';
-import { checkRun } from '../../../../timeline/run/run-file.ts';
+import { checkRun } from '../../../../timeline/input/run-file.ts';
 import type { Run } from '../../../../timeline/run/run.ts';
-import { openPlace } from '../../../shell/places.ts';
-import { showBeside } from '../../../shell/runs/links.ts';
-import { savedRunsOf } from '../../../shell/runs/saved-runs.ts';
+import { openPlace } from '../../../state/places.ts';
+import { showBeside } from '../../../state/runs/links.ts';
+import { savedRunsOf } from '../../../state/runs/saved-runs.ts';
 import { recall, remember } from '../../../widgets/memory.ts';
 import { ChallengeSession, sessionStore, type ChallengePage, type Origin, type Task } from './challenge-session.ts';
 

@@ -1,5 +1,5 @@
 import { pluralize } from '../../../../base/text.ts';
-import type { Challenge } from '../../../../cluster/challenges/challenge.ts';
+import type { Challenge } from '../../../../learn/challenges/challenge.ts';
 import { recall, remember } from '../../../widgets/memory.ts';
 
 /** The task is part of the key, because a teacher's file can have the title of a built-in one. */

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { useActions, usePlaygroundStore } from '../../../shell/hooks.ts';
+import { useActions, usePlaygroundStore } from '../../../state/hooks.ts';
 import type { ChallengePage } from './challenge-session.ts';
 
 /** Starts one cluster at a time, because a double click would start two. A failure becomes a notice. */

@@ -1,0 +1,25 @@
+import { pluralize } from '../../../base/text.ts';
+import { readChallenge } from '../../../learn/challenges/challenge.ts';
+import { trySolution } from '../../../learn/challenges/play-challenge.ts';
+import { describeStoryFaults } from '../../../learn/stories/story.ts';
+import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
+
+/** Plays the solution of a challenge in the simulator, and checks that it reaches the goal. Returns the exit code. */
+export function checkChallenge(text: string, options: OutputOptions, terminal: Terminal): number {
+  const challenge = readChallenge(text);
+  if ('faults' in challenge) return reportError(terminal, options, describeStoryFaults(challenge.faults), EXIT.invalid);
+  terminal.progress('Playing the solution …');
+  const played = trySolution(challenge);
+  terminal.progress('');
+  if ('failures' in played) {
+    const value = { valid: false, violated: 'challenge', ...played };
+    printResult(terminal, options, value, `The challenge is not solved.\n${played.description}\n`);
+    return EXIT.no;
+  }
+  const { moves } = played;
+  const { atUs, damage } = played.win;
+  const { par = moves } = challenge;
+  const summary = `The solution reaches the goal in ${pluralize(moves, 'move')} (par ${par}).\n${damage}\n`;
+  printResult(terminal, options, { valid: true, moves, par, atUs, damage }, summary);
+  return EXIT.ok;
+}

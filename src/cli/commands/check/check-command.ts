@@ -1,0 +1,351 @@
+import { basename } from 'node:path';
+import { Option } from 'commander';
+import {
+  FAIL_MEANINGS,
+  type FailMeaning,
+  type ModelName,
+  MODELS,
+  type ReadHistory,
+} from '../../../check/history/build-history.ts';
+import { historyPage, printOperation, printValue } from '../../../check/history/history-page.ts';
+import { readHistory } from '../../../check/history/read-history.ts';
+import {
+  checkHistory,
+  DEFAULT_SEARCH_LIMITS,
+  groupByKey,
+  LinearizabilityChecker,
+  type Verdict,
+} from '../../../check/linearizability/linearizability-checker.ts';
+import { explain, type Explanation, guessInitialValue } from '../../../check/linearizability/explain.ts';
+import type { HistoryOperation } from '../../../check/linearizability/compiled-history.ts';
+import type { SearchLimits } from '../../../check/linearizability/search.ts';
+import type { ReadOptions } from '../../../check/traces/trace.ts';
+import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
+import { checkChallenge } from './check-challenge.ts';
+import { checkStory } from './check-story.ts';
+import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../../recording.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
+import { InvariantChecker } from '../../../check/invariants/invariant-checker.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { countOf, milliseconds, pluralize } from '../../../base/text.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import { writePrivateFile } from '../../../server/system/permissions.ts';
+import { helpText } from '../../help-text.ts';
+import { parsePositiveInteger } from '../../option-parsers.ts';
+
+interface CheckFlags extends ReadOptions {
+  readonly model?: ModelName;
+  readonly initial?: string;
+  readonly fail: FailMeaning;
+  readonly json?: true;
+  /** A path, true for the default path, or false for no drawing. */
+  readonly html: string | boolean;
+  readonly limit: number;
+}
+
+const help = `
+The file can be a run, a timeline, a Raft trace (docs/reference/trace-format.md) or a ShiViz log. The command then checks every invariant for
+which the events suffice, and whether the requests of the clients are linearizable.
+
+A story (docs/playground/stories.md) is played in the simulator. The command checks each of its conditions.
+A challenge (docs/playground/challenges.md) is a story with a goal. The command plays its solution, which must reach the goal.
+
+The file can also be a history of clients, in one of the formats that Jepsen writes:
+  INFO  jepsen.util - 3<TAB>:invoke<TAB>:write<TAB>4      a log; lines of other loggers are left out
+  {:process 3, :type :invoke, :f :put, :key "0", :value "x"}      EDN maps, one after another or in one list
+  [3 :invoke :write 4]      EDN vectors, one per line or in one list; a reason may follow the value
+Each operation starts with :invoke and ends with :ok, :fail or :info. An operation that ends with :info, or not at all, may take
+effect at any later time, or never. Functions are :read :write :cas (register), and :get :put :append :delete :cas (kv). The
+key is in :key, or first in every value, as [key value]. Each key is checked separately.
+
+The meaning of :fail differs between systems:
+  no-effect  The operation had no effect and returned nothing. This is Jepsen's meaning. It accepts every history that is
+             linearizable with one of the other meanings.
+  mismatch   As no-effect, but a failed :cas found another value than it expected (Jepsen's etcd histories, as Porcupine
+             reads them). If that is true, this meaning reveals more violations.
+  unknown    The operation may have taken effect.
+
+Keys are absent at first. That is nil in a register, and nil or "" in a kv.
+
+Output with --json, one line:
+  {"valid":true,"invariants":{…}}                           no violation, and how often each invariant was checked
+  {"valid":false,"violated":…,"description":…}
+  {"linearizable":true}                                     of a history
+  {"linearizable":false,"key":…,"culprit":…,"stretch":…}    the operation that fits nowhere, and the smallest part that is
+                                                            not linearizable
+  {"linearizable":"unknown",…}                              the search reached --limit
+  {"valid":true,"steps":…,"checks":…}                       of a story
+  {"valid":false,"violated":"story","failures":[…]}         each with its step, line, text and what was found
+  {"valid":true,"moves":…,"par":…,"atUs":…,"damage":…}      of a challenge
+  {"valid":false,"violated":"challenge","failures":[…]}     each with its line, text and what was found
+  {"error":"…"}                                             the command failed
+A result also has "note" if lines of the file were left out, or if something was assumed.
+
+Exit codes:
+  0  linearizable, no violation, the story holds, or the solution reaches the goal
+  1  not linearizable, a violation, a claim of the story fails, or the solution is missing or misses the goal
+  2  invalid file or option
+  3  unknown, because the search of a key reached --limit`;
+
+/** `whitewater check FILE`: checks the invariants of a trace, or whether a history is linearizable. */
+export const addCheckCommand: AddCommand = (program, terminal, exit) => {
+  const { maxConfigurations } = DEFAULT_SEARCH_LIMITS;
+  program
+    .command('check')
+    .description('Check the invariants of a trace, or whether a history is linearizable, and show what is wrong')
+    .argument(
+      '<file>',
+      'run, timeline, trace, story, challenge, or history in Jepsen’s log or EDN format; - for standard input',
+    )
+    .addOption(new Option('--model <name>', 'data type (default: inferred from the functions)').choices(MODELS))
+    .option('--initial <value>', 'initial value of every key, in EDN: 0, "text", nil; a bare word is text')
+    .addOption(new Option('--fail <meaning>', 'meaning of :fail').choices(FAIL_MEANINGS).default('no-effect'))
+    .addOption(timeUnitOption())
+    .option('--json', 'print JSON')
+    .addOption(new Option('--html <path>', 'file for a drawing of the violation').default(true, '<file>.html, here'))
+    .option('--no-html', 'draw nothing')
+    .option('--limit <configurations>', 'search limit per key', parsePositiveInteger, maxConfigurations)
+    .addHelpText('after', helpText(help))
+    .action(async (file: string, flags: CheckFlags) => {
+      exit(await check(file, flags, terminal));
+    });
+};
+
+const UNKNOWN_FORMAT =
+  'This is neither a run, a timeline, a Raft trace, a ShiViz log, a history of clients nor a story. For logs and data folders of servers, use whitewater open.';
+
+async function check(file: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
+  const read = await readInputFile(file, flags, terminal);
+  switch (read.type) {
+    case 'run':
+    case 'trace':
+      return checkRecording(recordingOf(read, terminal), flags, terminal);
+    case 'history':
+      return checkHistoryFile(file, read.text, flags, terminal);
+    case 'story':
+      return (isChallengeFile(read.text) ? checkChallenge : checkStory)(read.text, flags, terminal);
+    case 'unknown':
+      return reportError(terminal, flags, UNKNOWN_FORMAT, EXIT.invalid);
+    case 'error':
+      return reportError(terminal, flags, read.error, EXIT.invalid);
+  }
+}
+
+/** Prints the verdict, as text or as JSON. */
+type Report = (value: object, text: string) => void;
+
+/** Prints the remark of the file's reader at once, and adds it to the verdict in JSON. */
+function startReport(remark: string | undefined, options: OutputOptions, terminal: Terminal): Report {
+  if (remark !== undefined) terminal.note(`Note: ${remark}\n`);
+  return (value, text) => printResult(terminal, options, { ...value, note: remark }, text);
+}
+
+async function checkHistoryFile(file: string, text: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
+  const { model, initial, fail } = flags;
+  const read = readHistory(text, { model, initial, fail });
+  if ('error' in read) return reportError(terminal, flags, read.error, EXIT.invalid);
+  const { history, remark } = read;
+  const report = startReport(remark, flags, terminal);
+  const limits = searchLimits(flags);
+  terminal.progress(`Checking ${describeExtent(history)} …`);
+  const verdict = checkHistory(history.operations, { initial: history.initial, limits });
+  terminal.progress('');
+  switch (verdict.type) {
+    case 'linearizable':
+      report({ linearizable: true }, `Linearizable: ${describeExtent(history)}.\n`);
+      noteOtherMeaning(text, history, flags, terminal);
+      return EXIT.ok;
+    case 'unknown':
+      reportUnknown(verdict, flags, report);
+      return EXIT.unknown;
+    case 'not-linearizable':
+      await reportViolation(file, history, verdict.key, flags, terminal, report);
+      return EXIT.no;
+  }
+}
+
+function searchLimits({ limit }: CheckFlags): SearchLimits {
+  // Memory grows with the number of configurations. Each needs about twenty words in a large history.
+  const factor = Math.max(1, limit / DEFAULT_SEARCH_LIMITS.maxConfigurations);
+  return {
+    maxConfigurations: limit,
+    maxCacheWords: Math.min(2 ** 30, Math.floor(DEFAULT_SEARCH_LIMITS.maxCacheWords * factor)),
+    maxStates: Math.min(2 ** 25, Math.floor(DEFAULT_SEARCH_LIMITS.maxStates * factor)),
+  };
+}
+
+function describeExtent({ operations }: ReadHistory): string {
+  const clients = new Set(operations.map(({ client }) => client)).size;
+  const keys = groupByKey(operations).size;
+  const on = keys > 1 ? ` on ${pluralize(keys, 'key')}` : '';
+  return `${pluralize(operations.length, 'operation')} of ${pluralize(clients, 'client')}${on}`;
+}
+
+/** Prints a note if the history is not linearizable with `--fail mismatch`. */
+function noteOtherMeaning(text: string, history: ReadHistory, flags: CheckFlags, terminal: Terminal): void {
+  if (flags.fail !== 'no-effect' || history.failedSwaps === 0) return;
+  const read = readHistory(text, { model: flags.model, initial: flags.initial, fail: 'mismatch' });
+  if ('error' in read) return;
+  const { operations, initial } = read.history;
+  if (checkHistory(operations, { initial, limits: searchLimits(flags) }).type !== 'not-linearizable') return;
+  terminal.note(
+    `Note: ${history.failedSwaps} :cas failed. If each of them found another value than it expected (--fail mismatch), the history is not linearizable.\n`,
+  );
+}
+
+function reportUnknown({ key }: Extract<Verdict, { type: 'unknown' }>, flags: CheckFlags, report: Report): void {
+  const where = key === '' ? '' : ` of key ${key}`;
+  const reason = `the search${where} reached its limit of ${flags.limit} configurations, or the memory limit for them`;
+  const text = `Unknown: ${reason}. Try again with a higher --limit.\n`;
+  report({ linearizable: 'unknown', key, reason }, text);
+}
+
+async function reportViolation(
+  file: string,
+  history: ReadHistory,
+  key: string,
+  flags: CheckFlags,
+  terminal: Terminal,
+  report: Report,
+): Promise<void> {
+  const operations = groupByKey(history.operations).get(key) ?? [];
+  const explanation = explain(operations, history.initial);
+  const title = file === '-' ? 'history' : basename(file);
+  let drawing: string | undefined;
+  if (explanation !== undefined && flags.html !== false) {
+    const path = flags.html === true ? `${title}.html` : flags.html;
+    const placeOf = (moment: number): string => `line ${history.lines[moment] ?? 0}`;
+    drawing = await draw(path, historyPage({ title, key, operations, explanation, placeOf }), terminal);
+  }
+  const violation = { history, key, explanation, drawing };
+  report(violationJson(violation), violationText(violation));
+  if (explanation !== undefined && flags.initial === undefined) {
+    suggestInitial(history, operations, explanation.culprit, terminal);
+  }
+}
+
+/** Suggests `--initial` if a client saw a value that no client had written. The verdict stays as it is. */
+function suggestInitial(
+  history: ReadHistory,
+  operations: readonly HistoryOperation[],
+  culprit: HistoryOperation,
+  terminal: Terminal,
+): void {
+  const initial = guessInitialValue(operations, culprit);
+  if (initial === undefined) return;
+  const value = printValue(initial);
+  const argument = /^[\w:.+-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`;
+  const line = history.lines[culprit.returnedAt] ?? 0;
+  terminal.note(
+    `Note: no client had written ${value} when client ${culprit.client} saw it on line ${line}. If every key held ${value} at first, add --initial ${argument}.\n`,
+  );
+}
+
+/** Writes the page. Returns undefined if the path is not writable. */
+async function draw(path: string, page: string, terminal: Terminal): Promise<string | undefined> {
+  try {
+    await writePrivateFile(path, page);
+    return path;
+  } catch (error) {
+    terminal.note(`Cannot write the drawing to ${path}: ${errorMessage(error)}\n`);
+    return undefined;
+  }
+}
+
+interface LinearizabilityViolation {
+  readonly history: ReadHistory;
+  readonly key: string;
+  /** Undefined if the search for the culprit took too long. */
+  readonly explanation: Explanation | undefined;
+  /** The path of the drawing, if there is one. */
+  readonly drawing: string | undefined;
+}
+
+function violationJson({ history, key, explanation, drawing }: LinearizabilityViolation): object {
+  const operationJson = (operation: HistoryOperation): object => ({
+    process: operation.client,
+    operation: printOperation(operation),
+    invokedOnLine: history.lines[operation.invokedAt],
+    returnedOnLine: history.lines[operation.returnedAt],
+  });
+  return {
+    linearizable: false,
+    ...(key !== '' && { key }),
+    ...(explanation && {
+      culprit: operationJson(explanation.culprit),
+      stretch: explanation.stretch.operations.map(operationJson),
+    }),
+    ...(drawing !== undefined && { html: drawing }),
+  };
+}
+
+function violationText({ history, key, explanation, drawing }: LinearizabilityViolation): string {
+  const where = key === '' ? '' : ` for key ${key}`;
+  const verdict = `Not linearizable${where} (${describeExtent(history)}).\n`;
+  if (explanation === undefined) return `${verdict}The search for the operation that fits nowhere took too long.\n`;
+  const { culprit, stretch } = explanation;
+  const line = (moment: number): number => history.lines[moment] ?? 0;
+  const rows = stretch.operations.map((operation) => {
+    const lines = `lines ${line(operation.invokedAt)}-${line(operation.returnedAt)}`;
+    const mark = operation.returnedAt === culprit.returnedAt ? '>' : ' ';
+    return `${mark} ${lines.padEnd(18)} client ${operation.client.padEnd(5)} ${printOperation(operation)}\n`;
+  });
+  const condition = stretch.needsInitial ? 'with the initial value' : 'with any earlier value';
+  return [
+    verdict,
+    `The history is linearizable up to line ${line(culprit.returnedAt)}. There, ${printOperation(culprit)} of client ${culprit.client} fits nowhere.\n`,
+    `The smallest part that is not linearizable ${condition} is lines ${line(stretch.from)} to ${line(stretch.to)}:\n`,
+    ...rows,
+    drawing === undefined ? '' : `Drawing: ${drawing}\n`,
+  ].join('');
+}
+
+/** Checks the invariants of a run or a trace, and the linearizability of its requests if none is missing. */
+function checkRecording(recording: Recording, options: OutputOptions, terminal: Terminal): number {
+  const { config, invariants, isPartial, names, format, remark } = recording;
+  const report = startReport(remark, options, terminal);
+  const checker = new InvariantChecker(config, { only: invariants, isPartial });
+  const clients = new LinearizabilityChecker(
+    undefined,
+    (operation) => operation.type !== 'get' || (operation.mode ?? config.reads) !== 'stale',
+  );
+  let events = 0;
+  for (const part of recording.events) {
+    for (const event of part) {
+      events += 1;
+      const violation = checker.see(event);
+      if (violation !== undefined) {
+        const { invariant, section, description } = violation;
+        const { title } = invariantCatalog[invariant];
+        const said = withNames(description, names);
+        const value = { valid: false, violated: invariant, description: said, event: events - 1, atUs: event.atUs };
+        const place = `event ${countOf(events)} of ${format}, ${milliseconds(event.atUs)} after the start`;
+        report(value, `Violated: ${title} (${section}).\n${said}\nThis is ${place}.\n`);
+        return EXIT.no;
+      }
+      if (!isPartial) clients.see(event);
+    }
+  }
+  const verdict = clients.verdict();
+  if (verdict.type === 'not-linearizable') {
+    const description = `The requests on the key ${JSON.stringify(verdict.key)} are not linearizable.`;
+    report({ valid: false, violated: 'linearizability', description }, `${description}\n`);
+    return EXIT.no;
+  }
+  const counts = invariants.map((name) => [name, checker.checkCount(name)] as const).filter(([, count]) => count > 0);
+  const lines = counts.map(([name, count]) => {
+    const { title, counts: unit } = invariantCatalog[name];
+    return `  ${title}: ${pluralize(count, unit[0], unit[1])}\n`;
+  });
+  const checked =
+    lines.length === 0 ? 'None of its events is relevant to an invariant.\n' : `Checked:\n${lines.join('')}`;
+  const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${checked}`;
+  report({ valid: true, events, invariants: Object.fromEntries(counts) }, text);
+  return EXIT.ok;
+}
+
+/** Replaces n1, n2, ... by the names that the trace gives to them. */
+function withNames(text: string, names: Readonly<Record<NodeId, string>>): string {
+  return text.replaceAll(/\bn\d+\b/g, (node) => names[node] ?? node);
+}

@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+import { decodeText } from '../../../base/decode-text.ts';
+import { jsonFault } from '../../../base/json-fault.ts';
+import type { Check } from '../../../exam/core/checks.ts';
+import type { ExamOptions } from '../../../exam/core/exam.ts';
+import { type Mapping, parseMapping } from '../../../exam/core/program/dialect.ts';
+import { describeReadError } from '../../../server/system/system-errors.ts';
+
+export interface ExamFlags {
+  readonly seed: number;
+  readonly runs: number;
+  readonly mapping?: string;
+  readonly stepTimeout: number;
+}
+
+/** Leaves a minute for the aimed scenarios of a slow program, which always run. */
+const BUDGET_MS = 180_000;
+
+/** Reads the mapping file, if there is one. */
+export function readExamOptions(chosen: readonly Check[], flags: ExamFlags): ExamOptions | { readonly error: string } {
+  const mapping = flags.mapping === undefined ? {} : readMapping(flags.mapping);
+  if ('error' in mapping) return mapping;
+  const checks = chosen.map(({ id }) => id);
+  return { seed: flags.seed, mapping, checks, randomRuns: flags.runs, budgetMs: BUDGET_MS, explained: [] };
+}
+
+function readMapping(path: string): Mapping | { readonly error: string } {
+  let text: string | undefined;
+  try {
+    ({ text } = decodeText(readFileSync(path)));
+    const mapping = parseMapping(JSON.parse(text));
+    return 'error' in mapping ? { error: `${path}: ${mapping.error}` } : mapping;
+  } catch (error) {
+    return {
+      error:
+        text === undefined
+          ? describeReadError(path, error)
+          : `${path}: Line ${jsonFault(text).line} is not valid JSON.`,
+    };
+  }
+}

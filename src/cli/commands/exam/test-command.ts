@@ -1,0 +1,151 @@
+import { randomUUID } from 'node:crypto';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { shown } from '../../../base/text.ts';
+import { checks as simulatedChecks } from '../../../exam/core/checks.ts';
+import { maelstromChecks } from '../../../exam/core/maelstrom/scenarios.ts';
+import { MAX_PORT } from '../../../server/config/addresses.ts';
+import { MAX_SEED } from '../../../timeline/run/run.ts';
+import { chooseProgram } from '../../../exam/node/disk-program.ts';
+import { ExamCutShort, runExam } from '../../../exam/node/run-exam.ts';
+import { examineMaelstromNode, type MaelstromFlags } from './exam-maelstrom.ts';
+import { readExamOptions } from './exam-options.ts';
+import { ExamPrinter } from './exam-printer.ts';
+import { watchExam, type WatchFlags } from './exam-watch.ts';
+import { helpText } from '../../help-text.ts';
+import { parsePositiveInteger, parseUpTo } from '../../option-parsers.ts';
+import { onStopSignal } from '../../signals.ts';
+import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
+
+interface TestFlags extends WatchFlags, MaelstromFlags {
+  readonly list?: true;
+  readonly only?: string;
+  readonly watch?: true;
+}
+
+const help = `
+The exam runs your Raft on a simulated network. Aimed scenarios come first, in four stages, and then random faults. A failure names the
+rule of the paper that it breaks, and comes with the shortest run that shows it. See docs/playground/exam.md.
+
+Examples:
+  whitewater test raft.ts                  a class in TypeScript or JavaScript
+  whitewater test 6.5840/src               an unchanged solution of the Go lab of MIT 6.5840
+  whitewater test -- python3 raft.py       any program that speaks the protocol as JSON lines
+  whitewater test --maelstrom -- ./node    an unchanged node for Maelstrom's lin-kv, in real time
+  whitewater test raft.ts --only crashes   one stage
+  whitewater test raft.ts --watch          again after each change, with pictures in the browser
+
+Output with --json, one line for each scenario, and then the totals:
+  {"type":"result","id":…,"stage":…,"title":…,"outcome":"passed"}      or "not-reached", "not-begun" with a "reason"
+  {"type":"result",…,"outcome":"failed","rule":…,"what":…}             the first of a rule also has "steps", "prints" and "file"
+  {"type":"totals","passed":…,"failed":…,"notReached":…,"notBegun":…,"notRun":…}
+  {"error":"…"}                                                        the program could not be examined
+
+With --watch, {"type":"listening","page":…} comes first, and {"type":"started","changed":[…]} before each exam. Ctrl-C then exits with 0.
+
+Exit codes:
+  0  at least one stage was examined, and all rules hold
+  1  a rule is broken, the cluster stalls, or the program fails or hangs after its start
+  2  the program does not build or start, or an option is invalid
+  3  nothing could be examined, the program is not deterministic, a field needs a mapping, or the exam was stopped`;
+
+/** `whitewater test`: examines another implementation of Raft. */
+export const addTestCommand: AddCommand = (program, terminal, exit) => {
+  program
+    .command('test')
+    .description('Examine your own Raft, and name the rule that it breaks')
+    .argument('[program...]', 'a file in TypeScript or JavaScript, the folder of a Go lab, or after -- a command')
+    .option('--only <names>', 'stages or scenarios to run, with commas between them')
+    .option('--list', 'print the names of the stages and scenarios')
+    .addOption(
+      new Option('--seed <number>', 'seed of the timeouts and the random faults').argParser(parseSeed).default(1),
+    )
+    .option('--runs <count>', 'number of runs with random faults', parsePositiveInteger, 200)
+    .option('--mapping <file>', 'JSON file with your names of fields and messages')
+    .option('--out <folder>', 'folder for the runs that fail', 'whitewater-failures')
+    .option('--step-timeout <ms>', 'real time for one step; a start gets more', parsePositiveInteger, 5_000)
+    .option('--maelstrom', "the command is a node for Maelstrom's workload lin-kv")
+    .option('--restarts', 'with --maelstrom, also kill and restart nodes')
+    .option('--watch', 'show the exam on a page, and run it again when a file changes')
+    .option('--port <port>', 'port of that page (default: a free one)', parseUpTo(MAX_PORT))
+    .option('--no-open', 'do not open the browser')
+    .option('--json', 'print JSON')
+    .addHelpText('after', helpText(help))
+    .action(async (words: string[], flags: TestFlags, command: Command) => {
+      const isGiven = (option: keyof TestFlags): boolean => command.getOptionValueSource(option) === 'cli';
+      if (flags.maelstrom === true && isGiven('stepTimeout')) {
+        return exit(
+          reportError(
+            terminal,
+            flags,
+            '--step-timeout does not work with --maelstrom, whose nodes have no steps.',
+            EXIT.invalid,
+          ),
+        );
+      }
+      // The exam changes nothing in the folder of a lab, and people run it there.
+      const isLab = 'lab' in chooseProgram(words, process.argv.includes('--')).launch;
+      const out = isLab && !isGiven('out') ? join(tmpdir(), `${flags.out}-${randomUUID().slice(0, 8)}`) : flags.out;
+      exit(await test(words, { ...flags, out }, terminal));
+    });
+};
+
+function parseSeed(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) <= MAX_SEED) return Number(text);
+  throw new InvalidArgumentError(`It must be a whole number from 0 to ${MAX_SEED}.`);
+}
+
+async function test(words: readonly string[], flags: TestFlags, terminal: Terminal): Promise<number> {
+  const checks = flags.maelstrom === true ? maelstromChecks : simulatedChecks;
+  if (flags.list === true) {
+    for (const { id, stage, title } of checks) {
+      printResult(terminal, flags, { id, stage, title }, `${stage.padEnd(13)}${id.padEnd(34)}${title}\n`);
+    }
+    return EXIT.ok;
+  }
+  const refuse = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
+  const isUnnamed = (words[0] ?? '') === '';
+  if (flags.maelstrom === true && isUnnamed) {
+    return refuse('Name your node: whitewater test --maelstrom -- COMMAND.');
+  }
+  if (isUnnamed) return refuse('Name your program: whitewater test raft.ts, or whitewater test -- COMMAND.');
+  const names = flags.only?.split(',').map((name) => name.trim());
+  const unknown = names?.find((name) => !checks.some(({ id, stage }) => name === id || name === stage));
+  if (unknown !== undefined) {
+    return refuse(`There is no stage or scenario ${shown(unknown)}. --list prints their names.`);
+  }
+  const chosen = checks.filter(({ id, stage }) => names?.some((name) => name === id || name === stage) ?? true);
+  const options = readExamOptions(chosen, flags);
+  if ('error' in options) return refuse(options.error);
+  if (flags.maelstrom === true) {
+    if (flags.watch === undefined && flags.port === undefined) {
+      return examineMaelstromNode(words, chosen, options, flags, terminal);
+    }
+    return refuse(
+      '--watch and --port do not work with --maelstrom, because its nodes run in real time. Drop a saved run on the playground instead.',
+    );
+  }
+  if (flags.restarts === true) {
+    return refuse('--restarts needs --maelstrom. Other programs are restarted once they save something.');
+  }
+  const program = chooseProgram(words, process.argv.includes('--'));
+  if (flags.watch === true) return watchExam(program, chosen, flags, terminal);
+  if (flags.port !== undefined) return refuse('--port needs --watch, which serves the page.');
+  const printer = new ExamPrinter(chosen, flags, terminal);
+  const { signal } = onStopSignal();
+  try {
+    await runExam({
+      program: program.launch,
+      options,
+      stepMs: flags.stepTimeout,
+      signal,
+      onEvent: (event) => printer.print(event),
+    });
+  } catch (error) {
+    if (!(error instanceof ExamCutShort)) throw error;
+    reportError(terminal, flags, error.message, EXIT.unknown);
+    return printer.finish(true);
+  }
+  return printer.finish(signal.aborted);
+}

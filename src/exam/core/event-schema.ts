@@ -1,0 +1,60 @@
+import * as v from 'valibot';
+import { checkRun } from '../../timeline/input/run-file.ts';
+import type { ExamEvent, Outcome } from './exam.ts';
+import { mappingSchema } from './program/dialect.ts';
+import { type ExamRuleId, examRules } from './rules/exam-rules.ts';
+
+// The exam can run beside the code that it examines, so its events are parsed like any input from outside.
+
+const text = v.string();
+const count = v.number();
+const rule = v.custom<ExamRuleId>((id) => typeof id === 'string' && Object.hasOwn(examRules, id));
+const steps = v.array(v.object({ atUs: count, node: v.exactOptional(text), text }));
+
+const run = v.pipe(
+  v.unknown(),
+  v.rawTransform(({ dataset, addIssue, NEVER }) => {
+    const checked = checkRun(dataset.value);
+    if ('run' in checked) return checked.run;
+    addIssue({ message: checked.error });
+    return NEVER;
+  }),
+);
+
+const pictureFields = { steps, prints: steps, timeline: text, run };
+const picture = v.exactOptional(v.object(pictureFields));
+
+const failure = v.object({
+  rule,
+  node: text,
+  what: text,
+  source: text,
+  requirement: text,
+  cause: text,
+  seed: count,
+  nodes: count,
+  ...pictureFields,
+});
+
+export const outcomeSchema: v.GenericSchema<unknown, Outcome> = v.variant('type', [
+  v.object({ type: v.literal('passed'), runs: v.exactOptional(count), picture }),
+  v.object({ type: v.literal('failed'), rule, what: text, failure: v.optional(failure) }),
+  v.object({ type: v.picklist(['not-reached', 'not-begun']), reason: text, picture }),
+]);
+
+const omitted = v.exactOptional(v.record(text, v.array(text)));
+const shifts = v.object({ log: count, vote: count, apply: count, omitted });
+
+export const examEventSchema: v.GenericSchema<unknown, ExamEvent> = v.variant('type', [
+  v.object({
+    type: v.literal('surveyed'),
+    traits: v.object({ mapping: mappingSchema, shifts, electionMs: count, reportsLog: v.boolean() }),
+  }),
+  v.object({ type: v.literal('running'), id: text, run: v.exactOptional(count) }),
+  v.object({ type: v.literal('result'), id: text, outcome: outcomeSchema }),
+  v.object({
+    type: v.literal('refused'),
+    reason: v.picklist(['does-not-start', 'not-deterministic', 'not-understood']),
+    message: text,
+  }),
+]);

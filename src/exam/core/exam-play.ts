@@ -1,0 +1,172 @@
+import { countOf } from '../../base/text.ts';
+import type { InvariantName } from '../../check/invariants/invariant-catalog.ts';
+import { InvariantChecker } from '../../check/invariants/invariant-checker.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { Simulator } from '../../sim/simulator.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
+import { nodeIds, type World } from '../../timeline/run/world.ts';
+import type { Exchange } from './determinism.ts';
+import { ProgramMachine, ProgramNode } from './program/program-node.ts';
+import { ProgramError, type ProgramOutput } from './program/protocol.ts';
+import { describeInput, sendsOf, type Step } from './program/step.ts';
+import { Traffic } from './program/traffic.ts';
+import type { ExamRuleId, Finding } from './rules/exam-rules.ts';
+import { Referee } from './rules/referee.ts';
+import type { Subject } from './subject.ts';
+
+/** The invariants of the playground that the events of another program suffice to check, and their rules. */
+const invariantRules = {
+  'election-safety': 'two-leaders',
+  'leader-append-only': 'leader-rewrites-log',
+  'log-matching': 'logs-differ',
+  'leader-completeness': 'leader-lacks-entry',
+  'state-machine-safety': 'applies-other-command',
+} as const satisfies Partial<Record<InvariantName, ExamRuleId>>;
+
+/** Logs that are only inferred prove nothing. */
+export function invariantsOf({ reportsLog }: Pick<Subject, 'reportsLog'>): readonly InvariantName[] {
+  const all = Object.keys(invariantRules).filter((name): name is keyof typeof invariantRules => name in invariantRules);
+  return reportsLog ? all : ['election-safety'];
+}
+
+/** The most messages of one play, and the most characters in its answers. A play keeps them all in memory. */
+const MAX_MESSAGES = 25_000;
+const MAX_LENGTH = 50_000_000;
+
+/** Ends a play at its first finding. */
+export class PlayEnded extends Error {}
+
+export interface PlayOptions {
+  readonly subject: Subject;
+  readonly seed: number;
+  readonly config: RunConfig;
+  /** False: only errors of the program end the play. */
+  readonly isJudged: boolean;
+}
+
+/** One cluster of a program in the simulator, with the referee and the invariants. Its methods throw {@link PlayEnded}. */
+export class ExamPlay {
+  readonly nodes: readonly NodeId[];
+  readonly steps: Step[] = [];
+  readonly events: TimelineEvent[] = [];
+  readonly exchanges: Exchange[] = [];
+  finding: (Finding & { readonly atUs: number }) | undefined;
+  readonly #options: PlayOptions;
+  readonly #machines = new Map<NodeId, ProgramMachine>();
+  readonly #simulator: Simulator;
+  readonly #referee: Referee;
+  readonly #invariants: InvariantChecker;
+  #areLogsReported = true;
+  readonly #traffic: Traffic;
+  readonly #size = { messages: 0, length: 0 };
+
+  constructor(options: PlayOptions) {
+    const { subject, seed, config } = options;
+    this.#options = options;
+    this.nodes = nodeIds(config.nodes);
+    this.#traffic = new Traffic(subject.electionMs);
+    this.#referee = new Referee(this.nodes, subject.electionMs / 10);
+    this.#invariants = new InvariantChecker(config, { only: invariantsOf(subject) });
+    this.#simulator = new Simulator({
+      seed,
+      config,
+      startNode: (surroundings) =>
+        new ProgramNode(surroundings, {
+          program: { step: (node, line) => this.#step(node, line) },
+          dialect: subject.dialect,
+          machine: this.machineOf(surroundings.id),
+          onStep: (step) => this.#see(step),
+          onError: ({ kind, message, isCostly }, input) => {
+            const node = surroundings.id;
+            this.#find({ rule: kind, node, what: `${describeInput(node, input)}, it ${message}.`, isCostly });
+          },
+        }),
+    });
+  }
+
+  get nowUs(): number {
+    return this.#simulator.nowUs;
+  }
+
+  get world(): World {
+    return this.#simulator.world;
+  }
+
+  machineOf(node: NodeId): ProgramMachine {
+    const machine = this.#machines.get(node) ?? new ProgramMachine(this.nodes);
+    this.#machines.set(node, machine);
+    return machine;
+  }
+
+  act(action: Action): void {
+    this.#simulator.act(action);
+    this.#check();
+  }
+
+  /** Plays the next moment at which something happens, or lets time pass until `untilUs`. */
+  playMoment(untilUs: number): void {
+    this.#simulator.advance(Math.min(untilUs, this.#simulator.nextDueUs() + 1));
+    this.#check();
+  }
+
+  /** Ends the play because the cluster makes no progress. A node that has long been blocked explains that better. */
+  fail(finding: Finding): never {
+    const longUs = this.#options.subject.heartbeatMs * 1_000;
+    for (const [node, { blocked }] of this.#machines) {
+      if (blocked === undefined || blocked.sinceUs + longUs > this.nowUs) continue;
+      this.#find({ rule: 'deadlock', node, what: `${node} is deadlocked. ${blocked.waits}.` });
+    }
+    this.#find(finding);
+    throw new PlayEnded();
+  }
+
+  /** No node steps after the finding. Its prints would hide those of the failing node, and each hang would cost the whole time limit. */
+  #step(node: NodeId, line: string): ProgramOutput {
+    if (this.finding !== undefined) throw new ProgramError('program-fails', 'is not asked');
+    try {
+      const output = this.#options.subject.program.step(node, line);
+      this.exchanges.push({ node, line, answer: output.answer });
+      this.#size.length += output.answer.length;
+      return output;
+    } catch (error) {
+      if (error instanceof ProgramError) this.exchanges.push({ node, line, answer: error.kind });
+      throw error;
+    }
+  }
+
+  #see(step: Step): void {
+    this.steps.push(step);
+    this.#areLogsReported &&= step.isCutShort || step.reported.log !== undefined;
+    const flood = this.#traffic.count(step);
+    if (flood !== undefined) {
+      const what = `${describeInput(step.node, step.input)}, it ${flood.message}.`;
+      this.#find({ rule: flood.kind, node: step.node, what });
+    }
+    this.#size.messages += sendsOf(step).length;
+    if (this.#size.messages > MAX_MESSAGES || this.#size.length > MAX_LENGTH) {
+      const size = `${countOf(this.steps.length)} steps and ${countOf(this.#size.messages)} messages`;
+      const what = `${describeInput(step.node, step.input)}, the run has ${size}, which is more than it can hold.`;
+      this.#find({ rule: 'program-floods', node: step.node, what });
+    }
+    const found = this.#options.isJudged && this.finding === undefined ? this.#referee.see(step) : undefined;
+    if (found !== undefined) this.#find(found);
+  }
+
+  #check(): void {
+    const rules: Partial<Record<InvariantName, ExamRuleId>> = invariantRules;
+    for (const event of this.#simulator.takeEvents()) {
+      this.events.push(event);
+      const violation = this.#options.isJudged ? this.#invariants.see(event) : undefined;
+      const rule = violation && rules[violation.invariant];
+      if (violation === undefined || rule === undefined || !(this.#areLogsReported || rule === 'two-leaders')) continue;
+      this.#find({ rule, node: event.actor, what: violation.description });
+    }
+    if (this.finding !== undefined) throw new PlayEnded();
+  }
+
+  #find(finding: Finding): void {
+    this.finding ??= { ...finding, atUs: this.#simulator.nowUs };
+  }
+}

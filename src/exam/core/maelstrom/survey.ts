@@ -1,0 +1,104 @@
+import { listed } from '../../../base/text.ts';
+import { NotReached } from '../director.ts';
+import { PlayEnded } from '../exam-play.ts';
+import { explainUnknownName } from '../message-fields.ts';
+import type { Mapping } from '../program/dialect.ts';
+import { nameRpc, shapeOf } from '../program/rpc.ts';
+import { Cluster, type Traits } from './cluster.ts';
+import { othersThan } from './envelope.ts';
+import type { Host } from './host.ts';
+import { learnNumbering, MessageReader, type Numbering, surveyNumbering } from './message-reader.ts';
+import { asksForVotes, next, patienceMs, react, serve, start, write } from './moves.ts';
+
+export interface Survey {
+  readonly traits: Traits;
+  /** It has a finding if a node has ended. */
+  readonly cluster: Cluster;
+  /** Why the nodes do not start, as a sentence. */
+  readonly startFault: string | undefined;
+  /** Why their messages cannot be judged, as a sentence. */
+  readonly unknownName: string | undefined;
+  /** They have served a write, or sent one to each other. */
+  readonly hasWrites: boolean;
+}
+
+/** Stands for the election timeout until it is measured, and if it cannot be. */
+const ASSUMED_ELECTION_MS = 2_000;
+const MIN_ELECTION_MS = 75;
+
+/** Watches three nodes without judging them, to learn their timeouts and their numbering. */
+export async function survey(host: Host, mapping: Mapping): Promise<Survey> {
+  const assumed = { numbering: surveyNumbering(mapping), electionMs: ASSUMED_ELECTION_MS, areMessagesJudged: false };
+  const cluster = new Cluster(host, 'survey', 3, assumed);
+  const seen = { hasStarted: false, hasServed: false, electionMs: ASSUMED_ELECTION_MS, missing: '' };
+  try {
+    await start(cluster, cluster.nodes);
+    seen.hasStarted = true;
+    seen.hasServed = await servesWrites(cluster);
+    seen.electionMs = (await measureTimeouts(cluster)) ?? ASSUMED_ELECTION_MS;
+  } catch (error) {
+    if (!(error instanceof NotReached || error instanceof PlayEnded)) throw error;
+    seen.missing = error.message;
+  } finally {
+    cluster.close();
+  }
+  const bodies = cluster.sent.map(({ body }) => body);
+  const numbering = learnNumbering(mapping, bodies);
+  const unknownName = explainUnknown(cluster, numbering, seen.hasServed);
+  const flush = 'A node must flush its standard output after each message.';
+  return {
+    traits: { numbering, electionMs: seen.electionMs, areMessagesJudged: unknownName === undefined },
+    cluster,
+    startFault: seen.hasStarted ? undefined : (cluster.finding?.what ?? `${seen.missing}. ${flush}`),
+    unknownName,
+    hasWrites: seen.hasServed || cluster.sent.some(({ rpc }) => rpc.kind === 'append' && rpc.entries.length > 0),
+  };
+}
+
+async function servesWrites(cluster: Cluster): Promise<boolean> {
+  try {
+    const { node } = await serve(cluster, write);
+    await serve(cluster, write);
+    // The followers need the last entry, because their vote requests must show it.
+    await react(cluster, node);
+    return true;
+  } catch (error) {
+    if (error instanceof NotReached) return false;
+    throw error;
+  }
+}
+
+/** Cuts all nodes off, and returns a little more than the longest time until a follower asks for votes. */
+async function measureTimeouts(cluster: Cluster): Promise<number | undefined> {
+  const { nodes, recording, sent } = cluster;
+  if (!sent.some(asksForVotes)) return undefined;
+  const followers = othersThan(nodes, ...nodes.filter((node) => recording.stateOf(node).role === 'leader'));
+  const fromMs = cluster.nowMs;
+  cluster.connect();
+  const requests = followers.map((node) => next(sent, (message) => message.from === node && asksForVotes(message)));
+  const timesMs = await Promise.all(
+    requests.map((find) => cluster.waitFor(() => find() && cluster.nowMs - fromMs, patienceMs(cluster))),
+  );
+  const known = timesMs.filter((ms) => ms !== undefined);
+  return known.length === 0 ? undefined : Math.ceil(Math.max(MIN_ELECTION_MS, 1.4 * Math.max(...known)));
+}
+
+function explainUnknown(
+  { sent, traits, finding }: Cluster,
+  learned: Numbering,
+  hasServed: boolean,
+): string | undefined {
+  const { dialect } = traits.numbering;
+  const shapes = sent.map(({ body }) => shapeOf(body, dialect));
+  const field = explainUnknownName({ shapes, appliers: hasServed ? 2 : 0, isCutShort: finding !== undefined }, dialect);
+  if (field !== undefined) return field;
+  const reader = new MessageReader(learned);
+  const unread = sent.find(({ body }) => shapeOf(body, dialect).kind === 'append' && reader.read(body) === undefined);
+  if (unread !== undefined || learned.termPlace === undefined) {
+    return 'The entries of AppendEntries cannot be read. Each needs a term, which a mapping file can name.';
+  }
+  if (sent.some(asksForVotes) || (sent.length === 0 && !hasServed)) return undefined;
+  if (sent.length === 0) return 'The nodes serve writes without a message to each other.';
+  const names = [...new Set(sent.map(({ rpc }) => nameRpc(rpc)))].slice(0, 4);
+  return `The nodes send ${listed(names)}, without the fields of Figure 2. A mapping file can name them.`;
+}

@@ -1,0 +1,116 @@
+import { isRecord } from '../../base/guards.ts';
+import { capitalize, listed, oneLine } from '../../base/text.ts';
+import type { Dialect, FieldName, Shifts } from './program/dialect.ts';
+import { type Rpc, rpcNames, type Shape } from './program/rpc.ts';
+
+// Conclusions from the fields of all messages in the survey.
+
+type Kind = Exclude<Rpc['kind'], 'other'>;
+
+const fieldsByKind: Readonly<Record<Rpc['kind'], readonly FieldName[]>> = {
+  vote: ['lastLogIndex', 'lastLogTerm'],
+  'pre-vote': ['lastLogIndex', 'lastLogTerm'],
+  'vote-reply': ['voteGranted'],
+  'pre-vote-reply': ['voteGranted'],
+  append: ['entries', 'prevLogIndex', 'prevLogTerm', 'leaderCommit'],
+  'append-reply': ['success'],
+  snapshot: ['lastIncludedIndex', 'lastIncludedTerm'],
+  'snapshot-reply': [],
+  other: [],
+};
+
+/** Fields that cannot be another one under an unknown name. */
+const commonFields: readonly FieldName[] = ['type', 'term', 'candidateId', 'leaderId', 'preVote', 'matchIndex'];
+
+/** A field that some messages of a form have, but none as 0 or false, is taken to be left out then. Go's `omitempty` does that. */
+export function omittedFields(shapes: readonly Shape[]): NonNullable<Shifts['omitted']> {
+  const forms = new Map(shapes.map(({ form, kind }) => [form, kind]));
+  const entries = [...forms].map(([form, kind]) => {
+    const omitted = fieldsByKind[kind].filter((field) => {
+      const values = new Set(shapes.filter((shape) => shape.form === form).map(({ fields }) => fields[field]));
+      values.delete(undefined);
+      return field !== 'entries' && values.size > 0 && !values.has(0) && !values.has(false);
+    });
+    return [form, omitted] as const;
+  });
+  return Object.fromEntries(entries.filter(([, omitted]) => omitted.length > 0));
+}
+
+export interface Observed {
+  readonly shapes: readonly Shape[];
+  /** The number of nodes that have applied a write. */
+  readonly appliers: number;
+  /** An error of the program has ended the survey, so a field may only have had no occasion. */
+  readonly isCutShort: boolean;
+}
+
+/**
+ * Says which field or message the program uses under a name that the exam does not know. A verdict would be wrong then. A field is needed
+ * only once the program does what it is for, so that a node can be written stage by stage.
+ */
+export function explainUnknownName(observed: Observed, dialect: Dialect): string | undefined {
+  const { shapes, appliers, isCutShort } = observed;
+  const ofKind = (kind: Rpc['kind']): readonly Shape[] => shapes.filter((shape) => shape.kind === kind);
+  const replicates = appliers > 1 || ofKind('append').some(carriesWrites);
+  const kinds = Object.keys(rpcNames).filter((kind): kind is Kind => kind in rpcNames);
+  for (const kind of kinds) {
+    const messages = ofKind(kind);
+    const own = fieldsByKind[kind];
+    const written = messages.flatMap(({ args }) => (isRecord(args) ? Object.entries(args) : []));
+    const spare = written.filter(([name]) => {
+      const field = dialect.fieldOf(name);
+      return field === undefined || !(own.includes(field) || commonFields.includes(field));
+    });
+    if (messages.length === 0 || (isCutShort && spare.length === 0)) continue;
+    const hasSpareNumber = spare.some(([name, value]) => typeof value === 'number' && !namesNode(name));
+    const isNeeded = (field: FieldName): boolean => {
+      if (field === 'leaderCommit') return appliers > 1 && hasSpareNumber;
+      if (kind === 'vote' || kind === 'pre-vote') return replicates && hasSpareNumber;
+      // A node that leaves out `false` may only have refused every vote.
+      if (field === 'voteGranted') {
+        return spare.length > 0 || ofKind('append').length > 0 || messages.some(({ fields }) => field in fields);
+      }
+      return replicates || (kind !== 'append' && kind !== 'append-reply');
+    };
+    const missing = own.find((field) => isNeeded(field) && !messages.some((shape) => shows(shape, field)));
+    if (missing === undefined) continue;
+    const subject = capitalize(rpcNames[kind]);
+    if (messages.some(({ fields }) => fields[missing] !== undefined)) {
+      return `${subject} has ${missing}, but not as ${typeOf(missing).words}.`;
+    }
+    const names = [...new Set(written.map(([name]) => oneLine(name)))].slice(0, MAX_NAMES);
+    return `${subject} has no ${missing}. Its fields are ${listed(names)}. A mapping file can name it.`;
+  }
+  const others = [...new Set(ofKind('other').map(({ name }) => oneLine(name ?? 'a message')))].slice(0, 3);
+  if (others.length === 0 || isCutShort || ofKind('vote').length === 0) return undefined;
+  const expected: readonly Kind[] = ['vote-reply', 'append', ...(appliers > 0 ? (['append-reply'] as const) : [])];
+  const unseen = expected.find((kind) => ofKind(kind).length === 0);
+  // Without votes, only a leader shows that there must have been some.
+  if (unseen === undefined || (ofKind('vote-reply').length + ofKind('append').length === 0 && others.length < 2)) {
+    return undefined;
+  }
+  return `No message is recognised as ${rpcNames[unseen]}. The nodes also send ${listed(others)}. A mapping file can name them.`;
+}
+
+const MAX_NAMES = 12;
+
+function namesNode(name: string): boolean {
+  return /^(?:from|to|src|source|dest|dst|sender)$|id$/i.test(name);
+}
+
+/** The message has the first write of the survey, or a list that looks like entries. */
+function carriesWrites({ args }: Shape): boolean {
+  const values = isRecord(args) ? Object.values(args) : [];
+  return JSON.stringify(values).includes('x=1') || values.some((value) => Array.isArray(value) && isRecord(value[0]));
+}
+
+function typeOf(field: FieldName): { readonly type: string; readonly words: string } {
+  if (field === 'entries') return { type: 'object', words: 'a list' };
+  const isResult = field === 'success' || field === 'voteGranted';
+  return isResult ? { type: 'boolean', words: 'true or false' } : { type: 'number', words: 'a number' };
+}
+
+function shows({ fields }: Shape, field: FieldName): boolean {
+  const other = field === 'voteGranted' ? fields.success : field === 'leaderCommit' ? fields.commit : undefined;
+  return typeof (fields[field] ?? other) === typeOf(field).type;
+}

@@ -1,0 +1,143 @@
+import * as v from 'valibot';
+import { isRecord } from '../../../base/guards.ts';
+import { listed } from '../../../base/text.ts';
+import { quoted } from './protocol.ts';
+
+/** The fields of Figures 2 and 13 and of a node's state, each with the other names that need no mapping. */
+const fieldNames = {
+  type: ['kind', 'rpc', 'method'],
+  term: ['currentTerm'],
+  candidateId: ['candidate'],
+  lastLogIndex: [],
+  lastLogTerm: [],
+  voteGranted: ['granted'],
+  preVote: ['isPreVote'],
+  leaderId: ['leader'],
+  prevLogIndex: ['prevIndex', 'preLogIndex'],
+  prevLogTerm: ['prevTerm', 'preLogTerm'],
+  entries: ['logEntries', 'logs'],
+  leaderCommit: ['leaderCommitIndex'],
+  success: [],
+  matchIndex: [],
+  lastIncludedIndex: ['lastIncludeIndex', 'snapshotIndex'],
+  lastIncludedTerm: ['lastIncludeTerm', 'snapshotTerm'],
+  command: ['cmd', 'op', 'value', 'data'],
+  role: [],
+  vote: ['votedFor'],
+  commit: ['commitIndex'],
+  log: [],
+  snapshot: [],
+  index: [],
+} as const;
+
+export type FieldName = keyof typeof fieldNames;
+
+const typeNames = [
+  'RequestVote',
+  'RequestVoteReply',
+  'PreVote',
+  'PreVoteReply',
+  'AppendEntries',
+  'AppendEntriesReply',
+  'InstallSnapshot',
+  'InstallSnapshotReply',
+] as const;
+
+/** From the names of the paper to those of a program. */
+export interface Mapping {
+  /** A field can have several names, such as one in each kind of message. */
+  readonly fields?: Readonly<Record<string, string | readonly string[]>>;
+  readonly types?: Readonly<Record<string, string>>;
+}
+
+/** The offsets that are added to the indexes of a program, so that its first entry has index 1. Programs can count differently in each place. */
+export interface Shifts {
+  readonly log: number;
+  readonly vote: number;
+  readonly apply: number;
+  /** By the form of a message, the fields that it leaves out when they are 0 or false. */
+  readonly omitted?: Readonly<Record<string, readonly string[]>>;
+}
+
+const names = v.exactOptional(v.record(v.string(), v.string()));
+const nameLists = v.exactOptional(v.record(v.string(), v.union([v.string(), v.array(v.string())])));
+export const mappingSchema: v.GenericSchema<unknown, Mapping> = v.strictObject({ fields: nameLists, types: names });
+
+export function parseMapping(value: unknown): Mapping | { readonly error: string } {
+  const parsed = v.safeParse(mappingSchema, value);
+  if (!parsed.success) {
+    return { error: 'A mapping is an object with "fields" and "types", each from a name to a name.' };
+  }
+  for (const [part, known] of [
+    ['fields', Object.keys(fieldNames)],
+    ['types', typeNames],
+  ] as const) {
+    const other = Object.keys(parsed.output[part] ?? {}).find((name) => !known.some((one) => one === name));
+    if (other !== undefined) return { error: `${quoted(other)} is none of the ${part} ${listed(known, 'or')}.` };
+  }
+  return parsed.output;
+}
+
+function plain(name: string): string {
+  return name
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]/g, '')
+    .replace(/idx$/, 'index');
+}
+
+export type Fields = Partial<Record<FieldName, unknown>>;
+
+/** The names and the numbering of one program. */
+export class Dialect {
+  readonly shifts: Shifts;
+  /** By plain name. `rank` decides between two fields of one object: the lower one wins. */
+  readonly #fields = new Map<string, { readonly field: FieldName; readonly rank: number }>();
+  readonly #plainNames = new Map<string, string>();
+  readonly #types: ReadonlyMap<string, string>;
+
+  constructor({ fields = {}, types = {} }: Mapping, shifts: Shifts) {
+    this.shifts = shifts;
+    const all = Object.keys(fieldNames).filter((name): name is FieldName => name in fieldNames);
+    for (const field of all) {
+      for (const [rank, name] of [field, ...fieldNames[field]].entries()) {
+        this.#fields.set(plain(name), { field, rank });
+      }
+    }
+    for (const field of all) {
+      for (const own of [fields[field] ?? []].flat()) this.#fields.set(plain(own), { field, rank: -1 });
+    }
+    this.#types = new Map(Object.entries(types).map(([ours, own]) => [plain(own), plain(ours)]));
+  }
+
+  /** The known fields of an object. */
+  fieldsOf(value: unknown): Fields {
+    const fields: Fields = {};
+    if (!isRecord(value)) return fields;
+    const ranks: Partial<Record<FieldName, number>> = {};
+    for (const name of Object.keys(value)) {
+      const known = this.#fields.get(this.#plain(name));
+      if (known === undefined || known.rank > (ranks[known.field] ?? Infinity)) continue;
+      ranks[known.field] = known.rank;
+      fields[known.field] = value[name];
+    }
+    return fields;
+  }
+
+  /** The field that a program means by that name. */
+  fieldOf(name: string): FieldName | undefined {
+    return this.#fields.get(this.#plain(name))?.field;
+  }
+
+  /** The name of a type of message, in small letters without separators. */
+  typeOf(name: string): string {
+    return this.#types.get(this.#plain(name)) ?? this.#plain(name);
+  }
+
+  #plain(name: string): string {
+    const known = this.#plainNames.get(name) ?? plain(name);
+    if (this.#plainNames.size < MAX_CACHED_NAMES) this.#plainNames.set(name, known);
+    return known;
+  }
+}
+
+const MAX_CACHED_NAMES = 1_000;

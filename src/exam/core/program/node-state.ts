@@ -1,0 +1,99 @@
+import { isRecord } from '../../../base/guards.ts';
+import type { Entry, LogPlace, NodeId } from '../../../raft/types.ts';
+import type { Dialect } from './dialect.ts';
+import { nonsense, ProgramError, quoted } from './protocol.ts';
+import { indexOf, logStart, placeOf, readEntries, wholeOf } from './rpc.ts';
+
+/** The state of Figure 2 that can be drawn. */
+export interface NodeState {
+  readonly term: number;
+  readonly role: 'follower' | 'candidate' | 'leader';
+  readonly vote: NodeId | undefined;
+  readonly commit: number;
+  readonly log: Log;
+}
+
+export interface Log {
+  /** The last entry that a snapshot replaces. */
+  readonly base: LogPlace;
+  readonly entries: readonly Entry[];
+}
+
+export const firstState: NodeState = {
+  term: 0,
+  role: 'follower',
+  vote: undefined,
+  commit: 0,
+  log: { base: logStart, entries: [] },
+};
+
+export function endOf({ base, entries }: Log): LogPlace {
+  return entries.at(-1) ?? base;
+}
+
+export function entryAt({ base, entries }: Log, index: number): Entry | undefined {
+  return entries[index - base.index - 1];
+}
+
+export function termAt(log: Log, index: number): number | undefined {
+  return index === log.base.index ? log.base.term : entryAt(log, index)?.term;
+}
+
+/** Returns true if the log has the entry, or if its snapshot covers that index. */
+export function holds(log: Log, { index, term }: LogPlace): boolean {
+  return index < log.base.index || termAt(log, index) === term;
+}
+
+/**
+ * Reads the `state` of an answer. `maySnapshot`: the node has got a snapshot. Its log then counts only if it also reports where that
+ * begins.
+ */
+export function readState(state: unknown, dialect: Dialect, maySnapshot: boolean): Partial<NodeState> {
+  const fields = dialect.fieldsOf(state);
+  const [term, commit] = [wholeOf(fields.term), indexOf(fields.commit, dialect.shifts.log)];
+  const hasLog = fields.log !== undefined && (fields.snapshot !== undefined || !maySnapshot);
+  return {
+    ...(term !== undefined && { term }),
+    ...(isRecord(state) && state['leads'] === true && { role: 'leader' }),
+    ...(fields.role !== undefined && { role: roleOf(fields.role) }),
+    ...(fields.vote !== undefined && { vote: voteOf(fields.vote) }),
+    ...(commit !== undefined && { commit }),
+    ...(hasLog && { log: logOf(fields.log, fields.snapshot, dialect) }),
+  };
+}
+
+/** The parts of a state that are only drawn. */
+export type DrawnState = Partial<Pick<NodeState, 'vote' | 'commit' | 'log'>>;
+
+/** Reads the `drawn` of a state. It is a guess, so nonsense in it is no fault of the node. */
+export function readDrawn(drawn: unknown, dialect: Dialect): DrawnState {
+  try {
+    const { term: _term, role: _role, ...rest } = readState(drawn, dialect, true);
+    return rest;
+  } catch (error) {
+    if (error instanceof ProgramError) return {};
+    throw error;
+  }
+}
+
+function roleOf(value: unknown): NodeState['role'] {
+  const role = typeof value === 'string' ? value.toLowerCase() : '';
+  if (role === 'follower' || role === 'candidate' || role === 'leader') return role;
+  if (/^pre.?candidate$/.test(role)) return 'follower';
+  throw nonsense(`reports the role ${quoted(value)}, which is not follower, candidate or leader`);
+}
+
+function voteOf(value: unknown): NodeId | undefined {
+  if (value === null || value === '' || value === -1) return undefined;
+  if (typeof value === 'string' && /^n[1-9]$/.test(value)) return value;
+  throw nonsense(`reports a vote for ${quoted(value)}, which is no node`);
+}
+
+function logOf(list: unknown, snapshot: unknown, dialect: Dialect): Log {
+  const { index, term, lastIncludedIndex = index, lastIncludedTerm = term } = dialect.fieldsOf(snapshot);
+  const base = placeOf(lastIncludedIndex, lastIncludedTerm, dialect.shifts.log) ?? logStart;
+  const entries = readEntries(list, base.index + 1, dialect);
+  // No leader has term 0, so such an entry is a placeholder.
+  if (base.index > 0 || entries[0]?.term !== 0) return { base, entries };
+  return { base, entries: readEntries(list, 0, dialect) };
+}

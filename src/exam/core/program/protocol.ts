@@ -1,0 +1,159 @@
+import { isRecord } from '../../../base/guards.ts';
+import { countOf, oneLine } from '../../../base/text.ts';
+import type { NodeId } from '../../../raft/types.ts';
+
+// The step protocol of docs/reference/exam-protocol.md: one line in, one line out.
+
+/** A Raft of another author. It has one instance for each node, and does nothing between two steps. */
+export interface Program {
+  /** Passes a line of JSON to the node. Throws a {@link ProgramError} if the node gives no answer. */
+  step(node: NodeId, line: string): ProgramOutput;
+  /** Ends the processes of the nodes, so that the next starts get new ones. A process can have its own order of sets. */
+  renew?(): void;
+}
+
+/** A {@link Program} whose nodes run elsewhere, each in its own worker or process. */
+export interface RemoteProgram {
+  /** Rejects with a {@link ProgramError} if the node gives no answer, also if it hangs. A node has one step at a time. */
+  step(node: NodeId, line: string): Promise<ProgramOutput>;
+  /** Ends the worker or process of the node. Its next step is a start. */
+  stop(node: NodeId): void;
+  /** Ends all nodes. */
+  dispose(): void;
+}
+
+export interface ProgramOutput {
+  /** A line of JSON. */
+  readonly answer: string;
+  /** The lines that the node printed beside its answer. */
+  readonly prints: readonly string[];
+}
+
+/** The program failed. The message continues the name of the node: "throws TypeError: …". */
+export class ProgramError extends Error {
+  override readonly name = 'ProgramError';
+  readonly kind: 'program-fails' | 'program-hangs' | 'program-floods' | 'answers-nonsense';
+  readonly prints: readonly string[];
+  /** Each failure of this sort takes seconds, so the exam does not look for more. */
+  readonly isCostly: boolean;
+
+  constructor(kind: ProgramError['kind'], message: string, prints: readonly string[] = [], isCostly = false) {
+    super(message);
+    this.kind = kind;
+    this.prints = prints;
+    this.isCostly = isCostly || kind === 'program-hangs';
+  }
+}
+
+/** `now` is the clock of the node, in whole milliseconds. */
+export type ProgramInput = { readonly now: number } & ProgramEvent;
+
+export type ProgramEvent =
+  | {
+      readonly start: {
+        readonly id: NodeId;
+        readonly nodes: readonly NodeId[];
+        readonly seed: number;
+        readonly disk: unknown;
+      };
+    }
+  | { readonly message: { readonly from: NodeId; readonly body: unknown } }
+  | { readonly wake: true }
+  | { readonly propose: string }
+  | { readonly snapshot: { readonly index: number; readonly data: string } };
+
+export type ProgramEffect =
+  | { readonly type: 'save'; readonly disk: unknown }
+  | { readonly type: 'send'; readonly to: NodeId; readonly body: unknown }
+  | { readonly type: 'apply'; readonly index: number; readonly command: unknown; readonly skipsNothing: boolean }
+  | { readonly type: 'restore'; readonly index: number; readonly data: unknown }
+  | { readonly type: 'compact'; readonly index: number; readonly data: string }
+  | { readonly type: 'ignore' }
+  | { readonly type: 'erase' }
+  | { readonly type: 'note'; readonly text: string };
+
+export interface Answer {
+  readonly effects: readonly ProgramEffect[];
+  /** Infinity: never. Undefined: as before. */
+  readonly wakeAtMs: number | undefined;
+  readonly state: Readonly<Record<string, unknown>> | undefined;
+}
+
+/** The most effects of one step. */
+export const MAX_EFFECTS = 10_000;
+/** The most characters that a node writes in one step. */
+export const MAX_STEP_LENGTH = 16 * 1024 * 1024;
+
+export function nonsense(fault: string): ProgramError {
+  return new ProgramError('answers-nonsense', fault);
+}
+
+/** A value of the program in a sentence. */
+export function quoted(value: unknown): string {
+  return value === undefined ? 'nothing' : oneLine(JSON.stringify(value));
+}
+
+/** Throws a {@link ProgramError} that says what is wrong with the line. */
+export function readAnswer(line: string, nodes: readonly NodeId[]): Answer {
+  const answer = parseObject(line);
+  const { wakeAt, state = null } = answer;
+  const effects = answer['do'] ?? [];
+  const other = Object.keys(answer).find((name) => !['do', 'wakeAt', 'state'].includes(name));
+  if (other !== undefined) {
+    throw nonsense(`answers with the field ${quoted(other)}; an answer has do, wakeAt and state`);
+  }
+  if (!Array.isArray(effects)) throw nonsense(`gives ${quoted(effects)} as do, which must be a list`);
+  if (effects.length > MAX_EFFECTS) {
+    throw new ProgramError('program-floods', `does more than ${countOf(MAX_EFFECTS)} things in one step`);
+  }
+  if (wakeAt !== undefined && wakeAt !== null && typeof wakeAt !== 'number') {
+    throw nonsense(`gives ${quoted(wakeAt)} as wakeAt, which must be a number of milliseconds`);
+  }
+  if (state !== null && !isRecord(state)) throw nonsense(`gives ${quoted(state)} as state, which must be an object`);
+  return {
+    effects: effects.map((effect: unknown) => readEffect(effect, nodes)),
+    wakeAtMs: wakeAt === null ? Infinity : wakeAt,
+    state: state ?? undefined,
+  };
+}
+
+function parseObject(line: string): Readonly<Record<string, unknown>> {
+  let value: unknown;
+  try {
+    value = JSON.parse(line);
+  } catch {
+    throw nonsense(`answers with a line that is not JSON: ${oneLine(line)}`);
+  }
+  if (!isRecord(value) || Array.isArray(value)) throw nonsense(`answers ${quoted(value)}, which is no object`);
+  return value;
+}
+
+function readEffect(effect: unknown, nodes: readonly NodeId[]): ProgramEffect {
+  const { save, send, apply, restore, note, compact, ignore, erase } = isRecord(effect) ? effect : {};
+  if (isRecord(send)) {
+    const to = nodes.find((node) => node === send['to']);
+    if (to === undefined) throw nonsense(`sends a message to ${quoted(send['to'])}; the nodes are ${nodes.join(', ')}`);
+    if (!isRecord(send['body'])) throw nonsense(`sends ${quoted(send['body'])}, but a message must be an object`);
+    return { type: 'send', to, body: send['body'] };
+  }
+  if (isRecord(apply)) {
+    const { command, skipsNothing } = apply;
+    return { type: 'apply', index: indexOf(apply, 'applies an entry'), command, skipsNothing: skipsNothing === true };
+  }
+  if (isRecord(compact)) {
+    return { type: 'compact', index: indexOf(compact, 'compacts its log'), data: String(compact['data']) };
+  }
+  if (erase === true) return { type: 'erase' };
+  if (ignore === true) return { type: 'ignore' };
+  if (isRecord(restore)) {
+    return { type: 'restore', index: indexOf(restore, 'restores a snapshot'), data: restore['data'] };
+  }
+  if (typeof note === 'string') return { type: 'note', text: note };
+  if (save !== undefined) return { type: 'save', disk: save };
+  throw nonsense(`asks for ${quoted(effect)}, which is no save, send, apply, restore or note`);
+}
+
+function indexOf({ index }: Readonly<Record<string, unknown>>, deed: string): number {
+  if (typeof index === 'number' && Number.isSafeInteger(index)) return index;
+  throw nonsense(`${deed} with ${quoted(index)} as its index`);
+}

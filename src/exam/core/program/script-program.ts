@@ -1,0 +1,200 @@
+import { errorMessage } from '../../../base/errors.ts';
+import { isRecord } from '../../../base/guards.ts';
+import { countOf, oneLine } from '../../../base/text.ts';
+import { createRandom, nextUint32 } from '../../../raft/random.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { MAX_EFFECTS, type Program, ProgramError, type ProgramInput, type ProgramOutput } from './protocol.ts';
+
+/** The global names that a script gets from the exam, so that its time and its chance are those of the run. */
+export const scriptGlobals = ['console', 'Math', 'Date', 'performance', 'setTimeout', 'setInterval'] as const;
+
+export type ScriptGlobals = Readonly<Record<(typeof scriptGlobals)[number], unknown>>;
+
+/** All methods of `console` but `assert`. Each prints its arguments, or nothing. */
+const printingMethods = [
+  'log',
+  'info',
+  'debug',
+  'warn',
+  'error',
+  'trace',
+  'table',
+  'dir',
+  'dirxml',
+  'group',
+  'groupCollapsed',
+  'count',
+  'timeLog',
+  'timeEnd',
+];
+const silentMethods = ['groupEnd', 'countReset', 'time', 'timeStamp', 'clear', 'profile', 'profileEnd'];
+
+export interface Script {
+  /** Runs the modules of the script anew, and returns the exports of the first. So a restart also loses their variables. */
+  readonly load: (globals: ScriptGlobals) => unknown;
+  /** The file and line of the script at which an error was thrown. */
+  readonly placeOf: (error: unknown) => string | undefined;
+}
+
+/** A node in TypeScript or JavaScript: an exported class with one method for each input of the protocol. */
+export class ScriptProgram implements Program {
+  readonly #script: Script;
+  readonly #nodes = new Map<NodeId, ScriptNode>();
+
+  constructor(script: Script) {
+    this.#script = script;
+  }
+
+  step(id: NodeId, line: string): ProgramOutput {
+    const input = parseInput(line);
+    const node = 'start' in input ? new ScriptNode(input.start.seed) : this.#nodes.get(id);
+    if (node === undefined) throw new RangeError(`${id} has not started.`);
+    this.#nodes.set(id, node);
+    try {
+      return { answer: node.step(input, this.#script), prints: node.prints };
+    } catch (error) {
+      const place = this.#script.placeOf(error);
+      const where = place === undefined ? '' : ` at ${place}`;
+      if (error instanceof ProgramError) throw new ProgramError(error.kind, error.message + where, node.prints);
+      const name = isRecord(error) && typeof error['name'] === 'string' ? `${error['name']}: ` : '';
+      throw new ProgramError('program-fails', `throws "${oneLine(name + errorMessage(error))}"${where}`, node.prints);
+    }
+  }
+}
+
+/** The exam has written the line itself. */
+const parseInput: (line: string) => ProgramInput = JSON.parse;
+
+class ScriptNode {
+  prints: string[] = [];
+  readonly #random;
+  #instance: unknown;
+  /** The methods that it has been told to lack. */
+  readonly #missed = new Set<string>();
+  #nowMs = 0;
+  /** As JSON, so that later changes of an object do not reach what was sent or saved. */
+  #effects: string[] = [];
+  #wakeAtMs: number | undefined;
+
+  constructor(seed: number) {
+    this.#random = createRandom(seed);
+  }
+
+  step(input: ProgramInput, script: Script): string {
+    this.#nowMs = input.now;
+    this.prints = [];
+    this.#effects = [];
+    this.#wakeAtMs = undefined;
+    if ('start' in input) this.#start(input.start, script);
+    else if ('message' in input) this.#call('onMessage', input.message.from, input.message.body);
+    else if ('wake' in input) this.#call('onTimer');
+    else if ('propose' in input) this.#call('onPropose', input.propose);
+    else this.#call('onSnapshot', input.snapshot.index, input.snapshot.data);
+    const rest = JSON.stringify({ wakeAt: this.#wakeAtMs, state: this.#call('state') ?? null });
+    return `{"do":[${this.#effects.join(',')}],${rest.slice(1)}`;
+  }
+
+  #start({ id, nodes, disk }: Extract<ProgramInput, { readonly start: unknown }>['start'], script: Script): void {
+    const host = {
+      id,
+      peers: nodes.filter((node) => node !== id),
+      disk,
+      now: () => this.#nowMs,
+      random: () => this.#draw(),
+      setTimer: (ms: unknown) => this.#setTimer(ms),
+      send: (to: unknown, body: unknown) => this.#add({ send: { to, body } }),
+      save: (save: unknown = null) => this.#add({ save }),
+      apply: (index: unknown, command: unknown) => this.#add({ apply: { index, command } }),
+      restore: (index: unknown, data: unknown) => this.#add({ restore: { index, data } }),
+      print: (...parts: unknown[]) => this.#print(parts),
+    };
+    const exported = script.load(this.#globals());
+    const { Raft, default: main = Raft } = isRecord(exported) ? exported : { Raft: exported, default: undefined };
+    if (typeof main !== 'function') throw new ProgramError('program-fails', 'finds no exported class Raft');
+    this.#instance = Reflect.construct(main, [host]);
+  }
+
+  /** A method that is missing does nothing, so that a node can be written stage by stage. */
+  #call(name: string, ...args: unknown[]): unknown {
+    const method = isRecord(this.#instance) ? this.#instance[name] : undefined;
+    if (typeof method !== 'function' && name !== 'state' && !this.#missed.has(name)) {
+      this.#missed.add(name);
+      this.#print([`(The class has no method ${name}, so this input does nothing.)`]);
+    }
+    const result: unknown = typeof method === 'function' ? Reflect.apply(method, this.#instance, args) : undefined;
+    if (!(result instanceof Promise)) return result;
+    result.catch(() => undefined);
+    throw new ProgramError(
+      'answers-nonsense',
+      `returns a promise from ${name}, but a step must be complete when it returns`,
+    );
+  }
+
+  #globals(): ScriptGlobals {
+    const now = (): number => this.#nowMs;
+    const print = (...parts: unknown[]): void => this.#print(parts);
+    const refuse = (name: string) => (): never => {
+      throw new ProgramError('program-fails', `calls ${name} in place of host.setTimer`);
+    };
+    const math: unknown = Object.create(Math, { random: { value: () => this.#draw() } });
+    const dates: unknown = Reflect.get(globalThis, 'Date');
+    return {
+      console: {
+        ...Object.fromEntries(printingMethods.map((name) => [name, print])),
+        ...Object.fromEntries(silentMethods.map((name) => [name, (): void => undefined])),
+        assert: (isTrue: unknown, ...parts: unknown[]): void => {
+          if (!isTrue) print('Assertion failed', ...parts);
+        },
+      },
+      Math: math,
+      Date:
+        typeof dates === 'function' &&
+        new Proxy(dates, {
+          get: (real, name): unknown => (name === 'now' ? now : Reflect.get(real, name)),
+          construct: (real, args: unknown[], target): object => {
+            const date: unknown = Reflect.construct(real, args.length === 0 ? [now()] : args, target);
+            return isRecord(date) ? date : {};
+          },
+          apply: (real): string => String(Reflect.construct(real, [now()])),
+        }),
+      performance: { now, timeOrigin: 0 },
+      setTimeout: refuse('setTimeout'),
+      setInterval: refuse('setInterval'),
+    };
+  }
+
+  #draw(): number {
+    return nextUint32(this.#random) / 2 ** 32;
+  }
+
+  #setTimer(ms: unknown): void {
+    if (typeof ms !== 'number' || !Number.isFinite(ms)) {
+      throw new ProgramError('answers-nonsense', `sets its timer to ${oneLine(String(ms))} milliseconds`);
+    }
+    this.#wakeAtMs = this.#nowMs + ms;
+  }
+
+  #add(effect: object): void {
+    this.#checkFlood();
+    this.#effects.push(JSON.stringify(effect));
+  }
+
+  #print(parts: readonly unknown[]): void {
+    this.#checkFlood();
+    this.prints.push(parts.map(textOf).join(' '));
+  }
+
+  #checkFlood(): void {
+    if (this.#effects.length + this.prints.length < MAX_EFFECTS) return;
+    throw new ProgramError('program-floods', `sends, saves or prints ${countOf(MAX_EFFECTS)} times in one step`);
+  }
+}
+
+function textOf(value: unknown): string {
+  if (!isRecord(value) || value instanceof Error) return String(value);
+  try {
+    return JSON.stringify(value, (_, part: unknown) => (part instanceof Map || part instanceof Set ? [...part] : part));
+  } catch {
+    return '(an object that is no JSON)';
+  }
+}

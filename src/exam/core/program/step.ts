@@ -1,0 +1,92 @@
+import type { NodeId } from '../../../raft/types.ts';
+import type { NodeState } from './node-state.ts';
+import { nameRpc, type Rpc } from './rpc.ts';
+
+/** One step of a node, as the exam understands it. The first entry has index 1. */
+export interface Step {
+  readonly node: NodeId;
+  readonly atUs: number;
+  /** The node's own clock. */
+  readonly clockMs: number;
+  readonly input: StepInput;
+  /** In their order. A crash ends them early. */
+  readonly outputs: readonly StepOutput[];
+  readonly before: NodeState;
+  readonly after: NodeState;
+  /** The parts of `after` that the node reported. The others are inferred, so no verdict may rest on them. */
+  readonly reported: Partial<NodeState>;
+  /** The node crashed while it saved. */
+  readonly isCutShort: boolean;
+}
+
+export type StepInput =
+  | { readonly type: 'start' | 'wake' }
+  | {
+      readonly type: 'message';
+      readonly from: NodeId;
+      readonly rpc: Rpc;
+      readonly messageId: string;
+      /** The term of the request that this reply answers, if that is certain. */
+      readonly requestTerm: number | undefined;
+    }
+  | { readonly type: 'propose'; readonly command: string }
+  | { readonly type: 'snapshot'; readonly index: number; readonly data: string };
+
+export interface Send {
+  readonly type: 'send';
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly rpc: Rpc;
+  /** The request that this reply answers, if that is certain. */
+  readonly request: Rpc | undefined;
+  /** Undefined if the network has lost the message at once. */
+  readonly flight?: { readonly messageId: string; readonly dueUs: number } | undefined;
+}
+
+export type StepOutput =
+  | Send
+  | { readonly type: 'save' }
+  /** The last save has removed the snapshot from the disk. */
+  | { readonly type: 'erase' }
+  | {
+      readonly type: 'apply';
+      readonly index: number;
+      readonly command: string | undefined;
+      readonly skipsNothing?: boolean;
+    }
+  /** The node's own service has made a snapshot. */
+  | { readonly type: 'compact'; readonly index: number; readonly data: string }
+  | { readonly type: 'restore'; readonly index: number; readonly data: unknown };
+
+export function sendsOf({ outputs }: Pick<Step, 'outputs'>): readonly Send[] {
+  return outputs.filter((output) => output.type === 'send');
+}
+
+/** The snapshot that the node's service has made in this step. */
+export function snapshotIn({
+  input,
+  outputs,
+}: Pick<Step, 'input' | 'outputs'>): { readonly index: number; readonly data: string } | undefined {
+  return outputs.find((output) => output.type === 'compact') ?? (input.type === 'snapshot' ? input : undefined);
+}
+
+/** The message that the step handles. */
+export function rpcIn({ input }: Pick<Step, 'input'>): Rpc | undefined {
+  return input.type === 'message' ? input.rpc : undefined;
+}
+
+/** Begins a sentence: "When n2 starts". */
+export function describeInput(node: NodeId, input: StepInput): string {
+  switch (input.type) {
+    case 'start':
+      return `When ${node} starts`;
+    case 'wake':
+      return `When the timer of ${node} ends`;
+    case 'message':
+      return `When ${node} gets ${nameRpc(input.rpc)} from ${input.from}`;
+    case 'propose':
+      return `When ${node} gets the write ${input.command}`;
+    case 'snapshot':
+      return `When ${node} gets a snapshot up to entry ${input.index} from its service`;
+  }
+}

@@ -1,0 +1,15 @@
+import { transform } from 'sucrase';
+import { errorMessage } from '../../../base/errors.ts';
+import { isRecord } from '../../../base/guards.ts';
+import { oneLine } from '../../../base/text.ts';
+
+/** Turns a module in TypeScript or JavaScript into CommonJS. Every line keeps its number. */
+export function stripTypes(source: string, name: string): { readonly code: string } | { readonly error: string } {
+  try {
+    return { code: transform(source, { transforms: ['typescript', 'imports'], disableESTransforms: true }).code };
+  } catch (error) {
+    const place = isRecord(error) && isRecord(error['loc']) ? error['loc']['line'] : undefined;
+    const line = typeof place === 'number' ? `:${place}` : '';
+    return { error: `${name}${line}: ${oneLine(errorMessage(error).replace(/ \(\d+:\d+\)$/, ''))}` };
+  }
+}

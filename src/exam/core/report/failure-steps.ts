@@ -1,0 +1,222 @@
+import { capitalize, durationOf, listed } from '../../../base/text.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { entryRange } from '../../../timeline/describe/words.ts';
+import type { TimelineEvent } from '../../../timeline/events/event.ts';
+import type { Action } from '../../../timeline/run/action.ts';
+import { linkKey, sidesOf } from '../../../timeline/run/links.ts';
+import type { RunConfig } from '../../../timeline/run/run.ts';
+import { changeWorld, initialWorld, MAX_DRIFT_PPM, type World } from '../../../timeline/run/world.ts';
+import { lastIndexIn, nameRpc, type Rpc } from '../program/rpc.ts';
+import { sendsOf, type Step } from '../program/step.ts';
+
+/** One thing that happens on the way to a failure. */
+export interface FailureStep {
+  readonly atUs: number;
+  readonly node?: NodeId;
+  readonly text: string;
+}
+
+/** A sentence whose subjects can be joined with those of the next one: "n2 and n3 store entry 1". */
+interface Deed {
+  readonly atUs: number;
+  readonly nodes: readonly NodeId[];
+  /** Follows the verb. Without a verb it is the whole sentence. */
+  readonly rest: string;
+  readonly verb?: readonly [one: string, many: string];
+  /** A later deed with the same topic replaces this one, if nothing happens in between. */
+  readonly topic?: string;
+  readonly range?: readonly [from: number, to: number];
+}
+
+/** Tells a play in few sentences: the faults, and what the nodes decide. */
+export function tellSteps(
+  config: RunConfig,
+  events: readonly TimelineEvent[],
+  steps: readonly Step[],
+): readonly FailureStep[] {
+  const messages = new Map(
+    steps.flatMap((step) =>
+      sendsOf(step).map(
+        ({ flight, from, to, rpc }) => [flight?.messageId, { from, to, rpc, sentUs: step.atUs }] as const,
+      ),
+    ),
+  );
+  /** The links of the messages that are held back. */
+  const late = new Map<string, string>();
+  const deeds: Deed[] = [];
+  let hasToldClocks = false;
+  let world = initialWorld(config);
+  for (const timed of events) {
+    const { atUs, event } = timed;
+    let deed = deedOf(timed);
+    if (event.type === 'action') {
+      world = changeWorld(world, event.action, atUs);
+      deed = deedOfAction(atUs, event.action, world, [...late.values()]);
+    }
+    if (
+      event.type === 'action' &&
+      event.action.type === 'set-clock' &&
+      event.action.driftPpm < -MAX_DRIFT_PPM &&
+      !hasToldClocks
+    ) {
+      hasToldClocks = true;
+      deed = { atUs, nodes: [], rest: 'From here on, the exam holds clocks to choose who times out.' };
+    }
+    if (event.type === 'action' && event.action.type === 'crash') {
+      const { node } = event.action;
+      const [sent] = steps
+        .filter((step) => step.isCutShort && step.node === node && step.atUs === atUs - 1)
+        .flatMap(sendsOf);
+      if (sent !== undefined) {
+        add(deeds, { atUs, nodes: [node], verb: ['sends', 'send'], rest: `${nameRpc(sent.rpc)} to ${sent.to}` });
+      }
+    }
+    if (event.type === 'action' && event.action.type === 'change-message') {
+      const { messageId, change, from, to } = event.action;
+      const rpc = messages.get(messageId)?.rpc;
+      const isQuiet = rpc === undefined || (rpc.kind === 'append' && rpc.entries.length === 0);
+      if (change.type === 'delay') late.set(messageId, linkKey(from, to));
+      const fate = { drop: 'loses', delay: 'holds back', duplicate: 'repeats' }[change.type];
+      deed = isQuiet
+        ? undefined
+        : { atUs, nodes: [], rest: `The network ${fate} ${nameRpc(rpc)} from ${from} to ${to}.` };
+    }
+    const message =
+      event.type === 'message-received' && late.has(event.messageId) ? messages.get(event.messageId) : undefined;
+    if (event.type === 'message-received') late.delete(event.messageId);
+    if (message !== undefined) {
+      const rest = `${describeRpc(message.rpc)} from ${message.from}, ${durationOf(atUs - message.sentUs)} late`;
+      deed = { atUs, nodes: [message.to], verb: ['gets', 'get'], rest };
+    }
+    if (deed !== undefined) add(deeds, deed);
+  }
+  return deeds.map(({ atUs, nodes, verb, rest, range }) => {
+    const object = range === undefined ? rest : `${entryRange(...range)}${rest}`;
+    const text =
+      verb === undefined
+        ? rest
+        : `${listed(nodes)} ${verb[nodes.length === 1 ? 0 : 1]}${object === '' ? '' : ' '}${object}.`;
+    return { atUs, text, ...(nodes[0] !== undefined && { node: nodes[0] }) };
+  });
+}
+
+/** How many of the last deeds a new one can be joined with. The steps of several nodes are interleaved. */
+const JOIN_DISTANCE = 3;
+
+function add(deeds: Deed[], deed: Deed): void {
+  const last = deeds.at(-1);
+  if (deed.topic !== undefined && last?.topic === deed.topic) deeds.pop();
+  for (let place = deeds.length - 1; place >= Math.max(0, deeds.length - JOIN_DISTANCE); place -= 1) {
+    const other = deeds[place];
+    if (other === undefined || other.verb?.[0] !== deed.verb?.[0] || other.rest !== deed.rest) continue;
+    const [from = 0, to = 0] = deed.range ?? [];
+    const [otherFrom = 0, otherTo = 0] = other.range ?? [];
+    const isWithin = from >= otherFrom && to <= otherTo;
+    const isNext = from === otherTo + 1 && deed.nodes.every((node) => other.nodes.includes(node));
+    if (!isWithin && !isNext) continue;
+    const nodes = [...new Set([...other.nodes, ...deed.nodes])].sort();
+    deeds[place] = { ...other, nodes, ...(isNext && { range: [otherFrom, to] as const }) };
+    return;
+  }
+  deeds.push(deed);
+}
+
+function deedOf({ atUs, actor, event }: TimelineEvent): Deed | undefined {
+  const does = (one: string, many: string, rest: string, range?: Deed['range']): Deed => ({
+    atUs,
+    nodes: [actor],
+    verb: [one, many],
+    rest,
+    ...(range && { range }),
+  });
+  switch (event.type) {
+    case 'became-candidate':
+      return does('asks', 'ask', `for votes in term ${event.term}`);
+    case 'vote-cast':
+      return does('votes', 'vote', `for ${event.candidate}`);
+    case 'became-leader':
+      return does('leads', 'lead', `term ${event.term}`);
+    case 'entries-appended': {
+      const [first, last] = [event.entries[0], event.entries.at(-1)];
+      if (first === undefined || last === undefined) return undefined;
+      const terms = first.term === last.term ? ` of term ${first.term}` : ` of terms ${first.term} to ${last.term}`;
+      return event.from === undefined
+        ? does('appends', 'append', terms, [first.index, last.index])
+        : does('stores', 'store', terms, [first.index, last.index]);
+    }
+    case 'entries-truncated':
+      return does('drops', 'drop', '', [event.fromIndex, event.lastIndex]);
+    case 'commit-advanced':
+      return event.rule === 'commit-majority'
+        ? does('commits', 'commit', '', [event.from + 1, event.commitIndex])
+        : undefined;
+    case 'snapshot-taken':
+      return does('takes', 'take', `a snapshot up to entry ${event.index}`);
+    case 'snapshot-installed':
+      return does('installs', 'install', `a snapshot up to entry ${event.index}`);
+    default:
+      return undefined;
+  }
+}
+
+function deedOfAction(atUs: number, action: Action, world: World, holding: readonly string[]): Deed | undefined {
+  const says = (rest: string, topic?: string): Deed => ({
+    atUs,
+    nodes: [],
+    rest,
+    ...(topic !== undefined && { topic }),
+  });
+  const does = (node: NodeId, one: string, many: string, rest = ''): Deed => ({
+    atUs,
+    nodes: [node],
+    verb: [one, many],
+    rest,
+  });
+  const plain = (): Deed => says(`${capitalize(describeAction(action))}.`);
+  switch (action.type) {
+    case 'request':
+    case 'snapshot':
+    case 'set-disk':
+    case 'change-message':
+      return undefined;
+    case 'kill':
+      return does(action.node, 'crashes', 'crash');
+    case 'crash':
+      return does(action.node, 'crashes', 'crash', 'during a save');
+    case 'revive':
+      return does(action.node, 'starts', 'start', 'again');
+    case 'restart':
+      return does(action.node, 'crashes and starts', 'crash and start', 'again');
+    case 'set-clock':
+      // Stopped clocks are told once. The next step shows which node times out.
+      return action.driftPpm === 0 || action.driftPpm < -MAX_DRIFT_PPM ? undefined : plain();
+    case 'split':
+    case 'cut':
+    case 'heal':
+    case 'isolate': {
+      // A split spares the links on which a message is held, because a cut would lose it.
+      const spared = action.type === 'cut' ? holding : [];
+      const bothWays = new Set(
+        [...world.cuts, ...spared].flatMap((key) => [key, linkKey(key.split('>')[1] ?? '', key.split('>')[0] ?? '')]),
+      );
+      const sides = sidesOf({ nodes: world.nodes, cuts: bothWays });
+      if (world.cuts.size === 0) return says('All nodes reach each other.', 'links');
+      if (sides.length === 1 && action.type !== 'cut') return plain();
+      if (sides.length === 1) {
+        return says(`Only these links are cut: ${[...world.cuts].join(', ').replaceAll('>', '→')}.`, 'links');
+      }
+      return says(`The network is split: ${sides.map((side) => [...side].sort().join(' ')).join(' | ')}.`, 'links');
+    }
+    default:
+      return plain();
+  }
+}
+
+function describeRpc(rpc: Rpc): string {
+  const name = `${nameRpc(rpc)} of term ${rpc.term}`;
+  const first = rpc.kind === 'append' ? rpc.entries[0] : undefined;
+  return rpc.kind === 'append' && first !== undefined
+    ? `${name} with ${entryRange(first.index, lastIndexIn(rpc))}`
+    : name;
+}

@@ -1,0 +1,34 @@
+import type { NodeId } from '../../../raft/types.ts';
+import type { Run } from '../../../timeline/run/run.ts';
+import { type ExamRuleId, examRules, type Finding } from '../rules/exam-rules.ts';
+import type { Subject } from '../subject.ts';
+import { type Picture, type Pictured, pictureOf } from './picture.ts';
+
+/** A broken rule, explained with the shortest run that was found. */
+export interface ExamFailure extends Picture {
+  readonly rule: ExamRuleId;
+  readonly node: NodeId;
+  /** What happened. */
+  readonly what: string;
+  /** The place in the paper. */
+  readonly source: string;
+  /** The rule of the paper, as a sentence. */
+  readonly requirement: string;
+  readonly cause: string;
+  readonly seed: number;
+  readonly nodes: number;
+  /** The run was recorded in real time. It is not shrunk, its states are inferred, and its seed need not repeat it. */
+  readonly isRecorded?: true;
+}
+
+export function describeFailure(
+  subject: Pick<Subject, 'reportsLog'>,
+  run: Run,
+  play: Pictured,
+  finding: Finding,
+): ExamFailure {
+  const { rule, node, what } = finding;
+  const { source, rule: requirement, cause } = examRules[rule];
+  const picture = pictureOf(subject, run, play, finding);
+  return { rule, node, what, source, requirement, cause, seed: run.seed, nodes: run.config.nodes, ...picture };
+}

@@ -1,0 +1,142 @@
+import { listed, shown } from '../../../base/text.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { endOf, termAt } from '../program/node-state.ts';
+import { quoted } from '../program/protocol.ts';
+import { rpcIn, sendsOf, snapshotIn, type Step, type StepOutput } from '../program/step.ts';
+import type { ExamRuleId, Finding } from './exam-rules.ts';
+import { ancestorAt, type KnownEntry, nameEntry } from './known-entries.ts';
+import { type Case, checkNotStale, finding, promiseEntry } from './node-record.ts';
+
+/** The rules of commits, and of what the service gets. */
+export class CommitRules {
+  readonly #proposed = new Set<string | undefined>();
+  readonly #applied = new Map<number, { readonly command: string | undefined; readonly node: NodeId }>();
+  /** The snapshots of the service, as `index/data`. */
+  readonly #snapshots = new Set<string>();
+
+  noteInput(step: Step): void {
+    if (step.input.type === 'propose') this.#proposed.add(step.input.command);
+    const snapshot = snapshotIn(step);
+    if (snapshot !== undefined) this.#snapshots.add(`${snapshot.index}/${snapshot.data}`);
+  }
+
+  /** The node treats the entry at that index as committed. */
+  checkCommit(one: Case, index: number): Finding | undefined {
+    const { step, record, entries } = one;
+    if (index <= record.life.commit) return undefined;
+    record.life.commit = index;
+    const { log } = step.reported;
+    const leader = entries.leaders.get(step.after.term);
+    const isLeader = leader?.node === step.node && step.after.role === 'leader';
+    const term = (log && termAt(log, index)) ?? (isLeader ? ancestorAt(leader.last, index)?.term : undefined);
+    const safe = entries.committableAt(index);
+    const isPastEnd = log !== undefined && index > endOf(log).index;
+    const isOther = term !== undefined && term !== safe?.term;
+    if (safe !== undefined && !isOther && !isPastEnd) {
+      const others = entries.holdersOf(safe).filter((node) => node !== step.node);
+      if (isLeader && others.length < entries.majority) promiseEntry(one, safe);
+      return undefined;
+    }
+    const own = term === undefined ? undefined : entries.at({ index, term });
+    const name = own === undefined ? `entry ${index}` : nameEntry(own);
+    if (isLeader) return describeEarlyCommit(one, own, name);
+    const fault = isPastEnd
+      ? `its log ends at index ${endOf(log).index}`
+      : safe === undefined
+        ? 'no leader has committed it'
+        : `the leader has committed ${nameEntry(safe)}`;
+    return finding(one, followerRuleOf(one), `commits ${name}, but ${fault}.`);
+  }
+
+  checkApply(
+    one: Case,
+    { index, command, skipsNothing }: Extract<StepOutput, { readonly type: 'apply' }>,
+  ): Finding | undefined {
+    const { step, record } = one;
+    const { applied } = record.life;
+    if (index <= applied) return finding(one, 'applies-out-of-order', `applies entry ${index} after entry ${applied}.`);
+    const early = this.checkCommit(one, index);
+    if (early !== undefined) return early;
+    record.life.applied = index;
+    // A node may keep its no-ops from the service.
+    for (let skipped = applied + 1; skipped < index; skipped += 1) {
+      const missed = this.#commandAt(one, skipped);
+      if (missed === undefined && skipsNothing !== true) continue;
+      const what = `applies entry ${index}, but its service has not got entry ${skipped}${missed === undefined ? '' : `, ${missed}`}.`;
+      if (skipped > record.snapshotIndex) return finding(one, 'applies-out-of-order', what);
+      // The service that takes no gaps is that of the Go lab. It reads the saved snapshot itself at each start.
+      return skipsNothing === true && record.snapshotIndex === record.life.earlierSnapshotIndex
+        ? finding(one, 'snapshot-not-saved', `${what} The snapshot with that entry was not saved before the restart.`)
+        : finding(one, 'snapshot-not-restored', what);
+    }
+    const [expected, first] = [this.#commandAt(one, index), this.#applied.get(index)];
+    if (first === undefined) this.#applied.set(index, { command, node: step.node });
+    const isWrong = expected === undefined ? first !== undefined && this.#proposed.has(command) : command !== expected;
+    if (!isWrong) return undefined;
+    const right = `${first === undefined ? 'the committed entry has' : `${first.node} has applied`} ${expected ?? 'no command'}`;
+    const isOwnEntry = this.#isUncommittedEntry(one, index, command);
+    const rule = !isOwnEntry
+      ? 'applies-other-command'
+      : record.entry.index >= index
+        ? 'keeps-conflict'
+        : followerRuleOf(one);
+    return finding(one, rule, `applies ${shown(command ?? 'nothing')} at index ${index}, but ${right} there.`);
+  }
+
+  checkRestore(one: Case, index: number, data: unknown): Finding | undefined {
+    const { step, record, entries } = one;
+    const rpc = rpcIn(step);
+    // Some programs begin with an empty snapshot.
+    if (index === 0) return undefined;
+    const stale =
+      rpc?.kind === 'snapshot' && rpc.last.index === index
+        ? checkNotStale(one, rpc.term, 'stale-snapshot', 'installs a snapshot')
+        : undefined;
+    if (stale !== undefined) return stale;
+    if (typeof data !== 'string' || !this.#snapshots.has(`${index}/${data}`)) {
+      return finding(
+        one,
+        'wrong-snapshot-data',
+        `restores ${quoted(data)} as the snapshot up to entry ${index}, which no service has made.`,
+      );
+    }
+    if (index < record.life.applied) {
+      const what = `resets its service to entry ${index}, although it has applied entry ${record.life.applied}.`;
+      return finding(one, 'snapshot-goes-back', what);
+    }
+    record.life.applied = index;
+    if (rpc?.kind === 'snapshot' && rpc.last.index === index) {
+      record.life.installed = rpc.last;
+      if (sendsOf(step).length > 0) promiseEntry(one, entries.at(rpc.last), true);
+    }
+    return undefined;
+  }
+
+  /** The write that is committed at that index. Undefined for a no-op, and if it is unknown. */
+  #commandAt({ entries }: Case, index: number): string | undefined {
+    const commands = [this.#applied.get(index)?.command, entries.committableAt(index)?.command];
+    return commands.find((command) => this.#proposed.has(command));
+  }
+
+  /** Returns true if some leader has sent the command at that index. */
+  #isUncommittedEntry({ entries }: Case, index: number, command: string | undefined): boolean {
+    return [...entries.leaders.values()].some(
+      ({ last }) => command !== undefined && ancestorAt(last, index)?.command === command,
+    );
+  }
+}
+
+function followerRuleOf({ record }: Case): ExamRuleId {
+  return record.life.hasHeardLeader ? 'commit-past-message' : 'commit-at-start';
+}
+
+function describeEarlyCommit(one: Case, own: KnownEntry | undefined, name: string): Finding {
+  const { step, entries } = one;
+  const holders = own === undefined ? [step.node] : entries.holdersOf(own);
+  if (own !== undefined && own.term < step.after.term && holders.length >= entries.majority) {
+    const what = `commits ${name} in term ${step.after.term}, before an entry of its own term has a majority. A node with an entry of a later term at that index could still be elected, and overwrite it.`;
+    return finding(one, 'figure-8', what);
+  }
+  const what = `commits ${name}, but only ${listed(holders)} ${holders.length === 1 ? 'has' : 'have'} it. It needs ${entries.majority} nodes.`;
+  return finding(one, 'commit-without-majority', what);
+}

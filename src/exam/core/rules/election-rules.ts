@@ -1,0 +1,187 @@
+import { listed, pluralize } from '../../../base/text.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { endOf } from '../program/node-state.ts';
+import { nameRpc, type RpcOf } from '../program/rpc.ts';
+import { rpcIn, type Send, sendsOf } from '../program/step.ts';
+import type { Finding } from './exam-rules.ts';
+import { isNewer, nameEntry } from './known-entries.ts';
+import { type Case, checkNotStale, finding, lostEntry, lostInRestart, promiseTerm } from './node-record.ts';
+
+/** The rules of terms, votes and leadership. */
+export class ElectionRules {
+  /** The voters of each `term/candidate`. */
+  readonly #grants = new Map<string, Set<NodeId>>();
+  /** How long a node may wait before it handles an input. */
+  readonly #graceMs: number;
+
+  constructor(graceMs: number) {
+    this.#graceMs = graceMs;
+  }
+
+  /** Checks the term and the vote that a node reports. */
+  checkState(one: Case): Finding | undefined {
+    const { step, record } = one;
+    const { term, role } = step.reported;
+    if (term === undefined) return undefined;
+    if (term < record.life.term && term >= step.before.term) {
+      return finding(
+        one,
+        'ignores-higher-term',
+        `stays in term ${term}, although it has acted in term ${record.life.term}.`,
+      );
+    }
+    if (term < record.life.term) {
+      return finding(one, 'term-goes-back', `goes back from term ${record.life.term} to term ${term}.`);
+    }
+    if (term < record.term) {
+      return finding(
+        one,
+        lostInRestart(one, 'term-not-saved'),
+        `restarts in term ${term}, but it was in term ${record.term}.`,
+      );
+    }
+    const candidate = record.votes.get(term)?.candidate;
+    if (
+      step.input.type === 'start' &&
+      candidate !== undefined &&
+      'vote' in step.reported &&
+      step.after.vote !== candidate
+    ) {
+      const what = `restarts without its vote for ${candidate === step.node ? 'itself' : candidate} in term ${term}.`;
+      return finding(one, lostInRestart(one, 'vote-not-saved'), what);
+    }
+    record.life.term = term;
+    const accepted = sendsOf(step).find(
+      ({ rpc, request }) => rpc.kind === 'append-reply' && rpc.isSuccess && request?.term === term,
+    );
+    if (accepted !== undefined && role === 'candidate') {
+      return finding(one, 'candidate-ignores-leader', `stays a candidate, although ${accepted.to} leads term ${term}.`);
+    }
+    return this.checkNews(one, term);
+  }
+
+  /** Notes a term that the node must adopt. RequestVote is left out, because a node that has a leader may ignore it (§6). */
+  noteNews({ step, record: { life } }: Case): void {
+    const rpc = rpcIn(step);
+    if (rpc === undefined || step.input.type !== 'message' || rpc.term <= (life.news?.term ?? 0)) return;
+    // A node may drop the replies to requests of its earlier terms.
+    const isAwaited =
+      step.input.requestTerm === life.campaign?.term &&
+      step.input.requestTerm === step.before.term &&
+      step.before.role === (rpc.kind === 'vote-reply' ? 'candidate' : 'leader');
+    if (rpc.kind === 'append' || rpc.kind === 'snapshot' || (isAwaited && rpc.kind !== 'pre-vote-reply')) {
+      life.news = { term: rpc.term, from: step.input.from, clockMs: step.clockMs };
+    }
+  }
+
+  checkNews(one: Case, term: number): Finding | undefined {
+    const { news } = one.record.life;
+    if (news === undefined || term >= news.term || one.step.clockMs < news.clockMs + this.#graceMs) return undefined;
+    return finding(
+      one,
+      'ignores-higher-term',
+      `stays in term ${term}, although ${news.from} has told it of term ${news.term}.`,
+    );
+  }
+
+  checkCampaign(one: Case, rpc: RpcOf<'vote'>): Finding | undefined {
+    const { term, last } = rpc;
+    const { step, record, entries } = one;
+    if (term < record.life.term || term === record.life.campaign?.term) return undefined;
+    const earlier = record.votes.get(term);
+    const found =
+      checkNotStale(one, term, 'term-goes-back', 'starts an election') ??
+      (earlier === undefined ? undefined : this.#vote(one, term, step.node));
+    record.life.term = term;
+    record.life.campaign = { term, last: last && entries.at(last) };
+    return found ?? this.checkLastEntry(one, rpc);
+  }
+
+  /** Checks the end of its log that a node names when it asks for votes. */
+  checkLastEntry(one: Case, rpc: RpcOf<'vote' | 'pre-vote'>): Finding | undefined {
+    const { step, record, entries } = one;
+    const { last } = rpc;
+    const { installed, heardMs } = record.life;
+    // A pre-vote changes no term, so it can still wait to be sent while a leader changes the log.
+    if (last === undefined || (rpc.kind === 'pre-vote' && step.clockMs < heardMs + this.#graceMs)) return undefined;
+    const own = step.reported.log && endOf(step.reported.log);
+    const says = `its ${nameRpc(rpc)} names ${nameEntry(last)} as its last`;
+    if (own !== undefined && (own.index !== last.index || own.term !== last.term)) {
+      return finding(one, 'wrong-last-entry', `has ${nameEntry(own)} at the end of its log, but ${says}.`);
+    }
+    if (!entries.mayHave(step.node, last)) {
+      return finding(one, 'wrong-last-entry', `never had that entry, but ${says}.`);
+    }
+    if (installed !== undefined && last.index > installed.index && last.term < installed.term) {
+      const what = `keeps older entries after a snapshot that ends with ${nameEntry(installed)}: ${says}.`;
+      return finding(one, 'snapshot-keeps-conflict', what);
+    }
+    return last.index < record.entry.index || isNewer(record.entry, last) ? lostEntry(one, says) : undefined;
+  }
+
+  /** A candidate has promised its own vote once it answers a request, because Figure 2 asks for the save only then. */
+  noteReply(one: Case): Finding | undefined {
+    const { campaign } = one.record.life;
+    return campaign === undefined || one.step.isCutShort ? undefined : this.#vote(one, campaign.term, one.step.node);
+  }
+
+  checkGrant(one: Case, { to, rpc, request }: Send): Finding | undefined {
+    const { step, record } = one;
+    const { term } = request ?? rpc;
+    record.life.term = Math.max(record.life.term, request === undefined ? 0 : rpc.term);
+    // The reply has the term in which its handler ran.
+    if (request !== undefined && rpc.term > record.life.before.term) {
+      record.life.before = { ...record.life.before, term: rpc.term };
+    }
+    const found =
+      (request && checkNotStale(one, term, 'stale-vote', `votes for ${to}, a candidate`)) ?? this.#vote(one, term, to);
+    if (found !== undefined) return found;
+    const grants = this.#grants.get(`${term}/${to}`) ?? new Set();
+    const isRepeated = grants.has(step.node);
+    this.#grants.set(`${term}/${to}`, grants.add(step.node));
+    promiseTerm(one, term);
+    const last = request?.kind === 'vote' ? request.last : undefined;
+    const own = step.reported.log === undefined ? record.entry : endOf(step.reported.log);
+    if (last === undefined || isRepeated || !isNewer(own, last)) return undefined;
+    const what = `votes for ${to}, whose log ends with ${nameEntry(last)}, although it has ${nameEntry(own)} itself.`;
+    const isLost = step.reported.log === undefined && record.suspect !== 'drops-matching-entries';
+    return finding(one, isLost ? record.suspect : 'vote-for-older-log', what);
+  }
+
+  /** The node acts as the leader of that term. */
+  checkLeader(one: Case, term: number): Finding | undefined {
+    const { step, record, entries } = one;
+    const known = entries.leaders.get(term)?.node;
+    if (known === step.node) return undefined;
+    const { campaign } = record.life;
+    if (campaign !== undefined && campaign.term < term) {
+      const what = `leads term ${term}, in which it was no candidate. It has adopted that term, but has not become a follower.`;
+      return finding(one, 'ignores-higher-term', what);
+    }
+    const voters = [...(this.#grants.get(`${term}/${step.node}`) ?? [])].filter((voter) => voter !== step.node);
+    if (voters.length + 1 < entries.majority) {
+      const votes = `${pluralize(voters.length + 1, 'vote')} (${listed(['its own', ...voters])})`;
+      return finding(one, 'leads-without-majority', `leads term ${term} with ${votes}. It needs ${entries.majority}.`);
+    }
+    if (known !== undefined) return finding(one, 'two-leaders', `and ${known} both lead term ${term}.`);
+    entries.leaders.set(term, { node: step.node, last: campaign?.last ?? entries.root });
+    promiseTerm(one, term);
+    return this.#vote(one, term, step.node);
+  }
+
+  #vote(one: Case, term: number, candidate: NodeId): Finding | undefined {
+    const { record, step } = one;
+    const earlier = record.votes.get(term);
+    if (earlier === undefined) {
+      record.votes.set(term, { candidate, life: record.life });
+      record.hasAnsweredUnsaved = step.isCutShort;
+    }
+    if (earlier === undefined || earlier.candidate === candidate) return undefined;
+    const [first, second] = [earlier.candidate, candidate].map((id) => (id === step.node ? 'itself' : id));
+    if (earlier.life === record.life) {
+      return finding(one, 'votes-twice', `votes for ${first} and then for ${second} in term ${term}.`);
+    }
+    const what = `votes for ${first} in term ${term}, restarts, and votes for ${second} in the same term.`;
+    return finding(one, lostInRestart(one, 'vote-not-saved'), what);
+  }
+}

@@ -1,0 +1,89 @@
+import { durationOf } from '../../../base/text.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { notLate } from '../../../timeline/run/links.ts';
+import type { Director } from '../director.ts';
+import type { Step } from '../program/step.ts';
+import { explainStall } from '../rules/stall.ts';
+import { asksForVotes, is, receives } from './moves.ts';
+
+// The goals of a cluster. These judge only while all clocks of the nodes concerned run.
+
+/** How many election timeouts a healthy majority gets. Split votes that often in a row are no chance. */
+const PATIENCE = 40;
+
+/** Ends all faults. The cluster must then elect a leader, and with `hasWrites` apply a new write on all nodes. */
+export function recover(director: Director, hasWrites: boolean): void {
+  const { world } = director.play;
+  director.endInterceptions();
+  const hasLinkFaults = world.cuts.size + Object.keys(world.flaps).length + Object.keys(world.clogs).length > 0;
+  if (hasLinkFaults) director.act({ type: 'heal', links: undefined });
+  if (director.run.actions.some(({ action }) => action.type === 'set-links')) {
+    const quality = { reordering: notLate, replay: notLate, ...director.run.config.network };
+    director.act({ type: 'set-links', links: undefined, quality });
+  }
+  for (const node of director.nodes) {
+    if (world.machines[node]?.writes !== 'kept') director.act({ type: 'set-disk', nodes: [node], writes: 'kept' });
+  }
+  // A node whose save has just failed is down a moment later.
+  director.wait(0.002);
+  for (const node of director.nodes) {
+    const status = director.play.world.machines[node]?.status;
+    if (status !== 'up') director.act({ type: status === 'down' ? 'revive' : 'resume', node });
+  }
+  expectProgress(director, director.nodes, hasWrites);
+}
+
+/** These nodes are a majority, and reach each other. */
+export function expectProgress(director: Director, nodes: readonly NodeId[], hasWrites: boolean): void {
+  const { electionMs, heartbeatMs } = director.subject;
+  const { play } = director;
+  const steps = director.watch();
+  director.runClocks(...nodes);
+  // A leader may repair one entry for each heartbeat, and then send one for each.
+  const writes = director.run.actions.filter(({ action }) => action.type === 'request').length;
+  const endUs = play.nowUs + 1_000 * (PATIENCE * electionMs + 4 * (writes + PATIENCE) * heartbeatMs);
+  const commands = new Set<string>();
+  const done = new Set<NodeId>();
+  const heard = new Map<NodeId, number>();
+  const leaderOf = (): NodeId | undefined =>
+    nodes.find((leader) => {
+      const { role, term } = director.stateOf(leader);
+      return (
+        role === 'leader' &&
+        nodes.every((node) => node === leader || (heard.get(node) === term && director.stateOf(node).term === term))
+      );
+    });
+  const isDone = ({ node, input, outputs }: Step): boolean => {
+    if (input.type === 'message' && (input.rpc.kind === 'append' || input.rpc.kind === 'snapshot')) {
+      heard.set(node, input.rpc.term);
+    }
+    if (outputs.some((output) => output.type === 'apply' && commands.has(output.command ?? ''))) done.add(node);
+    return commands.size === 0 ? leaderOf() !== undefined : nodes.every((one) => done.has(one));
+  };
+  while (play.nowUs < endUs) {
+    const isMet = director.waitFor(isDone, 4 * electionMs);
+    if (isMet && (!hasWrites || commands.size > 0)) return;
+    // A write can be lost with its leader, so there is a new one now and then.
+    const leader = leaderOf() ?? nodes.find((node) => director.stateOf(node).role === 'leader');
+    if (hasWrites && leader !== undefined) commands.add(director.write(leader));
+  }
+  play.fail(explainStall({ steps: steps(), nodes, commands, majority: (director.nodes.length >> 1) + 1 }));
+}
+
+/** All nodes follow a leader, and nothing fails. So no node may start an election. */
+export function expectCalm(director: Director): void {
+  const { electionMs } = director.subject;
+  const { steps } = director.play;
+  director.runClocks(...director.nodes);
+  if (!director.waitFor(asksForVotes, 5 * electionMs)) return;
+  const step = steps.filter(asksForVotes).at(-1);
+  if (step === undefined) return;
+  const { node, atUs, before } = step;
+  if (before.role === 'leader') {
+    director.play.fail({ rule: 'timer-not-reset', node, what: `${node} starts an election while it leads.` });
+  }
+  const heardUs = steps.filter(receives(is('append', undefined, node))).map((one) => one.atUs);
+  const silenceUs = atUs - (heardUs.at(-1) ?? 0);
+  const what = `${node} starts an election ${durationOf(silenceUs)} after the last AppendEntries, although the leader and the network are healthy.`;
+  director.play.fail({ rule: silenceUs > electionMs * 400 ? 'no-heartbeats' : 'timer-not-reset', node, what });
+}

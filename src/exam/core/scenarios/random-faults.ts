@@ -1,0 +1,70 @@
+import { isRecord } from '../../../base/guards.ts';
+import { createRandom } from '../../../raft/random.ts';
+import { drawFaultRates, type FaultRates } from '../../../sim/fuzz/draw-config.ts';
+import { drawFaults } from '../../../sim/fuzz/draw-run.ts';
+import { drawInteger, pick } from '../../../sim/fuzz/draw.ts';
+import { at, type FaultName } from '../../../sim/fuzz/faults.ts';
+import type { TimedAction } from '../../../timeline/run/action.ts';
+import { MAX_DELAY_MS } from '../../../timeline/run/run-schema.ts';
+import { defaultRunConfig, type Run, RUN_VERSION } from '../../../timeline/run/run.ts';
+import { nodeIds } from '../../../timeline/run/world.ts';
+import type { Subject } from '../subject.ts';
+
+const anyProgram: readonly FaultName[] = [
+  'pause',
+  'clock-drift',
+  'clock-jump',
+  'partition',
+  'isolate',
+  'one-way-cut',
+  'bridge',
+  'flapping',
+  'clogged',
+  'rough-water',
+  'rough-links',
+];
+const withDisk: readonly FaultName[] = ['crash', 'restart', 'power-failure', 'failed-write'];
+
+/** The longest timeout for which the fuzzer draws its times. */
+const DRAWN_FOR_MS = defaultRunConfig.electionTimeoutMs.max;
+
+/** Draws a run with the faults of our own fuzzer, as far as the program has begun their stages. Its times are scaled to the program's. */
+export function drawRandomRun(seed: number, { has, electionMs }: Subject): Run {
+  const random = createRandom(seed, 'exam');
+  const names = new Set<string>([...anyProgram, ...(has.crashes ? withDisk : [])]);
+  const rates: FaultRates = {
+    ...Object.fromEntries(Object.entries(drawFaultRates(seed)).filter(([name]) => names.has(name))),
+    ...(has.snapshots && { snapshot: drawInteger(random, 50, 600) }),
+  };
+  const network = { latency: { meanMs: 8, spreadMs: 5 }, loss: 0, duplication: 0 };
+  const config = { ...defaultRunConfig, nodes: pick(random, [3, 3, 4, 5, 5]), network };
+  const endMs = drawInteger(random, 1_500, 5_000);
+  const actions = drawFaults(seed, { config, nodes: nodeIds(config.nodes), expendable: [] }, rates, endMs);
+  for (let [atMs, count] = [drawInteger(random, 200, 500), 1]; has.replication && atMs < endMs; count += 1) {
+    const operation = { type: 'set', key: 'x', value: String(count) } as const;
+    actions.push(at(atMs, { type: 'request', client: 'c1', requestId: `r${count}`, operation }));
+    atMs += drawInteger(random, 1, 250);
+  }
+  const scale = electionMs / DRAWN_FOR_MS;
+  return {
+    format: 'whitewater-run',
+    version: RUN_VERSION,
+    seed,
+    config: { ...config, network: scaled(network, scale) },
+    actions: actions
+      .map(({ atUs, action }): TimedAction => ({ atUs: Math.round(atUs * scale), action: scaled(action, scale) }))
+      .sort((one, other) => one.atUs - other.atUs),
+    untilUs: Math.round(endMs * 1_000 * scale),
+  };
+}
+
+/** A copy in which all fields in milliseconds are scaled. */
+function scaled<Value extends object>(value: Value, scale: number): Value {
+  const changes = Object.entries(value).flatMap(([name, part]: [string, unknown]): [string, unknown][] => {
+    if (typeof part === 'number' && name.endsWith('Ms')) {
+      return [[name, Math.min(MAX_DELAY_MS, Math.ceil(part * scale))]];
+    }
+    return isRecord(part) && !Array.isArray(part) ? [[name, scaled(part, scale)]] : [];
+  });
+  return { ...value, ...Object.fromEntries(changes) };
+}

@@ -1,0 +1,226 @@
+import { listed } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { defaultRunConfig, type RunConfig } from '../../timeline/run/run.ts';
+import { Director, NotReached } from './director.ts';
+import { type ExamPlay, PlayEnded } from './exam-play.ts';
+import { explainUnknownName, omittedFields } from './message-fields.ts';
+import { Dialect, type Mapping, type Shifts } from './program/dialect.ts';
+import { type Program, ProgramError, readAnswer } from './program/protocol.ts';
+import { commandIn, readRpc, type Rpc, shapeOf } from './program/rpc.ts';
+import { sendsOf, type Step } from './program/step.ts';
+import { applies, asksForVotes, elect, is, receives, restart, sends } from './scenarios/moves.ts';
+import { latencyMsOf, type Subject } from './subject.ts';
+import { untilEnded } from './trial.ts';
+
+/** A node that does not ask for votes within this time never does. */
+const MAX_ELECTION_MS = 60_000;
+
+/** Nor does it after so many other messages. Waiting longer would fill the play. */
+const MAX_UNANSWERED = 10_000;
+
+/** The survey reads all indexes this much higher, so that an index of -1 stays visible. */
+const MARGIN = 2;
+
+/** The scale of all runs follows from the survey. So its seed is fixed, and the seed of a run is enough to repeat that run. */
+const SEED = 1;
+
+export interface Survey {
+  readonly subject: Subject;
+  /** Its play has a finding if the program has failed. */
+  readonly director: Director;
+  /** The program has failed before all stages were seen. */
+  readonly isCutShort: boolean;
+  /** The program uses a field or a message under an unknown name, so it cannot be judged. */
+  readonly unknownName: string | undefined;
+  /** The program sends messages that the exam does not understand. */
+  readonly hint?: string;
+}
+
+export function scenarioConfig(subject: Pick<Subject, 'electionMs'>, nodes: number): RunConfig {
+  const network = { latency: { meanMs: latencyMsOf(subject), spreadMs: 0 }, loss: 0, duplication: 0 };
+  return { ...defaultRunConfig, nodes, network };
+}
+
+/** Watches a program without judging it, to learn its timeouts, its numbering and the stages that it has begun. */
+export function survey(program: Program, mapping: Mapping): Survey {
+  const has = { elections: false, replication: false, crashes: false, snapshots: false, random: false };
+  const margins = { log: MARGIN, vote: MARGIN, apply: MARGIN };
+  const dialect = new Dialect(mapping, margins);
+  // The director keeps this object, so each later move waits by the times that were measured before it.
+  const learned = { program, dialect, electionMs: 60, heartbeatMs: 20, reportsLog: false, has };
+  const director = new Director({ subject: learned, seed: SEED, config: scenarioConfig(learned, 5), isJudged: false });
+  const { steps } = director.play;
+  let reaching: keyof typeof has = 'elections';
+  try {
+    learned.electionMs = measureTimeouts(director, director.nodes);
+    const hasCandidates = steps.some(asksForVotes);
+    // A node that deadlocks has begun the stage. Its scenarios will name the deadlock.
+    const isBlocked = (node: NodeId): boolean => director.play.machineOf(node).blocked !== undefined;
+    has.elections = hasCandidates || director.nodes.some(isBlocked);
+    if (hasCandidates) {
+      const leader = findLeader(director);
+      const followers = director.nodes.filter((node) => node !== leader);
+      learned.heartbeatMs = measureHeartbeats(director, leader);
+      reaching = 'replication';
+      has.replication = replicates(director, leader) || isBlocked(leader);
+      reaching = 'snapshots';
+      has.snapshots =
+        has.replication && !isBlocked(leader) && (compacts(director, leader, followers) || isBlocked(leader));
+      director.runClocks(...director.nodes);
+      learned.electionMs = Math.max(learned.electionMs, measureTimeouts(director, followers));
+    }
+  } catch (error) {
+    // The scenarios of that stage will meet the same error.
+    if (error instanceof PlayEnded) has[reaching] = true;
+    else if (!(error instanceof NotReached)) throw error;
+  }
+  has.crashes = steps.some(({ outputs }) => outputs.some(({ type }) => type === 'save'));
+  has.random = has.elections;
+  const reportsLog = steps.some(({ reported }) => reported.log !== undefined);
+  const isCutShort = director.play.finding !== undefined;
+  const bodies = bodiesOf(director.play, dialect);
+  const shapes = bodies.map((body) => shapeOf(body, dialect));
+  const omitted = omittedFields(shapes);
+  const withZeros = new Dialect(mapping, { ...margins, omitted });
+  const rpcs = bodies.map((body) => readRpc(body, withZeros));
+  const subject = { ...learned, reportsLog, dialect: new Dialect(mapping, { ...shiftsOf(rpcs, steps), omitted }) };
+  const appliers = director.nodes.filter((node) => steps.some(applies(node, 'x=1'))).length;
+  const unknownName =
+    explainUnknownName({ shapes, appliers, isCutShort }, dialect) ??
+    explainOwnCount(rpcs, steps, subject.dialect.shifts);
+  if (has.crashes && !isCutShort) restartAll(director);
+  const names = [
+    ...new Set(steps.flatMap(sendsOf).flatMap(({ rpc }) => (rpc.kind === 'other' ? [rpc.name] : []))),
+  ].slice(0, 3);
+  const hint = `The nodes send ${listed(names)}, without the fields of Figure 2. A mapping file can name them.`;
+  return {
+    subject,
+    director,
+    isCutShort,
+    unknownName,
+    ...(!has.elections && names.length > 0 && { hint }),
+  };
+}
+
+/** The messages of all answers that can be read. Any other answer is the finding of the play. */
+function bodiesOf({ exchanges, nodes }: ExamPlay, dialect: Dialect): readonly unknown[] {
+  return exchanges.flatMap(({ answer }) => {
+    try {
+      const bodies = readAnswer(answer, nodes).effects.flatMap((effect) =>
+        effect.type === 'send' ? [effect.body] : [],
+      );
+      for (const body of bodies) readRpc(body, dialect);
+      return bodies;
+    } catch (error) {
+      if (error instanceof ProgramError) return [];
+      throw error;
+    }
+  });
+}
+
+/** The survey is played twice, so this shows whether a start from a disk is deterministic. */
+function restartAll(director: Director): void {
+  untilEnded(() => {
+    restart(director, ...director.nodes);
+    director.wait(director.subject.electionMs);
+  });
+}
+
+/** Cuts all nodes off, and returns a little more than the longest time until one of these asks for votes. */
+function measureTimeouts(director: Director, nodes: readonly NodeId[]): number {
+  const fromUs = director.play.nowUs;
+  const waiting = new Set(nodes);
+  let longestMs = director.subject.electionMs / 1.25;
+  let messages = 0;
+  director.connect();
+  const isLast = (step: Step): boolean => {
+    messages += sendsOf(step).length;
+    if (asksForVotes(step) && waiting.delete(step.node)) longestMs = Math.max(longestMs, (step.atUs - fromUs) / 1_000);
+    return waiting.size === 0 || messages > MAX_UNANSWERED;
+  };
+  director.waitFor(isLast, fromUs === 0 ? MAX_ELECTION_MS : 20 * director.subject.electionMs);
+  return Math.ceil(1.25 * longestMs);
+}
+
+/** Lets the nodes elect one by themselves. If they cannot, or keep changing it, only the clock of n1 runs. */
+function findLeader(director: Director): NodeId {
+  const { electionMs } = director.subject;
+  director.connect(director.nodes);
+  director.waitFor(receives(is('append')), 10 * electionMs);
+  director.wait(electionMs);
+  const leader = director.nodes.find((node) => director.stateOf(node).role === 'leader');
+  if (leader !== undefined && !director.waitFor(asksForVotes, 2 * electionMs)) return leader;
+  elect(director, 'n1');
+  return 'n1';
+}
+
+function measureHeartbeats(director: Director, leader: NodeId): number {
+  const { electionMs } = director.subject;
+  const steps = director.watch();
+  director.wait(2 * electionMs);
+  const moments = steps()
+    .filter(receives(is('append', leader, leader === 'n1' ? 'n2' : 'n1')))
+    .map(({ atUs }) => atUs);
+  const gapsUs = moments.slice(1).map((atUs, place) => atUs - (moments[place] ?? 0));
+  return Math.ceil(gapsUs.length === 0 ? electionMs / 3 : Math.max(...gapsUs) / 1_000);
+}
+
+function replicates(director: Director, leader: NodeId): boolean {
+  const steps = director.watch();
+  director.write(leader);
+  director.wait(2 * director.subject.electionMs);
+  const hasEntries = sends(({ rpc }) => rpc.kind === 'append' && rpc.entries.length > 0);
+  return steps().some((step) => hasEntries(step) || step.after.log.entries.length > step.before.log.entries.length);
+}
+
+function compacts(director: Director, leader: NodeId, followers: readonly NodeId[]): boolean {
+  const machine = director.play.machineOf(leader);
+  const before = JSON.stringify(machine.disk);
+  director.runClocks(leader, ...followers.slice(1));
+  director.connect([leader, ...followers.slice(1)]);
+  director.write(leader);
+  director.wait(director.subject.electionMs);
+  const written = JSON.stringify(machine.disk);
+  const steps = director.watch();
+  director.act({ type: 'snapshot', node: leader });
+  director.connect(director.nodes);
+  director.wait(director.subject.electionMs);
+  const hasSaved = written !== before && JSON.stringify(machine.disk) !== written;
+  return (
+    hasSaved || steps().some((step) => sends(is('snapshot'))(step) || (step.reported.log?.base.index ?? 0) > MARGIN + 1)
+  );
+}
+
+/** All logs are empty at first. So the lowest index in each kind of message is the one before the first entry. */
+function shiftsOf(rpcs: readonly Rpc[], steps: readonly Step[]): Shifts {
+  const shiftOf = (indexes: readonly (number | undefined)[]): number => {
+    const known = indexes.filter((index) => index !== undefined);
+    return known.length === 0 ? 0 : MARGIN - known.reduce((one, other) => Math.min(one, other));
+  };
+  const log = shiftOf(rpcs.map((rpc) => (rpc.kind === 'append' ? rpc.prev?.index : undefined)));
+  const vote = shiftOf(
+    rpcs.map((rpc) => (rpc.kind === 'vote' || rpc.kind === 'pre-vote' ? rpc.last?.index : undefined)),
+  );
+  const sent = rpcs
+    .flatMap((rpc) => (rpc.kind === 'append' ? rpc.entries : []))
+    .find((entry) => commandIn(entry)?.includes('x=1') === true);
+  const applied = steps
+    .flatMap(({ outputs }) => outputs)
+    .find((output) => output.type === 'apply' && output.command === 'x=1');
+  // A log that starts at 0 can still count from 1 for its service.
+  const countsFromOne = sent !== undefined && applied?.type === 'apply' && applied.index === sent.index + log;
+  return { log, vote, apply: countsFromOne ? 0 : log };
+}
+
+/** A solution of the Go lab can hide its no-ops from the service, which takes no gaps, by a count of its own. Its applied entries cannot be judged. */
+function explainOwnCount(rpcs: readonly Rpc[], steps: readonly Step[], { log }: Shifts): string | undefined {
+  const first = steps.flatMap(({ outputs }) => outputs).find((output) => output.type === 'apply');
+  const sent = rpcs
+    .flatMap((rpc) => (rpc.kind === 'append' ? rpc.entries : []))
+    .find((entry) => commandIn(entry) === 'x=1');
+  const index = (sent?.index ?? 0) - MARGIN + log;
+  if (first?.skipsNothing !== true || first.command !== 'x=1' || first.index - MARGIN !== 1 || index <= 1) {
+    return undefined;
+  }
+  return `The first write is entry ${index} of the log, but the service gets it as entry 1. The exam needs the same index in both.`;
+}

@@ -1,0 +1,128 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve as resolvePath, sep } from 'node:path';
+import type { GoBinary } from '../../core/go-lab/go-program.ts';
+import { BuildError } from '../script-file.ts';
+import { collectSources, type LabSources, MAIN_FOLDER } from './lab-sources.ts';
+
+/** The second number of the oldest version of Go that was tested. */
+const MIN_VERSION = 22;
+const MAX_LINES = 20;
+
+/** Nothing is downloaded, and no setting of the person's own project applies. */
+const goSettings = {
+  GOOS: 'js',
+  GOARCH: 'wasm',
+  GO111MODULE: 'on',
+  GOFLAGS: '-mod=mod',
+  GOPROXY: 'off',
+  GONOPROXY: 'none',
+  GOSUMDB: 'off',
+  GOTOOLCHAIN: 'local',
+  GOWORK: 'off',
+  CGO_ENABLED: '0',
+};
+
+/** Builds a lab with the person's own Go, outside their folder. It keeps the last binary until a file changes. */
+export class LabBuilder {
+  readonly #folder: string;
+  #paths: readonly string[] = [];
+  #last: { readonly key: string; readonly binary: GoBinary } | undefined;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** The person's files that a build reads. While the lab cannot be found, they are the last known ones. */
+  files(): readonly string[] {
+    try {
+      this.#paths = collectSources(this.#folder).paths;
+    } catch (error) {
+      if (!(error instanceof BuildError)) throw error;
+    }
+    return this.#paths;
+  }
+
+  /** Rejects with a {@link BuildError}. */
+  async build(signal: AbortSignal): Promise<GoBinary> {
+    const sources = collectSources(this.#folder);
+    const key = JSON.stringify([...sources.texts]);
+    if (this.#last?.key === key) return this.#last.binary;
+    const root = await mkdtemp(join(tmpdir(), 'whitewater-lab-'));
+    try {
+      const binary = await compile(sources, root, signal);
+      this.#last = { key, binary };
+      return binary;
+    } finally {
+      await rm(root, { recursive: true, force: true, maxRetries: 3 });
+    }
+  }
+}
+
+async function compile({ texts, names }: LabSources, root: string, signal: AbortSignal): Promise<GoBinary> {
+  const support = await readSupport(root, signal);
+  for (const [path, text] of texts) {
+    await mkdir(dirname(join(root, path)), { recursive: true });
+    await writeFile(join(root, path), text);
+  }
+  // Without the path of the temporary folder, the cache of Go hits and the binary is always the same.
+  const built = await runGo(
+    ['build', '-trimpath', '-buildvcs=false', '-o', 'lab.wasm', `./${MAIN_FOLDER}`],
+    root,
+    signal,
+  );
+  if (!built.isOk) {
+    const lines = built.text
+      .replaceAll(/^(?:\.[/\\])?(\S+\.go)(?=:)/gm, (_, path: string) => names[path.replaceAll('\\', '/')] ?? path)
+      .split(/\r?\n/)
+      .filter((line) => /^[^#]/.test(line));
+    const advice = built.text.includes('GOPROXY=off')
+      ? ' It imports a module that is not downloaded: run go mod download in your lab.'
+      : '';
+    throw new BuildError([`The lab does not compile.${advice}`, ...lines.slice(0, MAX_LINES)].join('\n'));
+  }
+  return { wasm: new Uint8Array(await readFile(join(root, 'lab.wasm'))), support, files: names };
+}
+
+/** Checks the version of Go, and returns its wasm_exec.js. */
+async function readSupport(folder: string, signal: AbortSignal): Promise<string> {
+  const { isOk, text } = await runGo(['version'], folder, signal);
+  const [version, minor] = /go1\.(\d+)\S*/.exec(text) ?? [];
+  const needed = `The lab needs Go 1.${MIN_VERSION} or newer`;
+  if (!isOk || version === undefined) {
+    throw new BuildError(
+      `${needed}, but ${goCommand()} does not run. Install Go, or set GO to its command.\n${text}`.trim(),
+    );
+  }
+  if (Number(minor) < MIN_VERSION) {
+    throw new BuildError(`${needed}, but ${goCommand()} is ${version}. Install a newer one, or set GO to its command.`);
+  }
+  const home = (await runGo(['env', 'GOROOT'], folder, signal)).text.trim();
+  const path = ['lib', 'misc'].map((part) => join(home, part, 'wasm', 'wasm_exec.js')).find((one) => existsSync(one));
+  if (path === undefined) {
+    throw new BuildError(`The Go in ${home} lacks lib/wasm/wasm_exec.js. Install a complete one.`);
+  }
+  return readFile(path, 'utf8');
+}
+
+function goCommand(): string {
+  const given = process.env['GO'] ?? '';
+  // Go runs in another folder.
+  return given === '' ? 'go' : given.includes(sep) ? resolvePath(given) : given;
+}
+
+function runGo(
+  args: readonly string[],
+  cwd: string,
+  signal: AbortSignal,
+): Promise<{ readonly isOk: boolean; readonly text: string }> {
+  // A Go that is stopped leaves its work folder behind, so that lies in ours.
+  const env = { ...process.env, ...goSettings, GOTMPDIR: cwd };
+  return new Promise((resolve) => {
+    execFile(goCommand(), args, { cwd, signal, env }, (error, stdout, stderr) =>
+      resolve({ isOk: error === null, text: error === null ? stdout : stderr }),
+    );
+  });
+}

@@ -1,0 +1,49 @@
+import { TABLE_SOURCE } from '../timeline/regions/published-table.ts';
+import { listed } from '../base/text.ts';
+import { findTimingWarnings } from '../timeline/run/timing-warnings.ts';
+import { type ExperimentName, experiments, type LabSettings, ownFailover, rangeName } from './experiments.ts';
+import { failoverConfig } from './failover.ts';
+import { loadSettings } from './load.ts';
+import { regionsConfig } from './regions-config.ts';
+
+/** Says what all rows of an experiment have in common, including the times that the lab chose. */
+export function describeConditions(name: ExperimentName, settings: LabSettings): string {
+  const { nodes, latencyMs, syncMs, regions } = settings;
+  const [first] = experiments[name].cases(settings);
+  const parts = [
+    name !== 'size' && name !== 'stragglers' && `${nodes} ${nodes === 1 ? 'node' : 'nodes'}`,
+    regions === undefined
+      ? `${latencyMs} ms one way`
+      : listed([...new Set(Object.values(regions.nodes).slice(0, nodes))]),
+    regions !== undefined &&
+      first?.type === 'load' &&
+      `leader in ${regions.nodes['n1']}, clients in ${regions.clients}`,
+    name !== 'disk' && `${syncMs} ms for a disk sync`,
+    (name === 'disk' || name === 'pre-vote') &&
+      first?.type === 'failover' &&
+      `election timeout ${rangeName(first.settings.electionTimeoutMs)}`,
+    name === 'reads' &&
+      first?.type === 'load' &&
+      `lease ${loadSettings({ ...first.settings, reads: 'lease' }).leases?.durationMs} ms`,
+    'simulated',
+  ];
+  const source = regions !== undefined && regions.table === undefined ? ` Round trips: ${TABLE_SOURCE}.` : '';
+  return `${parts.filter((part) => part !== false).join(', ')}.${source}`;
+}
+
+/** Says why the own timeout, heartbeat or lease cannot work. */
+export function findOwnWarnings(name: ExperimentName, settings: LabSettings): readonly string[] {
+  const { ownTimeoutMs, ownHeartbeatMs, ownLeaseMs } = settings;
+  if (name !== 'timeouts' || (ownTimeoutMs ?? ownHeartbeatMs ?? ownLeaseMs) === undefined) return [];
+  return findTimingWarnings(failoverConfig(ownFailover(settings)));
+}
+
+/** Says why no cluster accepts the own timing. */
+export function findOwnError(name: ExperimentName, settings: LabSettings): string | undefined {
+  const regions = name === 'regions' ? settings.regions : undefined;
+  if (name !== 'timeouts' && regions === undefined) return undefined;
+  const { leases, heartbeatMs } =
+    regions !== undefined ? regionsConfig(regions, settings) : failoverConfig(ownFailover(settings));
+  if (leases === undefined || leases.durationMs > heartbeatMs) return undefined;
+  return `The lease of ${leases.durationMs} ms must be longer than the heartbeat interval of ${heartbeatMs} ms.`;
+}

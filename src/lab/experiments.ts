@@ -1,0 +1,286 @@
+import type { ClientReadMode } from '../kv/command.ts';
+import { type Failover, type FailoverSettings, failoverRun, playFailover, timeoutRanges } from './failover.ts';
+import { regionPresets } from '../timeline/run/region-presets.ts';
+import type { Regions } from '../timeline/regions/regions.ts';
+import { newClusterConfig, type Run } from '../timeline/run/run.ts';
+import { type LoadResult, loadRun, type LoadSettings, playLoad } from './load.ts';
+import { broadcastMs, dataCentre, fitElectionTimeout, type LabMachines } from './machines.ts';
+import { playTenure, type Tenure } from './needless-elections.ts';
+
+/** The settings of an experiment. */
+export interface LabSettings extends LabMachines {
+  /** Another range of election timeouts, virtual milliseconds, beside {@link timeoutRanges}. */
+  readonly ownTimeoutMs?: { readonly min: number; readonly max: number };
+  /** The heartbeat interval that goes with `ownTimeoutMs`. */
+  readonly ownHeartbeatMs?: number | undefined;
+  /** The lease that goes with `ownTimeoutMs`. */
+  readonly ownLeaseMs?: number | undefined;
+}
+
+/** One cluster that an experiment measures with many seeds. */
+export type LabCase = { readonly series: string } & (
+  | { readonly type: 'failover'; readonly settings: FailoverSettings; readonly hasStalls?: boolean }
+  /** `x` is its place on the horizontal axis. */
+  | { readonly type: 'load'; readonly x: number; readonly settings: LoadSettings }
+);
+
+/** The result of one seed. Times are virtual milliseconds. */
+export type LabSample = { readonly seed: number } &
+  /** `tookMs`: until the next leader. Undefined: there was none in time. Some seeds of a case with stalls have a `tenure`. */
+  (
+    | {
+        readonly type: 'failover';
+        readonly tookMs: number | undefined;
+        readonly failover: Failover | undefined;
+        readonly tenure?: Tenure | undefined;
+      }
+    | ({ readonly type: 'load' } & LoadResult)
+  );
+
+export interface Experiment {
+  readonly title: string;
+  readonly question: string;
+  /** A sentence about facts that the plot does not show. */
+  readonly remark?: string;
+  /** The latency unless a person chooses another one. Left out: that of a data centre. */
+  readonly latencyMs?: number;
+  /** The name of the horizontal axis of an experiment with load. */
+  readonly xTitle?: string;
+  readonly cases: (settings: LabSettings) => readonly LabCase[];
+}
+
+const clusterSizes = [3, 5, 7, 9, 11];
+const readShares = [0, 0.5, 0.9, 1];
+
+export const rangeName = ({ min, max }: { readonly min: number; readonly max: number }): string => `${min}–${max} ms`;
+
+function failoverCase(series: string, settings: LabSettings, change: Partial<FailoverSettings>): LabCase {
+  const { nodes, latencyMs, syncMs, regions } = settings;
+  const electionTimeoutMs = fitElectionTimeout(settings);
+  return {
+    type: 'failover',
+    series,
+    settings: { nodes, latencyMs, syncMs, regions, electionTimeoutMs, preVote: false, ...change },
+  };
+}
+
+function loadCase(series: string, x: number, settings: LabSettings, change: Partial<LoadSettings>): LabCase {
+  const { nodes, latencyMs, syncMs, regions } = settings;
+  return {
+    type: 'load',
+    series,
+    x,
+    settings: {
+      nodes,
+      latencyMs,
+      syncMs,
+      regions,
+      clients: 32,
+      readShare: 0,
+      reads: 'log',
+      handlingMs: 0.02,
+      stragglers: 0,
+      batching: true,
+      ...change,
+    },
+  };
+}
+
+const readModes: readonly (readonly [string, ClientReadMode])[] = [
+  ['through the log', 'log'],
+  ['read index', 'read-index'],
+  ['lease', 'lease'],
+  ['follower', 'follower'],
+];
+
+export function ownFailover({ ownTimeoutMs, ownHeartbeatMs, ownLeaseMs, ...machines }: LabSettings): FailoverSettings {
+  const electionTimeoutMs = ownTimeoutMs ?? fitElectionTimeout(machines);
+  return { ...machines, electionTimeoutMs, heartbeatMs: ownHeartbeatMs, leaseMs: ownLeaseMs, preVote: false };
+}
+
+/** The usual ranges, one that fits the machines, and the own timing, each once. */
+function timeoutCases(settings: LabSettings): readonly LabCase[] {
+  const fitted = fitElectionTimeout(settings);
+  const own = ownFailover(settings);
+  const name = `${rangeName(own.electionTimeoutMs)}${(own.heartbeatMs ?? own.leaseMs) === undefined ? '' : ' (own)'}`;
+  return [
+    ...[...timeoutRanges, fitted].map((range) =>
+      failoverCase(rangeName(range), settings, { electionTimeoutMs: range }),
+    ),
+    failoverCase(name, settings, own),
+  ].filter((one, place, all) => all.findIndex(({ series }) => series === one.series) === place);
+}
+
+function withStalls(one: LabCase): LabCase {
+  return one.type === 'failover' ? { ...one, hasStalls: true } : one;
+}
+
+/** The factor for the timeouts of Figure 16, whose broadcast time was 15 ms. The shortest stretched timeout lasts two broadcasts. */
+export function stretchOfPaper(machines: LabMachines): number {
+  return broadcastMs(machines) <= 15 ? 1 : Math.ceil(broadcastMs(machines) / 6);
+}
+
+export const experiments = {
+  timeouts: {
+    title: 'Election timeout',
+    question: 'How long is there no leader after a crash?',
+    remark: 'In this experiment, heartbeats come twice in the shortest timeout, unless you set your own interval.',
+    cases: (settings) => timeoutCases(settings).map(withStalls),
+  },
+  thesis: {
+    title: 'Randomness of the timeout',
+    question: 'How much randomness does the election timeout need? (§9.3, Figure 16)',
+    // On a faster network, timeouts from 150 to 155 ms seldom split the vote.
+    latencyMs: 3,
+    cases: (settings) =>
+      [
+        { min: 150, max: 155 },
+        { min: 150, max: 200 },
+        { min: 12, max: 24 },
+      ]
+        .map(({ min, max }) => ({ min: min * stretchOfPaper(settings), max: max * stretchOfPaper(settings) }))
+        .map((range) => failoverCase(rangeName(range), settings, { electionTimeoutMs: range })),
+  },
+  'pre-vote': {
+    title: 'Pre-vote',
+    question: 'What does pre-vote cost when a leader crashes?',
+    cases: (settings) =>
+      [failoverCase('without pre-vote', settings, {}), failoverCase('with pre-vote', settings, { preVote: true })].map(
+        withStalls,
+      ),
+  },
+  disk: {
+    title: 'Disk latency',
+    question: 'How much do slow disks delay an election?',
+    cases: (settings) => {
+      const syncsMs = [...new Set([settings.syncMs, 5, 20])];
+      // All rows have the timeout of the slowest disk.
+      const slowest = { ...settings, syncMs: Math.max(...syncsMs) };
+      return syncsMs.map((syncMs) =>
+        failoverCase(syncMs === 0 ? 'sync without delay' : `sync in ${syncMs} ms`, slowest, { syncMs }),
+      );
+    },
+  },
+  size: {
+    title: 'Cluster size',
+    question: 'What do more nodes cost?',
+    xTitle: 'nodes',
+    cases: (settings) =>
+      readShares.flatMap((readShare) =>
+        clusterSizes.map((nodes) =>
+          loadCase(`${readShare * 100} % reads`, nodes, settings, { nodes, readShare, reads: 'read-index' }),
+        ),
+      ),
+  },
+  reads: {
+    title: 'Reads',
+    question: 'Which way to read is the fastest?',
+    remark:
+      'The latency is that of reads and writes together. Under load, a read index waits for the round of heartbeats in progress. ' +
+      'Follower reads go to all nodes in turn, or with regions to the nearest node, which can be the leader.',
+    xTitle: '% reads',
+    cases: (settings) =>
+      readModes.flatMap(([name, reads]) =>
+        readShares.map((readShare) => loadCase(name, readShare * 100, settings, { readShare, reads })),
+      ),
+  },
+  stragglers: {
+    title: 'Slow followers',
+    question: 'How many slow followers does a cluster tolerate?',
+    xTitle: 'nodes',
+    cases: (settings) =>
+      (['none', 'one', 'a majority'] as const).flatMap((name) =>
+        clusterSizes.map((nodes) => {
+          const stragglers = { none: 0, one: 1, 'a majority': (nodes + 1) / 2 }[name];
+          return loadCase(`${name} slow`, nodes, settings, { nodes, stragglers });
+        }),
+      ),
+  },
+  batching: {
+    title: 'Batching',
+    question: 'How much does it help to send many entries in one message?',
+    xTitle: 'clients',
+    cases: (settings) =>
+      [true, false].flatMap((batching) =>
+        [1, 4, 16, 50].map((clients) =>
+          loadCase(batching ? 'batches' : 'one entry a message', clients, settings, { clients, batching }),
+        ),
+      ),
+  },
+  regions: {
+    title: 'Regions',
+    question: 'Where should the leader be, and what do reads cost?',
+    // Its tables are not made of series. The folder `regions` measures them.
+    cases: (): readonly LabCase[] => [],
+  },
+} satisfies Readonly<Record<string, Experiment>>;
+
+export type ExperimentName = keyof typeof experiments;
+
+export function isExperimentName(name: string): name is ExperimentName {
+  return Object.hasOwn(experiments, name);
+}
+
+export const experimentNames: readonly ExperimentName[] = Object.keys(experiments).filter(isExperimentName);
+
+/** How many clusters a case needs: a crash takes a millisecond, a load several hundred. */
+export const SEEDS: Readonly<Record<LabCase['type'], number>> = { failover: 1_000, load: 4 };
+
+/** Returns the default settings of an experiment. */
+export function settingsOf(name: ExperimentName): LabSettings {
+  const { latencyMs = dataCentre.latencyMs }: Experiment = experiments[name];
+  if (name !== 'regions') return { ...dataCentre, latencyMs };
+  // The disks are those of Play, so that its table has the same figures.
+  const world = regionPresets.find(({ id }) => id === 'world')?.regions;
+  return withRegions({ ...dataCentre, syncMs: newClusterConfig.disk.meanMs }, world);
+}
+
+/** Regions also decide the number of nodes. */
+export function withRegions(settings: LabSettings, regions: Regions | undefined): LabSettings {
+  return { ...settings, regions, nodes: regions === undefined ? settings.nodes : Object.keys(regions.nodes).length };
+}
+
+/** A case ends after that many crashes if none of them had a next leader. Further ones would only take time. */
+export const MAX_LEADERLESS_CRASHES = 10;
+
+export function isLeaderless(sample: LabSample | undefined): boolean {
+  return sample?.type === 'failover' && sample.tookMs === undefined;
+}
+
+/** An experiment for a worker, which plays the seeds `first`, `first + step` and so on. */
+export interface LabTask {
+  readonly name: ExperimentName;
+  readonly settings: LabSettings;
+  readonly first: number;
+  readonly step: number;
+}
+
+/** New samples, each with the position of its case. A worker without more seeds reports `isDone`. */
+export interface LabReport {
+  readonly samples: readonly { readonly place: number; readonly sample: LabSample }[];
+  readonly isDone: boolean;
+}
+
+/** One seed in that many watches a leader among stalls. An odd number, so that two workers share them. */
+const SEEDS_PER_TENURE = 9;
+
+/** Plays one seed of a case. Returns undefined if the cluster had no leader to begin with. */
+export function playSample(one: LabCase, seed: number): LabSample | undefined {
+  if (one.type === 'failover') {
+    const failover = playFailover(one.settings, seed);
+    // A cluster that never had a leader is the worst case of a crash without a successor.
+    const tookUs = failover?.tookUs;
+    const isWatched = one.hasStalls === true && failover !== undefined && seed % SEEDS_PER_TENURE === 1;
+    const tenure = isWatched ? playTenure(one.settings, seed) : undefined;
+    return { type: 'failover', seed, failover, tenure, tookMs: tookUs === undefined ? undefined : tookUs / 1_000 };
+  }
+  const result = playLoad(one.settings, seed);
+  return result && { type: 'load', seed, ...result };
+}
+
+/** Returns the run that shows a sample; undefined if there is nothing to see. */
+export function runOfSample(one: LabCase, sample: LabSample): Run | undefined {
+  if (one.type === 'load') return loadRun(one.settings, sample.seed);
+  const failover = sample.type === 'failover' ? sample.failover : undefined;
+  return failover && failoverRun(one.settings, failover);
+}

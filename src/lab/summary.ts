@@ -1,0 +1,171 @@
+import type { LabCase, LabSample } from './experiments.ts';
+import { electionSettings, leaderLimitUs } from './failover.ts';
+import { type ElectionRate, rateOf } from './needless-elections.ts';
+import { INTERVAL_MS, quantile } from './load.ts';
+import { csvCellOf } from '../base/csv-cell.ts';
+import { listed } from '../base/text.ts';
+
+/** The results of a case so far. Times are virtual milliseconds. */
+export type Summary =
+  | {
+      readonly type: 'failover';
+      readonly series: string;
+      /** The times until the next leader, sorted. */
+      readonly tookMs: readonly number[];
+      readonly withoutLeader: number;
+      /** How long the lab waited for a leader. */
+      readonly limitMs: number;
+      readonly hasStalls?: boolean | undefined;
+      readonly needless?: ElectionRate | undefined;
+    }
+  | {
+      readonly type: 'load';
+      readonly series: string;
+      readonly x: number;
+      readonly seeds: number;
+      /** The sums of all seeds. */
+      readonly requests: number;
+      readonly failed: number;
+      /** The medians of all seeds. */
+      readonly perSecond: number;
+      readonly p50Ms: number;
+      readonly p99Ms: number;
+    };
+
+export function summarize(one: LabCase, samples: readonly LabSample[]): Summary {
+  const { series } = one;
+  if (one.type === 'failover') {
+    const tookMs = samples.flatMap((sample) => (sample.type === 'failover' ? (sample.tookMs ?? []) : []));
+    return {
+      type: 'failover',
+      series,
+      tookMs: sorted(tookMs),
+      withoutLeader: samples.length - tookMs.length,
+      limitMs: leaderLimitUs(electionSettings(one.settings)) / 1_000,
+      hasStalls: one.hasStalls,
+      needless: rateOf(samples.flatMap((sample) => (sample.type === 'failover' ? (sample.tenure ?? []) : []))),
+    };
+  }
+  const loads = samples.filter((sample) => sample.type === 'load');
+  const medianOf = (field: 'perSecond' | 'p50Ms' | 'p99Ms'): number =>
+    quantile(sorted(loads.map((sample) => sample[field])), 0.5) ?? Number.NaN;
+  return {
+    type: 'load',
+    series,
+    x: one.x,
+    seeds: loads.length,
+    requests: loads.reduce((sum, { requests }) => sum + requests, 0),
+    failed: loads.reduce((sum, { failed }) => sum + failed, 0),
+    perSecond: medianOf('perSecond'),
+    p50Ms: medianOf('p50Ms'),
+    p99Ms: medianOf('p99Ms'),
+  };
+}
+
+function sorted(values: readonly number[]): readonly number[] {
+  return [...values].sort((one, other) => one - other);
+}
+
+/** A p99 of fewer values is only their maximum. */
+const MIN_VALUES = 100;
+/** A rate from fewer events can be off by more than a factor of two. */
+const MIN_ELECTIONS = 10;
+
+/** Says why the figures of a row are uncertain. Empty if they are not. */
+export function noteOf(summary: Summary): string {
+  const notes: string[] = [];
+  if (summary.type === 'load') {
+    const { seeds, requests, failed, p99Ms } = summary;
+    if (seeds === 0) return 'not measured';
+    if (requests < MIN_VALUES * seeds) notes.push(`too few requests (${Math.floor(requests / seeds)} a cluster)`);
+    if (p99Ms < INTERVAL_MS) notes.push('the clients limit the throughput');
+    if (failed > 0) notes.push(`times leave out failed requests (${failed})`);
+  } else {
+    const {
+      tookMs: { length },
+      withoutLeader,
+      limitMs,
+      needless,
+    } = summary;
+    if (length === 0) notes.push(withoutLeader === 0 ? 'not measured' : `no leader within ${shown(limitMs / 1_000)} s`);
+    else if (length < MIN_VALUES) notes.push(`too few crashes with a next leader (${length})`);
+    if (length > 0 && withoutLeader > 0) notes.push('times leave out crashes without a next leader');
+    const seen = needless?.seen ?? 0;
+    if (seen > 0 && seen < MIN_ELECTIONS) notes.push(`too few needless elections (${seen})`);
+  }
+  return notes.join('; ');
+}
+
+type Table = readonly (readonly string[])[];
+
+/** Returns the times and the throughput as a table, with its head first. `xTitle` is the name of the column of `x`. */
+export function figuresOf(summaries: readonly Summary[], xTitle = 'x'): Table {
+  const rows = summaries.map((summary): readonly string[] => {
+    if (summary.type === 'load') {
+      const { series, x, perSecond, p50Ms, p99Ms, requests } = summary;
+      return [series, String(x), shown(perSecond), shown(p50Ms), shown(p99Ms), String(requests)];
+    }
+    const { series, tookMs, withoutLeader } = summary;
+    const quantiles = [0.5, 0.9, 0.99, 1].map((share) => shown(quantile(tookMs, share)));
+    return [series, String(tookMs.length + withoutLeader), ...quantiles, String(withoutLeader)];
+  });
+  const head =
+    summaries[0]?.type === 'load'
+      ? ['series', xTitle, 'requests/s', 'p50 ms', 'p99 ms', 'requests']
+      : ['series', 'crashes', 'median ms', 'p90 ms', 'p99 ms', 'worst ms', 'no leader'];
+  return [head, ...rows];
+}
+
+export function hasStalls(summaries: readonly Summary[]): boolean {
+  return summaries.some((one) => one.type === 'failover' && one.hasStalls === true);
+}
+
+/** Returns {@link figuresOf} with the needless elections and the notes. */
+export function tableOf(summaries: readonly Summary[], xTitle?: string): Table {
+  const rates = hasStalls(summaries)
+    ? [['needless elections/h', 'upper bound/h', 'hours watched'], ...summaries.map(rateCells)]
+    : [];
+  const notes = ['note', ...summaries.map(noteOf)];
+  return figuresOf(summaries, xTitle).map((row, place) => row.concat(rates[place] ?? [], notes[place] ?? ''));
+}
+
+function rateCells(summary: Summary): readonly string[] {
+  const { seen, perHour, hours } = (summary.type === 'failover' ? summary.needless : undefined) ?? {};
+  return (seen === 0 ? [undefined, perHour, hours] : [perHour, undefined, hours]).map(shown);
+}
+
+/** Says why rows of the table have no times. Undefined if all measured rows have them. */
+export function explainDashes(summaries: readonly Summary[], nodes: number): string | undefined {
+  const names = summaries.flatMap((one) =>
+    one.type === 'failover' && one.tookMs.length === 0 && one.withoutLeader > 0 ? one.series : [],
+  );
+  if (names.length === 0) return undefined;
+  if (nodes < 3) return 'A cluster of fewer than 3 nodes has no majority after a crash.';
+  return (
+    `With ${listed(names)} no leader was elected. ` +
+    'Elections fail if the timeout runs out before the votes are stored and returned (§5.6).'
+  );
+}
+
+function shown(value: number | undefined): string {
+  if (value === undefined || !Number.isFinite(value)) return '-';
+  return String(Number(value.toPrecision(3)));
+}
+
+/** Formats a table as CSV (RFC 4180). */
+export function csvOf(table: readonly (readonly string[])[]): string {
+  // A dash stands for a missing figure.
+  const cell = (text: string): string => (text === '-' ? text : csvCellOf(text));
+  return table.map((row) => `${row.map(cell).join(',')}\r\n`).join('');
+}
+
+/** Formats each row as a JSON object, with the head as its keys. */
+export function jsonLinesOf([head = [], ...rows]: readonly (readonly string[])[]): string {
+  const valueOf = (text: string): string | number | null => {
+    if (text === '-' || text === '') return null;
+    return Number.isNaN(Number(text)) ? text : Number(text);
+  };
+  return rows
+    .map((row) => `${JSON.stringify(Object.fromEntries(row.map((cell, place) => [head[place], valueOf(cell)])))}\n`)
+    .join('');
+}

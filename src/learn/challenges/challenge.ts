@@ -1,0 +1,150 @@
+import * as v from 'valibot';
+import { listed, oneLine } from '../../base/text.ts';
+import { readYaml, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
+import { ClusterError } from '../../cluster/cluster-control.ts';
+import { parseCondition } from '../stories/conditions.ts';
+import { parseScenarioLine } from '../stories/scenario-line.ts';
+import { findScriptFaults, type StoryFault } from '../stories/script-faults.ts';
+import {
+  lines,
+  MAX_STORY_BYTES,
+  oneOrMore,
+  readItems,
+  readLines,
+  readStoryFile,
+  sharedFields,
+  text,
+  valueAt,
+} from '../stories/story-file.ts';
+import {
+  describeStoryFaults,
+  oneOf,
+  readWrittenSteps,
+  resolveSteps,
+  stepsSchema,
+  type Story,
+} from '../stories/story.ts';
+import { type GoalPart, parseGoalPart } from './goal.ts';
+import { moveNames } from './moves.ts';
+
+/** A story with a goal, as docs/playground/challenges.md describes its file. `summary` is the task. */
+export interface Challenge extends Story {
+  /** The texts of the steps, which are played before a person takes over. */
+  readonly intro: readonly string[];
+  readonly goal: readonly (GoalPart & TextLine)[];
+  /** Conditions that must stay true. */
+  readonly keep: readonly GoalPart[];
+  readonly allowedMoves: readonly string[];
+  /** The constraints, as sentences. */
+  readonly limits: readonly string[];
+  /** Empty if the file has none. */
+  readonly solution: readonly TextLine[];
+  /** The moves of a good solution. Undefined if the file has neither a par nor a solution. */
+  readonly par: number | undefined;
+  readonly hint?: string;
+  /** The rule of Raft that limits the damage. */
+  readonly rule?: string;
+}
+
+const conditions = v.pipe(
+  v.custom((given) => typeof given === 'string' || Array.isArray(given), 'must be a condition or a list of them'),
+  oneOrMore(text),
+);
+const whole = 'must be a whole number from 0';
+const moves = v.optional(oneOrMore(oneOf(moveNames)));
+
+const challengeSchema = v.strictObject(
+  {
+    ...sharedFields,
+    steps: v.optional(stepsSchema, []),
+    goal: v.pipe(conditions, v.minLength(1, 'must have at least one condition')),
+    keep: v.optional(conditions),
+    allow: moves,
+    forbid: moves,
+    par: v.optional(v.pipe(v.number(whole), v.safeInteger(whole), v.minValue(0, whole))),
+    hint: v.exactOptional(text),
+    rule: v.exactOptional(text),
+    solution: v.nullish(v.lazy((given) => (Array.isArray(given) ? oneOrMore(text) : lines))),
+  },
+  'must be an object',
+);
+
+/** Returns true if a story file has a goal or a solution. A file with invalid YAML has the same faults as a story. */
+export function isChallengeFile(yaml: string): boolean {
+  if (yaml.length > MAX_STORY_BYTES) return false;
+  const file = readYaml(yaml, () => true);
+  return !('faults' in file) && ['goal', 'solution'].some((field) => valueAt(file, [field]) !== undefined);
+}
+
+/** Reads a challenge from YAML, or finds all its faults. */
+export function readChallenge(yaml: string): Challenge | { readonly faults: readonly StoryFault[] } {
+  const read = readStoryFile(yaml, challengeSchema, 'The challenge', ['par']);
+  if (!('file' in read)) return read;
+  const { file, world } = read;
+  const start = readLines(file, ['start']);
+  const written = readWrittenSteps(file);
+  const solution = (Array.isArray(valueAt(file, ['solution'])) ? readItems : readLines)(file, ['solution']);
+  const goal = readConditions(file, 'goal');
+  const keep = readConditions(file, 'keep');
+  const scripts = [
+    { do: start, check: [] },
+    ...written.map(({ parts }) => parts),
+    { do: solution.filter((line) => findAwaitedGoal(line.text) === undefined), check: [] },
+  ];
+  const faults = [...[read, goal, keep, ...written].flatMap((one) => one.faults), ...findScriptFaults(scripts, world)];
+  if (read.fields === undefined || faults.length > 0) return { faults };
+  const { allow, forbid = [], ...fields } = read.fields;
+  const allowedMoves = (allow ?? moveNames).filter((name) => !forbid.includes(name));
+  const limits = keep.parts.map(({ words }) => `At all times, ${words}.`);
+  if (allow !== undefined) limits.unshift(`Allowed moves: ${listed(allowedMoves) || 'none'}.`);
+  else if (forbid.length > 0) limits.unshift(`Forbidden moves: ${listed(forbid)}.`);
+  return {
+    ...fields,
+    start,
+    steps: resolveSteps(fields.steps, written),
+    intro: fields.steps.flatMap(({ say, ask }) => (ask ? [say, `${ask.question} ${ask.because}`] : [say])),
+    goal: goal.parts,
+    keep: keep.parts,
+    allowedMoves,
+    limits,
+    solution,
+    par: fields.par ?? (solution.length === 0 ? undefined : solution.filter(isMove).length),
+  };
+}
+
+/** As {@link readChallenge}, but throws a {@link ClusterError} that lists the faults. */
+export function parseChallenge(yaml: string): Challenge {
+  const challenge = readChallenge(yaml);
+  if ('faults' in challenge) throw new ClusterError(describeStoryFaults(challenge.faults));
+  return challenge;
+}
+
+/** Returns the condition of a line such as `until two leaders`, which only challenges know. */
+export function findAwaitedGoal(written: string): GoalPart | undefined {
+  const line = parseScenarioLine(written);
+  if ('error' in line || line.type !== 'until') return undefined;
+  if (!('error' in parseCondition(line.condition, { leader: undefined, events: 0 }))) return undefined;
+  const part = parseGoalPart(line.condition);
+  return 'error' in part ? undefined : part;
+}
+
+function isMove(written: TextLine): boolean {
+  const line = parseScenarioLine(written.text);
+  return 'type' in line && !['wait', 'until', 'show'].includes(line.type);
+}
+
+function readConditions(
+  file: YamlFile,
+  field: 'goal' | 'keep',
+): { readonly parts: Challenge['goal']; readonly faults: readonly StoryFault[] } {
+  const parts: (GoalPart & TextLine)[] = [];
+  const faults: StoryFault[] = [];
+  for (const item of (Array.isArray(valueAt(file, [field])) ? readItems : readLines)(file, [field])) {
+    const part = parseGoalPart(item.text);
+    if ('error' in part) faults.push({ line: item.line, message: part.error });
+    else if (field === 'keep' && (part.isNextStage || part.forUs > 0)) {
+      faults.push({ line: item.line, message: `keep takes neither then nor for, but has “${oneLine(item.text)}”.` });
+    } else parts.push({ ...item, ...part });
+  }
+  return { parts, faults };
+}

@@ -1,0 +1,106 @@
+import { errorMessage } from '../../base/errors.ts';
+import { oneLine } from '../../base/text.ts';
+import type { Run } from '../../timeline/run/run.ts';
+import type { TextLine } from '../../yaml/yaml-file.ts';
+import { ClusterError } from '../../cluster/cluster-control.ts';
+import { describeFailures, playStory, tryStory } from '../stories/play-story.ts';
+import { ScenarioPlayer } from '../stories/scenario-player.ts';
+import { type Challenge, findAwaitedGoal } from './challenge.ts';
+import type { GoalPart } from './goal.ts';
+import { Judge, type Verdict, type Win } from './judge.ts';
+
+/** How long the cluster runs on for a goal, besides the durations in the goal. Virtual microseconds. */
+const PATIENCE_US = 10_000_000;
+
+const NO_SOLUTION = 'The file has no solution to play. Add the field solution, with one command a line.';
+
+interface Solved {
+  /** Ends just after the winning moment. */
+  readonly run: Run;
+  readonly moves: number;
+  readonly win: Win;
+}
+
+interface Unsolved {
+  readonly failures: readonly (TextLine & { readonly found: string })[];
+  /** One failure a line. */
+  readonly description: string;
+}
+
+/** The run up to the moment at which a person takes over. Throws a {@link ClusterError} if it cannot be played. */
+export function startingRun(challenge: Challenge): Run {
+  return playStory(challenge).run;
+}
+
+/** The starting run, continued by the solution. Throws a {@link ClusterError} if that does not reach the goal. */
+export function solutionRun(challenge: Challenge): Run {
+  const played = trySolution(challenge);
+  if ('failures' in played) throw new ClusterError(played.description);
+  return played.run;
+}
+
+/** Plays the solution in the simulator, up to the winning moment. */
+export function trySolution(challenge: Challenge, patienceUs: number = PATIENCE_US): Solved | Unsolved {
+  const start = tryStory(challenge);
+  if ('failures' in start) return { ...start, description: describeFailures(start.failures) };
+  if (challenge.solution.length === 0) return { failures: [], description: NO_SOLUTION };
+  const startUs = start.run.untilUs;
+  const player = new ScenarioPlayer(challenge);
+  for (const lines of [challenge.start, ...challenge.steps.map((step) => step.do)]) {
+    for (const { text } of lines) player.step(text);
+    player.pause();
+  }
+  const judge = new Judge(challenge, startUs);
+  for (const line of challenge.solution) {
+    const error = playLine(player, line, challenge, startUs);
+    const { win, broken } = catchUp(judge, player);
+    if (win !== undefined) break;
+    const found = broken ?? error;
+    if (found !== undefined) return fail('fails in the solution', [{ ...line, found }]);
+  }
+  const { win, moves, parts, broken } = awaitGoal(judge, player, challenge.goal, patienceUs);
+  if (win !== undefined) return { run: { ...player.outcome().run, untilUs: win.atUs + 1 }, moves, win };
+  const missed = challenge.goal.flatMap(({ line, text }, at) =>
+    parts[at]?.isMet === true && broken === undefined
+      ? []
+      : [{ line, text, found: broken ?? `After the solution, ${parts[at]?.found}.` }],
+  );
+  return fail('is not reached', missed);
+}
+
+/** Returns why the line cannot be played. */
+function playLine(player: ScenarioPlayer, line: TextLine, challenge: Challenge, startUs: number): string | undefined {
+  const awaited = findAwaitedGoal(line.text);
+  if (awaited !== undefined) {
+    const goal = [{ ...line, ...awaited }];
+    const judge = new Judge({ ...challenge, goal }, startUs, player.view.eventCount);
+    const { win, parts } = awaitGoal(judge, player, goal, PATIENCE_US);
+    return win === undefined ? `After ten seconds of virtual time, ${parts[0]?.found}.` : undefined;
+  }
+  try {
+    player.step(line.text);
+    return undefined;
+  } catch (error) {
+    return errorMessage(error);
+  }
+}
+
+function catchUp(judge: Judge, player: ScenarioPlayer): Verdict {
+  const { events, run } = player.outcome();
+  return judge.add(events.slice(judge.eventCount), run.untilUs);
+}
+
+function awaitGoal(judge: Judge, player: ScenarioPlayer, goal: readonly GoalPart[], patienceUs: number): Verdict {
+  const endUs = goal.reduce((sum, { forUs }) => sum + forUs, player.outcome().run.untilUs + patienceUs);
+  let verdict = catchUp(judge, player);
+  while (verdict.win === undefined && verdict.broken === undefined && player.outcome().run.untilUs < endUs) {
+    player.step('wait 50ms');
+    verdict = catchUp(judge, player);
+  }
+  return verdict;
+}
+
+function fail(predicate: string, failures: Unsolved['failures']): Unsolved {
+  const lines = failures.map(({ line, text, found }) => `Line ${line}: “${oneLine(text)}” ${predicate}. ${found}`);
+  return { failures, description: lines.join('\n') };
+}

@@ -1,0 +1,59 @@
+import type { MembershipChange } from '../../raft/membership-change.ts';
+import { planCutsOfNewNodes } from '../../timeline/run/region-actions.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import { cannotStart, unknownNode } from '../../timeline/input/validate-action.ts';
+import { nextNode } from '../../timeline/run/world.ts';
+import type { View } from '../../timeline/view/view.ts';
+import { leaderOf } from '../../cluster/cluster-control.ts';
+import { parseScenarioCommand, type ScenarioLine } from './scenario-line.ts';
+
+type Planned = readonly Action[] | { readonly error: string };
+
+/** The actions that a line means in this state of the cluster. A request gets `requestId`. */
+export function planActions(line: ScenarioLine, view: View, requestId: string): Planned {
+  if (line.type === 'command') return planCommand(line, view, requestId);
+  if (line.type === 'action') {
+    const { action } = line;
+    const { nodes } = view.world;
+    const error = action.type === 'start-node' ? cannotStart(action.node, nodes) : unknownNode(action, nodes);
+    return error === undefined ? [action] : { error };
+  }
+  if (line.type !== 'change-message') return [];
+  const { messageType, from, to, change } = line;
+  const message = view.messages.find(
+    (one) => one.from === from && one.to === to && one.delivery === 'sent' && one.message.type === messageType,
+  );
+  if (message === undefined) return { error: 'There is no such message in flight.' };
+  return [{ type: 'change-message', messageId: message.messageId, from, to, change }];
+}
+
+/** `follower` means the first running node that does not lead. */
+function planCommand(
+  { client, command }: Extract<ScenarioLine, { readonly type: 'command' }>,
+  view: View,
+  requestId: string,
+): Planned {
+  const leader = leaderOf(view);
+  const follower = view.world.nodes.find((id) => id !== leader && view.world.machines[id]?.status === 'up');
+  const wanted = parseScenarioCommand(command, view.world.nodes, leader, follower, view.world);
+  if ('error' in wanted) return wanted;
+  if (wanted.type === 'action') return [wanted.action];
+  if (wanted.type === 'operation') return [{ type: 'request', client, requestId, operation: wanted.operation }];
+  if (wanted.type === 'transfer') return [{ type: 'transfer', from: leader ?? 'n1', to: wanted.to }];
+  if (wanted.type === 'membership') return planChange(wanted.change, view);
+  const type = wanted.voter ? 'add-voter' : 'add-learner';
+  return planChange({ type, node: wanted.node ?? nextNode(view.world), ...(wanted.force && { force: true }) }, view);
+}
+
+/** Starts the nodes that do not exist yet first. */
+function planChange(change: MembershipChange, view: View): readonly Action[] {
+  const named = change.type === 'set-voters' ? change.voters : 'node' in change ? [change.node] : [];
+  const starts = named
+    .filter((node) => !view.world.nodes.includes(node))
+    .map((node): Action => ({ type: 'start-node', node }));
+  return [
+    ...starts,
+    ...planCutsOfNewNodes(view.world, starts),
+    { type: 'change-membership', from: leaderOf(view) ?? 'n1', change },
+  ];
+}

@@ -1,0 +1,133 @@
+import * as v from 'valibot';
+import { closestWord } from '../../base/closest-word.ts';
+import { countOf, oneLine } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { Action, MessageChange } from '../../timeline/run/action.ts';
+import { actionSchema, faultOf, MAX_CLIENTS } from '../../timeline/run/run-schema.ts';
+import { contentFault } from '../../timeline/input/validate-action.ts';
+import type { World } from '../../timeline/run/world.ts';
+import { isOn, splitWords } from '../../cluster/commands/arguments.ts';
+import { commandHelp } from '../../cluster/commands/help.ts';
+import { type Command, findCommand, parseCommandLine } from '../../cluster/commands/parse.ts';
+
+/** The longest `wait`, virtual milliseconds. The player keeps all events. */
+export const MAX_WAIT_MS = 3_600_000;
+
+/**
+ * A line of a scenario or a story.
+ *
+ * - `wait 100ms`, `wait 0.125ms`: time passes.
+ * - `until …`: time passes until the condition is true, see `parseCondition`.
+ * - `show …`: nothing. Tests print a table.
+ * - `drop append-entries 1>2`, `delay … by 40`, `duplicate … by 40`: changes the oldest such message in flight on that link.
+ * - `c2: x=5`: a request by client c2, by default c1. The next step does not wait for its outcome.
+ * - `action {…}`: an action in JSON, as a run file has it.
+ * - Anything else is a line of the command language.
+ */
+export type ScenarioLine =
+  | { readonly type: 'show' }
+  | { readonly type: 'action'; readonly action: Action }
+  | { readonly type: 'wait'; readonly ms: number }
+  | { readonly type: 'until'; readonly condition: string }
+  | {
+      readonly type: 'change-message';
+      readonly messageType: string;
+      readonly from: NodeId;
+      readonly to: NodeId;
+      readonly change: MessageChange;
+    }
+  | { readonly type: 'command'; readonly client: string; readonly command: string };
+
+/** Finds the kind of a line. The arguments of a command depend on the cluster, so `parseScenarioCommand` reads them. */
+export function parseScenarioLine(line: string): ScenarioLine | { readonly error: string } {
+  const [word = ''] = line.split(/\s/, 1);
+  const rest = line.slice(word.length).trim();
+  if (word === 'show') return { type: 'show' };
+  if (word === 'action' && !rest.startsWith('=')) return parseAction(rest);
+  if (word === 'until') return { type: 'until', condition: rest };
+  if (word === 'wait') {
+    const ms = Number(/^(\d+(?:\.\d{1,3})?) ?ms$/.exec(rest)?.[1]);
+    if (ms <= MAX_WAIT_MS) return { type: 'wait', ms };
+    return {
+      error: `wait needs a duration such as 100ms, up to ${countOf(MAX_WAIT_MS)} ms, but has “${oneLine(rest)}”.`,
+    };
+  }
+  const [, type, messageType = '', sender, receiver, by] =
+    /^(drop|delay|duplicate) ([a-z-]+) (\d+)>(\d+)(?: by (\d+))?$/.exec(line) ?? [];
+  if (type === 'drop' || (type !== undefined && by !== undefined)) {
+    const change: MessageChange =
+      type === 'drop' ? { type } : { type: type === 'delay' ? type : 'duplicate', byMs: Number(by) };
+    return { type: 'change-message', messageType, from: `n${sender}`, to: `n${receiver}`, change };
+  }
+  const [, client = 'c1', command = line] = /^(c\d+): (.*)$/.exec(line) ?? [];
+  if (!/^c[1-9]/.test(client) || Number(client.slice(1)) > MAX_CLIENTS) {
+    return { error: `There is no client ${client}: the clients are c1 to c${MAX_CLIENTS}.` };
+  }
+  const split = splitWords(command);
+  if ('error' in split) return split;
+  const [name = '', second] = split.words.map(({ text }) => text);
+  if (type === undefined && (second === '=' || findCommand(name) !== undefined)) {
+    return { type: 'command', client, command };
+  }
+  if (['drop', 'delay', 'duplicate'].includes(word)) {
+    const example = `${word} append-entries 1>2${word === 'drop' ? '' : ' by 40'}`;
+    return { error: `“${oneLine(line)}” must have the form “${example}”.` };
+  }
+  const meant = closestWord(name, ['wait', 'until', 'drop', 'delay', ...commandHelp.map((help) => help.name)]);
+  const hint = meant === undefined || meant === name ? '' : ` Did you mean ${meant}?`;
+  return { error: `“${oneLine(name)}” is not a known command.${hint}` };
+}
+
+function parseAction(json: string): ScenarioLine | { readonly error: string } {
+  const value = v.safeParse(v.pipe(v.string(), v.parseJson()), json);
+  if (!value.success) {
+    return { error: `action needs JSON such as {"type":"kill","node":"n1"}, but has “${oneLine(json)}”.` };
+  }
+  const read = v.safeParse(actionSchema, value.output);
+  if (!read.success) return { error: faultOf(read.issues, 'The action') };
+  const error = contentFault(read.output);
+  return error === undefined ? { type: 'action', action: read.output } : { error };
+}
+
+/** The number of keys and values of each request. */
+const requestTexts: Readonly<Record<string, number>> = { get: 1, del: 1, set: 2, append: 2, cas: 3 };
+
+const playableTypes = ['action', 'transfer', 'add-node', 'membership', 'operation'] as const;
+
+/** The commands that act on a cluster. The others control the page. */
+type ScenarioCommand = Extract<Command, { readonly type: (typeof playableTypes)[number] }>;
+
+/** Parses a line of the command language, in which `follower` means that node. */
+export function parseScenarioCommand(
+  text: string,
+  nodes: readonly NodeId[],
+  leader?: NodeId,
+  follower = 'follower',
+  world?: World,
+): ScenarioCommand | { readonly error: string } {
+  const parsed = parseCommandLine(nameFollower(text, follower), nodes, leader, world);
+  if ('error' in parsed) return parsed;
+  const { command } = parsed;
+  // The page refuses a run with a value beyond its limits.
+  const issues = command.type === 'action' ? v.safeParse(actionSchema, command.action).issues : undefined;
+  if (issues !== undefined) return { error: faultOf(issues, 'The command') };
+  return isPlayable(command) ? command : { error: `“${oneLine(text)}” controls the page, so a story cannot use it.` };
+}
+
+/** In a request only the word after `on` is a node. Its key and its values stay as they are. */
+function nameFollower(text: string, follower: string): string {
+  const split = splitWords(text);
+  if ('error' in split) return text;
+  const { words } = split;
+  const isAssignment = words[1]?.text === '=';
+  const texts = requestTexts[isAssignment ? 'set' : (findCommand(words[0]?.text ?? '') ?? '')];
+  // A load names no node, only the read mode.
+  if (!isAssignment && findCommand(words[0]?.text ?? '') === 'load') return text;
+  if (texts === undefined) return text.replaceAll('follower', follower);
+  const on = words.find((word, at) => at > texts && isOn(word) && words[at + 1]?.text === 'follower');
+  return on === undefined ? text : text.slice(0, on.start) + text.slice(on.start).replace('follower', follower);
+}
+
+function isPlayable(command: Command): command is ScenarioCommand {
+  return playableTypes.some((type) => type === command.type);
+}

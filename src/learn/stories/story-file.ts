@@ -1,0 +1,151 @@
+import * as v from 'valibot';
+import { closestName } from '../../base/closest-word.ts';
+import { isRecord } from '../../base/guards.ts';
+import { byteCount, capitalize, countOf, oneLine } from '../../base/text.ts';
+import { defaultRunConfig } from '../../timeline/run/run.ts';
+import { configSchema, seed } from '../../timeline/run/run-schema.ts';
+import { initialWorld, type World } from '../../timeline/run/world.ts';
+import { describeIssues } from '../../yaml/field-faults.ts';
+import { type Keys, readYaml, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
+import type { StoryFault } from './script-faults.ts';
+import { expandRegions } from '../../timeline/input/expand-regions.ts';
+
+/** A larger file is no story. */
+export const MAX_STORY_BYTES = 1_048_576;
+export const STORY_TOO_LARGE = `The story is larger than the limit of ${byteCount(MAX_STORY_BYTES)}.`;
+
+export const MAX_STEPS = 30;
+const MAX_ITEMS = 20;
+const MAX_TEXT = 1_000;
+/** The time to compare two words grows with the square of their length. */
+const MAX_SUGGESTED = 60;
+
+// Messages are predicates: an error consists of the field, the message and the invalid value.
+
+/** The message for a text or a list that is too long. */
+export function atMost(limit: number, unit: string): (issue: { readonly received: string }) => string {
+  return ({ received }) => `must have at most ${countOf(limit)} ${unit}, but has ${countOf(Number(received))}`;
+}
+
+export const text = v.pipe(
+  v.string('must be a text'),
+  v.trim(),
+  v.nonEmpty('must have a text'),
+  v.maxLength(MAX_TEXT, atMost(MAX_TEXT, 'characters')),
+);
+
+export function listOf<Item>(
+  item: v.GenericSchema<unknown, Item>,
+  limit = MAX_ITEMS,
+): v.GenericSchema<unknown, Item[]> {
+  return v.pipe(v.array(item, 'must be a list'), v.maxLength(limit, atMost(limit, 'items')));
+}
+
+/** A list, in which a single text needs no brackets. */
+export function oneOrMore<Item>(item: v.GenericSchema<unknown, Item>): v.GenericSchema<unknown, Item[]> {
+  return v.pipe(v.unknown(), v.transform(asList), listOf(item));
+}
+
+export const lines = v.string('must be a text with one command a line');
+
+const settings = v.pipe(
+  v.unknown(),
+  v.transform((given) =>
+    isRecord(given) && !Array.isArray(given) ? { ...defaultRunConfig, ...expandRegions(given) } : given,
+  ),
+  configSchema,
+);
+
+const labels = v.pipe(
+  v.custom((given) => isRecord(given) && !Array.isArray(given), 'must be an object such as { x=5: Ann pays 5 }'),
+  v.record(v.string(), text),
+);
+
+/** The fields that stories and challenges have in common. */
+export const sharedFields = {
+  title: text,
+  summary: text,
+  seed,
+  config: v.optional(settings, {}),
+  labels: v.optional(labels, {}),
+  start: v.optional(lines),
+};
+
+/** A file whose YAML is valid. */
+interface StoryFile<Fields> {
+  readonly file: YamlFile;
+  /** Undefined if there are `faults`. */
+  readonly fields: Fields | undefined;
+  readonly faults: readonly StoryFault[];
+  /** The cluster at the start. Undefined if the config has a fault. */
+  readonly world: World | undefined;
+}
+
+/** Reads the fields of a story or a challenge. Numbers are texts, except in `seed`, `config` and `numberFields`. */
+export function readStoryFile<Fields>(
+  yaml: string,
+  schema: v.GenericSchema<unknown, Fields>,
+  whole: string,
+  numberFields: readonly string[] = [],
+): StoryFile<Fields> | { readonly faults: readonly StoryFault[] } {
+  if (yaml.length > MAX_STORY_BYTES) return { faults: [{ line: 1, message: STORY_TOO_LARGE }] };
+  const typed = new Set<unknown>(['seed', 'config', ...numberFields]);
+  const file = readYaml(yaml, ([field]) => !typed.has(field));
+  if ('faults' in file) {
+    return { faults: file.faults.map(({ line, message }) => ({ line, message: capitalize(message) })) };
+  }
+  const read = v.safeParse(schema, file.value ?? {});
+  const faults = describeIssues(schema, read.issues ?? [], {
+    whole,
+    // The line says which step it is.
+    countHiddenKeys: (keys) => (keys[0] === 'steps' && keys.length > 2 ? 2 : 0),
+  });
+  const hints = new Map(read.issues?.map((issue) => [v.getDotPath(issue), suggestOption(issue)]));
+  const config = v.safeParse(sharedFields.config, valueAt(file, ['config']));
+  // A fault of the config can be a misspelt `nodes`.
+  const areNodesKnown = faults.every(({ keys, meant }) => keys[0] !== 'config' && meant !== 'config');
+  return {
+    file,
+    fields: read.success ? read.output : undefined,
+    faults: faults.map(({ keys, isKey = false, message }) => ({
+      line: file.positionOf(keys, isKey).line,
+      message: message + (hints.get(keys.join('.')) ?? ''),
+    })),
+    world: areNodesKnown && config.success ? initialWorld(config.output) : undefined,
+  };
+}
+
+function suggestOption({ type, input, expected }: v.BaseIssue<unknown>): string {
+  return type === 'picklist' && typeof input === 'string' ? suggest(input, expected?.match(/[\w-]+/g) ?? []) : '';
+}
+
+/** The end of a message that names the closest word. Empty if none is close. */
+export function suggest(typed: string, words: readonly string[]): string {
+  const short = words.filter(({ length }) => length <= MAX_SUGGESTED);
+  const meant = typed.length > MAX_SUGGESTED ? undefined : closestName(typed, short);
+  return meant === undefined ? '' : ` Did you mean ${oneLine(meant)}?`;
+}
+
+/** The lines of a block. It reads the file and not the fields, so that a fault of a field hides no fault of a command. */
+export function readLines(file: YamlFile, keys: Keys): readonly TextLine[] {
+  const block = valueAt(file, keys);
+  return v.is(lines, block) ? file.linesOf(keys, block) : [];
+}
+
+/** As {@link readLines}, for one or more texts. */
+export function readItems(file: YamlFile, keys: Keys): readonly TextLine[] {
+  const given = asList(valueAt(file, keys));
+  const items: readonly unknown[] = Array.isArray(given) ? given.slice(0, MAX_ITEMS) : [];
+  return items.flatMap((item, at) => {
+    const read = v.safeParse(text, item);
+    return read.success ? [{ text: read.output, line: file.positionOf([...keys, at], false).line }] : [];
+  });
+}
+
+export function valueAt(file: YamlFile, keys: Keys): unknown {
+  return keys.reduce((value, key) => (isRecord(value) ? value[String(key)] : undefined), file.value);
+}
+
+function asList(given: unknown): unknown {
+  return typeof given === 'string' ? [given] : given;
+}

@@ -1,0 +1,200 @@
+import * as v from 'valibot';
+import { listed, shown } from '../../base/text.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
+import { nodeName } from '../../timeline/run/run-schema.ts';
+import { listFaults, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
+import { ClusterError } from '../../cluster/cluster-control.ts';
+import { findSceneFaults, findUnusedLabels } from './name-faults.ts';
+import { type Detail, details, type DrawnScene, type StoryPart, storyParts, type Target } from './picture.ts';
+import { findScriptFaults, type Script, type StoryFault } from './script-faults.ts';
+import {
+  atMost,
+  lines,
+  listOf,
+  MAX_STEPS,
+  oneOrMore,
+  readItems,
+  readLines,
+  readStoryFile,
+  sharedFields,
+  text,
+  valueAt,
+} from './story-file.ts';
+import { parseTarget } from './targets.ts';
+
+/** A question that a person answers before the step is played. */
+export interface Question {
+  readonly question: string;
+  /** Left out: a person clicks a node of the ring. */
+  readonly choices?: readonly string[];
+  /** The right choices or nodes. */
+  readonly answer: readonly string[];
+  /** Why, in one or two sentences. */
+  readonly because: string;
+}
+
+/** A part of a story: what the page says, and what then happens. */
+export interface StoryStep extends Script {
+  readonly say: string;
+  readonly ask?: Question;
+  readonly show: readonly StoryPart[];
+  readonly hide: readonly Detail[];
+  /** What stands out while a person reads the text. */
+  readonly point: readonly (Target & TextLine)[];
+  readonly scene?: DrawnScene;
+}
+
+/** A guided story, as docs/playground/stories.md describes its file. */
+export interface Story {
+  readonly title: string;
+  readonly summary: string;
+  readonly seed: number;
+  readonly config: RunConfig;
+  /** The words for a write, by `key=value`. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** Lines that are played before the first step is shown. */
+  readonly start: readonly TextLine[];
+  readonly steps: readonly StoryStep[];
+}
+
+/** The most servers, and the most clients, that fit into a drawn scene. */
+const MAX_DRAWN = 5;
+
+const object = 'must be an object';
+
+export function oneOf<const Word extends string>(words: readonly Word[]): v.GenericSchema<unknown, Word> {
+  return v.picklist(words, `must be ${listed(words, 'or')}`);
+}
+
+const questionSchema = v.pipe(
+  v.strictObject(
+    { question: text, choices: v.exactOptional(listOf(text)), answer: oneOrMore(text), because: text },
+    object,
+  ),
+  v.forward(
+    v.check(
+      (question) => question.answer.length > 0 && findWrongAnswer(question) === undefined,
+      ({ input }) => {
+        const choices = input.choices && `one of the choices ${listed(input.choices.map(shown), 'or')}`;
+        const wrong = findWrongAnswer(input);
+        const found = wrong === undefined ? 'is empty' : `has ${shown(wrong)}`;
+        return `must have ${choices ?? 'a node such as n1 if there are no choices'}, but ${found}`;
+      },
+    ),
+    ['answer'],
+  ),
+);
+
+const serverSchema = v.strictObject(
+  {
+    name: text,
+    holds: v.optional(oneOrMore(text), []),
+    state: v.optional(oneOf(['up', 'down', 'wrong']), 'up'),
+    note: v.exactOptional(text),
+  },
+  object,
+);
+const clientSchema = v.strictObject({ name: text, says: v.exactOptional(text), to: v.exactOptional(text) }, object);
+
+const sceneSchema = v.strictObject(
+  {
+    servers: v.pipe(listOf(serverSchema, MAX_DRAWN), v.minLength(1, 'must have at least one server')),
+    clients: v.optional(listOf(clientSchema, MAX_DRAWN), []),
+    link: v.optional(oneOf(['none', 'up', 'cut']), 'none'),
+  },
+  object,
+);
+
+const stepSchema = v.strictObject(
+  {
+    say: text,
+    ask: v.exactOptional(questionSchema),
+    do: v.optional(lines),
+    check: v.optional(oneOrMore(text)),
+    show: v.optional(oneOrMore(oneOf(storyParts))),
+    hide: v.optional(oneOrMore(oneOf(details))),
+    point: v.optional(oneOrMore(text)),
+    scene: v.exactOptional(sceneSchema),
+  },
+  object,
+);
+
+export const stepsSchema = v.pipe(
+  v.array(stepSchema, 'must be a list'),
+  v.maxLength(MAX_STEPS, atMost(MAX_STEPS, 'steps')),
+);
+
+const storySchema = v.strictObject(
+  { ...sharedFields, steps: v.pipe(stepsSchema, v.minLength(1, 'must have at least one step')) },
+  object,
+);
+
+function findWrongAnswer({ choices, answer }: Question): string | undefined {
+  return answer.find((one) => !(choices?.includes(one) ?? v.is(nodeName, one)));
+}
+
+/** Reads a story from YAML, or finds all its faults. */
+export function readStory(yaml: string): Story | { readonly faults: readonly StoryFault[] } {
+  const read = readStoryFile(yaml, storySchema, 'The story');
+  if (!('file' in read)) return read;
+  const { file, fields, world } = read;
+  const start = readLines(file, ['start']);
+  const written = readWrittenSteps(file);
+  const faults = [
+    ...read.faults,
+    ...findScriptFaults([{ do: start, check: [] }, ...written.map(({ parts }) => parts)], world),
+    ...written.flatMap((step) => step.faults),
+    ...findUnusedLabels(file, [...start, ...written.flatMap(({ parts }) => parts.do)]),
+  ];
+  if (fields === undefined || faults.length > 0) return { faults };
+  return { ...fields, start, steps: resolveSteps(fields.steps, written) };
+}
+
+/** Joins the fields of the steps with their lines. `show` and `hide` hold until a step has its own. */
+export function resolveSteps(
+  fields: v.InferOutput<typeof stepsSchema>,
+  written: readonly WrittenStep[],
+): readonly StoryStep[] {
+  const steps: StoryStep[] = [];
+  for (const [at, step] of fields.entries()) {
+    const show = step.show ?? steps.at(-1)?.show ?? ['stage', 'logs'];
+    const hide = step.hide ?? steps.at(-1)?.hide ?? [];
+    steps.push({ ...step, show, hide, do: [], check: [], point: [], ...written[at]?.parts });
+  }
+  return steps;
+}
+
+/** As {@link readStory}, but throws a {@link ClusterError} that lists the faults. */
+export function parseStory(yaml: string): Story {
+  const story = readStory(yaml);
+  if ('faults' in story) throw new ClusterError(describeStoryFaults(story.faults));
+  return story;
+}
+
+export function describeStoryFaults(faults: readonly StoryFault[]): string {
+  return listFaults(faults, ({ line, message }) => `Line ${line}: ${message}`);
+}
+
+/** The parts of a step that keep their lines in the file. */
+interface WrittenStep {
+  readonly parts: Pick<StoryStep, 'do' | 'check' | 'point'>;
+  readonly faults: readonly StoryFault[];
+}
+
+export function readWrittenSteps(file: YamlFile): readonly WrittenStep[] {
+  const steps = valueAt(file, ['steps']);
+  return (Array.isArray(steps) ? steps.slice(0, MAX_STEPS) : []).map((_, at) => {
+    const targets = readItems(file, ['steps', at, 'point']).map((item) => ({ ...item, ...parseTarget(item.text) }));
+    return {
+      parts: {
+        do: readLines(file, ['steps', at, 'do']),
+        check: readItems(file, ['steps', at, 'check']),
+        point: targets.flatMap((target) => ('error' in target ? [] : [target])),
+      },
+      faults: [
+        ...targets.flatMap((target) => ('error' in target ? [{ line: target.line, message: target.error }] : [])),
+        ...findSceneFaults(file, ['steps', at, 'scene']),
+      ],
+    };
+  });
+}

@@ -1,0 +1,193 @@
+import { randomUUID } from 'node:crypto';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import type { ClusterFile } from '../../server/config/cluster-config.ts';
+import { HttpClient } from '../../server/net/http-client.ts';
+import type { LabCase, LabSample } from '../../lab/experiments.ts';
+import { electionSettings, leaderLimitUs } from '../../lab/failover.ts';
+import { type LoadResult, loadResultOf, type LoadSettings, loadSettings } from '../../lab/load.ts';
+import { broadcastMs } from '../../lab/machines.ts';
+import type { Timing } from '../../timeline/run/action.ts';
+import { defaultRun } from '../../host/real-node-config.ts';
+import { nodeIds } from '../../timeline/run/world.ts';
+import { Supervisor } from '../supervisor/supervisor.ts';
+import { findFreePorts } from '../../server/net/free-ports.ts';
+
+/** How much longer the disk of a slow follower needs for a write, milliseconds. */
+export const SLOW_SYNC_MS = 100;
+
+/** How long a cluster is under load before and during the measurement at least, milliseconds. */
+const WARM_MS = 300;
+const MEASURED_MS = 2_000;
+/** The same in broadcast times. */
+const WARM_BROADCASTS = 4;
+const MEASURED_BROADCASTS = 20;
+const KEYS = 100;
+/** How long an answer may take beyond the time of an election, milliseconds. */
+const ANSWER_MS = 30_000;
+
+/** Measures a case of an experiment with processes on this machine. Stops when `signal` aborts. */
+export async function measureReal(
+  one: LabCase,
+  samples: number,
+  onSample: (sample: LabSample) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const cluster = await ProcessCluster.start(one);
+  try {
+    for (let seed = 1; seed <= samples && !signal.aborted; seed += 1) {
+      if (one.type === 'failover') {
+        onSample({ type: 'failover', seed, failover: undefined, tookMs: await cluster.crashLeader() });
+        continue;
+      }
+      const result = await cluster.measureLoad(one.settings, signal);
+      if (result !== undefined) onSample({ type: 'load', seed, ...result });
+    }
+  } finally {
+    await cluster.stop();
+  }
+}
+
+/** The settings of the nodes in cluster.yml. Those of elections are the same as in the simulation. */
+function nodeSettings({ type, settings }: LabCase): Partial<ClusterFile> & Timing {
+  if (type === 'failover') return { ...electionSettings(settings), leaderStickiness: false };
+  const fitted = loadSettings(settings);
+  // Processes stall, so their timeouts are never shorter than the defaults.
+  const { electionTimeoutMs, heartbeatMs, client } = defaultRun;
+  return fitted.electionTimeoutMs.min > electionTimeoutMs.min
+    ? fitted
+    : { ...fitted, electionTimeoutMs, heartbeatMs, client };
+}
+
+/** A process for each node, with a client. */
+class ProcessCluster {
+  readonly #folder: string;
+  readonly #leaderLimitMs: number;
+  readonly #supervisor: Supervisor;
+  readonly #clients = new Map<string, HttpClient>();
+
+  private constructor(folder: string, slow: ReadonlySet<string>, leaderLimitMs: number) {
+    this.#leaderLimitMs = leaderLimitMs;
+    this.#folder = folder;
+    const [, program = ''] = process.argv;
+    this.#supervisor = new Supervisor({
+      argsOf: (node) => {
+        const file = join(folder, slow.has(node) ? 'slow.yml' : 'cluster.yml');
+        return [program, 'serve', `--config=${file}`, '--supervised', `--id=${node}`];
+      },
+    });
+  }
+
+  static async start(one: LabCase): Promise<ProcessCluster> {
+    const { nodes, latencyMs, syncMs } = one.settings;
+    const stragglers = one.type === 'load' ? Math.min(one.settings.stragglers, nodes - 1) : 0;
+    const port = await findFreePorts(nodes);
+    const names = nodeIds(nodes);
+    const token = randomUUID();
+    const latency = { meanMs: latencyMs, spreadMs: 0 };
+    const config = {
+      cluster: 'lab',
+      nodes: Object.fromEntries(names.map((node, at) => [node, `127.0.0.1:${port + at}`])),
+      data: '.',
+      token,
+      peerSecret: randomUUID(),
+      faults: true,
+      network: { latency, loss: 0, duplication: 0 },
+      disk: { meanMs: syncMs, spreadMs: 0 },
+      ...nodeSettings(one),
+    };
+    const limitMs = leaderLimitUs(config) / 1_000;
+    const { max } = config.electionTimeoutMs;
+    // With long election timeouts, slow nodes stay followers.
+    const slow = {
+      disk: { meanMs: syncMs + SLOW_SYNC_MS, spreadMs: 0 },
+      electionTimeoutMs: { min: 2 * max, max: 3 * max },
+    };
+    const folder = await mkdtemp(join(tmpdir(), 'whitewater-lab-'));
+    await writeFile(join(folder, 'cluster.yml'), stringify(config));
+    await writeFile(join(folder, 'slow.yml'), stringify({ ...config, ...slow }));
+    const cluster = new ProcessCluster(folder, new Set(names.slice(nodes - stragglers)), limitMs);
+    try {
+      await Promise.all(
+        names.map(async (node) => {
+          const url = await cluster.#supervisor.launch(node);
+          cluster.#clients.set(node, new HttpClient({ urls: [url], token, timeoutMs: ANSWER_MS + limitMs }));
+        }),
+      );
+      return cluster;
+    } catch (error) {
+      await cluster.stop();
+      throw error;
+    }
+  }
+
+  /** Kills the leader and starts it again. Resolves to the time until another node knew the next one, milliseconds. */
+  async crashLeader(): Promise<number | undefined> {
+    const leader = await this.#leaderOtherThan('');
+    if (leader === undefined) return undefined;
+    const crashedMs = performance.now();
+    await this.#supervisor.kill(leader);
+    const next = await this.#leaderOtherThan(leader);
+    const tookMs = performance.now() - crashedMs;
+    await this.#supervisor.revive(leader);
+    return next === undefined ? undefined : tookMs;
+  }
+
+  /** Each client sends its next request when it has the answer to the last one. Resolves to undefined without a leader, or if `signal` aborts. */
+  async measureLoad(settings: LoadSettings, signal: AbortSignal): Promise<LoadResult | undefined> {
+    const { clients, readShare, reads } = settings;
+    const leader = this.#clients.get((await this.#leaderOtherThan('')) ?? '');
+    if (leader === undefined) return undefined;
+    const readers = reads === 'follower' ? [...this.#clients.values()] : [leader];
+    const measuredMs = Math.max(MEASURED_MS, MEASURED_BROADCASTS * broadcastMs(settings));
+    const fromMs = performance.now() + Math.max(WARM_MS, WARM_BROADCASTS * broadcastMs(settings));
+    const untilMs = fromMs + measuredMs;
+    let failed = 0;
+    const latenciesMs: number[] = [];
+    const run = async (first: number): Promise<void> => {
+      for (let count = first; performance.now() < untilMs && !signal.aborted; count += 1) {
+        const sentMs = performance.now();
+        // Spreads the reads evenly.
+        const isRead = Math.floor((count + 1) * readShare) > Math.floor(count * readShare);
+        const path = `/kv/lab${count % KEYS}`;
+        const client = isRead ? (readers[count % readers.length] ?? leader) : leader;
+        const answer = await client.send(
+          isRead
+            ? { method: 'GET', path, headers: { 'whitewater-read': reads } }
+            : { method: 'PUT', path, body: String(count) },
+        );
+        const isAnswered = answer.status < 300 || answer.status === 404;
+        if (sentMs < fromMs) continue;
+        if (isAnswered) latenciesMs.push(performance.now() - sentMs);
+        else failed += 1;
+      }
+    };
+    await Promise.all(Array.from({ length: clients }, (_, first) => run(first)));
+    return signal.aborted ? undefined : loadResultOf(latenciesMs, failed, measuredMs);
+  }
+
+  async stop(): Promise<void> {
+    for (const client of this.#clients.values()) client.close();
+    await this.#supervisor.stop();
+    await rm(this.#folder, { recursive: true, force: true });
+  }
+
+  /**
+   * Asks the nodes, without pauses, until one of them knows a leader other than the given one. Resolves to undefined if
+   * none does in time.
+   */
+  async #leaderOtherThan(former: string): Promise<string | undefined> {
+    const untilMs = performance.now() + this.#leaderLimitMs;
+    while (performance.now() < untilMs) {
+      for (const [node, client] of this.#clients) {
+        if (node === former) continue;
+        const answer = await client.send({ method: 'GET', path: '/ready' }).catch(() => undefined);
+        const leader = answer?.status === 200 ? client.fieldOf(answer, 'leader') : undefined;
+        if (typeof leader === 'string' && leader !== former) return leader;
+      }
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,154 @@
+import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
+import {
+  findShortage,
+  hasOtherDisk,
+  type Membership,
+  membershipIn,
+  presentConfiguration,
+} from '../../timeline/view/membership.ts';
+import type { NodeView, View } from '../../timeline/view/view.ts';
+import { shownDrift } from '../../timeline/describe/words.ts';
+import type { Machine } from '../../timeline/run/world.ts';
+import type { Detail } from '../../learn/stories/picture.ts';
+
+/** The role of a node that runs, or why it does not run. */
+type NodeStatus = 'leader' | 'candidate' | 'pre-candidate' | 'follower' | 'paused' | 'down' | 'halted';
+
+export function statusOf(node: NodeView, machine: Machine | undefined): NodeStatus {
+  if (node.halted !== undefined) return 'halted';
+  if (machine === undefined || machine.status === 'down') return 'down';
+  return machine.status === 'paused' ? 'paused' : node.role;
+}
+
+/** While roles are hidden, all nodes that run look the same. */
+export function shownStatusOf(
+  node: NodeView,
+  machine: Machine | undefined,
+  hide: readonly Detail[],
+): NodeStatus | 'running' {
+  const status = statusOf(node, machine);
+  return status === node.role && hide.includes('roles') ? 'running' : status;
+}
+
+/** Returns the description for screen readers: "n3, leader of term 2, commit index 4". */
+export function nodeLabel(
+  node: NodeView,
+  machine: Machine | undefined,
+  membership: MembershipNow,
+  hide: readonly Detail[] = [],
+): string {
+  const driftPpm = machine?.clock.driftPpm ?? 0;
+  const parts = [
+    node.id,
+    hide.includes('roles') || hide.includes('terms') ? shownStatusOf(node, machine, hide) : roleText(node, machine),
+    membershipWord(membership),
+    hide.includes('commits') ? undefined : `commit index ${node.commitIndex}`,
+    driftPpm === 0 ? undefined : `its clock ${shownDrift(driftPpm)}`,
+  ];
+  return parts.filter((part) => part !== undefined).join(', ');
+}
+
+/** Describes the status of a node: `leader of term 2`. */
+export function roleText(node: NodeView, machine: Machine | undefined): string {
+  const role = node.role === 'leader' ? `leader of term ${node.term}` : `${node.role} in term ${node.term}`;
+  switch (statusOf(node, machine)) {
+    case 'halted':
+      return `halted in term ${node.term}`;
+    case 'down':
+      return `down, its disk holds term ${node.disk.term}`;
+    case 'paused':
+      return `paused as ${role}`;
+    default:
+      return role;
+  }
+}
+
+/** Returns the collected share of the votes that a candidate needs, 0 to 1; in a joint configuration the smaller share. */
+export function voteShare({ configuration, votes }: Pick<NodeView, 'configuration' | 'votes'>): number {
+  const shareOf = (members: readonly NodeId[]): number =>
+    members.length === 0 ? 1 : members.filter((id) => votes[id] === true).length / majorityOf(members.length);
+  return Math.min(1, shareOf(configuration.voters), shareOf(configuration.outgoing));
+}
+
+/**
+ * `starting`: no node has reported a configuration yet. `new-disk`: a member whose disk the cluster does not know, so that it does not
+ * count. `joining`: a learner that gets a vote once it has caught up. `removed`: an outsider that was a member.
+ */
+export type MembershipNow = Membership | 'starting' | 'new-disk' | 'joining' | 'removed';
+
+export function membershipNow(view: View, id: NodeId): MembershipNow {
+  return membershipOf(view.nodes[id], id, presentConfiguration(view));
+}
+
+/** Returns true for a node that was a member of the cluster. */
+export function isRemoved(view: View, id: NodeId): boolean {
+  return membershipNow(view, id) === 'removed';
+}
+
+/** `present` is the cluster's configuration. */
+export function membershipOf(node: NodeView | undefined, id: NodeId, present: Configuration): MembershipNow {
+  if (present.voters.length === 0) return 'starting';
+  if (node !== undefined && hasOtherDisk({ nodes: { [id]: node } }, present, id)) return 'new-disk';
+  if (present.joining?.includes(id) === true) return 'joining';
+  const membership = membershipIn(present, id);
+  // Only members receive a configuration. That of a removed leader no longer names it.
+  const wasMember = node !== undefined && (node.isRemoved || membersOf(node.configuration).length > 0);
+  return membership === 'outsider' && wasMember ? 'removed' : membership;
+}
+
+/** Returns the word for a membership that the role does not imply. */
+export function membershipWord(membership: MembershipNow): string | undefined {
+  const words: Partial<Record<MembershipNow, string>> = {
+    starting: 'starting',
+    'new-disk': 'new disk',
+    joining: 'joining',
+    removed: 'removed',
+    learner: 'learner',
+    outsider: 'not a member',
+  };
+  return words[membership];
+}
+
+export function majorityOf(members: number): number {
+  return Math.floor(members / 2) + 1;
+}
+
+/** `old`: another node has been elected in a later term. `stuck`: it reaches no majority. */
+export type LeaderTrouble = 'old' | 'stuck';
+
+/** Says why a node that believes that it leads cannot commit; undefined for all other nodes. */
+export function leaderTrouble(view: View, id: NodeId): LeaderTrouble | undefined {
+  const node = view.nodes[id];
+  if (node?.role !== 'leader') return undefined;
+  if ((view.leaderChanges.at(-1)?.term ?? 0) > node.term) return 'old';
+  if (view.leadership.state === 'leader' || view.world.machines[id]?.status !== 'up') return undefined;
+  return findShortage(view, node.configuration, id) === undefined ? undefined : 'stuck';
+}
+
+interface Tally {
+  readonly granted: number;
+  readonly needed: number;
+}
+
+/** Counts the voters that agree; in a joint configuration those of the set that lacks more. */
+function tally({ voters, outgoing }: Configuration, agrees: (id: NodeId) => boolean): Tally {
+  const countAmong = (members: readonly NodeId[]): Tally => ({
+    granted: members.filter(agrees).length,
+    needed: majorityOf(members.length),
+  });
+  const [incoming, old] = [countAmong(voters), countAmong(outgoing)];
+  return outgoing.length > 0 && old.needed - old.granted > incoming.needed - incoming.granted ? old : incoming;
+}
+
+export function countVotes({ configuration, votes }: Pick<NodeView, 'configuration' | 'votes'>): Tally {
+  return tally(configuration, (id) => votes[id] === true);
+}
+
+/** `2 of 3`: the copies of an entry that a leader knows of, and those that it needs. */
+export function countConfirmed({ id: leader, configuration, progress, durableIndex }: NodeView, index: number): string {
+  const { granted, needed } = tally(
+    configuration,
+    (id) => (id === leader ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
+  );
+  return `${Math.min(granted, needed)} of ${needed}`;
+}

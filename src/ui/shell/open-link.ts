@@ -1,0 +1,71 @@
+import { errorMessage } from '../../base/errors.ts';
+import { type ClusterControl, ClusterError } from '../../cluster/cluster-control.ts';
+import { decodeLink, STORY_PREFIX } from '../../cluster/run/run-link.ts';
+import { createWorkerCluster } from '../../cluster/workers/worker-cluster.ts';
+import { placeInAddress } from '../state/places.ts';
+import { InvariantWatcher, loadChallengeOpener, loadStoryOpener } from './registry.ts';
+import { recall, remember } from '../widgets/memory.ts';
+import type { WiredPlayground } from '../state/playground.ts';
+import { savedRunsOf, UNNAMED } from '../state/runs/saved-runs.ts';
+import { showBeside, showLinked } from '../state/runs/links.ts';
+
+/** Starts the page with a run that is not its own cluster. */
+type StartPage = (control: ClusterControl, title: string) => WiredPlayground;
+
+/**
+ * Opens the run in the page's address, if there is one, beside the page's own cluster, which is only paused. Removes the run from the
+ * address, so that a reload keeps what a person has done in it. Rejects if the run cannot be read. `page` is the playground, or
+ * starts it.
+ */
+export async function openLink(page: WiredPlayground | StartPage): Promise<void> {
+  const { hash } = location;
+  const reloadedStory = recall('story', 'sessionStorage') ?? '';
+  remember('story', '', 'sessionStorage');
+  if (typeof page !== 'function') {
+    if (hash.startsWith(`#${STORY_PREFIX}`)) {
+      await openLinkedStory(page);
+      return;
+    }
+    const step = Number(recall('story-step', 'sessionStorage'));
+    const isLink = hash !== '' && placeInAddress() === 'play';
+    if (!isLink && reloadedStory !== '') {
+      (await loadStoryOpener()).resumeStory(reloadedStory, step);
+      return;
+    }
+  }
+  const linked = await decodeLink(hash);
+  if (linked === undefined) return;
+  history.replaceState(history.state, '', location.pathname + location.search);
+  if ('error' in linked) throw new ClusterError(linked.error);
+  const title = linked.name ?? UNNAMED;
+  let playground: WiredPlayground;
+  if (typeof page === 'function') {
+    playground = page(createWorkerCluster(linked.run), title);
+    remember('link', title, 'sessionStorage');
+  } else {
+    playground = page;
+    await showBeside(page, linked.run, title);
+  }
+  remember('link-run', hash, 'sessionStorage');
+  const { store, actions } = playground;
+  // Only a cluster that has started has a slot, to which the saved run belongs.
+  await store.getState().control.status();
+  savedRunsOf(store, actions).startAnew();
+  // The checks start with the first event. If they cannot load, a notice says so and the run is played all the same.
+  await InvariantWatcher.load().catch(() => undefined);
+  if (linked.challenge !== undefined) {
+    try {
+      await (await loadChallengeOpener()).continueChallenge(playground, linked.challenge, linked.run);
+      return;
+    } catch (error) {
+      actions.notify('problem', `The link opens without its challenge. ${errorMessage(error)}`);
+    }
+  }
+  await showLinked(playground, linked);
+}
+
+async function openLinkedStory(page: WiredPlayground): Promise<void> {
+  const { hash } = location;
+  history.replaceState(history.state, '', location.pathname + location.search);
+  await (await loadStoryOpener()).openStoryLink(page, hash);
+}

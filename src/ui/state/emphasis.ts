@@ -1,0 +1,28 @@
+import { createContext, useContext } from 'react';
+import type { Detail, Target } from '../../learn/stories/picture.ts';
+import type { Operation } from '../../kv/command.ts';
+
+/** How a story or a challenge wants the cluster to be drawn. */
+export interface Emphasis {
+  /** These stand out, and the rest is dimmed. */
+  readonly point: readonly Target[];
+  /** Details that the reader has no word for yet. */
+  readonly hide: readonly Detail[];
+  /** The words for writes: `Ann pays 5` for `ann=5`. */
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+export const NO_EMPHASIS: Emphasis = { point: [], hide: [], labels: {} };
+
+/** Each new value draws the views again, so a provider memoizes it. */
+export const EmphasisContext = createContext<Emphasis>(NO_EMPHASIS);
+
+export function useEmphasis(): Emphasis {
+  return useContext(EmphasisContext);
+}
+
+/** Returns the words for an operation, or for the short text of an entry, if there are any. */
+export function findLabel(labels: Emphasis['labels'], subject: Operation | string): string | undefined {
+  if (typeof subject === 'string') return Object.hasOwn(labels, subject) ? labels[subject] : undefined;
+  return subject.type === 'set' ? findLabel(labels, `${subject.key}=${subject.value}`) : undefined;
+}

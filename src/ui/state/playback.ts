@@ -1,0 +1,201 @@
+import { isSimulated, loadChunk } from '../../cluster/cluster-control.ts';
+import { MAX_FRAME_MS } from '../../cluster/run/clock.ts';
+import { findMoment, type Moment, type Timeline } from '../../timeline/timeline.ts';
+import { stepEnd, stepStart } from '../../timeline/view/step.ts';
+import type { FoundMoment, OlderEvents } from '../../cluster/run/older-events.ts';
+import { findJump } from './jumps.ts';
+import type { Playback, PlaybackActions, Playground, PlaygroundActions, PlaygroundStore } from './store.ts';
+
+/** Returns the playground with the `view` and `shownUs` of its cursor. */
+export function withView(playground: Playground): Playground {
+  const { liveTimeline, clock } = playground;
+  if (playground.cursor === undefined) {
+    const { view } = liveTimeline;
+    const shownUs = Math.max(clock.nowUs, view.atUs);
+    return { ...playground, timeline: liveTimeline, playback: undefined, view, shownUs };
+  }
+  const cursor = Math.max(playground.cursor, playground.timeline.first);
+  const view = playground.timeline.viewAfter(cursor);
+  return { ...playground, cursor, view, shownUs: Math.max(playground.shownUs, view.atUs) };
+}
+
+interface PlaybackControl {
+  readonly rewind: PlaygroundActions['rewind'];
+  readonly playback: PlaybackActions;
+  /** Plays the past for the time since the last frame. */
+  readonly playFrame: (frameMs: number) => void;
+}
+
+/** Shows and plays the past of a cluster. */
+export function createPlayback(
+  store: PlaygroundStore,
+  { attempt, notify }: Pick<PlaygroundActions, 'attempt' | 'notify'>,
+): PlaybackControl {
+  /** True if the clock ran when the person left the live end. */
+  let ranBefore = false;
+  let lastFrameMs: number | undefined;
+  /** Rises with each moment that is asked for, so that only the last one is shown. */
+  let request = 0;
+  /** The last older stretch, until the person returns to the live end. */
+  let older: { readonly liveTimeline: Timeline; readonly events: OlderEvents } | undefined;
+
+  const change = (changes: Partial<Playground>): void => {
+    store.setState(withView({ ...store.getState(), ...changes }));
+  };
+  const showLive = (): void => {
+    request += 1;
+    older = undefined;
+    change({ cursor: undefined, replayedShare: undefined });
+  };
+  const setPlayback = (changes: Partial<Playback>): void => {
+    store.setState(({ playback }) => ({ playback: playback && { ...playback, ...changes } }));
+  };
+
+  /** Shows a moment of the past. If its events were dropped, the simulator plays the run up to there again. */
+  const show = (wanted: Moment, playing: Partial<Playback> = {}): void => {
+    request += 1;
+    const { clock, control, timeline, liveTimeline, cursor, playback: before } = store.getState();
+    if (before === undefined) ranBefore = clock.playing;
+    if (clock.playing && clock.real === undefined) attempt(() => control.pause());
+    const playback = { isPlaying: false, speed: before?.speed ?? clock.speed, ...playing };
+    const shownUs = 'atUs' in wanted ? wanted.atUs : 0;
+    for (const held of [liveTimeline, timeline]) {
+      // The events after an older stretch are not computed yet.
+      const isPastEnd = held !== liveTimeline && shownUs >= held.view.atUs;
+      const index = isPastEnd ? undefined : findMoment(held, wanted);
+      if (index === undefined) continue;
+      change({ timeline: held, cursor: index, shownUs, playback, replayedShare: undefined });
+      return;
+    }
+    change({
+      cursor: cursor ?? liveTimeline.length - 1,
+      playback: { ...playback, isPlaying: false },
+      replayedShare: 0,
+    });
+    const mine = request;
+    const isWanted = (): boolean => request === mine && store.getState().liveTimeline === liveTimeline;
+    attempt(async () => {
+      try {
+        const earlier = older?.liveTimeline === liveTimeline ? older.events : undefined;
+        const found = await replayTo(store, wanted, earlier, isWanted);
+        if (store.getState().playback !== undefined) older = found.older && { liveTimeline, events: found.older };
+        if (!isWanted() || found.cursor === undefined) return;
+        change({ timeline: found.timeline, cursor: found.cursor, shownUs, playback });
+        if (found.remark !== undefined) notify('info', found.remark);
+      } finally {
+        if (isWanted()) store.setState({ replayedShare: undefined });
+      }
+    });
+  };
+
+  const rewind: PlaygroundActions['rewind'] = (cursor) => {
+    const { control, liveTimeline, playback } = store.getState();
+    if (cursor !== undefined && cursor < liveTimeline.length) {
+      show({ index: Math.max(0, cursor) });
+      return;
+    }
+    if (cursor === undefined && playback !== undefined && ranBefore) attempt(() => control.play());
+    showLive();
+  };
+
+  /** The past has reached the present. The cluster continues, and runs if the past was playing. */
+  const joinLive = ({ speed }: Playback): void => {
+    const { control, clock } = store.getState();
+    showLive();
+    if (!isSimulated(clock)) return;
+    if (speed !== clock.speed) attempt(() => control.speed(speed));
+    attempt(() => control.play());
+  };
+
+  const playTo = (atUs: number, playback: Playback): void => {
+    const { timeline, liveTimeline, clock, cursor = 0 } = store.getState();
+    const { untilUs = Infinity } = playback;
+    const shownUs = Math.min(atUs, untilUs);
+    const isLive = timeline === liveTimeline;
+    if (isLive && shownUs < untilUs && shownUs >= Math.max(clock.nowUs, timeline.view.atUs)) {
+      joinLive(playback);
+      return;
+    }
+    const index = Math.max(cursor, timeline.indexAt(shownUs));
+    if (!isLive && index === timeline.length - 1) {
+      // The stretch ends here.
+      show({ atUs: shownUs }, playback);
+      return;
+    }
+    const isOver = shownUs === untilUs;
+    change({
+      timeline: index >= liveTimeline.first ? liveTimeline : timeline,
+      cursor: index,
+      shownUs,
+      ...(isOver && { playback: { isPlaying: false, speed: playback.speed } }),
+    });
+  };
+
+  return {
+    rewind,
+    playback: {
+      play() {
+        const { clock, control, playback, shownUs } = store.getState();
+        // An opened file ends where a cluster would go on.
+        if (playback === undefined && clock.file !== undefined) show({ atUs: 0 }, { isPlaying: true });
+        else if (playback === undefined) attempt(() => control.play());
+        else setPlayback({ isPlaying: true, ...(shownUs >= (playback.untilUs ?? 0) && { untilUs: undefined }) });
+      },
+      pause() {
+        const { control, playback } = store.getState();
+        if (playback === undefined) attempt(() => control.pause());
+        else setPlayback({ isPlaying: false });
+      },
+      step(direction) {
+        const { control, cursor, timeline } = store.getState();
+        if (direction === -1) rewind(stepStart(timeline, cursor ?? timeline.length - 1) - 1);
+        else if (cursor === undefined) attempt(() => control.step());
+        else rewind(cursor + 1 < timeline.length ? stepEnd(timeline, cursor + 1) - 1 : cursor + 1);
+      },
+      setSpeed(speed) {
+        const { control, playback } = store.getState();
+        if (playback === undefined) attempt(() => control.speed(speed));
+        else setPlayback({ speed });
+      },
+      goTo: (atUs) => show({ atUs }),
+      jump(kind, direction) {
+        const index = findJump(store.getState(), kind, direction);
+        if (index === undefined) notify('info', `There is no ${direction === 1 ? 'later' : 'earlier'} ${kind}.`);
+        else show({ index });
+      },
+      watch: ({ fromUs, untilUs, speed }) => show({ atUs: fromUs }, { isPlaying: true, speed, untilUs }),
+      stopReplay() {
+        request += 1;
+        store.setState({ replayedShare: undefined });
+      },
+    },
+    playFrame(frameMs) {
+      const elapsedMs = Math.min(MAX_FRAME_MS, frameMs - (lastFrameMs ?? frameMs));
+      lastFrameMs = frameMs;
+      const { playback, shownUs, replayedShare } = store.getState();
+      if (playback?.isPlaying !== true || replayedShare !== undefined || elapsedMs <= 0) return;
+      playTo(shownUs + Math.max(1, Math.round(elapsedMs * 1_000 * playback.speed)), playback);
+    },
+  };
+}
+
+/** Lets the simulator play the run again, and shows how far it is. */
+async function replayTo(
+  store: PlaygroundStore,
+  wanted: Moment,
+  earlier: OlderEvents | undefined,
+  isWanted: () => boolean,
+): Promise<FoundMoment> {
+  const { control, liveTimeline } = store.getState();
+  const { findOlder } = await loadChunk(import('../../cluster/run/older-events.ts'));
+  return findOlder({
+    control,
+    liveTimeline,
+    wanted,
+    earlier,
+    onProgress: (replayedShare) => {
+      if (isWanted()) store.setState({ replayedShare });
+      return isWanted();
+    },
+  });
+}

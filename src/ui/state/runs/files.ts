@@ -1,0 +1,56 @@
+import { type ClusterControl, ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
+import type { TimeUnit } from '../../../check/traces/trace.ts';
+import { formatRun } from '../../../timeline/input/run-file.ts';
+import { download } from '../../widgets/download.ts';
+import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
+
+/**
+ * Replays the run in a file, or shows the events in it. Rejects if the file has no format that the page knows; then everything stays as
+ * it is.
+ */
+export async function openFile(
+  store: PlaygroundStore,
+  file: File,
+  actions: OpeningActions,
+  timeUnit?: TimeUnit,
+): Promise<void> {
+  const { clusters, notify, replaceRun } = actions;
+  const { readOpenedFile } = await loadChunk(import('../../../cluster/files/open-file.ts'));
+  const opened = await readOpenedFile(file, { timeUnit });
+  if (store.getState().opened !== undefined) await (await loadChunk(import('./links.ts'))).leaveLink(store, actions);
+  if ('recorded' in opened) {
+    await clusters.showFile(opened.recorded);
+    store.setState({ source: { file, timeUnit } });
+    return;
+  }
+  await clusters.closeFile();
+  const { run, remark } = opened.run;
+  await replaceRun(async () => {
+    const { control } = store.getState();
+    await control.load(run);
+    if (remark !== undefined) notify('info', remark);
+    await control.play();
+  }, run);
+}
+
+type OpeningActions = Pick<PlaygroundActions, 'clusters' | 'notify' | 'replaceRun' | 'show'>;
+
+/** Traces of other implementations of Raft that the page offers. */
+export const sampleTraces = [
+  { name: 'A leader fails', path: 'samples/leader-fails.raft.ndjson' },
+  { name: 'A bug: find the broken invariant', path: 'samples/lost-entry.raft.ndjson' },
+] as const;
+
+export async function openSample(store: PlaygroundStore, path: string, actions: OpeningActions): Promise<void> {
+  const response = await fetch(path);
+  if (!response.ok) throw new ClusterError('The server of this page does not have the sample.');
+  await openFile(store, new File([await response.blob()], path.replace(/^.*\//, '')), actions);
+}
+
+/** Saves the run as a file that {@link openFile} replays. Resolves to the name of the file. */
+export async function saveRun(control: ClusterControl): Promise<string> {
+  const run = await control.run();
+  const name = `whitewater-${run.seed}.run.json`;
+  download(name, 'application/json', [formatRun(run)]);
+  return name;
+}

@@ -1,0 +1,245 @@
+import type { TimeUnit } from '../../check/traces/trace.ts';
+import { createStore } from 'zustand/vanilla';
+import type { ClockStatus, ClusterControl, ClusterSwitcher } from '../../cluster/cluster-control.ts';
+import type { Target } from '../../learn/stories/picture.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { Action, DirectedLink } from '../../timeline/run/action.ts';
+import type { BranchPoint } from '../../timeline/analysis/branch.ts';
+import type { Run, RunConfig } from '../../timeline/run/run.ts';
+import type { Timeline } from '../../timeline/timeline.ts';
+import type { View } from '../../timeline/view/view.ts';
+import { isBusy } from './busy.ts';
+
+/** The node, link or message that a toolbar or a menu is open for. */
+type Selection =
+  | { readonly type: 'node'; readonly node: NodeId }
+  | { readonly type: 'link'; readonly link: DirectedLink }
+  | { readonly type: 'message'; readonly messageId: string }
+  | undefined;
+
+export interface Notice {
+  readonly id: number;
+  readonly level: 'info' | 'problem';
+  readonly message: string;
+  /** Something that the person can do about it. */
+  readonly offer?: { readonly label: string; readonly accept: () => void } | undefined;
+}
+
+/** How the past plays while the screen shows it. The cluster's own clock is in `clock`. */
+export interface Playback {
+  readonly isPlaying: boolean;
+  /** Virtual time per real time. */
+  readonly speed: number;
+  /** The virtual moment at which it pauses, microseconds. */
+  readonly untilUs?: number | undefined;
+}
+
+/** The challenge that the run is an attempt at. */
+export interface ShownChallenge {
+  /** Its file, which every link to the run carries. */
+  readonly yaml: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** The winning event, and the damage to point at while it is shown. */
+  readonly win?: { readonly index: number; readonly targets: readonly Target[] } | undefined;
+  readonly lastMove?: Action | undefined;
+  /** Takes the last move back, in place of {@link ClusterControl.undo}. */
+  readonly undo: () => Promise<Action | undefined>;
+}
+
+/**
+ * The state that the screen is drawn from. Only the timelines are mutable: they grow, and `revision` rises with the live one.
+ * `view` is the fold up to the moment shown: the live end, or just after the event at `cursor`.
+ */
+export interface Playground {
+  readonly control: ClusterControl;
+  /** The title of a run that is shown beside the page's own cluster. */
+  readonly opened?: string | undefined;
+  readonly challenge?: ShownChallenge | undefined;
+  /** The name of the opened file that shows what the last report on servers is about. */
+  readonly reported?: string | undefined;
+  /** The file of events that was opened last, so that it can be read again with another unit of time. */
+  readonly source?: { readonly file: File; readonly timeUnit: TimeUnit | undefined };
+  /** The ids of the panels whose tabs a person chose, the last one first. */
+  readonly panels: readonly string[];
+  /** The id of the panel that fills the page, if one does. */
+  readonly maximized?: string | undefined;
+  /** The view of the stage that a person chose. It holds for runs that start with the same regions. */
+  readonly stageChoice?: { readonly view: 'ring' | 'map'; readonly placement: string } | undefined;
+  readonly seed: number;
+  readonly config: RunConfig;
+  /** The timeline shown: the live one, or an older stretch that a simulator has played again. Both count events alike. */
+  readonly timeline: Timeline;
+  readonly liveTimeline: Timeline;
+  readonly revision: number;
+  /** The index of the event after which the cluster is shown, counted from the start of the run; undefined: live. */
+  readonly cursor: number | undefined;
+  /** Undefined at the live end. */
+  readonly playback: Playback | undefined;
+  /** The moment that the moment shown is compared with, if the person has chosen one. */
+  readonly marked: View | undefined;
+  /** The share that is done while a simulator plays an older stretch again. */
+  readonly replayedShare: number | undefined;
+  readonly view: View;
+  /** The virtual moment shown, microseconds: the clock's now when live, a moment from the cursor's event to the next otherwise. */
+  readonly shownUs: number;
+  readonly clock: ClockStatus;
+  readonly selection: Selection;
+  readonly notices: readonly Notice[];
+  /** A line for the client's command line to take, with a value that the person can replace. */
+  readonly draft?: string | undefined;
+  /** Set while the tool that cuts the network is active: the nodes that a person has picked to cut off. */
+  readonly cutting?: readonly NodeId[] | undefined;
+  /** Set while a question waits for a node: a click then calls this instead of opening its toolbar. */
+  readonly pickNode?: ((node: NodeId) => void) | undefined;
+}
+
+export type PlaygroundStore = ReturnType<typeof createPlaygroundStore>;
+
+/** A vanilla store, because React reads it through hooks and drawing code through `subscribe`. */
+export function createPlaygroundStore(initial: Playground) {
+  return createStore<Playground>()(() => initial);
+}
+
+/** The shortest interval at which panels follow a running cluster, in real milliseconds: about as fast as a person reads. */
+const PANEL_INTERVAL_MS = 100;
+const MAX_PANEL_INTERVAL_MS = 300;
+/** In a busy cluster every line changes between two drawings, and a person cannot read them faster than this. */
+const BUSY_PANEL_INTERVAL_MS = 500;
+/** The ring gets this many times as long as drawing the panels takes, so that it moves smoothly on a slow machine. */
+const RING_SHARE = 24;
+
+/**
+ * Returns a store for the panels. It follows the playground a few times a second while time passes, because the panels take much
+ * longer to draw than the ring. Another cluster, moment or selection shows at once.
+ */
+export function createPanelStore(store: PlaygroundStore): { readonly panelStore: PlaygroundStore; dispose(): void } {
+  const panelStore = createStore<Playground>()(() => store.getState());
+  let publishedMs = -Infinity;
+  let intervalMs = PANEL_INTERVAL_MS;
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const publish = (): void => {
+    clearTimeout(timer);
+    timer = undefined;
+    publishedMs = performance.now();
+    panelStore.setState(store.getState(), true);
+    // React has drawn the panels by then, in an earlier microtask.
+    queueMicrotask(() => {
+      const drawnMs = performance.now() - publishedMs;
+      intervalMs = Math.min(MAX_PANEL_INTERVAL_MS, Math.max(PANEL_INTERVAL_MS, RING_SHARE * drawnMs));
+      if (isBusy(store.getState().view)) intervalMs = BUSY_PANEL_INTERVAL_MS;
+    });
+  };
+  const unsubscribe = store.subscribe((next) => {
+    if (!isOnlyLater(next, panelStore.getState())) publish();
+    // In a task of its own, because a large ring takes long to draw, too.
+    else timer ??= setTimeout(publish, Math.max(0, publishedMs + intervalMs - performance.now()));
+  });
+  return {
+    panelStore,
+    dispose() {
+      clearTimeout(timer);
+      unsubscribe();
+    },
+  };
+}
+
+/** Returns true if the two differ only because time has passed, for the cluster or in its past. */
+function isOnlyLater(next: Playground, shown: Playground): boolean {
+  const isPlaying = ({ playback, clock }: Playground): boolean => playback?.isPlaying ?? clock.playing;
+  return (
+    isPlaying(next) &&
+    isPlaying(shown) &&
+    (['control', 'timeline', 'playback', 'selection', 'notices', 'panels', 'maximized'] as const).every(
+      (key) => next[key] === shown[key],
+    )
+  );
+}
+
+/** Actions of a person, in addition to those of {@link ClusterControl}. A failure becomes a notice. */
+export interface PlaygroundActions {
+  /** Switches to another cluster. Unlike all else here it rejects, so that the caller can show the reason. */
+  readonly clusters: ClusterSwitcher;
+  /** Performs an action at the moment shown. In the past of a simulated cluster it is the first action of a branch. */
+  readonly act: (action: Action) => void;
+  readonly undo: () => void;
+  /** Begins a new run that is the same as the present one up to that point. The present run is saved, unless it is that of a program. */
+  readonly branch: (point: BranchPoint) => void;
+  /**
+   * Does work that replaces the present run, after saving that run if a person did something in it. Rejects as the work does. A
+   * `recorded` run that the work begins to replay is saved whole.
+   */
+  readonly replaceRun: <Result>(work: () => Promise<Result>, recorded?: Run) => Promise<Result>;
+  /** Runs work that can reject, and shows the message of its error as a notice. */
+  readonly attempt: (work: () => Promise<unknown>) => void;
+  /**
+   * Shows the cluster just after an event and pauses. The clock of a real cluster goes on. Undefined returns to the live end, where
+   * the clock runs again if it ran before. An index past the last event also shows the live end, but leaves the clock paused.
+   */
+  readonly rewind: (cursor: number | undefined) => void;
+  readonly playback: PlaybackActions;
+  readonly select: (selection: Selection) => void;
+  /** Puts a command into the client's command line, and opens the client. */
+  readonly draft: (line: string) => void;
+  readonly notify: (level: Notice['level'], message: string, offer?: Notice['offer']) => void;
+  readonly dismiss: (noticeId: number) => void;
+  /** Opens a part of the screen, and the place that has it. */
+  readonly show: (request: ScreenRequest) => void;
+}
+
+/** Play, pause, steps and speed of what the screen shows: the live cluster or its past. */
+export interface PlaybackActions {
+  /** At the live end, the past goes over into the running cluster. */
+  readonly play: () => void;
+  readonly pause: () => void;
+  /** Shows the next or previous event. */
+  readonly step: (direction: 1 | -1) => void;
+  /** In the past it does not change the speed of the cluster. */
+  readonly setSpeed: (timesRealTime: number) => void;
+  /** Shows the cluster at that virtual moment, microseconds, and pauses. */
+  readonly goTo: (atUs: number) => void;
+  /** Shows the next or previous event of that kind. */
+  readonly jump: (kind: JumpKind, direction: 1 | -1) => void;
+  /** Plays a stretch of the past at that speed. */
+  readonly watch: (stretch: {
+    readonly fromUs: number;
+    readonly untilUs?: number | undefined;
+    readonly speed: number;
+  }) => void;
+  /** Stops playing an older stretch again. */
+  readonly stopReplay: () => void;
+}
+
+/** A kind of moment to which a person can jump. */
+export type JumpKind = 'election' | 'fault' | 'commit' | 'violation';
+
+/** Parts of the screen that others can open: buttons and the command palette open the same dialogs. */
+export type ScreenRequest =
+  | 'attach'
+  | 'new-cluster'
+  | 'new-cluster-cities'
+  | 'new-cluster-table'
+  | 'network'
+  | 'disk'
+  | 'timing'
+  | 'leader-changes'
+  | 'latency'
+  | 'export'
+  | 'export-events'
+  | 'record-story'
+  | 'open-run'
+  | 'picture'
+  | 'command-palette'
+  | 'fuzz'
+  | 'break-rules'
+  | 'lab'
+  | 'learn'
+  | 'share-story'
+  | 'story-faults'
+  | 'post-mortem'
+  | 'invariants'
+  | 'changes'
+  | 'client'
+  | 'runs'
+  | 'help'
+  | 'legend'
+  | 'first-steps';

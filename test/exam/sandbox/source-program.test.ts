@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import type { Program } from '../../../src/exam/core/program/protocol.ts';
+import { compileSource } from '../../../src/exam/sandbox/source-program.ts';
+
+function start(lines: string): readonly string[] {
+  const program = compileSource(`export class Raft { constructor(host: Host) {\n${lines}\n} }`) as Program;
+  return program.step('n1', '{"now":0,"start":{"id":"n1","nodes":["n1"],"seed":1,"disk":null}}').prints;
+}
+
+it.each([
+  ['while (true);', 2],
+  ['do host.now(); while (true)', 2],
+  ['for (;;) {\nfor (const x of [1, 2, 3]) host.now();\n}', 2],
+  ['for (const x of [1, 2])\nfor (let i = 1; i > 0; i++) {}', 3],
+  ['while (true) {\ntry { while (true) {} } catch {}\n}', 3],
+  ['const all = [1];\nfor (const x of all) all.push(x);', 3],
+  ['while (true) // why\nhost.now()', 2],
+])('a loop that does not end names its line: %s', (lines, line) => {
+  expect(() => start(lines)).toThrow(`runs a loop that does not end at raft.ts:${line}`);
+});
+
+it('loops that end do what they did without their guards', () => {
+  const lines = `let text = 'while (true) {}'
+    outer: for (const a of [1, 2]) for (const b in [7, 8]) { if (b === '1') continue outer; text += a + b }
+    let i = 0; do i++; while (i < 3)
+    if (i) while (i < 5) i++; else i = 0
+    console.log(text, i, \`\${(() => { for (;;) return /for(;;)/.source })()}\`)`;
+  expect(start(lines)).toEqual(['while (true) {}1020 5 for(;;)']);
+});
+
+it.each([
+  'void (async () => { for (const x of [1]) await x })()',
+  'void (async () => { while (!await(await host).id); })()',
+  'Promise.resolve().then(() => host.now())',
+  'new Promise(() => {}).finally(() => {})',
+  'queueMicrotask(() => host.now())',
+])('work that is left for later names its line: %s', (line) => {
+  expect(() => start(`host.now();\n${line}`)).toThrow('leaves work for later at raft.ts:3,');
+});
+
+it('code that only looks like work for later runs', () => {
+  const lines = `async function unused() { for (;;) await
+    host }
+    console.log('await x', { then: () => 1, await: 2 }.then())`;
+  expect(start(lines)).toEqual(['await x 1']);
+});
+
+it('an import is refused', () => {
+  const program = compileSource("\nimport { a } from './other';\nexport class Raft { b = a }") as Program;
+  expect(() => program.step('n1', '{"now":0,"start":{"id":"n1","nodes":[],"seed":1}}')).toThrow(
+    'imports "./other", but the editor has only one file',
+  );
+});
+
+it('a syntax error that only the engine finds has its line', () => {
+  expect(compileSource('class A {\n b() {\n const c = 1;\n const c: number = 2;\n }\n}')).toEqual({
+    error: "raft.ts:4: Identifier 'c' has already been declared",
+  });
+});

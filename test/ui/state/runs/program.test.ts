@@ -1,0 +1,84 @@
+import { expect, it } from 'vitest';
+import { ProgramCluster } from '../../../../src/exam/browser/program-cluster.ts';
+import { noFrames } from '../../../../src/cluster/run/clock.ts';
+import { paletteItems } from '../../../../src/ui/features/palette/palette-items.ts';
+import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.ts';
+import { wirePlayground } from '../../../../src/ui/state/playground.ts';
+import { returnToOwnCluster } from '../../../../src/ui/state/runs/own-cluster.ts';
+import { branchProgram } from '../../../../src/ui/state/runs/program.ts';
+import { SavedRuns } from '../../../../src/ui/state/runs/saved-runs.ts';
+import { captionOf } from '../../../../src/ui/narration/caption.ts';
+import { example } from '../../../exam/subjects.ts';
+import { memoryRuns } from '../../../support/memory-runs.ts';
+import { exampleTraits, inProcess } from '../../../support/remote-program.ts';
+import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
+
+async function open() {
+  const own = createSimulatedCluster({ seed: 77 });
+  const asked: FrameRequestCallback[] = [];
+  const { store, actions } = wirePlayground(
+    own,
+    createFrameScheduler((callback) => asked.push(callback)),
+  );
+  const program = new ProgramCluster(
+    { name: 'raft.ts', traits: exampleTraits, openProgram: () => inProcess(example) },
+    noFrames,
+  );
+  await actions.clusters.showFile(program);
+  await program.advanceTo(400);
+  const shown = () => {
+    asked.shift()?.(0);
+    return store.getState();
+  };
+  return { own, program, store, actions, shown };
+}
+
+it('the run of a program branches, but is never saved, and the own cluster stays as it was', async () => {
+  const { own, program, store, actions, shown } = await open();
+  const { list } = memoryRuns();
+  const index = shown().timeline.indexAt(300_000);
+  await branchProgram(store, actions, { index, change: { type: 'kill', node: 'n1' } });
+  const { nodes, clock } = await program.status();
+  expect([nodes[0]?.status, clock.nowUs <= 300_001]).toEqual(['down', true]);
+  await new SavedRuns({ store, list, actions, present: { id: undefined } }).savePresent();
+  expect((await list.read()).runs).toEqual([]);
+  await returnToOwnCluster(store, actions);
+  expect(shown().control).toBe(own);
+  expect((await own.run()).actions).toEqual([]);
+});
+
+it('of two programs that are started at once, the one that is not shown is ended', async () => {
+  const { store, actions } = await open();
+  await actions.clusters.closeFile();
+  const options = { name: 'raft.ts', traits: exampleTraits, openProgram: () => inProcess(example) };
+  const [first, second] = [new ProgramCluster(options, noFrames), new ProgramCluster(options, noFrames)];
+  await Promise.all([actions.clusters.showFile(first), actions.clusters.showFile(second)]);
+  expect(store.getState().control).toBe(second);
+  await expect(first.advanceTo(1)).rejects.toThrow(/closed/);
+});
+
+it('the palette greys out the commands that a program cannot do', async () => {
+  const items = paletteItems((await open()).shown());
+  const labels = [
+    'Kill n1',
+    'Restart n1',
+    'Time out n1',
+    'Start a load',
+    'Save run',
+    'Copy link to this moment',
+    'New cluster…',
+  ];
+  const possible = labels.filter((label) => !items.some((item) => item.label === label && item.reason !== undefined));
+  expect(possible).toEqual(['Kill n1', 'Restart n1']);
+});
+
+it('the caption follows a write to a program', async () => {
+  const { program, shown } = await open();
+  await program.act({
+    type: 'request',
+    client: 'c1',
+    requestId: 'r1',
+    operation: { type: 'set', key: 'x', value: '5' },
+  });
+  expect(captionOf(shown()).text).toMatch(/^n\d copies x=5 to the others/);
+});

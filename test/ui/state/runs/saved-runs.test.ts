@@ -1,0 +1,100 @@
+import { expect, it } from 'vitest';
+import { wirePlayground } from '../../../../src/ui/state/playground.ts';
+import { SavedRuns, UNNAMED } from '../../../../src/ui/state/runs/saved-runs.ts';
+import { branchOffers } from '../../../../src/ui/views/actions/branch-items.tsx';
+import { memoryRuns } from '../../../support/memory-runs.ts';
+import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
+import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.ts';
+
+function open() {
+  const control = createSimulatedCluster({ seed: 77 });
+  const asked: FrameRequestCallback[] = [];
+  const { store, actions } = wirePlayground(
+    control,
+    createFrameScheduler((callback) => asked.push(callback)),
+  );
+  const notices: string[] = [];
+  const { list } = memoryRuns();
+  const saved = new SavedRuns({
+    store,
+    list,
+    present: { id: undefined },
+    actions: { ...actions, notify: (_, text) => notices.push(text) },
+  });
+  return { control, store, saved, list, notices, frame: () => asked.shift()?.(0) };
+}
+
+it('a lost vote is one click: the branch begins when the vote was sent, and the run before it is saved', async () => {
+  const { control, store, saved, list, notices, frame } = open();
+  await control.advanceTo(800);
+  frame();
+  const { timeline } = store.getState();
+  const before = timeline.slice();
+  const index = before.findIndex(
+    ({ event }) =>
+      event.type === 'message-sent' && event.message.type === 'request-vote-reply' && event.message.granted,
+  );
+  const voter = before[index]?.actor ?? '';
+  const [goOn, lost] = branchOffers(timeline, index);
+  expect(goOn?.label).toBe('Continue from here');
+  expect(lost?.label).toBe(`What if ${voter}’s vote had been lost?`);
+  if (lost === undefined) return;
+  await saved.branch(lost.point);
+  await saved.savePresent();
+
+  const after = await control.events();
+  expect(after.slice(0, index + 1)).toEqual(before.slice(0, index + 1));
+  expect(after.at(-1)?.event).toMatchObject({ type: 'action', action: { type: 'change-message' } });
+  const { runs } = await list.read();
+  const [branch, parent] = runs;
+  expect(runs).toHaveLength(2);
+  expect(parent).toMatchObject({ name: '5 nodes, seed 77', run: { untilUs: 800_000, actions: [] } });
+  expect(branch).toMatchObject({ name: `after ${voter}’s vote was lost`, parent: { id: parent?.id } });
+  expect(notices).toEqual([`New branch: after ${voter}’s vote was lost. The run before it is saved.`]);
+
+  if (parent === undefined) return;
+  await saved.open(parent);
+  expect((await control.status()).clock.nowUs).toBe(800_000);
+  expect(await control.events()).toEqual(before);
+});
+
+it('a run in which a person did something is saved before a new cluster replaces it', async () => {
+  const { control, saved, list } = open();
+  await control.advanceTo(100);
+  await saved.replace(() => control.reset({ seed: 5 }));
+  expect((await list.read()).runs).toEqual([]);
+  await control.kill('n2');
+  await saved.replace(() => control.reset({ seed: 6 }));
+  expect((await list.read()).runs.map(({ name }) => name)).toEqual(['Kill n2']);
+});
+
+it('a recorded run is saved whole, also if a person leaves or changes it before its end', async () => {
+  const { control, saved, list } = open();
+  await control.advanceTo(100);
+  await control.kill('n2');
+  await control.advanceTo(400);
+  await control.revive('n2');
+  const recorded = await control.run();
+  await saved.replace(() => control.load(recorded), recorded);
+  await control.advanceTo(200);
+  await control.kill('n3');
+  await saved.replace(() => control.reset({ seed: 5 }));
+  const { runs } = await list.read();
+  expect(runs.map(({ run }) => run.actions.length)).toEqual([2, 2]);
+  expect(runs.map(({ run, parent }) => ({ untilUs: run.untilUs, parent: parent?.untilUs }))).toEqual([
+    { untilUs: 200_000, parent: 200_000 },
+    { untilUs: 400_000, parent: undefined },
+  ]);
+});
+
+it('a new cluster beside the own one does not keep the title of the run from a link', async () => {
+  const { control, store, saved, list } = open();
+  await control.advanceTo(100);
+  store.setState({ opened: 'My colleague’s run' });
+  await control.kill('n2');
+  await saved.replace(() => control.reset({ seed: 5 }));
+  expect(store.getState().opened).toBe(UNNAMED);
+  await control.kill('n3');
+  await saved.savePresent();
+  expect((await list.read()).runs.map(({ name }) => name)).toEqual(['Kill n3', 'My colleague’s run']);
+});
