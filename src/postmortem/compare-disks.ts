@@ -1,10 +1,15 @@
 import { type MemberDisk, type MemberEvidence, type StoredMember, storedMembers } from './evidence.ts';
 
+/** The members to recover from: those with the newest log among the intact ones. */
+export function mostUpToDate(members: readonly MemberEvidence[]): readonly StoredMember[] {
+  return withNewestLog(members.filter(({ disk }) => disk?.isDamaged !== true));
+}
+
 /**
  * By the rule of elections: the term of the last entry first, then its index (§5.4.1). If a system uses terms again, its entries are compared
  * by their contents, and the longest log counts.
  */
-export function mostUpToDate(members: readonly MemberEvidence[]): readonly StoredMember[] {
+export function withNewestLog(members: readonly MemberEvidence[]): readonly StoredMember[] {
   const stored = storedMembers(members).filter(({ disk }) => disk.lastIndex > 0);
   const highest = (rank: (disk: MemberDisk) => number, of: readonly StoredMember[]): readonly StoredMember[] => {
     const most = Math.max(...of.map(({ disk }) => rank(disk)));

@@ -1,5 +1,5 @@
 import { countOf, listed, pluralize } from '../base/text.ts';
-import { committedBy, isSameEntry, mostUpToDate } from './compare-disks.ts';
+import { committedBy, isSameEntry, mostUpToDate, withNewestLog } from './compare-disks.ts';
 import {
   baseOf,
   type MemberDisk,
@@ -10,22 +10,35 @@ import {
 } from './evidence.ts';
 import { entryRange } from '../timeline/describe/words.ts';
 
+const NONE_INTACT =
+  'No member here has intact data. Add the data folders of the other members, if there are any. A backup is the last choice.';
+
 export function describeRecovery(members: readonly MemberEvidence[]): readonly string[] {
   const best = mostUpToDate(members);
-  const chosen = best[0]?.disk;
-  if (chosen === undefined) return [];
+  const stored = storedMembers(members);
+  const dangers = stored.flatMap(({ label, disk }) =>
+    disk.danger === undefined ? [] : [`  Do not start ${label} with these files: ${disk.danger}`],
+  );
+  const hasDamage = stored.some(({ disk }) => disk.isDamaged === true);
+  // Only the newest log tells which entries were committed, even if the data beside it is damaged.
+  const newest = withNewestLog(members);
+  const chosen = newest[0]?.disk;
+  const [first] = best;
+  if (first === undefined || chosen === undefined) return hasDamage ? [NONE_INTACT, ...dangers] : [];
   const labels = best.map(({ label }) => label);
+  const newestLabels = newest.map(({ label }) => label);
   const { terms } = chosen;
   // A snapshot holds only committed entries.
   const snapshotIndex = baseOf(chosen);
   const committed = Math.max(committedBy(members), snapshotIndex);
   return [
-    describeChoice(labels, chosen, storedMembers(members).length),
-    ...members.flatMap(({ label, disk }) =>
-      disk?.danger === undefined ? [] : [`  Do not start ${label} with these files: ${disk.danger}`],
-    ),
+    hasDamage ? describeIntactChoice(labels, first.disk) : describeChoice(labels, chosen, stored.length),
+    ...dangers,
+    ...(newestLabels.includes(first.label)
+      ? []
+      : [`  The log of ${listed(newestLabels)} is newer, and ends at entry ${entryOf(chosen)}. Keep a copy of it.`]),
     ...members.flatMap(({ label, disk }) => {
-      if (disk === undefined || labels.includes(label)) return [];
+      if (disk === undefined || newestLabels.includes(label)) return [];
       const isOther = (index: number): boolean =>
         !disk.terms.has(index) || !terms.has(index) || !isSameEntry(disk, chosen, index);
       const base = baseOf(disk);
@@ -69,6 +82,11 @@ function describeChoice(labels: readonly string[], chosen: MemberDisk, diskCount
         ? `its log is the newest, and ends ${end}`
         : `their logs are the newest, and end ${end}`;
   return `Recover from ${listed(labels, 'or')}: ${reason}.`;
+}
+
+function describeIntactChoice(labels: readonly string[], disk: MemberDisk): string {
+  const logs = labels.length === 1 ? 'its log is the newest, and ends' : 'their logs are the newest, and end';
+  return `Recover from ${listed(labels, 'or')}: among the members without known damage, ${logs} at entry ${entryOf(disk)}.`;
 }
 
 const isLongerButOlder = (disk: MemberDisk, chosen: MemberDisk): boolean =>

@@ -65,7 +65,7 @@ export function answersOf({
       ),
     ],
     // Who brings data files asks how to recover.
-    system.caution === undefined || !hasDisks ? [] : [system.caution],
+    system.caution === undefined || !hasDisks ? [] : system.caution,
     leftOut.length === 0 ? [] : ['Left out:', ...describeLeftOut(leftOut).map((line) => `  ${line}`)],
     // Without words to look for, the logs of the system tell nothing.
     diagnosis.groups.length > 0 || system.words.length === 0 || groups.some(({ elections }) => elections.length > 0)

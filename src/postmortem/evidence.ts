@@ -62,6 +62,8 @@ export interface MemberDisk {
   readonly digestAt?: (index: number) => string | undefined;
   /** Why the member must not start with these files. */
   readonly danger?: string;
+  /** No recovery may start from these files, however new their log is. `danger` says why. */
+  readonly isDamaged?: boolean;
   /** Which file is damaged, and how. What comes before the damage is read. */
   readonly problem: { readonly path: string; readonly text: string } | undefined;
 }
@@ -169,8 +171,8 @@ export interface SystemReader {
   readonly groupOf?: (line: string) => string | undefined;
   /** Says what the facts are about, if that is only a part of the system. It follows the state. */
   readonly scope?: string;
-  /** A warning for every recovery, whatever the files say. */
-  readonly caution?: string;
+  /** A warning for every recovery, whatever the files say. Lines after the first one are indented. */
+  readonly caution?: readonly string[];
   /** Warns about the usual rescue command, if it would drop entries of `member`, which has the best log. */
   readonly describeRescue?: (member: string, disk: MemberDisk) => string | undefined;
 }

@@ -6,6 +6,7 @@ import { findLeftOut } from './find-left-out.ts';
 import { splitByGroup } from './group-logs.ts';
 import { findLeaderEnds, type LeaderEnd } from './leader-ends.ts';
 import type { LeftOut } from './left-out.ts';
+import { markDamaged } from './mark-damaged.ts';
 import { plain } from './plain.ts';
 import { readLogs } from './read-logs.ts';
 import { systems } from './systems/systems.ts';
@@ -46,7 +47,8 @@ export function readEvidence(
       .flatMap(([system, facts]) => readSystem(system, { files, logs }, facts) ?? [])
       .sort((one, other) => weightOf(other) - weightOf(one));
     if (best === undefined) return undefined;
-    const { system, groups, facts, dataPaths, textAt } = best;
+    const { system, facts, dataPaths, textAt } = best;
+    const groups = markDamaged(best.groups, logs, facts);
     const diagnosis = diagnose(
       system,
       logs.filter(({ path }) => !dataPaths.has(path)),
@@ -55,7 +57,8 @@ export function readEvidence(
     );
     const otherSystems = rest.filter((other) => other.groups.some(hasDisk)).map((other) => other.system);
     const used = [...logs.filter(({ lines }) => lines.some((line) => facts.has(line))), ...quotesIn(diagnosis)];
-    const leftOut = findLeftOut(system, scans, dataPaths, findCitedPaths(groups, used));
+    const damagedPaths = groups.flatMap(({ members }) => members.flatMap(({ disk }) => disk?.problem?.path ?? []));
+    const leftOut = findLeftOut(system, scans, new Set([...dataPaths, ...damagedPaths]), findCitedPaths(groups, used));
     return { system, groups, otherSystems, diagnosis, textAt, leftOut: [...unopened, ...leftOut] };
   };
   return readAs(systems, 0) ?? readAs([plain], totalBytes);

@@ -8,7 +8,7 @@ export interface GroupSummary {
     Record<string, { readonly term: number | null; readonly lastIndex: number; readonly lastTerm: number }>
   >;
   readonly leaders?: Readonly<Record<string, readonly string[]>>;
-  /** The members with the most up-to-date log. */
+  /** The members with the most up-to-date log, without those whose data is damaged. */
   readonly recoverFrom?: readonly string[];
 }
 

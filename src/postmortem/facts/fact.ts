@@ -87,6 +87,8 @@ export interface KnownMessage {
   readonly avoid?: string;
   /** The process ends, or does not start. */
   readonly isFatal?: boolean;
+  /** The data of the server that wrote it is damaged or incomplete, so no recovery may start from it. */
+  readonly isDataDamaged?: boolean;
   /** It tells why there is no leader, so it is over once there is one. */
   readonly endsWithLeader?: boolean;
   /** It is logged once, and lasts until the message with this ID. */

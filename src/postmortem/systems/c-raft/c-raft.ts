@@ -12,6 +12,7 @@ import { nameServer } from '../fact-row.ts';
 import { dataFolders, type ReadFolder, readFolder } from './disk.ts';
 import { facts } from './facts.ts';
 import { messages } from './messages.ts';
+import { recoverySteps } from './recovery.ts';
 
 // The library logs only if LIBRAFT_TRACE is set. The first wording is that of version 0.15, the second one that of 0.22.
 const LINE = /\bLIBRAFT +(\d{16,}) /;
@@ -48,9 +49,7 @@ export const cRaft: SystemReader = {
     deposed: NEWER_TERM,
     silentEnds: 'a shutdown, a crash or SIGKILL',
   },
-  caution:
-    'Run recover-from-quorum-loss, cluster edit or cluster-recover only once, and on a member with the newest log. It keeps the log of the server where it runs. ' +
-    'Then replace the database folder of every other member by a copy of it. Otherwise their old logs win elections, because the recovery ends its log with an entry of term 1.',
+  caution: recoverySteps,
 };
 
 function read({ files, logs }: EvidenceFiles): readonly Evidence[] {

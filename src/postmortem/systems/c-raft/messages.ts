@@ -1,13 +1,15 @@
 import type { KnownMessage } from '../../facts/fact.ts';
+import { COPY_RAFT_DATA, KEEP_IDENTITY } from './recovery.ts';
 
 export const messages: readonly KnownMessage[] = [
   {
     id: 'c-raft-entries-missing',
     words: ['is past last snapshot'],
     meaning: 'The server does not start, because entries are missing between its snapshot and a segment file.',
-    check: 'Copy the database of another member.',
+    check: COPY_RAFT_DATA,
     isFatal: true,
-    avoid: 'Do not delete files without a backup.',
+    isDataDamaged: true,
+    avoid: KEEP_IDENTITY,
     weight: 'cause',
   },
   {
@@ -15,9 +17,10 @@ export const messages: readonly KnownMessage[] = [
     words: ['entries (expected'],
     pattern: /load closed segment/,
     meaning: 'The server does not start, because a segment file lacks entries. A full disk can cause that.',
-    check: 'Check the free space, then copy the database of another member.',
+    check: `Check the free space. ${COPY_RAFT_DATA}`,
     isFatal: true,
-    avoid: 'Do not delete files without a backup.',
+    isDataDamaged: true,
+    avoid: KEEP_IDENTITY,
     weight: 'cause',
   },
   {
@@ -27,9 +30,10 @@ export const messages: readonly KnownMessage[] = [
       /load (?:closed|open) segment .*(?:preamble|checksum|corrupt|short read|format version)|raft_start\(\).*LZ4F_decompress/,
     meaning:
       'The server does not start, because a segment or snapshot file is damaged. This often follows a power cut or a hard reset.',
-    check: 'Copy the database of another member, or restore a backup.',
+    check: COPY_RAFT_DATA,
     isFatal: true,
-    avoid: 'Do not delete files without a backup.',
+    isDataDamaged: true,
+    avoid: KEEP_IDENTITY,
     weight: 'cause',
   },
 ];

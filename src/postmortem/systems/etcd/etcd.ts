@@ -1,4 +1,3 @@
-import { entryRange } from '../../../timeline/describe/words.ts';
 import {
   damageIn,
   type Election,
@@ -22,6 +21,7 @@ import { k3sFacts } from './k3s-facts.ts';
 import { k3sMessages } from './k3s-messages.ts';
 import { etcdMessages } from './messages.ts';
 import { parseRaftLine } from './raft-line.ts';
+import { describeRescue, recoverySteps } from './recovery.ts';
 import { isWal, type ReadWal, readWal } from './wal.ts';
 import * as v from 'valibot';
 import { bigEndian, bucketsIn, readBucket } from '../../bolt.ts';
@@ -40,6 +40,9 @@ const START = /\bnewRaft ([0-9a-f]{1,16}) \[peers:/;
 const OTHER_LINE = /\b(?:rafthttp|etcdserver|etcdmain|(?<!> )wal)(?:: |\/\w+\.go:)/;
 const REMOVED = /removed member ([0-9a-f]+) from cluster|"removed member".*"removed-remote-peer-id":"([0-9a-f]+)"/;
 const OWN_NAME = /embed: name = (\S+)|"msg":"starting an etcd server".*?"name":"([^"]+)"/;
+
+const UNREADABLE = 'its header or its list of buckets is damaged';
+const DAMAGED_DATABASE = { isDamaged: true, danger: 'its database, which holds the keys, is damaged.' } as const;
 
 /** Reads etcd 3.3 to 3.7 and Docker Swarm: logs in every form, and the write-ahead logs of data folders. */
 export const etcd: SystemReader = {
@@ -82,20 +85,9 @@ export const etcd: SystemReader = {
   },
   facts: [...etcdFacts, ...k3sFacts],
   messages: [...etcdMessages, ...k3sMessages],
+  caution: recoverySteps,
   describeRescue,
 };
-
-/**
- * `etcd --force-new-cluster` keeps only entries up to the stored commit index, which is behind after a crash. Seen with 3.5.30; from
- * 3.5.22 on it also counts what was applied, which can be 100 ms behind.
- */
-function describeRescue(member: string, { commit = Infinity, lastIndex }: MemberDisk): string | undefined {
-  if (commit >= lastIndex) return undefined;
-  return (
-    `Avoid --force-new-cluster: on ${member} it can drop ${entryRange(commit + 1, lastIndex)}, which clients may count on. ` +
-    'If a majority of the members can still start, start them instead. They elect a leader and keep every confirmed entry.'
-  );
-}
 
 function read({ files, logs }: EvidenceFiles): readonly Evidence[] {
   const known = new Map<string, Known>();
@@ -114,8 +106,13 @@ function read({ files, logs }: EvidenceFiles): readonly Evidence[] {
   for (const { segments, path } of wals) {
     const read = readWal(segments);
     const ownDatabase = path.replace(/wal\/[^/]*$/, 'snap/db');
-    const { index = 0, problem } = databases.get(ownDatabase) ?? {};
-    disks.push({ ...read, disk: { ...read.disk, applied: index, problem: read.disk.problem ?? problem } });
+    const database = databases.get(ownDatabase);
+    // Docker Swarm has other folders, and no database.
+    const isPresent = ownDatabase !== path && files.some((file) => file.path === ownDatabase);
+    const damage = isPresent && database === undefined ? { path: ownDatabase, text: UNREADABLE } : database?.problem;
+    const problem = read.disk.problem ?? damage;
+    const disk = { ...read.disk, applied: database?.index ?? 0, problem, ...(damage && DAMAGED_DATABASE) };
+    disks.push({ ...read, disk });
     about(read.id).labels.add(labelByPath(path));
     databases.delete(ownDatabase);
   }
@@ -202,6 +199,7 @@ function snapshotOf({ path, index, term, problem }: ReadDatabase, disks: readonl
     terms: new Map(),
     commandAt: () => undefined,
     problem,
+    ...(problem !== undefined && DAMAGED_DATABASE),
   };
   return { label: labelOf(path), disk };
 }

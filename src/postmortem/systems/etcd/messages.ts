@@ -1,7 +1,6 @@
 import type { KnownMessage } from '../../facts/fact.ts';
+import { REPLACE_OR_REBUILD } from './recovery.ts';
 
-const REPLACE =
-  'If the others have a majority, remove the member and add it again with an empty data folder. Otherwise restore a backup.';
 const KEEP_FILES = 'Do not delete single files from the data folder. Copy the whole folder before any repair.';
 const KEEP_DATA = 'Do not delete the data folder, because the data is not at fault.';
 
@@ -25,6 +24,7 @@ export const etcdMessages: readonly KnownMessage[] = [
       'Check that the data folder survives a restart. Then remove the member and add it again, with an empty data folder.',
     avoid: 'Do not start an emptied member under its old ID, because the leader counts on the entries that it had.',
     isFatal: true,
+    isDataDamaged: true,
     weight: 'cause',
   },
   {
@@ -40,9 +40,10 @@ export const etcdMessages: readonly KnownMessage[] = [
       /failed to recover v3 backend from snapshot|recovering backend from snapshot error|failed to find (?:database snapshot file|\[SNAPSHOT-INDEX\])|does not match with snapshot \(index/,
     meaning:
       'The member does not start because its database is older than its last snapshot. A power cut or an incomplete copy can leave it so.',
-    check: REPLACE,
+    check: REPLACE_OR_REBUILD,
     avoid: KEEP_FILES,
     isFatal: true,
+    isDataDamaged: true,
     weight: 'cause',
   },
   {
@@ -50,9 +51,10 @@ export const etcdMessages: readonly KnownMessage[] = [
     words: ['of the backend is missing'],
     pattern: /database file \(.*\) of the backend is missing/,
     meaning: 'The data folder has a write-ahead log, but the database member/snap/db is missing.',
-    check: REPLACE,
+    check: REPLACE_OR_REBUILD,
     avoid: KEEP_FILES,
     isFatal: true,
+    isDataDamaged: true,
     weight: 'cause',
   },
   {
@@ -71,9 +73,10 @@ export const etcdMessages: readonly KnownMessage[] = [
       /freepages: failed to get all reachable|invalid freelist page|invalid page type: \d|page \d+ already freed|but self identifies as|has unexpected type\/flags|pgid \(\d+\) above high water mark|cannot free page 0/,
     meaning:
       'The pages of the bbolt database are damaged. This often follows a power cut, or storage that loses synced writes.',
-    check: REPLACE,
+    check: REPLACE_OR_REBUILD,
     avoid: KEEP_FILES,
     isFatal: true,
+    isDataDamaged: true,
     isGeneric: true,
     weight: 'cause',
   },
@@ -83,9 +86,10 @@ export const etcdMessages: readonly KnownMessage[] = [
     pattern:
       /(?:failed to open database|cannot open database at).*snap\/db.*(?:invalid database|checksum error|file size too small|version mismatch)/,
     meaning: 'The database member/snap/db has no valid header or is cut short.',
-    check: REPLACE,
+    check: REPLACE_OR_REBUILD,
     avoid: KEEP_FILES,
     isFatal: true,
+    isDataDamaged: true,
     weight: 'cause',
   },
   {
@@ -94,9 +98,10 @@ export const etcdMessages: readonly KnownMessage[] = [
     pattern:
       /wal(?:pb)?: crc mismatch|(?:read WAL,|wal error.*|WAL error.*) cannot be repaired|failed to repair WAL|max entry size limit exceeded|wal: slice bounds out of range/,
     meaning: 'The write-ahead log is damaged, and etcd cannot read past the damage.',
-    check: REPLACE,
+    check: REPLACE_OR_REBUILD,
     avoid: KEEP_FILES,
     isFatal: true,
+    isDataDamaged: true,
     weight: 'cause',
   },
   {
@@ -106,9 +111,10 @@ export const etcdMessages: readonly KnownMessage[] = [
       /wal: (?:file not found|snapshot (?:not found|mismatch)|file sequence numbers)|state\.commit \d+ is out of range/,
     meaning:
       'The write-ahead log and the snapshots do not fit together. Files are missing, or they are from different times.',
-    check: REPLACE,
+    check: REPLACE_OR_REBUILD,
     avoid: KEEP_FILES,
     isFatal: true,
+    isDataDamaged: true,
     weight: 'cause',
   },
   {
@@ -144,8 +150,9 @@ export const etcdMessages: readonly KnownMessage[] = [
       /found data inconsistency with peers|found different hash values|(?:found|Detected compaction) hash mismatch|mismatched hashes \d|etcdserver: corrupt cluster|alarm\W+CORRUPT/,
     meaning:
       'The check for corruption found members with different data. While the CORRUPT alarm is on, etcd refuses reads and writes.',
-    check: 'Compare the members with etcdctl endpoint hashkv --cluster, and replace the one that differs.',
-    avoid: 'Do not disarm the alarm before that member is replaced.',
+    check:
+      'Copy the data folders of all members, and compare the members with etcdctl endpoint hashkv --cluster. A hash does not tell which data is right, so check that before you replace a member.',
+    avoid: 'Do not disarm the alarm before the member with the wrong data is replaced.',
     weight: 'cause',
   },
   {
@@ -233,8 +240,9 @@ export const etcdMessages: readonly KnownMessage[] = [
     meaning:
       'Members of different clusters call each other. One of them may have been started with the data of an older cluster, or as a new cluster.',
     check:
-      'Compare the cluster IDs with etcdctl endpoint status -w json. Add the member that differs again, with an empty data folder.',
-    avoid: 'Do not expect new --initial-cluster flags to help, because a member that has data ignores them.',
+      'Stop all members and copy their data folders. The log of each member has its cluster ID. Find out which cluster has your data: etcdutl snapshot status COPY/member/snap/db shows the revision and the number of keys. Start only that cluster. If it has no majority, rebuild it from its newest member with etcdutl snapshot restore. Then add only the members of the other one again, with empty data folders.',
+    avoid:
+      'Do not empty a member before you know which cluster has the data. A single member can have it while the others form a new, empty cluster. Two clusters cannot be merged, and a member that has data ignores new --initial-cluster flags.',
     weight: 'cause',
   },
   {
@@ -341,7 +349,8 @@ export const etcdMessages: readonly KnownMessage[] = [
     words: ['forcing restart'],
     pattern: /forcing restart (?:of )?member/,
     meaning: 'The member started with --force-new-cluster, which removes all other members from its list.',
-    check: 'Remove the flag. Then add the other members again, one at a time and with empty data folders.',
+    check:
+      'Remove the flag. Then add the other members again, one at a time and with empty data folders. Keep copies of their old folders, because these can hold later writes.',
     avoid: 'Do not start the others with their old data, because they can go on as a second cluster.',
     weight: 'symptom',
   },

@@ -129,6 +129,7 @@ export const messages: readonly KnownMessage[] = [
     check: 'If the others have a leader, move the Raft data of this server aside and add the server again.',
     avoid: 'Do not delete raft.db or the snapshots alone. They belong together.',
     isFatal: true,
+    isDataDamaged: true,
     weight: 'cause',
   },
   {

@@ -56,9 +56,10 @@ export const ovsdb: SystemReader = {
     deposed: FOLLOWER,
     silentEnds: 'ovs-appctl exit, a crash or SIGKILL',
   },
-  caution:
+  caution: [
     'ovsdb-tool cluster-to-standalone also takes entries that the cluster has discarded or not committed. Run ovsdb-server/compact on the server of the file first, because that removes the discarded ones. ' +
-    'ovsdb-tool check-cluster does not say if the logs of members differ.',
+      'ovsdb-tool check-cluster does not say if the logs of members differ.',
+  ],
   describeRescue: (member, { discarded = 0 }) =>
     discarded === 0
       ? undefined

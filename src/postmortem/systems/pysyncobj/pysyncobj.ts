@@ -22,8 +22,9 @@ export const pysyncobj: SystemReader = {
     }
     return members.length === 0 ? [] : [{ members, elections: [], events: [] }];
   },
-  caution:
+  caution: [
     'PySyncObj begins with term 0 at every start, so a member with other entries can win the next election and replace confirmed ones. Copy the files of the member that you recover from to all others, under their own file names, before you start them.',
+  ],
 };
 
 /** Patroni names the files after the address of the member. Other programs have a folder for each member, or a file name. */

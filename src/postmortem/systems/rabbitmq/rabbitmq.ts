@@ -40,9 +40,10 @@ export const rabbitmq: SystemReader = {
     deposed: /leader -> /,
   },
   groupOf,
-  caution:
+  caution: [
     'The best node can be another one for each queue. force_all_queues_shrink_member_to_current_member keeps the log of one node for all of them.\n' +
-    'A log line "detected a new leader" can name a dead leader: a member repeats the old one when it has voted. Only "candidate -> leader" tells who has won.',
+      'A log line "detected a new leader" can name a dead leader: a member repeats the old one when it has voted. Only "candidate -> leader" tells who has won.',
+  ],
 };
 
 /** The group as log lines call it, the queue and its virtual host, and what has happened. */

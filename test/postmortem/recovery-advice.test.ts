@@ -1,0 +1,151 @@
+import { describe, expect, it } from 'vitest';
+import { answerOf } from '../../src/postmortem/describe-diagnosis.ts';
+import { describeRecovery } from '../../src/postmortem/describe-recovery.ts';
+import { describeEvidence } from '../../src/postmortem/describe-report.ts';
+import { type EvidenceFile, type MemberEvidence, memoryFile } from '../../src/postmortem/evidence.ts';
+import { htmlReport } from '../../src/postmortem/html-report.ts';
+import { redact } from '../../src/postmortem/redact.ts';
+import { readEvidence, type Report } from '../../src/postmortem/report.ts';
+import { summaryOf } from '../../src/postmortem/summary.ts';
+import { cRaft } from '../../src/postmortem/systems/c-raft/c-raft.ts';
+import { etcd } from '../../src/postmortem/systems/etcd/etcd.ts';
+import { describeRescue } from '../../src/postmortem/systems/etcd/recovery.ts';
+import { openSample } from './sample-files.ts';
+
+function read(files: readonly EvidenceFile[]): Report {
+  const report = readEvidence(files);
+  if (report === undefined) throw new Error('The files are of no known system.');
+  return report;
+}
+
+const logOf = (path: string, ...lines: readonly string[]): EvidenceFile =>
+  memoryFile(path, Buffer.from(lines.join('\n')));
+
+const etcdFiles = await openSample('etcd/leader-killed-3.5.30');
+/** Each database is 16 MB of zeros after a few pages. */
+const etcdDisks = etcdFiles
+  .filter(({ path }) => path.includes('/member/'))
+  .map(({ path, read }) => memoryFile(path, read(0, 2 ** 16)));
+
+/** Fills both headers of the databases of some members with zeros. */
+const withDamage = (...members: readonly string[]): readonly EvidenceFile[] =>
+  etcdDisks.map((file) =>
+    members.some((member) => file.path.includes(`/${member}/member/snap/db`))
+      ? memoryFile(file.path, new Uint8Array(file.sizeBytes))
+      : file,
+  );
+
+function memberOf(label: string, lastIndex: number, commit: number, isDamaged = false): MemberEvidence {
+  const terms = new Map(Array.from({ length: lastIndex }, (_, at) => [at + 1, 1]));
+  const disk = { term: 1, commit, lastIndex, lastTerm: 1, terms, commandAt: () => undefined, problem: undefined };
+  return { label, disk: { ...disk, ...(isDamaged && { isDamaged, danger: 'it is damaged.' }) } };
+}
+
+it('empties no member of etcd after a cluster ID mismatch before the side with the data is known', () => {
+  const log = logOf('n1.log', 'E | rafthttp: request cluster ID mismatch (got c1 want c2)');
+  const [{ nextStep, avoid } = {}] = answerOf(read([log])).groups;
+  expect(nextStep).toMatch(/copy their data folders.*which cluster has your data.*only the members of the other one/);
+  expect(avoid).toContain('Do not empty a member before you know which cluster has the data.');
+});
+
+describe('a member with damaged data', () => {
+  it('is a choice while its database is intact', () => {
+    expect(summaryOf(read(etcdDisks))).toMatchObject({ recoverFrom: ['n1', 'n3'] });
+  });
+
+  it('is no choice if the database beside its WAL cannot be read', () => {
+    const report = read(withDamage('n1'));
+    expect(summaryOf(report)).toMatchObject({ recoverFrom: ['n3'] });
+    expect(describeEvidence(report)).toContain('Do not start n1 with these files: its database');
+    expect(report.leftOut).toEqual([]);
+  });
+
+  it('is no choice even if only damaged members have the newest log', () => {
+    const report = read(withDamage('n1', 'n3'));
+    expect(summaryOf(report)).toMatchObject({ recoverFrom: ['n2'] });
+    const redacted = redact(report);
+    expect(describeEvidence(redacted)).toContain('The log of member-1 and member-3 is newer');
+    expect(describeEvidence(redacted) + htmlReport(redacted)).not.toMatch(/\bn[123]\b/);
+  });
+
+  it('still shows which committed entries an older member lacks', () => {
+    expect(describeRecovery([memberOf('a', 5, 5, true), memberOf('b', 3, 3)])).toEqual([
+      'Recover from b: among the members without known damage, its log is the newest, and ends at entry 3 of term 1.',
+      '  Do not start a with these files: it is damaged.',
+      '  The log of a is newer, and ends at entry 5 of term 1. Keep a copy of it.',
+      '  b ends at entry 3 of term 1.',
+      '    Recovering from b would lose entries 4 to 5, which had been committed, so clients count on them.',
+    ]);
+  });
+
+  it('is no choice even if all members are damaged', () => {
+    const report = read(withDamage('n1', 'n2', 'n3'));
+    expect(summaryOf(report)).not.toHaveProperty('recoverFrom');
+    expect(describeEvidence(report)).toContain('No member here has intact data.');
+  });
+
+  it('is not assumed if only its WAL was collected', () => {
+    const wals = etcdDisks.filter(({ path }) => path.endsWith('.wal'));
+    const ofSwarm = wals.map(({ path, read }) => memoryFile(path.replace('/wal/', '/wal-v3-encrypted/'), read()));
+    for (const files of [wals, ofSwarm]) expect(summaryOf(read(files))).toMatchObject({ recoverFrom: ['n1', 'n3'] });
+  });
+
+  const PANIC = 'panic: freepages: failed to get all reachable pages (page 77: multiple references)';
+
+  it('is no choice after a fatal line about its data', () => {
+    const report = read([...etcdDisks, logOf('n1.log', PANIC)]);
+    expect(summaryOf(report)).toMatchObject({ recoverFrom: ['n3'] });
+    expect(describeEvidence(report)).toContain('Do not start n1 with these files: its log has a fatal error');
+  });
+
+  it('is found by the name in its log', () => {
+    const log = logOf('pasted.log', '{"level":"info","msg":"starting an etcd server","name":"n3"}', PANIC);
+    expect(summaryOf(read([...etcdDisks, log]))).toMatchObject({ recoverFrom: ['n1'] });
+  });
+
+  it.each([
+    ['it has had a leader since', [PANIC, 'I | embed: ready to serve client requests']],
+    ['the fatal line is about a port', ['C | etcdmain: listen tcp 192.0.2.1:2380: bind: address already in use']],
+  ])('is a choice if %s', (_, lines) => {
+    expect(summaryOf(read([...etcdDisks, logOf('n1.log', ...lines)]))).toMatchObject({ recoverFrom: ['n1', 'n3'] });
+  });
+});
+
+describe('etcd without a majority', () => {
+  const REBUILD =
+    /copy their data folders.*newest intact member.*etcdutl snapshot restore \S+ --skip-hash-check.*--bump-revision \d+ --mark-compacted.*Restore a backup only if/s;
+
+  it.each([
+    'etcd-database-behind-snapshot',
+    'etcd-database-missing',
+    'etcd-database-damaged',
+    'etcd-database-unreadable',
+    'etcd-wal-damaged',
+    'etcd-wal-missing',
+  ])('is rebuilt from an intact member after %s, and from a backup last', (id) => {
+    const message = etcd.messages?.find((known) => known.id === id);
+    expect(message?.check).toMatch(REBUILD);
+    expect(message?.check).toContain('That loses the last writes');
+    expect(message?.isDataDamaged).toBe(true);
+  });
+
+  it('gets the same steps with data files', () => {
+    expect(describeEvidence(read(etcdDisks))).toMatch(REBUILD);
+  });
+
+  it('is told what each rescue command can drop', () => {
+    const { disk } = memberOf('a', 9, 8);
+    expect(disk && describeRescue('a', { ...disk, applied: 6 })).toBe(
+      'A restore from the database of a can drop entries 7 to 9, which clients may count on. ' +
+        '--force-new-cluster on a can drop entry 9, which clients may count on.',
+    );
+    expect(disk && describeRescue('a', { ...disk, applied: 9, commit: 9 })).toBeUndefined();
+  });
+});
+
+it.each([
+  ...(cRaft.messages ?? []).map(({ id, check, avoid }) => [id, `${check} ${avoid}`]),
+  ['the recovery', cRaft.caution?.join(' ')],
+])('keeps the identity of a member of dqlite in the advice for %s', (_, advice) => {
+  expect(advice).toMatch(/Stop all servers, and back up.*only database\/global.*Do not replace.*local\.db, info\.yaml/);
+});

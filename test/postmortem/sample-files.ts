@@ -1,0 +1,12 @@
+import { fileURLToPath } from 'node:url';
+import { findFiles, openFiles } from '../../src/cli/evidence-files.ts';
+import type { EvidenceFile } from '../../src/postmortem/evidence.ts';
+
+export const fixtures = fileURLToPath(new URL('../fixtures/', import.meta.url));
+
+/** Opens a folder of `test/fixtures` as `whitewater open` does, without the summary that the tests expect of it. */
+export async function openSample(sample: string): Promise<readonly EvidenceFile[]> {
+  const found = await findFiles([fixtures + sample]);
+  const { files } = await openFiles(found.filter(({ name }) => !name.endsWith('/summary.json')));
+  return files;
+}
