@@ -143,8 +143,8 @@ describe('etcd without a majority', () => {
   });
 });
 
-it.each([
-  ...(cRaft.messages ?? []).map(({ id, check, avoid }) => [id, `${check} ${avoid}`]),
+it.each<readonly [string, string | undefined]>([
+  ...(cRaft.messages ?? []).map(({ id, check, avoid }) => [id, `${check} ${avoid}`] as const),
   ['the recovery', cRaft.caution?.join(' ')],
 ])('keeps the identity of a member of dqlite in the advice for %s', (_, advice) => {
   expect(advice).toMatch(/Stop all servers, and back up.*only database\/global.*Do not replace.*local\.db, info\.yaml/);
