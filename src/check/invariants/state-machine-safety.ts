@@ -1,5 +1,6 @@
 import type { OperationResult } from '../../kv/command.ts';
 import { MAX_SESSIONS } from '../../kv/limits.ts';
+import { parseCommand } from '../../kv/parse-command.ts';
 import type { Entry, NodeId } from '../../raft/types.ts';
 import {
   BoundedList,
@@ -255,7 +256,12 @@ interface DoneCommand {
   readonly at: KeptEvent;
 }
 
-/** §8, thesis 6.3: a command takes effect at one index only, on whichever node and however often the log contains it. */
+/**
+ * §8, thesis 6.3: a command takes effect at one index only, on whichever node and however often the log contains it.
+ *
+ * A read that changes nothing has no effect, so the store may execute it again. It does so if the session had no room for the long
+ * result. Both executions lie between the request and its answer, and the linearizability checker judges that answer.
+ */
 export class SessionExactlyOnce implements Invariant {
   readonly name = 'session-exactly-once';
   checkCount = 0;
@@ -264,7 +270,7 @@ export class SessionExactlyOnce implements Invariant {
   readonly #clients = new Set<string>();
 
   readonly checks: Checks = {
-    applied: ({ entry, isDuplicate, result }, at, cluster) => {
+    applied: ({ entry, isDuplicate, result, change }, at, cluster) => {
       if (isDuplicate || entry.type !== 'command' || (result?.type !== 'ok' && result?.type !== 'mismatch')) {
         return undefined;
       }
@@ -274,6 +280,7 @@ export class SessionExactlyOnce implements Invariant {
       this.checkCount += 1;
       const { client, session, sequence } = command;
       this.#clients.add(client);
+      if (change === undefined && isRead(entry.command)) return undefined;
       const key = `${client}/${session ?? ''}`;
       const commands = this.#done.get(key) ?? new BoundedList(MAX_COMMANDS);
       const done = commands.get(sequence);
@@ -303,4 +310,8 @@ function identifyCommand(
   if (typeof client !== 'string' || typeof sequence !== 'number') return undefined;
   const session = 'session' in command && typeof command.session === 'number' ? command.session : undefined;
   return { client, session, sequence };
+}
+
+function isRead(command: unknown): boolean {
+  return parseCommand(command)?.operation.type === 'get';
 }

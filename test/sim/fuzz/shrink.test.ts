@@ -17,7 +17,7 @@ function failing(sabotage: SabotageName, firstSeed: number): FailingSeed {
 describe('A reduced run', () => {
   it.each([
     ['half-is-majority', 1],
-    ['retry-applied-twice', 1],
+    ['retry-applied-twice', 2],
     ['lease-ignores-drift', 96],
   ] as const)(
     'fails for the same reason as the original, also when loaded from its file: %s',
