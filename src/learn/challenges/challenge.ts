@@ -2,7 +2,9 @@ import * as v from 'valibot';
 import { listed, oneLine } from '../../base/text.ts';
 import { readYaml, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
 import { ClusterError } from '../../cluster/cluster-control.ts';
-import { parseCondition } from '../stories/conditions.ts';
+import type { Condition } from '../conditions/condition.ts';
+import { describeCondition } from '../conditions/describe-condition.ts';
+import { parseCondition } from '../conditions/parse-condition.ts';
 import { parseScenarioLine } from '../stories/scenario-line.ts';
 import { findScriptFaults, type StoryFault } from '../stories/script-faults.ts';
 import {
@@ -95,7 +97,7 @@ export function readChallenge(yaml: string): Challenge | { readonly faults: read
   if (read.fields === undefined || faults.length > 0) return { faults };
   const { allow, forbid = [], ...fields } = read.fields;
   const allowedMoves = (allow ?? moveNames).filter((name) => !forbid.includes(name));
-  const limits = keep.parts.map(({ words }) => `At all times, ${words}.`);
+  const limits = keep.parts.map(({ condition }) => `At all times, ${describeCondition(condition)}.`);
   if (allow !== undefined) limits.unshift(`Allowed moves: ${listed(allowedMoves) || 'none'}.`);
   else if (forbid.length > 0) limits.unshift(`Forbidden moves: ${listed(forbid)}.`);
   return {
@@ -119,11 +121,29 @@ export function parseChallenge(yaml: string): Challenge {
   return challenge;
 }
 
-/** Returns the condition of a line such as `until two leaders`, which only challenges know. */
+/**
+ * In a solution, the judge awaits these in steps of 50 ms, as it does `then` and `for`. Any other `until` ends at the first moment
+ * at which it is true. The run of a stored solution depends on the difference.
+ */
+const awaitedByJudge: ReadonlySet<Condition['type']> = new Set([
+  'leaders',
+  'leaders-in-one-term',
+  'leaders-disagree',
+  'leader-changes',
+  'term-reached',
+  'all-up',
+  'at-least-stopped',
+  'at-most-stopped',
+  'at-most-cut',
+  'incident',
+]);
+
+/** Returns the goal of a line of a solution, if the judge awaits it: `until two leaders`, `until no leader for 100ms`. */
 export function findAwaitedGoal(written: string): GoalPart | undefined {
   const line = parseScenarioLine(written);
   if ('error' in line || line.type !== 'until') return undefined;
-  if (!('error' in parseCondition(line.condition, { leader: undefined, events: 0 }))) return undefined;
+  const condition = parseCondition(line.condition);
+  if ('type' in condition && !awaitedByJudge.has(condition.type)) return undefined;
   const part = parseGoalPart(line.condition);
   return 'error' in part ? undefined : part;
 }

@@ -1,11 +1,16 @@
 import { capitalize, countOf } from '../../base/text.ts';
+import { leaderOf } from '../../cluster/cluster-control.ts';
+import type { NodeId } from '../../raft/types.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { isSameData } from '../../timeline/run/world.ts';
+import { describeCondition } from '../conditions/describe-condition.ts';
+import { evaluate } from '../conditions/evaluate.ts';
+import type { Finding } from '../conditions/evidence.ts';
+import { History } from '../conditions/history.ts';
 import type { Target } from '../stories/picture.ts';
-import { Attempt } from './attempt.ts';
 import type { Challenge } from './challenge.ts';
-import { describeGoalPart, type Finding, type GoalPart } from './goal.ts';
+import { describeGoalPart, type GoalPart } from './goal.ts';
 import { nameMove } from './moves.ts';
 
 export interface Win {
@@ -29,7 +34,10 @@ export interface Verdict {
 
 interface WatchedPart {
   readonly part: GoalPart;
-  readonly test: () => Finding;
+  /** The number of events before the part began. */
+  readonly since: number;
+  /** The last leader when the part began, or else the first one after that. */
+  formerLeader: NodeId | undefined;
   finding: Finding;
   /** When it will have been true for long enough. Infinity while it is false. */
   dueUs: number;
@@ -40,7 +48,7 @@ export class Judge {
   readonly #challenge: Pick<Challenge, 'goal' | 'keep' | 'allowedMoves'>;
   readonly #startUs: number;
   readonly #eventsBefore: number | undefined;
-  readonly #attempt: Attempt;
+  readonly #history: History;
   /** The parts of finished stages. */
   readonly #finished: WatchedPart[] = [];
   /** The parts that must now be true together. */
@@ -62,7 +70,7 @@ export class Judge {
     this.#eventsBefore = eventsBefore;
     this.#challenge = challenge;
     this.#startUs = startUs;
-    this.#attempt = new Attempt(challenge);
+    this.#history = new History(challenge.config, challenge.labels);
   }
 
   /** How many events were added. */
@@ -85,10 +93,10 @@ export class Judge {
       this.#eventCount += 1;
       this.#advance(event.atUs);
       if (this.#end !== undefined) continue;
-      this.#attempt.add(event);
+      this.#history.add(event);
       if (!this.#hasStarted) continue;
       if (event.event.type === 'action') this.#countMove(event.event.action);
-      this.#testParts();
+      this.#testParts(event);
       this.#advance(event.atUs);
     }
     this.#advance(nowUs);
@@ -108,7 +116,7 @@ export class Judge {
     if (toUs < this.#startUs) return;
     if (!this.#hasStarted) this.#start();
     while (this.#end === undefined) {
-      const isTooEarly = this.#isTrueSinceStart || this.#attempt.view.eventCount < (this.#eventsBefore ?? 0);
+      const isTooEarly = this.#isTrueSinceStart || this.#history.view.eventCount < (this.#eventsBefore ?? 0);
       const dueUs = isTooEarly ? Infinity : Math.max(...this.#stage.map((part) => part.dueUs));
       this.#nowUs = Math.max(this.#nowUs, Math.min(dueUs, toUs));
       if (dueUs > toUs) return;
@@ -140,13 +148,31 @@ export class Judge {
     const targets = this.#stage
       .flatMap(({ finding }) => finding.targets)
       .filter((target, at, all) => all.findIndex((other) => isSameData(other, target)) === at);
-    return { atUs: this.#nowUs, eventCount: this.#attempt.view.eventCount, damage: [...sentences].join(' '), targets };
+    return { atUs: this.#nowUs, eventCount: this.#history.view.eventCount, damage: [...sentences].join(' '), targets };
   }
 
   #watch(part: GoalPart): WatchedPart {
-    const test = part.watch(this.#attempt);
-    const finding = test();
-    return { part, test, finding, dueUs: finding.isMet ? this.#nowUs + part.forUs : Infinity };
+    const { view, leaders } = this.#history;
+    const start = { since: view.eventCount, formerLeader: leaderOf(view) ?? leaders.at(-1)?.node };
+    const finding = evaluate(part.condition, { view, events: [], readHistory: () => this.#history, ...start });
+    return { part, ...start, finding, dueUs: finding.isMet ? this.#nowUs + part.forUs : Infinity };
+  }
+
+  #update(watched: WatchedPart, event: TimelineEvent): void {
+    const { condition, forUs } = watched.part;
+    // The judge keeps no events, so it keeps the finding.
+    if (condition.type === 'event' && watched.finding.isMet) return;
+    const { view } = this.#history;
+    watched.formerLeader ??= leaderOf(view);
+    const { since, formerLeader } = watched;
+    watched.finding = evaluate(condition, {
+      view,
+      events: [event],
+      readHistory: () => this.#history,
+      since,
+      formerLeader,
+    });
+    watched.dueUs = watched.finding.isMet ? Math.min(watched.dueUs, this.#nowUs + forUs) : Infinity;
   }
 
   #countMove(action: Action): void {
@@ -158,14 +184,15 @@ export class Judge {
     }
   }
 
-  #testParts(): void {
-    for (const { part, test } of this.#kept) {
-      const { isMet, found } = test();
-      if (!isMet) this.#end ??= { broken: `This challenge requires that ${part.words}, but ${found}.` };
+  #testParts(event: TimelineEvent): void {
+    for (const kept of this.#kept) {
+      this.#update(kept, event);
+      const { isMet, found } = kept.finding;
+      if (isMet) continue;
+      this.#end ??= { broken: `This challenge requires that ${describeCondition(kept.part.condition)}, but ${found}.` };
     }
     for (const watched of this.#stage) {
-      watched.finding = watched.test();
-      watched.dueUs = watched.finding.isMet ? Math.min(watched.dueUs, this.#nowUs + watched.part.forUs) : Infinity;
+      this.#update(watched, event);
       if (!watched.finding.isMet) this.#isTrueSinceStart = false;
     }
   }

@@ -6,14 +6,21 @@ import { type Run, RUN_VERSION } from '../../timeline/run/run.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { leaderOf } from '../../cluster/cluster-control.ts';
 import { RequestIds } from '../../cluster/run/action-log.ts';
-import { type Condition, parseCondition } from './conditions.ts';
+import type { Condition } from '../conditions/condition.ts';
+import { evaluate } from '../conditions/evaluate.ts';
+import type { Finding } from '../conditions/evidence.ts';
+import { History } from '../conditions/history.ts';
+import { parseCondition } from '../conditions/parse-condition.ts';
 import { planActions } from './line-actions.ts';
 import { parseScenarioLine } from './scenario-line.ts';
 
 /** How long an `until` may take, in virtual microseconds. */
 const TIMEOUT_US = 60_000_000;
 
-type ScenarioStart = Pick<Run, 'seed' | 'config'>;
+interface ScenarioStart extends Pick<Run, 'seed' | 'config'> {
+  /** The words for a write, by `key=value`. */
+  readonly labels?: Readonly<Record<string, string>>;
+}
 
 /** The run of a scenario, its events, and the index of the first event of each step. */
 export interface PlayedScenario {
@@ -32,12 +39,17 @@ export class ScenarioPlayer {
   #view: View;
   /** The leader when the last condition of `until` became true. */
   #leaderBefore: string | undefined;
+  /** The number of events in the first part, which is the `start` of a story. Undefined before its end. */
+  #startEvents: number | undefined;
+  /** Follows the events only when a condition asks for it. */
+  readonly #history: History;
   readonly #requestIds = new RequestIds();
 
   constructor(start: ScenarioStart) {
     this.#start = start;
     this.#simulator = new Simulator({ seed: start.seed, config: start.config });
     this.#view = initialView(start.config);
+    this.#history = new History(start.config, start.labels);
     this.#updateView();
   }
 
@@ -46,7 +58,7 @@ export class ScenarioPlayer {
     const parsed = parseScenarioLine(line);
     if ('error' in parsed) throw new Error(parsed.error);
     if (parsed.type === 'wait') this.#wait(parsed.ms);
-    else if (parsed.type === 'until') this.#until(parsed.condition);
+    else if (parsed.type === 'until') this.#until(requireCondition(parsed.condition));
     else {
       const actions = planActions(parsed, this.#view, this.#requestIds.next());
       if ('error' in actions) throw new Error(actions.error);
@@ -66,13 +78,14 @@ export class ScenarioPlayer {
 
   /** Returns undefined if a condition is true now, and otherwise what is true instead. */
   findContradiction(text: string): string | undefined {
-    const { isTrue, describeFound } = this.#parseCondition(text, 0);
-    return isTrue(this.#view, this.#events) ? undefined : describeFound(this.#view);
+    const { isMet, found } = this.#evaluate(requireCondition(text), this.#events);
+    return isMet ? undefined : found;
   }
 
   /** Ends a part of the run: later actions happen after this moment, virtual microseconds. */
   pause(): number {
     const atUs = this.#simulator.nowUs;
+    this.#startEvents ??= this.#events.length;
     this.#simulator.advance(atUs + 1);
     this.#updateView();
     return atUs;
@@ -88,10 +101,19 @@ export class ScenarioPlayer {
     };
   }
 
-  #parseCondition(text: string, eventsBefore: number): Condition {
-    const condition = parseCondition(text, { leader: this.#leaderBefore, events: eventsBefore });
-    if ('error' in condition) throw new Error(condition.error);
-    return condition;
+  #evaluate(condition: Condition, events: readonly TimelineEvent[]): Finding {
+    return evaluate(condition, {
+      view: this.#view,
+      events,
+      formerLeader: this.#leaderBefore,
+      readHistory: () => this.#readHistory(),
+      since: this.#startEvents ?? 0,
+    });
+  }
+
+  #readHistory(): History {
+    for (const event of this.#events.slice(this.#history.view.eventCount)) this.#history.add(event);
+    return this.#history;
   }
 
   #wait(ms: number): void {
@@ -99,15 +121,15 @@ export class ScenarioPlayer {
     this.#updateView();
   }
 
-  #until(text: string): void {
-    const { isTrue, describeFound } = this.#parseCondition(text, this.#events.length);
+  #until(condition: Condition): void {
     const endUs = this.#simulator.nowUs + TIMEOUT_US;
-    while (!isTrue(this.#view, this.#events)) {
+    let finding = this.#evaluate(condition, []);
+    while (!finding.isMet) {
       const nextUs = this.#simulator.nextDueUs();
-      if (nextUs > endUs) throw new Error(`After a minute of virtual time, ${describeFound(this.#view)}.`);
+      if (nextUs > endUs) throw new Error(`After a minute of virtual time, ${finding.found}.`);
       // Past the present moment, because a later action must come after its events.
       this.#simulator.advance(nextUs + 1);
-      this.#updateView();
+      finding = this.#evaluate(condition, this.#updateView());
     }
     this.#leaderBefore = leaderOf(this.#view) ?? this.#leaderBefore;
   }
@@ -122,9 +144,17 @@ export class ScenarioPlayer {
     this.#updateView();
   }
 
-  #updateView(): void {
+  /** Returns the new events. */
+  #updateView(): readonly TimelineEvent[] {
     const events = this.#simulator.takeEvents();
     for (const event of events) this.#events.push(event);
     this.#view = fold(this.#view, events);
+    return events;
   }
+}
+
+function requireCondition(text: string): Condition {
+  const condition = parseCondition(text);
+  if ('error' in condition) throw new Error(condition.error);
+  return condition;
 }

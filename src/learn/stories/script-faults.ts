@@ -1,6 +1,6 @@
 import type { World } from '../../timeline/run/world.ts';
 import type { TextLine } from '../../yaml/yaml-file.ts';
-import { parseCondition } from './conditions.ts';
+import { parseCondition } from '../conditions/parse-condition.ts';
 import { parseScenarioCommand, parseScenarioLine } from './scenario-line.ts';
 
 /** The content of one part of a story. */
@@ -37,7 +37,7 @@ export function findScriptFaults(scripts: readonly Script[], world: World | unde
 }
 
 function checkCondition(text: string): string | undefined {
-  const condition = parseCondition(text, { leader: undefined, events: 0 });
+  const condition = parseCondition(text);
   return 'error' in condition ? condition.error : undefined;
 }
 

@@ -1,23 +1,15 @@
 import { listed, shown } from '../../base/text.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
-import { parseCommand } from '../../kv/parse-command.ts';
 import type { Entry, NodeId } from '../../raft/types.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 import { isSameData } from '../../timeline/run/world.ts';
 import { fold, initialView } from '../../timeline/view/fold.ts';
 import { entryAt, type NodeView, type View } from '../../timeline/view/view.ts';
-import type { Target } from '../stories/picture.ts';
-import type { Story } from '../stories/story.ts';
-
-/** What a run shows: a clause, and the parts of the screen that it is about. */
-export interface Evidence {
-  readonly found: string;
-  readonly targets: readonly Target[];
-}
-
-export type IncidentType =
-  'write committed' | 'write overwritten' | 'acknowledged write lost' | 'stale read' | 'stale read via lease';
+import type { IncidentType } from './condition.ts';
+import { describeValue, type Evidence, type EvidenceTarget, pointAt } from './evidence.ts';
+import { listRunning, operationOf } from './selectors.ts';
 
 interface AcknowledgedWrite {
   readonly operation: Operation;
@@ -40,34 +32,19 @@ const losingEvents: ReadonlySet<string> = new Set([
   'request-ended',
 ]);
 
-/** The nodes that are neither down nor halted. A paused node keeps its beliefs, so it counts. */
-export function listRunning({ world, nodes }: View): readonly NodeView[] {
-  return world.nodes
-    .flatMap((id) => nodes[id] ?? [])
-    .filter(({ id, halted }) => halted === undefined && world.machines[id]?.status !== 'down');
-}
-
-export function pointAt(nodes: readonly NodeId[]): readonly Target[] {
-  return [...new Set(nodes)].map((node) => ({ type: 'node', node }));
-}
-
-export function describeValue(key: string, value: string | undefined): string {
-  return value === undefined ? `no ${shown(key)}` : `${shown(key)}=${shown(value)}`;
-}
-
-/** Follows the run of a challenge, and remembers the incidents that a view forgets. */
-export class Attempt {
+/** Follows a run, and remembers the incidents that a view forgets. An `eventCount` includes the event that it belongs to. */
+export class History {
   view: View;
-  lastEvent: TimelineEvent | undefined;
   /** The latest of each type. */
   readonly incidents = new Map<IncidentType, Evidence & { readonly eventCount: number }>();
   /** The leaders in order. A node that succeeds itself is listed once. */
-  readonly leaders: NodeId[] = [];
+  readonly leaders: { readonly node: NodeId; readonly eventCount: number }[] = [];
   readonly #labels: ReadonlyMap<string, string>;
   /** Newest first. */
   #writes: readonly AcknowledgedWrite[] = [];
 
-  constructor({ config, labels }: Pick<Story, 'config' | 'labels'>) {
+  /** `labels` has the words for a write, by `key=value`. */
+  constructor(config: RunConfig, labels: Readonly<Record<string, string>> = {}) {
     this.view = initialView(config);
     this.#labels = new Map(Object.entries(labels));
   }
@@ -76,14 +53,15 @@ export class Attempt {
     const { actor, event } = next;
     const before = this.view.nodes[actor];
     this.view = fold(this.view, [next]);
-    this.lastEvent = next;
-    if (event.type === 'became-leader' && this.leaders.at(-1) !== actor) this.leaders.push(actor);
+    if (event.type === 'became-leader' && this.leaders.at(-1)?.node !== actor) {
+      this.leaders.push({ node: actor, eventCount: this.view.eventCount });
+    }
     if (event.type === 'entries-truncated' && before) this.#findOverwrittenWrite(before, event.fromIndex, event.by);
     if (event.type === 'request-ended') this.#addAnswer(event.requestId, event.outcome);
     if (losingEvents.has(event.type)) this.#findLostWrite();
   }
 
-  #record(type: IncidentType, found: string, targets: readonly Target[]): void {
+  #record(type: IncidentType, found: string, targets: readonly EvidenceTarget[]): void {
     this.incidents.set(type, { found, targets, eventCount: this.view.eventCount });
   }
 
@@ -98,7 +76,7 @@ export class Attempt {
     const write = entry && findWrite(entry);
     if (entry === undefined || write === undefined) return;
     this.#record(
-      'write overwritten',
+      'write-overwritten',
       `${id} deleted ${this.#nameWrite(write)}, its entry ${entry.index}, because the leader ${leader} has another log`,
       [...pointAt([id, leader]), { type: 'entry', index: fromIndex }],
     );
@@ -116,7 +94,7 @@ export class Attempt {
       const write = { operation, index, entry: holder && entryAt(holder, index), value, atUs: this.view.atUs };
       this.#writes = [write, ...this.#writes].slice(0, MAX_WRITES);
       const found = `${node} committed ${this.#nameWrite(operation)} as entry ${index}`;
-      this.#record('write committed', found, [...pointAt([node]), { type: 'entry', index }]);
+      this.#record('write-committed', found, [...pointAt([node]), { type: 'entry', index }]);
       return;
     }
     const missed = this.#writes.find(
@@ -124,9 +102,9 @@ export class Attempt {
     );
     if (missed === undefined || missed.value === value) return;
     const found = `${node} answered a read with ${describeValue(operation.key, value)}, although ${this.#nameWrite(missed.operation)} was acknowledged before`;
-    const targets: readonly Target[] = [...pointAt([node]), { type: 'entry', index: missed.index }];
-    this.#record('stale read', found, targets);
-    if (outcome.via === 'lease') this.#record('stale read via lease', found, targets);
+    const targets: readonly EvidenceTarget[] = [...pointAt([node]), { type: 'entry', index: missed.index }];
+    this.#record('stale-read', found, targets);
+    if (outcome.via === 'lease') this.#record('stale-read-via-lease', found, targets);
   }
 
   /** A write whose holders are only down is not lost. It is lost once a node without it leads its term or a later one (§5.4). */
@@ -140,7 +118,7 @@ export class Attempt {
       const halted = this.view.world.nodes.filter((id) => this.view.nodes[id]?.halted !== undefined);
       const stops = halted.length === 0 ? '' : `. ${listed(halted)} found the contradiction and halted`;
       this.#record(
-        'acknowledged write lost',
+        'acknowledged-write-lost',
         `a client was told that ${this.#nameWrite(operation)} is safe. Now ${leader.id} leads, and no running node has it${stops}`,
         [...pointAt([leader.id, ...halted]), { type: 'entry', index }],
       );
@@ -150,6 +128,6 @@ export class Attempt {
 }
 
 function findWrite(entry: Entry): Operation | undefined {
-  const operation = entry.type === 'command' ? parseCommand(entry.command)?.operation : undefined;
+  const operation = operationOf(entry);
   return operation?.type === 'get' ? undefined : operation;
 }
