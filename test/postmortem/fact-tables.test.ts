@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { applyRows } from '../../src/postmortem/systems/fact-row.ts';
 import { systems } from '../../src/postmortem/systems/systems.ts';
+import { otherLines } from './message-lines.ts';
 
 /** By system: a line, and the values of its facts. */
 const factLines: Record<string, Record<string, string>> = {
@@ -153,34 +154,6 @@ const factLines: Record<string, Record<string, string>> = {
   },
 };
 
-const messageLines: Record<string, string> = {
-  'kafka-cluster-id': 'ERROR [RaftManager id=4] Unexpected error INCONSISTENT_CLUSTER_ID in VOTE response',
-  'kafka-voter-key': 'Unexpected error INVALID_VOTER_KEY in VOTE response',
-  'kafka-voter-set': 'ERROR [RaftManager id=4] Unexpected error INCONSISTENT_VOTER_SET in VOTE response',
-  'kafka-unknown-host': 'java.net.UnknownHostException: c5.example',
-  'kafka-not-registered': 'ERROR Shutting down because we were unable to register with the controller quorum.',
-  'nuraft-same-term-leader': 'Receive AppendEntriesRequest from another leader (7) with same term',
-  'nuraft-removed': '[PRE-VOTE DONE] this node has been removed, stepping down',
-  'nuraft-log-damaged': 'empty log at idx 81, must be log corruption',
-  'nuraft-pre-vote-rejected': '[PRE-VOTE] rejected by quorum, count 3',
-  'nuraft-not-active': 'KeeperTCPHandler: Ignoring user request, because the server is not active yet',
-  'c-raft-entries-missing': 'closed segment 0000000000000900-0000000000000950 is past last snapshot snapshot-2-800-77',
-  'c-raft-file-damaged':
-    'raft_start(): io: load closed segment 0000000000000001-0000000000000040: data checksum mismatch',
-  'c-raft-segment-short': 'load closed segment 0000000000000900-0000000000000950: found 12 entries (expected 51)',
-  'ovsdb-truncated': 'raft|INFO|4c1d truncating 2 entries from end of log',
-  'ovsdb-misrouted': "misrouted message (addressed to 4c1d but we're 90ab)",
-  'ovsdb-not-synced': 'message index 12 is past last synced index 9',
-  'ovsdb-file-damaged': 'I/O error: nb.db: error reading 90 bytes starting at offset 400 (End of file)',
-  'rabbitmq-forced': "queue 'jobs' in vhost '/': Forcing cluster change.",
-  'nats-stalled': "[WRN] JetStream cluster stream 'A > B' has NO quorum, stalled.",
-  'nats-log-damaged': '[ERR] RAFT [aaaaAAAA - _meta_] Critical write error: malformed or corrupt message',
-  'nats-files-gone': '[ERR] RAFT [aaaaAAAA - _meta_] Resource not found: open tav.idx: no such file or directory',
-  'nats-disabled': '[ERR] JetStream out of File resources, will be DISABLED',
-  'nats-no-routes': '[WRN] Waiting for routing to be established...',
-  'nats-rebuild': '[WRN] Filestore [B] Stream state outdated, last block has additional entries, will rebuild',
-};
-
 function listValues(value: unknown): readonly unknown[] {
   if (typeof value === 'object' && value !== null) return Object.values(value).flatMap(listValues);
   return value === undefined ? [] : [value];
@@ -199,7 +172,7 @@ describe.each(Object.entries(factLines))('the tables of %s', (name, lines) => {
   });
 
   it.each(messages)('know the message $id', ({ id }) => {
-    const line = messageLines[id] ?? '';
+    const line = otherLines[id] ?? '';
     const found = messages.find(
       ({ words, pattern }) => words.some((word) => line.includes(word)) && pattern?.test(line) !== false,
     );

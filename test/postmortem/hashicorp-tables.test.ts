@@ -2,130 +2,13 @@ import { expect, it } from 'vitest';
 import type { Fact, FactPattern } from '../../src/postmortem/facts/fact.ts';
 import { facts } from '../../src/postmortem/systems/hashicorp/facts.ts';
 import { messages } from '../../src/postmortem/systems/hashicorp/messages.ts';
+import { hashicorpLines } from './message-lines.ts';
 
 const hasWord = (text: string, words: readonly string[]): boolean => words.some((word) => text.includes(word));
 const readRow = ({ words, read }: FactPattern, text: string): readonly Fact[] =>
   hasWord(text, words) ? read(text) : [];
 const findMessage = (text: string): string | undefined =>
   messages.find(({ words, pattern }) => hasWord(text, words) && (pattern?.test(text) ?? true))?.id;
-
-const messageLines = [
-  ['no-known-peers', '[WARN]  nomad.raft: no known peers, aborting election'],
-  ['not-a-voter', '[WARN]  storage.raft: not part of stable configuration, aborting election'],
-  [
-    'duplicate-member',
-    '[ERROR] nomad: failed to add raft peer: error="found duplicate address in configuration: 192.0.2.4:4647"',
-  ],
-  ['no-voter-left', '[ERROR] nomad: failed to reconcile: error="need at least one voter in configuration: {[]}"'],
-  ['not-advertisable', '[ERROR] cannot open transport: local bind address is not advertisable'],
-  [
-    'loopback-member',
-    '[INFO]  raft: initial configuration: index=9 servers="[{Suffrage:Voter ID:a Address:127.0.0.1:8201} {Suffrage:Voter ID:b Address:b.test:8201}]"',
-  ],
-  ['wildcard-address', '[INFO]  raft: entering follower state: follower="Node at [::]:8201 [Follower]" leader='],
-  [
-    'already-bootstrapped',
-    '[ERROR] agent.server: Failed to bootstrap cluster: error="bootstrap only works on new clusters"',
-  ],
-  [
-    'fallback-address',
-    '[WARN]  agent.server.raft: unable to get address for server, using fallback address: id=b fallback=192.0.2.4:8300',
-  ],
-  [
-    'no-pre-vote',
-    '[ERROR] raft: target does not support pre-vote RPC, treating as granted: target="{Voter b 192.0.2.4:8300}"',
-  ],
-  ['log-suffix-cleared', '[WARN]  raft: clearing log suffix: from=71 to=73'],
-  [
-    'follower-behind',
-    '[WARN]  raft: appendEntries rejected, sending older logs: peer="{Voter b 192.0.2.4:8300}" next=12',
-  ],
-  ['entry-compacted', '[ERROR] raft: failed to get log: index=31 error="log not found"'],
-  ['log-has-gap', 'panic: log not found'],
-  ['log-write-failed', '[ERROR] raft: failed to append to logs: error="write raft.db: input/output error"'],
-  ['term-write-failed', 'panic: failed to save current term: write raft.db: read-only file system'],
-  [
-    'snapshots-unreadable',
-    '[ERROR] agent: Error starting agent: error="Failed to start Raft: failed to load any existing snapshots"',
-  ],
-  ['snapshot-not-restored', '[ERROR] nomad.raft: failed to restore snapshot: error="unknown record type 61"'],
-  ['snapshot-postponed', '[ERROR] raft: failed to take snapshot: error="nothing new to snapshot"'],
-  ['snapshot-not-taken', '[ERROR] raft: failed to take snapshot: error="failed to create snapshot: permission denied"'],
-  ['snapshot-not-sent', '[ERROR] raft: failed to receive whole snapshot: received="4096 / 90112"'],
-  ['write-in-doubt', '[ERROR] nomad: failed to wait for barrier: error="leadership lost while committing log"'],
-  ['queue-timeout', '[ERROR] agent.server: failed to wait for barrier: error="timed out enqueuing operation"'],
-  ['not-the-leader', '[WARN]  agent.server.coordinate: Batch update failed: error="node is not the leader"'],
-  ['caller-gone', '[ERROR] raft-net: failed to flush response: error="write: broken pipe"'],
-  [
-    'peer-certificate-dates',
-    '[ERROR] nomad.rpc: failed TLS handshake: error="x509: certificate has expired or is not yet valid"',
-  ],
-  ['request-unreadable', '[ERROR] raft-net: failed to decode incoming command: error="unknown rpc type 71"'],
-  [
-    'peers-file-invalid',
-    '[ERROR] agent: Error starting agent: error="Failed to start Raft: recovery failed to parse peers.json: unexpected EOF"',
-  ],
-  [
-    'peers-file-without-data',
-    '[ERROR] agent: Error starting agent: error="recovery failed: refused to recover cluster with no initial state"',
-  ],
-  ['peers-file-used', '[INFO]  agent.server: found peers.json file, recovering Raft configuration...'],
-  [
-    'two-bootstrap-servers',
-    "[ERR] consul: 'a' and 'b' are both in bootstrap mode. Only one node should be in bootstrap mode, not adding Raft peer.",
-  ],
-  [
-    'expect-differs',
-    '[ERROR] nomad: peer has a conflicting expect value. All nodes should expect the same number: member=b',
-  ],
-  [
-    'offline-too-long',
-    '[ERROR] agent: startup error: error="refusing to rejoin cluster because server has been offline for more than the configured server_rejoin_age_max (72h0m0s)"',
-  ],
-  [
-    'node-id-conflict',
-    "[WARN]  agent: join failed: error=\"Member 'b' has conflicting node ID '11aa' with member 'a'\"",
-  ],
-  [
-    'leader-not-tracked',
-    '[ERROR] agent: Coordinate update error: error="Raft leader not found in server lookup mapping"',
-  ],
-  ['leader-setup-failed', '[ERROR] agent.server: failed to establish leadership: error="CA provider is not reachable"'],
-  ['entry-unknown', 'panic: failed to apply request: []byte{0x3d, 0x81}'],
-  [
-    'autopilot-removal',
-    '[INFO]  nomad.autopilot: Attempting removal of failed server node: id=b address=192.0.2.4:4647',
-  ],
-  [
-    'server-health-unknown',
-    '[WARN]  agent: error getting server health from server: server=b error="context deadline exceeded"',
-  ],
-  [
-    'join-certificate',
-    '[ERROR] core: failed to get raft challenge: error="error during raft bootstrap init call: x509: certificate has expired"',
-  ],
-  ['join-no-challenge', '[ERROR] core: failed to retry join raft cluster: retry=2s err="failed to get raft challenge"'],
-  [
-    'join-other-seal',
-    '[ERROR] core: failed to join raft cluster: error="error decrypting challenge: cipher: message authentication failed"',
-  ],
-  [
-    'join-awaits-unseal',
-    '[ERROR] core: failed to retry join raft cluster: retry=2s err="waiting for unseal keys to be supplied"',
-  ],
-  ['no-cluster-address', 'Cluster address must be set when using raft storage'],
-  ['store-locked', 'Error initializing storage of type raft: failed to create fsm: failed to open bolt file: timeout'],
-  [
-    'store-inaccessible',
-    'Error initializing storage of type raft: failed to create fsm: failed to open bolt file: open /srv/v/vault.db: permission denied',
-  ],
-  ['active-setup-failed', '[ERROR] core: post-unseal setup failed: error="failed to setup audit table"'],
-  ['became-standby', '[WARN]  core: leadership lost, stopping active operation'],
-  ['no-active-server', '* local node not active but active cluster node not found'],
-  ['forwarded-to-standby', '[WARN]  core.cluster-listener: no TLS config found for ALPN: ALPN=["req_fw_sb-act_v1"]'],
-  ['gossip', '[WARN]  agent.server.memberlist.lan: memberlist: Refuting a suspect message (from: b)'],
-  ['client-tls', '[INFO]  http: TLS handshake error from 192.0.2.90:50112: EOF'],
-] as const;
 
 const address = '192.0.2.4:8300';
 const voter = `{Voter b ${address}}`;
@@ -248,12 +131,12 @@ it.for(factLines)('reads the facts of: %s', ([text, ...expected]) => {
   expect(facts.flatMap((row) => readRow(row, text))).toEqual(expected);
 });
 
-it.each(messageLines)('knows the message %s', (id, text) => {
+it.each(hashicorpLines)('knows the message %s', (id, text) => {
   expect(findMessage(text)).toBe(id);
 });
 
 it('has a line for every row of both tables', () => {
-  expect(messageLines.map(([id]) => id)).toEqual(messages.map(({ id }) => id));
+  expect(hashicorpLines.map(([id]) => id)).toEqual(messages.map(({ id }) => id));
   expect(facts.filter((row) => factLines.every(([text]) => readRow(row, text).length === 0))).toEqual([]);
 });
 

@@ -98,7 +98,7 @@ function answerFor(
   const inOrder = [...new Set([...current, ...stories])];
   const isAboutCurrent = ({ id, witnesses = [] }: Trouble): boolean =>
     id.startsWith('refused-') && current.some(({ self, outage }) => outage !== undefined && witnesses.includes(self));
-  const troubles = rules.flatMap((rule) =>
+  const troubles = Object.values(rules).flatMap((rule) =>
     inOrder.flatMap((story) =>
       rule(story).map((trouble) =>
         current.includes(story) || isAboutCurrent(trouble) ? trouble : { ...trouble, isPast: true },

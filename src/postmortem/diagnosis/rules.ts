@@ -23,28 +23,28 @@ export interface Trouble extends Finding<Phrase> {
 type Rule = (story: Story) => readonly Trouble[];
 
 /** What explains more comes first. */
-export const rules: readonly Rule[] = [
+export const rules: Readonly<Record<string, Rule>> = {
   changedAddress,
-  messages(({ weight, isFatal }) => weight === 'cause' && isFatal === true),
-  messages(({ weight, isFatal }) => weight === 'cause' && isFatal !== true),
+  fatalMessages: messages(({ weight, isFatal }) => weight === 'cause' && isFatal === true),
+  otherCauses: messages(({ weight, isFatal }) => weight === 'cause' && isFatal !== true),
   loopbackAddresses,
   noRoom,
-  brokenLinks('other-cluster', 'tls'),
+  rejectedLinks: brokenLinks('other-cluster', 'tls'),
   slowDisk,
   deposed,
   refusedVotes,
   crashed,
-  brokenLinks('dns', 'refused', 'no-route', 'timeout', 'silent', 'closed', 'unknown'),
+  failedLinks: brokenLinks('dns', 'refused', 'no-route', 'timeout', 'silent', 'closed', 'unknown'),
   unansweredVotes,
   rejectedCandidate,
   slowServer,
   steppedDown,
   unexplainedDefeats,
   lostLeaders,
-  messages(({ weight }) => weight === 'symptom'),
+  symptoms: messages(({ weight }) => weight === 'symptom'),
   catchingUp,
-  messages(({ weight }) => weight === 'noise'),
-];
+  harmlessMessages: messages(({ weight }) => weight === 'noise'),
+};
 
 function messages(fits: (message: KnownMessage) => boolean): Rule {
   return (story) =>

@@ -5,7 +5,29 @@ import { frequentChanges, lostMajority, silentPeers, unreachablePeers, wrongAddr
 import { quote, since, when } from './spots.ts';
 import type { Leadership, Outage, Story } from './story.ts';
 
+export const stateIds = [
+  'fatal',
+  'restarted',
+  'stopped',
+  'shut-out',
+  'joining',
+  'no-majority',
+  'stepped-down',
+  'never-wins',
+  'no-leader',
+  'leader-changes',
+  'has-leader',
+  'full',
+  'unreachable',
+  'slow',
+  'catching-up',
+  'refuses-votes',
+  'started',
+  'unknown',
+] as const;
+
 export interface State extends Finding<Phrase> {
+  readonly id: (typeof stateIds)[number];
   readonly health: GroupAnswer['health'];
 }
 
@@ -175,7 +197,7 @@ function unknownState(story: Story): State {
   const name = nameOf(story.self);
   const peers = unreachablePeers(story);
   const led = [...story.refusals.values()].find(({ reason }) => reason === 'has-leader');
-  const states: readonly (readonly [id: string, holds: boolean, text: Phrase])[] = [
+  const states: readonly (readonly [id: State['id'], holds: boolean, text: Phrase])[] = [
     ['full', isFull(story), say`has no room for writes`],
     [
       'unreachable',
