@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { findFiles, openFiles } from '../../src/cli/evidence-files.ts';
-import type { EvidenceFile } from '../../src/postmortem/evidence.ts';
+import { type EvidenceFile, memoryFile } from '../../src/postmortem/evidence.ts';
 
 export const fixtures = fileURLToPath(new URL('../fixtures/', import.meta.url));
 
@@ -8,5 +8,6 @@ export const fixtures = fileURLToPath(new URL('../fixtures/', import.meta.url));
 export async function openSample(sample: string): Promise<readonly EvidenceFile[]> {
   const found = await findFiles([fixtures + sample]);
   const { files } = await openFiles(found.filter(({ name }) => !name.endsWith('/summary.json')));
-  return files;
+  // The open segments of canonical/raft are 8 MB of zeros after a few entries.
+  return files.map((file) => (/\/open-\d+$/.test(file.path) ? memoryFile(file.path, file.read(0, 2 ** 16)) : file));
 }
