@@ -46,7 +46,7 @@ const folders = {
     packages: ['comlink'],
   },
   'src/cluster': {
-    folders: ['workers', 'src/attach', 'src/lab', ...simulator],
+    folders: ['workers', 'src/attach', ...simulator],
     packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
   },
   'src/learn': { folders: ['src/cluster', 'src/yaml', ...simulator], packages: ['valibot', 'yaml'] },

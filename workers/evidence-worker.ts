@@ -4,6 +4,7 @@ import { describeLeftOut, type LeftOut } from '../src/postmortem/left-out.ts';
 import { readEvidence } from '../src/postmortem/report.ts';
 import { unpack } from '../src/postmortem/unpack.ts';
 import { errorMessage } from '../src/base/errors.ts';
+import { exposeJob } from './job.ts';
 
 /** A file with its path below the dropped folder. */
 export interface DroppedFile {
@@ -13,17 +14,17 @@ export interface DroppedFile {
 
 export type { Explained } from '../src/postmortem/explain.ts';
 
-/** `explained` is undefined if no file is of a known system. Shares come before it, from 0 to 1. */
+/** `explained` is undefined if no file is of a known system. */
 export type EvidenceResult =
-  { readonly explained: Explained | undefined } | { readonly error: string } | { readonly share: number };
+  { readonly explained: Explained | undefined } | { readonly error: string };
 
 /** How often the page is told how much is done. The first time is late enough that small files show no progress. */
 const PROGRESS_MS = 300;
 
-/** Reads what servers have left behind, so that the page can draw meanwhile. */
-addEventListener('message', ({ data }: MessageEvent<readonly DroppedFile[]>) => void read(data), { once: true });
+exposeJob(read);
 
-async function read(dropped: readonly DroppedFile[]): Promise<void> {
+/** Reads what servers have left behind, so that the page can draw meanwhile. Reports the share that is done, from 0 to 1. */
+async function read(dropped: readonly DroppedFile[], report: (share: number) => void): Promise<EvidenceResult> {
   try {
     const files: EvidenceFile[] = [];
     const unopened: LeftOut[] = [];
@@ -38,13 +39,13 @@ async function read(dropped: readonly DroppedFile[]): Promise<void> {
     const tellProgress = (share: number): void => {
       if (performance.now() - toldMs < PROGRESS_MS) return;
       toldMs = performance.now();
-      answer({ share });
+      report(share);
     };
     const evidence = readEvidence(files, tellProgress, unopened);
     if (evidence === undefined && unopened.length > 0) throw new Error(describeLeftOut(unopened).join(' '));
-    answer({ explained: evidence && explain(evidence) });
+    return { explained: evidence && explain(evidence) };
   } catch (error) {
-    answer({ error: errorMessage(error) });
+    return { error: errorMessage(error) };
   }
 }
 
@@ -71,8 +72,4 @@ function fileOf(path: string, file: File): EvidenceFile {
       return block.bytes.subarray(from - block.from, Math.max(from, end) - block.from);
     },
   };
-}
-
-function answer(result: EvidenceResult): void {
-  postMessage(result);
 }

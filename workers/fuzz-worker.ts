@@ -1,14 +1,15 @@
-import { type FuzzUpdate, type FuzzSettings, type FuzzTotals, playSeeds } from '../src/sim/fuzz/play-seeds.ts';
+import { type FuzzProgress, type FuzzResult, type FuzzSettings, type FuzzTotals, playSeeds } from '../src/sim/fuzz/play-seeds.ts';
 import { shrink } from '../src/sim/fuzz/shrink.ts';
 import { MAX_SEED } from '../src/timeline/run/run.ts';
+import { exposeJob } from './job.ts';
 
 /** The number of seeds between two reports to the page, which take a fraction of a second. */
 const SEEDS_PER_REPORT = 5;
 
-/** The fuzzing worker: plays seeds until one fails, and shrinks its run. Terminate the worker to stop it. */
-addEventListener('message', ({ data }: MessageEvent<FuzzSettings>) => fuzz(data), { once: true });
+exposeJob(fuzz);
 
-function fuzz({ from, options }: FuzzSettings): void {
+/** Plays seeds until one fails, and shrinks its run. */
+function fuzz({ from, options }: FuzzSettings, report: (progress: FuzzProgress) => void): FuzzResult {
   let sum: FuzzTotals = { seeds: 0, playedUs: 0 };
   for (let seed = from; seed <= MAX_SEED; seed += SEEDS_PER_REPORT) {
     const { seeds, playedUs, found } = playSeeds(seed, Math.min(SEEDS_PER_REPORT, MAX_SEED + 1 - seed), options);
@@ -16,13 +17,9 @@ function fuzz({ from, options }: FuzzSettings): void {
     if (found !== undefined) {
       report({ type: 'shrinking', sum, seed: found.seed, description: found.failure.description });
       const shrunk = shrink(found.run, found.failure);
-      return report({ type: 'found', sum, counterexample: { seed: found.seed, drawn: found.run, shrunk } });
+      return { type: 'found', sum, counterexample: { seed: found.seed, drawn: found.run, shrunk } };
     }
     report({ type: 'playing', sum });
   }
-  report({ type: 'exhausted', sum });
-}
-
-function report(update: FuzzUpdate): void {
-  postMessage(update);
+  return { type: 'exhausted', sum };
 }

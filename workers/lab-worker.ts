@@ -7,14 +7,15 @@ import {
   playSample,
   SEEDS,
 } from '../src/lab/experiments.ts';
+import { exposeJob } from './job.ts';
 
 /** Real time between two reports, milliseconds. */
 const REPORT_EVERY_MS = 80;
 
-/** Plays the clusters of an experiment. Terminate the worker to stop it. */
-addEventListener('message', ({ data }: MessageEvent<LabTask>) => measure(data), { once: true });
+exposeJob(measure);
 
-function measure({ name, settings, first, step }: LabTask): void {
+/** Plays the clusters of an experiment. */
+function measure({ name, settings, first, step }: LabTask, report: (progress: LabReport) => void): void {
   const cases = [...experiments[name].cases(settings).entries()];
   // Each worker starts with another case, so that all cases soon have a first result.
   const start = Math.floor(((first - 1) * cases.length) / step);
@@ -31,14 +32,10 @@ function measure({ name, settings, first, step }: LabTask): void {
       if (sample !== undefined) samples.push({ place, sample });
       leaderlessCrashes[place] = isLeaderless(sample) ? (leaderlessCrashes[place] ?? 0) + 1 : Infinity;
       if (performance.now() - reportedMs < REPORT_EVERY_MS) continue;
-      report({ samples, isDone: false });
+      report({ samples });
       samples = [];
       reportedMs = performance.now();
     }
   }
-  report({ samples, isDone: true });
-}
-
-function report(update: LabReport): void {
-  postMessage(update);
+  report({ samples });
 }

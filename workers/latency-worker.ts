@@ -1,4 +1,4 @@
-import { measureRow, type RowTask } from '../src/lab/regions/latency-table.ts';
+import { measureRow } from '../src/lab/regions/latency-table.ts';
+import { exposeJob } from './job.ts';
 
-/** Measures one row of the latency table for each message. */
-addEventListener('message', ({ data }: MessageEvent<RowTask>) => postMessage(measureRow(data)));
+exposeJob(measureRow);

@@ -255,10 +255,9 @@ export interface LabTask {
   readonly step: number;
 }
 
-/** New samples, each with the position of its case. A worker without more seeds reports `isDone`. */
+/** New samples, each with the position of its case. */
 export interface LabReport {
   readonly samples: readonly { readonly place: number; readonly sample: LabSample }[];
-  readonly isDone: boolean;
 }
 
 /** One seed in that many watches a leader among stalls. An odd number, so that two workers share them. */

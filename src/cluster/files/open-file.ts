@@ -1,4 +1,5 @@
 import { decodeText } from '../../base/decode-text.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { detectFormat } from '../../check/file-format.ts';
 import { FILE_TOO_LARGE, MAX_FILE_BYTES } from '../../check/read-file.ts';
 import { type FileContent, readContent } from '../../check/traces/read-content.ts';
@@ -8,6 +9,7 @@ import type { ReadRun } from '../../timeline/input/run-file.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { type ClusterControl, ClusterError } from '../cluster-control.ts';
+import { runJob } from '../jobs/run-jobs.ts';
 import { yieldToEventLoop } from '../run/engine.ts';
 import { RecordedCluster } from './recorded-cluster.ts';
 import type { DroppedFile, EvidenceResult, Explained } from '../../../workers/evidence-worker.ts';
@@ -106,31 +108,25 @@ export async function readOpenedFile(file: File, options: ReadOptions = {}): Pro
 
 /** The content that a worker reads, as it arrives. */
 async function* readInWorker(request: FileRequest): AsyncGenerator<FileContent, void, void> {
-  // Vite bundles a worker only if the URL is an argument of its constructor.
-  const worker = new Worker(new URL('../../../workers/file-worker.ts', import.meta.url), {
-    type: 'module',
-    name: 'file',
-  });
+  const reading = new AbortController();
   const contents = new ReadableStream<FileContent>({
     start: (controller) => {
-      worker.addEventListener('message', ({ data }: MessageEvent<FileContent>) => controller.enqueue(data));
-      worker.addEventListener('error', (event) => {
-        // A worker that could not be loaded reports a plain event, without a message.
-        const reason = event instanceof ErrorEvent && event.message !== '' ? event.message : 'it could not be loaded';
-        controller.enqueue({ type: 'error', error: `The worker that reads files failed: ${reason}.` });
-      });
+      runJob(request, {
+        subject: 'Reading the file',
+        startWorker: () =>
+          new Worker(new URL('../../../workers/file-worker.ts', import.meta.url), { type: 'module', name: 'file' }),
+        signal: reading.signal,
+        onProgress: (content: FileContent) => controller.enqueue(content),
+      }).then(
+        () => controller.close(),
+        (error: unknown) => controller.enqueue({ type: 'error', error: errorMessage(error) }),
+      );
     },
   }).getReader();
-  worker.postMessage(request);
   try {
-    for (;;) {
-      const { value } = await contents.read();
-      if (value === undefined) return;
-      yield value;
-      if (value.type !== 'trace' && value.type !== 'events') return;
-    }
+    for (let next = await contents.read(); !next.done; next = await contents.read()) yield next.value;
   } finally {
-    worker.terminate();
+    reading.abort();
   }
 }
 
@@ -146,23 +142,13 @@ export async function explainFiles(
   onProgress: (share: number) => void,
   signal: AbortSignal,
 ): Promise<Explained | undefined> {
-  // Vite bundles a worker only if the URL is an argument of its constructor.
-  const worker = new Worker(new URL('../../../workers/evidence-worker.ts', import.meta.url), {
-    type: 'module',
-    name: 'evidence',
-  });
-  try {
-    const result = await new Promise<Exclude<EvidenceResult, { readonly share: number }>>((resolve) => {
-      worker.addEventListener('message', ({ data }: MessageEvent<EvidenceResult>) =>
-        'share' in data ? onProgress(data.share) : resolve(data),
-      );
-      worker.addEventListener('error', () => resolve({ error: 'The worker that reads files failed.' }));
-      signal.addEventListener('abort', () => resolve({ explained: undefined }));
-      worker.postMessage(files);
-    });
-    if ('error' in result) throw new ClusterError(result.error);
-    return result.explained;
-  } finally {
-    worker.terminate();
-  }
+  const result = await runJob<number, EvidenceResult>(files, {
+    subject: 'Reading the files',
+    startWorker: () =>
+      new Worker(new URL('../../../workers/evidence-worker.ts', import.meta.url), { type: 'module', name: 'evidence' }),
+    signal,
+    onProgress,
+  }).catch((error: unknown) => (signal.aborted ? { explained: undefined } : { error: errorMessage(error) }));
+  if ('error' in result) throw new ClusterError(result.error);
+  return result.explained;
 }

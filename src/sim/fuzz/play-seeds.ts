@@ -104,10 +104,12 @@ export interface Counterexample {
   readonly shrunk: Shrunk;
 }
 
-/** The messages of the fuzzing worker. */
-export type FuzzUpdate =
+/** What the fuzzing worker reports while it works. */
+export type FuzzProgress =
   | { readonly type: 'playing'; readonly sum: FuzzTotals }
-  | { readonly type: 'shrinking'; readonly sum: FuzzTotals; readonly seed: number; readonly description: string }
+  | { readonly type: 'shrinking'; readonly sum: FuzzTotals; readonly seed: number; readonly description: string };
+
+export type FuzzResult =
   | { readonly type: 'found'; readonly sum: FuzzTotals; readonly counterexample: Counterexample }
   /** All seeds are played. */
   | { readonly type: 'exhausted'; readonly sum: FuzzTotals };

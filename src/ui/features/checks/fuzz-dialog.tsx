@@ -1,6 +1,6 @@
 import { type SyntheticEvent, useEffect, useState } from 'react';
 import { useStore } from 'zustand';
-import type { Counterexample } from '../../../cluster/workers/simulation-workers.ts';
+import type { Counterexample } from '../../../cluster/jobs/fuzz-in-worker.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { MAX_SEED, type Run } from '../../../timeline/run/run.ts';

@@ -1,12 +1,7 @@
 import { createStore } from 'zustand/vanilla';
+import { errorMessage } from '../../../base/errors.ts';
 import type { ClusterControl } from '../../../cluster/cluster-control.ts';
-import {
-  type Counterexample,
-  type FuzzSettings,
-  type FuzzTotals,
-  nothingPlayed,
-  startFuzzWorker,
-} from '../../../cluster/workers/simulation-workers.ts';
+import { type Counterexample, fuzzInWorker, type FuzzSettings, type FuzzTotals } from '../../../cluster/jobs/fuzz-in-worker.ts';
 import type { PlaygroundActions } from '../../state/store.ts';
 
 /** The state of the fuzzer, which runs on while the dialog is closed. */
@@ -20,30 +15,34 @@ export type FuzzSession =
 
 export const fuzzStore = createStore<FuzzSession>(() => ({ type: 'none' }));
 
-let terminateWorker: (() => void) | undefined;
+let fuzzing: AbortController | undefined;
 
 /** Starts a session in place of the present one. */
 export function startFuzzing(settings: FuzzSettings): void {
-  terminateWorker?.();
+  fuzzing?.abort();
+  fuzzing = new AbortController();
+  const { signal } = fuzzing;
   const startedMs = performance.now();
-  let sum = nothingPlayed;
-  const set = (session: FuzzSession): void => fuzzStore.setState(session, true);
+  let sum: FuzzTotals = { seeds: 0, playedUs: 0 };
+  const set = (session: FuzzSession): void => {
+    if (!signal.aborted) fuzzStore.setState(session, true);
+  };
   set({ type: 'playing', sum, elapsedMs: 0 });
-  terminateWorker = startFuzzWorker(settings, (report) => {
-    if (report.type === 'broken') {
-      set({ type: 'ended', sum, description: report.description });
-      return;
-    }
-    ({ sum } = report);
-    if (report.type === 'playing') set({ type: 'playing', sum, elapsedMs: performance.now() - startedMs });
-    else if (report.type === 'exhausted') set({ type: 'ended', sum, description: 'There are no more seeds.' });
-    else set(report);
-  });
+  fuzzInWorker(
+    settings,
+    (progress) => {
+      ({ sum } = progress);
+      set(progress.type === 'playing' ? { ...progress, elapsedMs: performance.now() - startedMs } : progress);
+    },
+    signal,
+  ).then(
+    (result) => set(result.type === 'found' ? result : { type: 'ended', sum: result.sum, description: 'There are no more seeds.' }),
+    (error: unknown) => set({ type: 'ended', sum, description: errorMessage(error) }),
+  );
 }
 
 export function stopFuzzing(): void {
-  terminateWorker?.();
-  terminateWorker = undefined;
+  fuzzing?.abort();
   const session = fuzzStore.getState();
   if (session.type !== 'playing' && session.type !== 'shrinking') return;
   fuzzStore.setState({ type: 'ended', sum: session.sum, description: 'Stopped before it found a bug.' }, true);

@@ -1,5 +1,6 @@
 import { scaleLog } from 'd3-scale';
-import { STALL_MODEL, type Summary } from '../../../cluster/workers/simulation-workers.ts';
+import { STALL_MODEL } from '../../../lab/needless-elections.ts';
+import type { Summary } from '../../../lab/summary.ts';
 import { seriesColor } from './plots.tsx';
 
 const rounded = (value: number): string => value.toLocaleString('en-US', { maximumSignificantDigits: 2 });

@@ -1,15 +1,7 @@
 import { type SyntheticEvent, useEffect, useState } from 'react';
 import { useStore } from 'zustand';
-import {
-  type ExperimentName,
-  experimentNames,
-  experiments,
-  findOwnError,
-  findOwnWarnings,
-  type LabSettings,
-  settingsOf,
-  withRegions,
-} from '../../../cluster/workers/simulation-workers.ts';
+import { findOwnError, findOwnWarnings } from '../../../lab/conditions.ts';
+import { type ExperimentName, experimentNames, experiments, type LabSettings, settingsOf, withRegions } from '../../../lab/experiments.ts';
 import { RegionsFields } from '../../views/regions/regions-fields.tsx';
 import { Button } from '../../widgets/button.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';

@@ -1,14 +1,8 @@
 import { createStore } from 'zustand/vanilla';
-import {
-  type ExperimentName,
-  experiments,
-  findOwnError,
-  type LabCase,
-  type LabSample,
-  type LabSettings,
-  SEEDS,
-  startLabWorkers,
-} from '../../../cluster/workers/simulation-workers.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import { findOwnError } from '../../../lab/conditions.ts';
+import { type ExperimentName, experiments, type LabCase, type LabSample, type LabSettings, SEEDS } from '../../../lab/experiments.ts';
+import { playInWorkers } from './play-in-workers.ts';
 
 /** An experiment and its results. It goes on while another place is shown. */
 export interface LabSession {
@@ -26,11 +20,11 @@ export const labStore = createStore<{ readonly session: LabSession | undefined }
 /** The pause between two drawings. Reports can come faster than a slow machine draws, and would then block all input. */
 const REDRAW_MS = 400;
 
-let stopWorkers: () => void = () => undefined;
+let playing: AbortController | undefined;
 
 /** Starts an experiment in place of the present one. */
 export function startExperiment(name: ExperimentName, settings: LabSettings, addressProblem?: string): void {
-  stopWorkers();
+  playing?.abort();
   const cases = experiments[name].cases(settings);
   const samples: LabSample[][] = cases.map(() => []);
   const show = (session: Partial<LabSession>): void =>
@@ -42,29 +36,29 @@ export function startExperiment(name: ExperimentName, settings: LabSettings, add
   // The tables of regions have workers of their own.
   if (name === 'regions') return show({ isRunning: false });
   show({});
+  playing = new AbortController();
+  const { signal } = playing;
   let redraw: ReturnType<typeof setTimeout> | undefined;
   const flush = (session: Partial<LabSession>): void => {
     clearTimeout(redraw);
     redraw = undefined;
-    show(session);
+    if (!signal.aborted) show(session);
   };
-  const stop = startLabWorkers(
+  playInWorkers(
     { name, settings },
     (report) => {
       for (const { place, sample } of report.samples) samples[place]?.push(sample);
-      if (report.isDone) flush({ isRunning: false });
-      else redraw ??= setTimeout(() => flush({}), REDRAW_MS);
+      redraw ??= setTimeout(() => flush({}), REDRAW_MS);
     },
-    (problem) => flush({ isRunning: false, problem }),
+    signal,
+  ).then(
+    () => flush({ isRunning: false }),
+    (failure: unknown) => flush({ isRunning: false, problem: errorMessage(failure) }),
   );
-  stopWorkers = () => {
-    clearTimeout(redraw);
-    stop();
-  };
 }
 
 export function stopExperiment(): void {
-  stopWorkers();
+  playing?.abort();
   const { session } = labStore.getState();
   if (session !== undefined) labStore.setState({ session: { ...session, isRunning: false } });
 }

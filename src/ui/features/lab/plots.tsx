@@ -1,6 +1,7 @@
 import { scaleLinear, scaleLog, scalePoint } from 'd3-scale';
 import { type PointerEvent, useState } from 'react';
-import type { LabSample, Summary } from '../../../cluster/workers/simulation-workers.ts';
+import type { LabSample } from '../../../lab/experiments.ts';
+import type { Summary } from '../../../lab/summary.ts';
 
 /** The height of a plot below its legend, pixels. */
 const PLOT_HEIGHT = 440;

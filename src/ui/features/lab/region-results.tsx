@@ -1,5 +1,6 @@
 import { useMemo } from 'react';
-import { experiments, type LabSettings, regionsConfig } from '../../../cluster/workers/simulation-workers.ts';
+import { experiments, type LabSettings } from '../../../lab/experiments.ts';
+import { regionsConfig } from '../../../lab/regions-config.ts';
 import { MeasuredLatency } from '../../views/regions/measured-latency.tsx';
 
 /** The tables of the experiment "regions". */

@@ -1,20 +1,10 @@
 import { Crown, Download } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import {
-  describeMethod,
-  describeOutage,
-  explainGaps,
-  flattenTable,
-  formatMs,
-  type LatencyRow,
-  type LatencyTable,
-  markOf,
-  recommendLeader,
-  type RequestKind,
-  requestKinds,
-  requestTitles,
-} from '../../../cluster/workers/latency-workers.ts';
-import { csvOf } from '../../../cluster/workers/simulation-workers.ts';
+import { describeMethod, describeOutage, explainGaps, flattenTable, formatMs, markOf, requestTitles } from '../../../lab/regions/describe-table.ts';
+import type { LatencyTable } from '../../../lab/regions/latency-table.ts';
+import { type LatencyRow, type RequestKind, requestKinds } from '../../../lab/regions/measure-requests.ts';
+import { recommendLeader } from '../../../lab/regions/recommend-leader.ts';
+import { csvOf } from '../../../lab/summary.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { Segmented } from '../../widgets/segmented.tsx';

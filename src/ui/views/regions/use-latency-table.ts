@@ -1,10 +1,14 @@
 import { useEffect, useEffectEvent, useState } from 'react';
-import {
-  type LatencyReport,
-  type LatencyTable,
-  startLatencyWorkers,
-} from '../../../cluster/workers/latency-workers.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import type { LatencyTable } from '../../../lab/regions/latency-table.ts';
 import type { RunConfig } from '../../../timeline/run/run.ts';
+import { measureInWorkers } from './measure-in-workers.ts';
+
+type LatencyReport =
+  /** `table` lacks the other regions of the clients. */
+  | { readonly type: 'measuring'; readonly share: number; readonly table?: LatencyTable | undefined }
+  | { readonly type: 'done'; readonly table: LatencyTable }
+  | { readonly type: 'broken'; readonly description: string };
 
 /** The last table by its settings, so that a tab that opens again shows it at once. */
 const lastTable = new Map<string, LatencyTable>();
@@ -25,7 +29,10 @@ export function useLatencyTable(config: RunConfig): Measurement {
   const start = useEffectEvent((wanted: string) => {
     const { regions } = config;
     if (regions === undefined || (state?.key === wanted && state.report.type === 'done')) return undefined;
-    return startLatencyWorkers({ ...config, regions }, (report) => {
+    const measuring = new AbortController();
+    const { signal } = measuring;
+    const show = (report: LatencyReport): void => {
+      if (signal.aborted) return;
       if (report.type === 'done') {
         lastTable.clear();
         lastTable.set(wanted, report.table);
@@ -35,7 +42,12 @@ export function useLatencyTable(config: RunConfig): Measurement {
         report,
         table: report.type === 'broken' ? undefined : (report.table ?? before?.table),
       }));
-    });
+    };
+    measureInWorkers({ ...config, regions }, (share, table) => show({ type: 'measuring', share, table }), signal).then(
+      (table) => show({ type: 'done', table }),
+      (error: unknown) => show({ type: 'broken', description: errorMessage(error) }),
+    );
+    return () => measuring.abort();
   });
   useEffect(() => start(key), [key]);
   return state?.key === key ? state : { report: { type: 'measuring', share: 0 }, table: state?.table };

@@ -1,0 +1,19 @@
+import { MAX_JOB_WORKERS, runJobs } from '../../../cluster/jobs/run-jobs.ts';
+import type { LabReport, LabTask } from '../../../lab/experiments.ts';
+
+/** Plays the clusters of an experiment in workers, which share the seeds. */
+export async function playInWorkers(
+  experiment: Pick<LabTask, 'name' | 'settings'>,
+  onProgress: (report: LabReport) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const step = MAX_JOB_WORKERS;
+  const tasks = Array.from({ length: step }, (_, place): LabTask => ({ ...experiment, first: place + 1, step }));
+  await runJobs(tasks, {
+    subject: 'The experiment',
+    startWorker: () =>
+      new Worker(new URL('../../../../workers/lab-worker.ts', import.meta.url), { type: 'module', name: 'lab' }),
+    signal,
+    onProgress,
+  });
+}
