@@ -1,3 +1,4 @@
+import { majorityOf } from '../base/majority.ts';
 import { MAX_REPORT_CHARACTERS, MAX_REPORT_ENTRIES, MAX_REPORT_KEYS } from '../host/state-report.ts';
 import type { LogEnd, RaftLine } from '../postmortem/systems/etcd/raft-line.ts';
 import type { RuleId } from '../raft/rule-catalog.ts';
@@ -264,7 +265,7 @@ export class MemberState {
     this.#receive(voter, isPreVote ? 'pre-vote-reply' : 'request-vote-reply', messageId);
     this.#votes = { ...this.#votes, [voter]: granted };
     const votes = Object.values(this.#votes).filter(Boolean).length;
-    const needed = Math.floor(this.#configuration.voters.length / 2) + 1;
+    const needed = majorityOf(this.#configuration.voters.length);
     this.#emit({ type: 'vote-counted', from: voter, granted, votes, needed, rule: 'vote-tally' });
   }
 

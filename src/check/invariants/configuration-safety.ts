@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import {
   type Configuration,
   type DiskId,
@@ -171,5 +172,5 @@ export function findDisjointQuorum(first: Configuration, second: Configuration):
 }
 
 function hasMajority(voters: readonly NodeId[], nodes: Pick<NodeDisks, 'has'>): boolean {
-  return voters.filter((id) => nodes.has(id)).length > voters.length / 2;
+  return voters.filter((id) => nodes.has(id)).length >= majorityOf(voters.length);
 }

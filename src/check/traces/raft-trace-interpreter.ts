@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import { configurationOf, type Entry, type NodeId, type Role } from '../../raft/types.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import type { AnyMessage, EventBody, TimelineEvent } from '../../timeline/events/event.ts';
@@ -209,7 +210,7 @@ export class TraceInterpreter {
 
   #elect(node: TracedNode, term: number): void {
     const peers = [...this.#named.ids.values()].filter((id) => id !== node.id);
-    const needed = Math.floor((peers.length + 1) / 2) + 1;
+    const needed = majorityOf(peers.length + 1);
     let votes = 1;
     for (const voter of this.#nodes.values()) {
       if (voter === node || voter.vote !== node.id || voter.term !== term) continue;

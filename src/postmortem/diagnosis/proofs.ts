@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import { hostOf, isLoopback, isWildcard, type Member } from './members.ts';
 import type { Run, Spot } from './spots.ts';
 import type { Leadership, Story } from './story.ts';
@@ -27,7 +28,7 @@ export function lostMajority(
   const asked = logsRequests && hasWholeRound ? [story.self, ...outage.asked] : [];
   const voters = asked.length > listed.length ? asked : listed;
   const lost = [...new Set([...silentPeers(story).keys(), ...unreachablePeers(story)])];
-  const needed = Math.floor(voters.length / 2) + 1;
+  const needed = majorityOf(voters.length);
   if (voters.length > 0 && needed === (neededVotes ?? needed)) {
     const left = voters.filter((voter) => voter === undefined || !lost.includes(voter));
     return left.length < needed ? { needed, voters: voters.length } : undefined;

@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import type { Operation } from '../../kv/command.ts';
 import { chance, createRandom, type Random } from '../../raft/random.ts';
 import type { SabotageName } from '../../raft/rules.ts';
@@ -135,7 +136,7 @@ function drawRunning(
   const ruinous = [rates['damaged-disk'], rates['swapped-disks'], rates['lost-disk']];
   const areDisksRuined = ruinous.some((rate) => rate !== undefined);
   const intact = areDisksRuined ? nodes.filter((node) => !expendable.includes(node)) : nodes;
-  const majority = Math.floor(nodes.length / 2) + 1;
+  const majority = majorityOf(nodes.length);
   const some = pickSome(random, intact, majority, majority);
   return needs.has('bare-majority') || !chance(random, 0.5) ? some : intact;
 }

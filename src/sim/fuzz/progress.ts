@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import type { Operation } from '../../kv/command.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action, TimedAction } from '../../timeline/run/action.ts';
@@ -115,7 +116,7 @@ export function isGoalReachable(run: Run): boolean {
     const areAllRunning = nodesOfRun(run).every((node) => running.includes(node));
     return areAllRunning && run.config.leaderStickiness === true && goal !== 'transfer';
   }
-  return 2 * running.length > run.config.nodes;
+  return running.length >= majorityOf(run.config.nodes);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { hasOtherDisk, presentConfiguration } from '../view/membership.ts';
 import { type NodeView, termAt, type View } from '../view/view.ts';
@@ -24,7 +25,7 @@ export function countCopies(view: View, index: number, term: number): Copies {
   };
   const countAmong = (voters: readonly NodeId[]): Copies => ({
     held: voters.filter(holds).length,
-    needed: Math.floor(voters.length / 2) + 1,
+    needed: majorityOf(voters.length),
     voters: voters.length,
   });
   const incoming = countAmong(configuration.voters);

@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { qualityOf } from '../run/world.ts';
 import { obstacleOf } from '../view/membership.ts';
@@ -20,7 +21,7 @@ export function nearestMajority(view: Pick<View, 'nodes' | 'world'>, leader: Nod
   const byDistance = (one: NodeId, other: NodeId): number => tripMs(one) - tripMs(other);
   const needed: NodeId[] = [];
   for (const voters of [configuration.voters, configuration.outgoing].filter(({ length }) => length > 0)) {
-    const size = Math.floor(voters.length / 2) + 1;
+    const size = majorityOf(voters.length);
     const answering = voters.filter((node) => obstacleOf(view, configuration, node, leader) === undefined);
     if (answering.length < size) return undefined;
     needed.push(...answering.sort(byDistance).slice(0, size));

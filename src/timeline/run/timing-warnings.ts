@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import { capitalize, countOf, listed } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Timing } from './action.ts';
@@ -138,7 +139,7 @@ function findLongestMs(voters: readonly NodeId[], roundTrips: RoundTrips): numbe
 
 function findMajorityMs(voters: readonly NodeId[], leader: NodeId, roundTrips: RoundTrips): number {
   const all = voters.map((voter) => (voter === leader ? 0 : roundTrips(leader, voter)));
-  return all.sort((one, other) => one - other)[Math.floor(voters.length / 2)] ?? Infinity;
+  return all.sort((one, other) => one - other)[majorityOf(voters.length) - 1] ?? Infinity;
 }
 
 function without(lost: readonly NodeId[], roundTrips: RoundTrips): RoundTrips {

@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { type Configuration, configurationOf, type NodeId } from '../../raft/types.ts';
 import { linkKey } from '../run/links.ts';
@@ -63,7 +64,7 @@ export function obstacleOf(
 
 /** How many of the silent voters a majority needs. */
 export function missingVotes(voters: readonly NodeId[], silent: number): number {
-  return Math.floor(voters.length / 2) + 1 - (voters.length - silent);
+  return majorityOf(voters.length) - (voters.length - silent);
 }
 
 /** A set of voters of which too few answer one node. */

@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import { ruleCatalog, type RuleId } from '../../raft/rule-catalog.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/run/action.ts';
@@ -20,7 +21,7 @@ import {
 import { isFlooded } from '../state/busy.ts';
 import { chipLabel, followedWrites, isCommitted, personalOperation } from './followed-writes.ts';
 import { diagnoseShown, type Narrated } from './headline.ts';
-import { countVotes, leaderTrouble, majorityOf } from './node-status.ts';
+import { countVotes, leaderTrouble } from './node-status.ts';
 import { capitalize, durationOf, listed, pluralize, shown } from '../../base/text.ts';
 
 /** The latest news in plain words, and the exact rules behind it. */

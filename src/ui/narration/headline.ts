@@ -1,10 +1,10 @@
+import { majorityOf } from '../../base/majority.ts';
 import { diagnose } from '../../timeline/analysis/diagnosis.ts';
 import { EXAM_REMARK } from '../../timeline/describe/exam-remark.ts';
 import { obstacleOf, presentConfiguration, workingLeader } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { GOING_BACK } from '../../cluster/cluster-control.ts';
 import type { Playground } from '../state/store.ts';
-import { majorityOf } from './node-status.ts';
 import { capitalize, countOf, listed, pluralize } from '../../base/text.ts';
 import type { Detail } from '../../learn/stories/picture.ts';
 import { measuredRoundTrips } from '../../cluster/measured-round-trips.ts';

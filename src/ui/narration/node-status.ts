@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
 import {
   findShortage,
@@ -107,10 +108,6 @@ export function membershipWord(membership: MembershipNow): string | undefined {
     outsider: 'not a member',
   };
   return words[membership];
-}
-
-export function majorityOf(members: number): number {
-  return Math.floor(members / 2) + 1;
 }
 
 /** `old`: another node has been elected in a later term. `stuck`: it reaches no majority. */

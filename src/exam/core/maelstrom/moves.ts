@@ -1,3 +1,4 @@
+import { majorityOf } from '../../../base/majority.ts';
 import { listed } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { NotReached } from '../director.ts';
@@ -83,7 +84,7 @@ export async function elect(cluster: Cluster, among = cluster.nodes, above = -1)
   const append = await cluster.waitFor(next(cluster.sent, isCurrent), patienceMs(cluster));
   if (append === undefined) {
     const steps = recording.steps.slice(first);
-    const stall = { steps, nodes: among, majority: (cluster.nodes.length >> 1) + 1, commands: new Set<string>() };
+    const stall = { steps, nodes: among, majority: majorityOf(cluster.nodes.length), commands: new Set<string>() };
     const hasAppends = steps.some(({ node, after }) => among.includes(node) && after.role === 'leader');
     const sign = hasAppends ? '' : `. ${explainStall(stall).what.slice(0, -1)}`;
     throw new NotReached(`${listed(among)} elected no leader in time${sign}`);

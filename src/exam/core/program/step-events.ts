@@ -1,3 +1,4 @@
+import { majorityOf } from '../../../base/majority.ts';
 import { configurationOf, type Entry, type NodeId } from '../../../raft/types.ts';
 import type { EventBody } from '../../../timeline/events/event.ts';
 import { endOf, entryAt, firstState, holds, type Log, type NodeState } from './node-state.ts';
@@ -111,7 +112,7 @@ export class StepEvents {
     }
     if (rpc?.kind === 'vote-reply' && rpc.term === term && before.role === 'candidate' && !isNewTerm) {
       if (rpc.isGranted) this.#votes.add(from);
-      const tally = { votes: this.#votes.size, needed: (this.#nodes.length >> 1) + 1 };
+      const tally = { votes: this.#votes.size, needed: majorityOf(this.#nodes.length) };
       this.#emit({ type: 'vote-counted', from, granted: rpc.isGranted, ...tally, rule: 'vote-tally' });
     }
     if (role === 'leader' && isNewRole) {

@@ -1,3 +1,4 @@
+import { majorityOf } from '../../../base/majority.ts';
 import type { Entry, LogPlace, NodeId } from '../../../raft/types.ts';
 import { commandIn } from '../program/rpc.ts';
 
@@ -36,7 +37,7 @@ export class KnownEntries {
   }
 
   get majority(): number {
-    return (this.#nodes.length >> 1) + 1;
+    return majorityOf(this.#nodes.length);
   }
 
   at({ index, term }: LogPlace): KnownEntry {

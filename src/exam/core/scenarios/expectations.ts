@@ -1,3 +1,4 @@
+import { majorityOf } from '../../../base/majority.ts';
 import { durationOf } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { notLate } from '../../../timeline/run/links.ts';
@@ -67,7 +68,7 @@ export function expectProgress(director: Director, nodes: readonly NodeId[], has
     const leader = leaderOf() ?? nodes.find((node) => director.stateOf(node).role === 'leader');
     if (hasWrites && leader !== undefined) commands.add(director.write(leader));
   }
-  play.fail(explainStall({ steps: steps(), nodes, commands, majority: (director.nodes.length >> 1) + 1 }));
+  play.fail(explainStall({ steps: steps(), nodes, commands, majority: majorityOf(director.nodes.length) }));
 }
 
 /** All nodes follow a leader, and nothing fails. So no node may start an election. */

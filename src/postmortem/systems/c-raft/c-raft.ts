@@ -1,3 +1,4 @@
+import { majorityOf } from '../../../base/majority.ts';
 import { groupById } from '../../group-logs.ts';
 import {
   type Election,
@@ -146,7 +147,7 @@ function winnersOf(folders: readonly ReadFolder[]): ReadonlyMap<number, string> 
     const { term } = disk;
     if (vote === undefined || term === undefined || disk.lastTerm !== term) continue;
     const votes = folders.filter((other) => other.disk.term === term && other.vote === vote).length;
-    if (votes * 2 > servers.filter(({ isVoter }) => isVoter).length) winners.set(term, vote);
+    if (votes >= majorityOf(servers.filter(({ isVoter }) => isVoter).length)) winners.set(term, vote);
   }
   return winners;
 }

@@ -1,4 +1,5 @@
 import { memo } from 'react';
+import { majorityOf } from '../../../base/majority.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { linkKey } from '../../../timeline/run/links.ts';
 import { obstacleOf, presentConfiguration } from '../../../timeline/view/membership.ts';
@@ -8,7 +9,6 @@ import { usePlayground } from '../../state/hooks.ts';
 import { type Island, lineOf, type Link, linksOf, pathOf, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { titleBox } from './layout.ts';
 import { LinkMarks } from './link-marks.tsx';
-import { majorityOf } from '../../narration/node-status.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { isNodePointed } from '../pointing.ts';
 

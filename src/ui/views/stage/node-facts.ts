@@ -1,10 +1,11 @@
+import { majorityOf } from '../../../base/majority.ts';
 import { type Configuration, isVoter, membersOf, type NodeId } from '../../../raft/types.ts';
 import { describeDamage } from '../../../timeline/describe/describe-action.ts';
 import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts';
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
 import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view/view.ts';
 import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/describe/words.ts';
-import { majorityOf, membershipOf, roleText } from '../../narration/node-status.ts';
+import { membershipOf, roleText } from '../../narration/node-status.ts';
 import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
 
 /** Returns the lines of a node's tooltip at the moment shown. `present` is the cluster's configuration at that moment. */
