@@ -2,7 +2,7 @@ import { memo, useRef } from 'react';
 import { nameOf } from '../../../cluster/commands/run.ts';
 import type { RequestView } from '../../../timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
-import { useScrolledSpan } from '../events/scrolling.ts';
+import { useScrolledSpan } from '../../widgets/scrolling.ts';
 import { RequestLine } from './request-line.tsx';
 import { describeDetails } from '../../narration/request-words.ts';
 import { durationOf } from '../../../base/text.ts';

@@ -5,7 +5,7 @@ import { act, useEffect, useRef } from 'react';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Entry } from '../../../../src/raft/types.ts';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
-import { spanOf, useScrolledSpan } from '../../../../src/ui/views/events/scrolling.ts';
+import { spanOf, useScrolledSpan } from '../../../../src/ui/widgets/scrolling.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 let screen: TestScreen | undefined;

@@ -1,5 +1,5 @@
 import { type RefObject, useCallback, useLayoutEffect, useRef, useState } from 'react';
-import { useBoxSize } from '../../widgets/use-box-size.ts';
+import { useBoxSize } from './use-box-size.ts';
 
 interface ScrolledSpanOptions {
   readonly direction: 'horizontal' | 'vertical';
