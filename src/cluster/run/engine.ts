@@ -19,8 +19,8 @@ export interface Progress {
 }
 
 /**
- * The nodes and clients of a cluster, in virtual time that passes only on request. Calls must not overlap. There are
- * two: web workers and the simulator. The same seed, config and actions give the same events in both.
+ * The nodes and clients of a cluster, in virtual time that passes only on request. Calls must not overlap. The same
+ * seed, config and actions give the same events in web workers and in the simulator. `ProgramEngine` runs a person's nodes.
  */
 export interface Engine {
   /** Virtual microseconds. Everything before this moment has happened, and nothing at it. */
