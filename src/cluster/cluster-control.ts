@@ -400,17 +400,6 @@ export interface AttachedCluster extends ClusterControl {
   leave(): Promise<void>;
 }
 
-/** The running leader of the highest term. */
-export function leaderOf(view: View): NodeId | undefined {
-  let leader: NodeId | undefined;
-  for (const id of view.world.nodes) {
-    const node = view.nodes[id];
-    if (node?.role !== 'leader' || view.world.machines[id]?.status === 'down') continue;
-    if (leader === undefined || node.term > (view.nodes[leader]?.term ?? 0)) leader = id;
-  }
-  return leader;
-}
-
 export const NO_LEADER_TO_TRANSFER = 'No leader, so there is no leadership to transfer.';
 export const NO_LEADER_TO_CHANGE = 'No leader. Only a leader can change the membership.';
 

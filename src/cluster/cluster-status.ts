@@ -3,8 +3,9 @@ import type { Timeline } from '../timeline/timeline.ts';
 import { membershipIn, presentConfiguration } from '../timeline/view/membership.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
 import { presentTimingWarning } from '../timeline/analysis/diagnosis.ts';
+import { leaderOf } from '../timeline/view/selectors.ts';
 import { lastIndexOf } from '../timeline/view/view.ts';
-import { type ClockStatus, type ClusterStatus, leaderOf, type NodeStatus } from './cluster-control.ts';
+import type { ClockStatus, ClusterStatus, NodeStatus } from './cluster-control.ts';
 import { measuredRoundTrips } from './measured-round-trips.ts';
 
 /** The status after the last event of a timeline. */

@@ -6,6 +6,7 @@ import { type Breakpoint, describeBreakpoint } from '../../timeline/analysis/bre
 import type { Run } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { inverseOf } from '../../timeline/run/inverse.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { World } from '../../timeline/run/world.ts';
 import {
@@ -14,7 +15,6 @@ import {
   ClusterError,
   type ClusterStatus,
   type ClusterUpdate,
-  leaderOf,
   momentOf,
   NO_LEADER_TO_CHANGE,
 } from '../cluster-control.ts';

@@ -2,8 +2,9 @@ import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import { membersOf, type NodeId } from '../../raft/types.ts';
 import { presentConfiguration } from '../../timeline/view/membership.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
 import { lastIndexOf, type View } from '../../timeline/view/view.ts';
-import { ClusterError, leaderOf } from '../cluster-control.ts';
+import { ClusterError } from '../cluster-control.ts';
 import { type ClusterIntroduction, NameTakenError, type RemoteNodes } from './remote-nodes.ts';
 import type { MemberPorts } from './tab-member.ts';
 

@@ -16,6 +16,7 @@ import { cutOffRegion, failRegion, reconnectRegion, reviveRegion } from '../../t
 import { findRegion, tableOf } from '../../timeline/regions/regions.ts';
 import type { Load } from '../../timeline/run/load.ts';
 import type * as Validation from '../../timeline/input/validate-action.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
 import { changeWorld, nextNode, type World } from '../../timeline/run/world.ts';
 import {
@@ -25,7 +26,6 @@ import {
   ClusterError,
   type ClusterUpdate,
   type ForceOptions,
-  leaderOf,
   loadChunk,
   NO_LEADER_TO_CHANGE,
   NO_LEADER_TO_TRANSFER,

@@ -1,3 +1,4 @@
+import { leaderOf } from '../../timeline/view/selectors.ts';
 import { invariantsOf } from '../core/exam-play.ts';
 import type { RemoteProgram } from '../core/program/protocol.ts';
 import { examRules } from '../core/rules/exam-rules.ts';
@@ -7,7 +8,7 @@ import type { Action, TimedAction } from '../../timeline/run/action.ts';
 import { defaultRunConfig, newClusterConfig, type Run, type RunConfig } from '../../timeline/run/run.ts';
 import { changeWorld, initialWorld } from '../../timeline/run/world.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
-import { ClusterError, DEFAULT_SPEED, leaderOf, MAX_SPEED, MIN_SPEED } from '../../cluster/cluster-control.ts';
+import { ClusterError, DEFAULT_SPEED, MAX_SPEED, MIN_SPEED } from '../../cluster/cluster-control.ts';
 import type { Undoable } from '../../cluster/run/action-log.ts';
 import type { FrameSource } from '../../cluster/run/clock.ts';
 import { EngineCluster } from '../../cluster/run/engine-cluster.ts';

@@ -1,9 +1,9 @@
 import { capitalize, countOf } from '../../base/text.ts';
-import { leaderOf } from '../../cluster/cluster-control.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { isSameData } from '../../timeline/run/world.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
 import { describeCondition } from '../conditions/describe-condition.ts';
 import { evaluate } from '../conditions/evaluate.ts';
 import type { Finding } from '../conditions/evidence.ts';

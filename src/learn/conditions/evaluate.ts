@@ -1,9 +1,9 @@
 import { listed, pluralize, shown } from '../../base/text.ts';
-import { leaderOf } from '../../cluster/cluster-control.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { describeRequestOutcome } from '../../timeline/describe/describe-message.ts';
 import { describe } from '../../timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
 import { type NodeView, termAt, type View } from '../../timeline/view/view.ts';
 import type { Condition, IncidentType, Pair } from './condition.ts';
 import { describeCondition } from './describe-condition.ts';

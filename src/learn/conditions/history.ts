@@ -6,10 +6,11 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { isSameData } from '../../timeline/run/world.ts';
 import { fold, initialView } from '../../timeline/view/fold.ts';
+import { operationOf } from '../../timeline/view/selectors.ts';
 import { entryAt, type NodeView, type View } from '../../timeline/view/view.ts';
 import type { IncidentType } from './condition.ts';
 import { describeValue, type Evidence, type EvidenceTarget, pointAt } from './evidence.ts';
-import { listRunning, operationOf } from './selectors.ts';
+import { listRunning } from './selectors.ts';
 
 interface AcknowledgedWrite {
   readonly operation: Operation;

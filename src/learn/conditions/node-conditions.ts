@@ -1,11 +1,12 @@
 import { listed } from '../../base/text.ts';
 import type { Entry, NodeId } from '../../raft/types.ts';
 import { describeOperation } from '../../timeline/describe/describe-message.ts';
+import { operationOf } from '../../timeline/view/selectors.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../timeline/view/view.ts';
 import type { Condition, EntryClaim } from './condition.ts';
 import { describeCondition } from './describe-condition.ts';
 import { describeValue, type Finding, pointAt } from './evidence.ts';
-import { listRunning, operationOf } from './selectors.ts';
+import { listRunning } from './selectors.ts';
 
 /** A condition that is tested on each of its nodes. */
 type NodeCondition = Extract<Condition, { readonly node: unknown } | { readonly nodes: unknown }>;

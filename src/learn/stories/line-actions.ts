@@ -3,8 +3,8 @@ import { planCutsOfNewNodes } from '../../timeline/run/region-actions.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { cannotStart, unknownNode } from '../../timeline/input/validate-action.ts';
 import { nextNode } from '../../timeline/run/world.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
 import type { View } from '../../timeline/view/view.ts';
-import { leaderOf } from '../../cluster/cluster-control.ts';
 import { parseScenarioCommand, type ScenarioLine } from './scenario-line.ts';
 
 type Planned = readonly Action[] | { readonly error: string };

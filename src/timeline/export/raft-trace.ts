@@ -1,9 +1,9 @@
 import type { Entry, NodeId } from '../../raft/types.ts';
 import { describeOperation } from '../describe/describe-message.ts';
 import type { AnyMessage, EventBody } from '../events/event.ts';
+import { operationOf } from '../view/selectors.ts';
 import { lastIndexOf, type NodeView, type View } from '../view/view.ts';
 import { type Excerpt, isActorExported, type Row } from './excerpt.ts';
-import { parseCommand } from '../../kv/parse-command.ts';
 
 /**
  * The trace format of docs/reference/trace-format.md: one line per change of a node's state, and per message between nodes. All changes of the
@@ -86,7 +86,7 @@ function logFrom(entries: readonly Entry[]): object {
 function entryOf(entry: Entry): object {
   if (entry.type === 'no-op') return { term: entry.term };
   if (entry.type === 'configuration') return { term: entry.term, command: entry.configuration };
-  const operation = parseCommand(entry.command)?.operation;
+  const operation = operationOf(entry);
   return { term: entry.term, command: operation === undefined ? entry.command : describeOperation(operation) };
 }
 

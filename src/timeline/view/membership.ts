@@ -2,6 +2,7 @@ import { majorityOf } from '../../base/majority.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { type Configuration, configurationOf, type NodeId } from '../../raft/types.ts';
 import { linkKey } from '../run/links.ts';
+import { nodesOf } from './selectors.ts';
 import type { Leadership, NodeView, View } from './view.ts';
 
 /** In a joint configuration `incoming` nodes vote only in the new set, and `outgoing` nodes only in the old one. */
@@ -36,7 +37,7 @@ export function hasOtherDisk({ nodes }: Pick<View, 'nodes'>, configuration: Conf
 const configurations = new WeakMap<View, Configuration>();
 
 function findConfiguration(view: Pick<View, 'nodes' | 'world'>): Configuration {
-  const nodes = view.world.nodes.flatMap((id) => view.nodes[id] ?? []);
+  const nodes = nodesOf(view);
   const running = nodes.filter(({ id }) => view.world.machines[id]?.status !== 'down');
   const among = running.length > 0 ? running : nodes;
   const leaders = among.filter(({ role }) => role === 'leader');
@@ -99,7 +100,7 @@ export function findShortage(
 
 /** The leader of the highest term that is neither paused nor halted. */
 export function workingLeader({ nodes, world }: Pick<View, 'nodes' | 'world'>): NodeView | undefined {
-  const leaders = world.nodes.flatMap((id) => nodes[id] ?? []).filter(({ role }) => role === 'leader');
+  const leaders = nodesOf({ nodes, world }).filter(({ role }) => role === 'leader');
   const working = leaders.filter(({ id, halted }) => world.machines[id]?.status === 'up' && halted === undefined);
   return highest(working, ({ term }) => [term]);
 }

@@ -10,6 +10,7 @@ import { summarizeSnapshotLoop } from '../../timeline/analysis/snapshot-loop.ts'
 import { sidesOf } from '../../timeline/run/links.ts';
 import { describeRemedy, spellRemedy } from '../../timeline/run/timing-warnings.ts';
 import { obstacleOf, presentConfiguration, workingLeader } from '../../timeline/view/membership.ts';
+import { nodesOf } from '../../timeline/view/selectors.ts';
 import {
   lastIndexOf,
   type LeaderChange,
@@ -122,8 +123,6 @@ function lastAction({ timeline, view }: Narrated): Acted | undefined {
 function nameNodes(ids: readonly NodeId[]): string {
   return ids.length > 4 ? `${ids.length} nodes` : listed(ids);
 }
-
-const nodesOf = (view: View): readonly NodeView[] => view.world.nodes.flatMap((id) => view.nodes[id] ?? []);
 
 function tellLeaderless(view: View, acted: Acted | undefined): CaptionText {
   const campaigning = nodesOf(view).filter(

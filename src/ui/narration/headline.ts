@@ -2,6 +2,7 @@ import { majorityOf } from '../../base/majority.ts';
 import { diagnose } from '../../timeline/analysis/diagnosis.ts';
 import { EXAM_REMARK } from '../../timeline/describe/exam-remark.ts';
 import { obstacleOf, presentConfiguration, workingLeader } from '../../timeline/view/membership.ts';
+import { nodesOf } from '../../timeline/view/selectors.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { GOING_BACK } from '../../cluster/cluster-control.ts';
 import type { Playground } from '../state/store.ts';
@@ -52,7 +53,7 @@ function describeState(narrated: Narrated): HeadlineText {
   }
 
   const leader = workingLeader(view);
-  const leaders = view.world.nodes.flatMap((id) => view.nodes[id] ?? []).filter(({ role }) => role === 'leader');
+  const leaders = nodesOf(view).filter(({ role }) => role === 'leader');
   if (leader !== undefined && view.leadership.state === 'leader') {
     const rivals = leaders.filter(({ term }) => term === leader.term).map(({ id }) => id);
     if (rivals.length > 1) {

@@ -1,6 +1,6 @@
 import { type FunctionComponent, type ReactNode, useEffect, useEffectEvent, useReducer, useState } from 'react';
+import { leaderOf } from '../../timeline/view/selectors.ts';
 import { Button } from '../widgets/button.tsx';
-import { leaderOf } from '../../cluster/cluster-control.ts';
 import { yieldToEventLoop } from '../../cluster/run/engine.ts';
 import { useActions, usePlaygroundStore, useShown } from './hooks.ts';
 import type { ScreenRequest } from './store.ts';

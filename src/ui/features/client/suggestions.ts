@@ -1,8 +1,9 @@
 import { ONLY_WRITES } from '../../../exam/browser/program-limits.ts';
-import { leaderOf, READ_ONLY } from '../../../cluster/cluster-control.ts';
+import { READ_ONLY } from '../../../cluster/cluster-control.ts';
 import { quoteWord } from '../../../cluster/commands/arguments.ts';
 import { type Completion, completeLine } from '../../../cluster/commands/complete.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import type { Playground } from '../../state/store.ts';
 import { actionItem, clusterActions, halves, reviveItem, withLimits } from '../../views/actions/cluster-actions.ts';

@@ -1,6 +1,6 @@
 import { useRef, useState } from 'react';
-import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { parseCommandLine } from '../../../cluster/commands/parse.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import { type Suggestion, suggestCompletions, suggestStarters } from './suggestions.ts';
 

@@ -1,6 +1,6 @@
-import { leaderOf } from '../../../cluster/cluster-control.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { sidesOf } from '../../../timeline/run/links.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 
 /** The steps for a first visitor, in their order. The browser stores these names. */

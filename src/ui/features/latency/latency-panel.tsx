@@ -1,9 +1,9 @@
 import { Crown, Timer } from 'lucide-react';
 import { useMemo } from 'react';
-import { leaderOf } from '../../../cluster/cluster-control.ts';
 import type { RunConfig } from '../../../timeline/run/run.ts';
 import { checkWorldTiming, spellRemedy, type Warning } from '../../../timeline/run/timing-warnings.ts';
 import { obstacleOf, presentConfiguration } from '../../../timeline/view/membership.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { actionItem, withLimits } from '../../views/actions/cluster-actions.ts';

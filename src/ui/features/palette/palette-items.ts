@@ -6,11 +6,12 @@ import {
   ONLY_WRITES,
   OWN_TIMEOUTS,
 } from '../../../exam/browser/program-limits.ts';
-import { hasRun, leaderOf } from '../../../cluster/cluster-control.ts';
+import { hasRun } from '../../../cluster/cluster-control.ts';
 import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
 import { describeUndo } from '../../../timeline/describe/describe-action.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { openPlace, type PlaceId } from '../../state/places.ts';
 import { presentingStore, setPresenting } from '../../state/presenting.ts';

@@ -1,9 +1,9 @@
 import { ChevronLeft, ChevronRight, GitFork } from 'lucide-react';
 import { Slider } from 'radix-ui';
 import { useCallback, useId, useMemo, useState } from 'react';
-import { leaderOf } from '../../../cluster/cluster-control.ts';
 import type { ListedRun } from '../../../cluster/run/run-list.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import { Diagram } from '../../views/diagram/diagram.tsx';
 import { createTimeWindow, reveal, type TimeWindow } from '../../views/diagram/time-window.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';

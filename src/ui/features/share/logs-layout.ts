@@ -1,8 +1,8 @@
 import type { Entry } from '../../../raft/types.ts';
+import { nodesOf, operationOf } from '../../../timeline/view/selectors.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { entryBrief } from '../../views/logs/log-details.tsx';
 import { oneLine } from '../../../base/text.ts';
-import { parseCommand } from '../../../kv/parse-command.ts';
 
 export const MARGIN = 24;
 export const NAMES_WIDTH = 84;
@@ -37,7 +37,7 @@ export interface LogsLayout {
 
 /** Makes each column as wide as its entries need, and takes as many of the last ones as fit. `measure` returns the width of a text. */
 export function layOutLogs(view: View, measure: (text: string) => number): LogsLayout {
-  const rows = view.world.nodes.flatMap((id) => view.nodes[id] ?? []);
+  const rows = nodesOf(view);
   const sizes: Omit<Column, 'left'>[] = [];
   let used = 2 * MARGIN + NAMES_WIDTH;
   for (let index = Math.max(0, ...rows.map(lastIndexOf)); index >= 1; index -= 1) {
@@ -61,7 +61,7 @@ export function layOutLogs(view: View, measure: (text: string) => number): LogsL
 
 /** Unlike the screen, a picture has no tooltip for the rest of a key or a value. */
 export function entryText(entry: Entry): string {
-  const operation = entry.type === 'command' ? parseCommand(entry.command)?.operation : undefined;
+  const operation = operationOf(entry);
   if (operation?.type !== 'set' && operation?.type !== 'append') return oneLine(entryBrief(entry));
   return `${shorten(operation.key)}${operation.type === 'set' ? '=' : '+'}${shorten(operation.value)}`;
 }

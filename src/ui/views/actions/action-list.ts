@@ -1,4 +1,4 @@
-import { leaderOf, NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../cluster/cluster-control.ts';
+import { NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/parse.ts';
 import type { MembershipChange } from '../../../raft/membership-change.ts';
 import type { NodeId } from '../../../raft/types.ts';
@@ -15,6 +15,7 @@ import { changedQuality, notLate, sameQuality, linkKey } from '../../../timeline
 import { describeForceRisk } from '../../../timeline/describe/describe-membership.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../timeline/view/membership.ts';
 import { findMembershipRefusal, validateAction } from '../../../timeline/input/validate-action.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { MessageView, View } from '../../../timeline/view/view.ts';
 import { shownDelay, shownDrift } from '../../../timeline/describe/words.ts';
 import { changeWorld, isSameData, nextNode, noDelay, settingsOfLink } from '../../../timeline/run/world.ts';

@@ -1,9 +1,10 @@
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
-import { type ClockStatus, leaderOf, READ_ONLY, type RealTime } from '../../../cluster/cluster-control.ts';
+import { type ClockStatus, READ_ONLY, type RealTime } from '../../../cluster/cluster-control.ts';
 import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { type Action, isProcessAction } from '../../../timeline/run/action.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 
 export interface ActionItem {

@@ -1,5 +1,6 @@
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { describe, describeLeaderChange, type EventKind, kindOf } from '../../../timeline/describe/describe.ts';
+import { operationOf } from '../../../timeline/view/selectors.ts';
 import { isNoise, repeatsAppend } from '../../../timeline/view/step.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
 import { type LeaderChange, leaderChangeAt } from '../../../timeline/view/view.ts';
@@ -274,7 +275,7 @@ function termsOf(event: EventBody): readonly number[] {
 /** The reads and writes that an event is about, or whose entries it carries. */
 function operationsOf(event: EventBody, deleted: readonly Entry[] = []): readonly Pick<Operation, 'type' | 'key'>[] {
   const ofEntries = (entries: readonly Entry[]): readonly Operation[] =>
-    entries.flatMap((entry) => (entry.type === 'command' ? (parseCommand(entry.command)?.operation ?? []) : []));
+    entries.flatMap((entry) => operationOf(entry) ?? []);
   switch (event.type) {
     case 'action':
       return event.action.type === 'request' ? [event.action.operation] : [];

@@ -1,4 +1,5 @@
 import { type CSSProperties, memo, type PointerEvent, useState } from 'react';
+import { nodesOf } from '../../../timeline/view/selectors.ts';
 import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { committedSpan, PlaceDetails } from './log-details.tsx';
@@ -19,7 +20,7 @@ const MAX_ROWS = 13;
 export function DenseLogs() {
   const view = usePacedView();
   const [tip, setTip] = useState<TipContent>();
-  const nodes = view.world.nodes.flatMap((id) => view.nodes[id] ?? []);
+  const nodes = nodesOf(view);
   const first = Math.min(...nodes.map(({ base }) => base.index)) + 1;
   const last = Math.max(first, ...nodes.map(lastIndexOf));
   const columns = nodes.length > MAX_ROWS ? 2 : 1;

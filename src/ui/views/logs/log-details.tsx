@@ -1,16 +1,15 @@
+import { leaderOf, operationOf } from '../../../timeline/view/selectors.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import { describeConfiguration } from '../../../timeline/describe/describe-membership.ts';
 import { describeOperation } from '../../../timeline/describe/describe-message.ts';
 import type { Entry } from '../../../raft/types.ts';
 import { type CommittedSpan, entryAt, type NodeView, type View } from '../../../timeline/view/view.ts';
-import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { inFlightLimit } from '../../../raft/config.ts';
 import type { Progress } from '../../../raft/state.ts';
 import type { RunConfig } from '../../../timeline/run/run.ts';
 import { nameOf } from '../../../cluster/commands/run.ts';
 import type { Operation } from '../../../kv/command.ts';
 import { byteCount, listed, oneLine, pluralize } from '../../../base/text.ts';
-import { parseCommand } from '../../../kv/parse-command.ts';
 
 /** A position in one log. Index 0 is the name of the node. */
 export interface LogPlace {
@@ -175,10 +174,6 @@ function nameOfOther(entry: Entry): string {
   const { voters, outgoing, learners } = entry.configuration;
   if (outgoing.length > 0) return `${outgoing.length} to ${pluralize(voters.length, 'voter')}`;
   return `${pluralize(voters.length, 'voter')}${learners.length > 0 ? ` + ${learners.length}` : ''}`;
-}
-
-function operationOf(entry: Entry): Operation | undefined {
-  return entry.type === 'command' ? parseCommand(entry.command)?.operation : undefined;
 }
 
 function operationBrief(operation: Operation): string {

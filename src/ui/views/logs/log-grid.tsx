@@ -10,6 +10,7 @@ import {
   useState,
 } from 'react';
 import type { Breakpoint } from '../../../timeline/analysis/breakpoint.ts';
+import { nodesOf } from '../../../timeline/view/selectors.ts';
 import { lastIndexOf, type View } from '../../../timeline/view/view.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Tip } from '../../widgets/explained-text.tsx';
@@ -215,8 +216,8 @@ function findMedianCommit({ nodes, committed }: View): number {
   return indexes[Math.floor(indexes.length / 2)] ?? highest;
 }
 
-export function findLongestLog({ world, nodes }: View): number {
-  return Math.max(0, ...world.nodes.flatMap((id) => nodes[id] ?? []).map(lastIndexOf));
+export function findLongestLog(view: View): number {
+  return Math.max(0, ...nodesOf(view).map(lastIndexOf));
 }
 
 function findLastOverwritten({ nodes }: View): number {

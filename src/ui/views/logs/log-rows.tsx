@@ -1,6 +1,6 @@
 import { type CSSProperties, memo } from 'react';
-import { leaderOf } from '../../../cluster/cluster-control.ts';
 import type { ReplicationState } from '../../../raft/state.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { shareOf } from '../../../timeline/describe/words.ts';

@@ -1,9 +1,9 @@
 import { type CSSProperties, memo } from 'react';
-import { leaderOf } from '../../../cluster/cluster-control.ts';
 import { nearestMajority } from '../../../timeline/analysis/nearest-majority.ts';
 import { regionOf } from '../../../timeline/regions/regions.ts';
 import { CLIENTS, linkKey } from '../../../timeline/run/links.ts';
 import { qualityOf, type World } from '../../../timeline/run/world.ts';
+import { leaderOf } from '../../../timeline/view/selectors.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';

@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { afterEach, expect, test } from 'vitest';
-import { leaderOf } from '../../../../src/cluster/cluster-control.ts';
 import { describe } from '../../../../src/timeline/describe/describe.ts';
+import { leaderOf } from '../../../../src/timeline/view/selectors.ts';
 import { ClientPanel } from '../../../../src/ui/features/client/client-panel.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 
