@@ -14,7 +14,7 @@ import { recommendLeader } from '../lab/regions/recommend-leader.ts';
 import { csvOf, jsonLinesOf } from '../lab/summary.ts';
 import { regionsConfig } from '../lab/regions-config.ts';
 import { completeConfig } from '../timeline/input/run-file.ts';
-import { findTimingWarnings } from '../timeline/run/timing-warnings.ts';
+import { findTimingWarnings } from '../timeline/analysis/timing-warnings.ts';
 import { type RegionFlags, regionsOfFlags } from './region-flags.ts';
 import { onStopSignal } from './signals.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';

@@ -1,8 +1,8 @@
 import { findAffectedRequests } from '../timeline/analysis/affected-requests.ts';
+import { presentTimingWarning } from '../timeline/analysis/timing-warnings.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { membershipIn, presentConfiguration } from '../timeline/view/membership.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
-import { presentTimingWarning } from '../timeline/analysis/diagnosis.ts';
 import { leaderOf } from '../timeline/view/selectors.ts';
 import { lastIndexOf } from '../timeline/view/view.ts';
 import type { ClockStatus, ClusterStatus, NodeStatus } from './cluster-control.ts';

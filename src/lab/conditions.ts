@@ -1,6 +1,6 @@
 import { TABLE_SOURCE } from '../timeline/regions/published-table.ts';
 import { listed } from '../base/text.ts';
-import { findTimingWarnings } from '../timeline/run/timing-warnings.ts';
+import { findTimingWarnings } from '../timeline/analysis/timing-warnings.ts';
 import { type ExperimentName, experiments, type LabSettings, ownFailover, rangeName } from './experiments.ts';
 import { failoverConfig } from './failover.ts';
 import { loadSettings } from './load.ts';

@@ -1,6 +1,7 @@
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation, OperationResult } from '../../kv/command.ts';
 import { assertUnreachable } from '../../raft/types.ts';
+import { changesTiming } from '../../timeline/analysis/timing-warnings.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { describeBreakpoint, withBreakpoint } from '../../timeline/analysis/breakpoint.ts';
 import { describeAction } from '../../timeline/describe/describe-action.ts';
@@ -99,8 +100,7 @@ export async function runCommand(
 
 /** Actions that change timeouts or latencies can make elections fail. */
 async function warningAfter(control: ClusterControl, action: Action): Promise<string> {
-  const hasLatency = action.type === 'set-links' && action.quality.latency !== undefined;
-  if (!['set-timing', 'move', 'set-regions'].includes(action.type) && !hasLatency) return '';
+  if (!changesTiming(action)) return '';
   const { timingWarning } = await control.status();
   return timingWarning === undefined ? '' : ` ${timingWarning}`;
 }

@@ -2,8 +2,8 @@ import { open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import * as v from 'valibot';
 import type { NodeId } from '../../raft/types.ts';
+import { impossibleTiming } from '../../timeline/analysis/timing-warnings.ts';
 import { configSchema, faultOf } from '../../timeline/run/run-schema.ts';
-import { impossibleTiming } from '../../timeline/analysis/diagnosis.ts';
 import {
   type ClusterConfig,
   type ClusterFile,

@@ -1,11 +1,11 @@
 import { quotaWarning } from '../system/memory-limits.ts';
-import { electionWarning, timingWarning } from '../../timeline/analysis/diagnosis.ts';
+import { electionWarning } from '../../timeline/analysis/diagnosis.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { MAX_TERM_STEP } from '../../raft/message.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { EventBody } from '../../timeline/events/event.ts';
 import type { NodeLogger } from '../system/logger.ts';
-import { findMeasuredWarnings } from '../../timeline/run/timing-warnings.ts';
+import { findMeasuredWarnings, timingWarning } from '../../timeline/analysis/timing-warnings.ts';
 
 /** A node warns after this many slow writes in succession. */
 const SLOW_WRITES_BEFORE_WARNING = 5;

@@ -12,14 +12,12 @@ import {
 } from '../view/membership.ts';
 import type { Leadership, View } from '../view/view.ts';
 import { linkKey } from '../run/links.ts';
-import type { Action, Delay, Timing } from '../run/action.ts';
 import type { RunConfig } from '../run/run.ts';
-import { changeWorld, isSameData, type World } from '../run/world.ts';
-import { countOf, listed } from '../../base/text.ts';
+import { listed } from '../../base/text.ts';
 import { describeOldMessages, findOldMessages, type OldMessages } from './old-messages.ts';
 import { describeSnapshotLoop, findSnapshotLoop, type SnapshotLoop } from './snapshot-loop.ts';
 import { findShortTiming, type ShortTiming } from './short-timing.ts';
-import { findWorldWarnings, MIN_BROADCASTS, type RoundTrips, warnOfRareHeartbeats } from '../run/timing-warnings.ts';
+import type { RoundTrips } from './timing-warnings.ts';
 
 interface Diagnosis {
   /** The state of the cluster in one line: who leads, since when there is no leader, or why there can be none. */
@@ -174,73 +172,4 @@ export function electionWarning({ preVote, checkQuorum, leaderStickiness }: Elec
     `${setting} without check quorum can stop all writes: a leader that lost its majority stays, ` +
     'and the nodes that still hear it let no other win. Turn on check quorum, too.'
   );
-}
-
-/** Says why a cluster with these settings never keeps a leader; undefined if it can. */
-export function impossibleTiming({ electionTimeoutMs: { min }, heartbeatMs }: Timing): string | undefined {
-  // No timer is shorter than a millisecond, so experiments with the shortest timeouts have this one.
-  if (heartbeatMs < min || heartbeatMs === 1) return undefined;
-  return (
-    `heartbeatMs (${countOf(heartbeatMs)}) must be below electionTimeoutMs.min (${countOf(min)}), ` +
-    'or followers start elections before they hear from their leader.'
-  );
-}
-
-/**
- * Warns of an election timeout that is too short for the heartbeat or for the latency of messages and disks, or whose range is too narrow.
- * `isShared`: several nodes draw from this range.
- */
-export function timingWarning(
-  { electionTimeoutMs, heartbeatMs }: Timing,
-  latency: Delay,
-  disk: Delay,
-  isShared = true,
-): string | undefined {
-  const { min, max } = electionTimeoutMs;
-  const broadcastMs = 2 * latency.meanMs + disk.meanMs;
-  const rare = warnOfRareHeartbeats({ electionTimeoutMs, heartbeatMs });
-  if (rare !== undefined) return rare;
-  if (min < 2 * heartbeatMs) {
-    return (
-      `The election timeout (from ${countOf(min)} ms) is shorter than two heartbeat intervals (${countOf(heartbeatMs)} ms each): ` +
-      'one lost heartbeat starts an election.'
-    );
-  }
-  if (min >= MIN_BROADCASTS * broadcastMs) {
-    // A form has a reversed range while a person types.
-    if (!isShared || max < min || max - min >= broadcastMs) return undefined;
-    return (
-      `The election timeouts (${countOf(min)} to ${countOf(max)} ms) are too close together: nodes become candidates at the same time, ` +
-      `and their votes split. Let each node draw from a wider range, for example ${countOf(min)} to ${countOf(2 * min)} ms (§5.2).`
-    );
-  }
-  return (
-    `The election timeout (from ${countOf(min)} ms) is close to the ${countOf(broadcastMs)} ms that a message, a disk write ` +
-    'and the answer take, so elections can fail and repeat. The paper recommends ten times as much (§5.6).'
-  );
-}
-
-/** The same for the nodes of a cluster, with its present latencies. Settings that cannot work at its distances come first. */
-export function presentTimingWarning(
-  world: World,
-  config: RunConfig,
-  voters?: readonly NodeId[],
-  measured?: RoundTrips,
-): string | undefined {
-  const distant = findWorldWarnings(world, config, voters?.length === 0 ? undefined : voters, measured);
-  if (distant.length > 0) return distant.join(' ');
-  const { nodes, machines, network, newDisk } = world;
-  const warnings = nodes.map((node) => {
-    const { timing, disk = newDisk } = machines[node] ?? {};
-    const isShared = nodes.some((other) => other !== node && isSameData(machines[other]?.timing, timing));
-    return timing && timingWarning(timing, network.latency, disk, isShared);
-  });
-  return warnings.find((warning) => warning !== undefined);
-}
-
-/** The warning that holds after an action, if the action changes timeouts or distances. */
-export function timingWarningAfter(view: View, config: RunConfig, action: Action): string | undefined {
-  const hasLatency = action.type === 'set-links' && action.quality.latency !== undefined;
-  if (!hasLatency && !['set-timing', 'move', 'set-regions'].includes(action.type)) return undefined;
-  return presentTimingWarning(changeWorld(view.world, action, view.atUs), config, presentConfiguration(view).voters);
 }

@@ -6,7 +6,7 @@ import {
   type RoundTrips,
   roundTripsOf,
   TIMEOUT_TOO_SHORT,
-} from '../run/timing-warnings.ts';
+} from './timing-warnings.ts';
 import { obstacleOf, presentConfiguration } from '../view/membership.ts';
 import type { View } from '../view/view.ts';
 

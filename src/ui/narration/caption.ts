@@ -8,7 +8,7 @@ import { countCopies } from '../../timeline/analysis/entry-copies.ts';
 import { summarizeOldMessages } from '../../timeline/analysis/old-messages.ts';
 import { summarizeSnapshotLoop } from '../../timeline/analysis/snapshot-loop.ts';
 import { sidesOf } from '../../timeline/run/links.ts';
-import { describeRemedy, spellRemedy } from '../../timeline/run/timing-warnings.ts';
+import { describeRemedy, spellRemedy } from '../../timeline/analysis/timing-warnings.ts';
 import { obstacleOf, presentConfiguration, workingLeader } from '../../timeline/view/membership.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
 import {

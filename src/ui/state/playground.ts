@@ -230,7 +230,7 @@ function createActions(
       attempt(async () => {
         await control.act(action);
         if (action.type !== 'split') {
-          const { timingWarningAfter } = await loadChunk(import('../../timeline/analysis/diagnosis.ts'));
+          const { timingWarningAfter } = await loadChunk(import('../../timeline/analysis/timing-warnings.ts'));
           const warning = clock.program === undefined ? timingWarningAfter(view, config, action) : undefined;
           if (warning !== undefined) notify('info', warning);
           return;

@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
 import { defaultRun } from '../../../src/host/real-node-config.ts';
 import { Simulator } from '../../../src/sim/simulator.ts';
-import { presentTimingWarning } from '../../../src/timeline/analysis/diagnosis.ts';
 import { configForRegions, regionPresets } from '../../../src/timeline/run/region-presets.ts';
 import { fitTiming } from '../../../src/timeline/run/fit-timing.ts';
 import { leasesToSee, newClusterConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
-import { findTimingWarnings } from '../../../src/timeline/run/timing-warnings.ts';
+import { findTimingWarnings, presentTimingWarning } from '../../../src/timeline/analysis/timing-warnings.ts';
 import { initialWorld } from '../../../src/timeline/run/world.ts';
 
 function apart(roundTripMs: number, changes: Partial<RunConfig> = {}): RunConfig {

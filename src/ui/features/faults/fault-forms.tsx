@@ -1,5 +1,6 @@
 import { Popover } from 'radix-ui';
 import { Fragment, type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
+import { timingWarningAfter } from '../../../timeline/analysis/timing-warnings.ts';
 import { Button } from '../../widgets/button.tsx';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
@@ -13,7 +14,6 @@ import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx'
 import { Select } from '../../widgets/select.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useMedia } from '../../widgets/use-media.ts';
-import { timingWarningAfter } from '../../../timeline/analysis/diagnosis.ts';
 
 interface FormProps {
   readonly onDone: () => void;

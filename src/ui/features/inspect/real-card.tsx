@@ -7,7 +7,7 @@ import { GuideCard } from '../../widgets/guide-card.tsx';
 import { pluralize } from '../../../base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { measuredRoundTrips } from '../../../cluster/measured-round-trips.ts';
-import { findWorldWarnings } from '../../../timeline/run/timing-warnings.ts';
+import { findWorldWarnings } from '../../../timeline/analysis/timing-warnings.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import './cards.css';
 

@@ -1,7 +1,7 @@
 import { Crown, Timer } from 'lucide-react';
 import { useMemo } from 'react';
 import type { RunConfig } from '../../../timeline/run/run.ts';
-import { checkWorldTiming, spellRemedy, type Warning } from '../../../timeline/run/timing-warnings.ts';
+import { checkWorldTiming, spellRemedy, type Warning } from '../../../timeline/analysis/timing-warnings.ts';
 import { obstacleOf, presentConfiguration } from '../../../timeline/view/membership.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';

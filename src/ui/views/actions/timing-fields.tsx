@@ -1,5 +1,5 @@
 import { type SyntheticEvent, useState } from 'react';
-import { presentTimingWarning, timingWarningAfter } from '../../../timeline/analysis/diagnosis.ts';
+import { presentTimingWarning, timingWarningAfter } from '../../../timeline/analysis/timing-warnings.ts';
 import type { Timing } from '../../../timeline/run/action.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';

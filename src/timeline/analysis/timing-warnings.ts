@@ -1,10 +1,12 @@
 import { majorityOf } from '../../base/majority.ts';
 import { capitalize, countOf, listed } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Timing } from './action.ts';
-import { fitLeaseMs, fitTiming } from './fit-timing.ts';
-import type { RunConfig } from './run.ts';
-import { initialWorld, qualityOf, type World } from './world.ts';
+import type { Action, Delay, Timing } from '../run/action.ts';
+import { fitLeaseMs, fitTiming } from '../run/fit-timing.ts';
+import type { RunConfig } from '../run/run.ts';
+import { changeWorld, initialWorld, isSameData, qualityOf, type World } from '../run/world.ts';
+import { presentConfiguration } from '../view/membership.ts';
+import type { View } from '../view/view.ts';
 
 /** The round trip between two nodes, milliseconds. Infinity if one does not answer the other. */
 export type RoundTrips = (from: NodeId, to: NodeId) => number;
@@ -47,7 +49,7 @@ export interface Remedy {
 }
 
 /** The shortest election timeout in broadcast times for which no warning is given. The paper recommends ten (§5.6). */
-export const MIN_BROADCASTS = 3;
+const MIN_BROADCASTS = 3;
 
 /** Fits the longest round trip, so that the remedy is the same for every leader and after every loss. */
 function fitRemedy(all: readonly Settings[], longestMs: number): Remedy {
@@ -237,7 +239,7 @@ export function findTimingWarnings(config: RunConfig): readonly string[] {
 }
 
 /** Undefined if a heartbeat leaves before the shortest election timeout ends. */
-export function warnOfRareHeartbeats({ electionTimeoutMs: { min }, heartbeatMs }: Timing): string | undefined {
+function warnOfRareHeartbeats({ electionTimeoutMs: { min }, heartbeatMs }: Timing): string | undefined {
   if (heartbeatMs < min) return undefined;
   return (
     `The election timeout (from ${countOf(min)} ms) is not longer than the heartbeat interval (${countOf(heartbeatMs)} ms): ` +
@@ -261,4 +263,78 @@ export function findMeasuredWarnings(
   const losses = voters.map((peer) => after(`on ${id}, if ${peer} fails, `, [peer]));
   const longestMs = findLongestMs(voters, measured);
   return warnOf([after(`on ${id}, `, []), ...losses], [settings], longestMs).map(({ text }) => text);
+}
+
+/** Says why a cluster with these settings never keeps a leader; undefined if it can. */
+export function impossibleTiming({ electionTimeoutMs: { min }, heartbeatMs }: Timing): string | undefined {
+  // No timer is shorter than a millisecond, so experiments with the shortest timeouts have this one.
+  if (heartbeatMs < min || heartbeatMs === 1) return undefined;
+  return (
+    `heartbeatMs (${countOf(heartbeatMs)}) must be below electionTimeoutMs.min (${countOf(min)}), ` +
+    'or followers start elections before they hear from their leader.'
+  );
+}
+
+/**
+ * Warns of an election timeout that is too short for the heartbeat or for the latency of messages and disks, or whose range is too narrow.
+ * `isShared`: several nodes draw from this range.
+ */
+export function timingWarning(
+  { electionTimeoutMs, heartbeatMs }: Timing,
+  latency: Delay,
+  disk: Delay,
+  isShared = true,
+): string | undefined {
+  const { min, max } = electionTimeoutMs;
+  const broadcastMs = 2 * latency.meanMs + disk.meanMs;
+  const rare = warnOfRareHeartbeats({ electionTimeoutMs, heartbeatMs });
+  if (rare !== undefined) return rare;
+  if (min < 2 * heartbeatMs) {
+    return (
+      `The election timeout (from ${countOf(min)} ms) is shorter than two heartbeat intervals (${countOf(heartbeatMs)} ms each): ` +
+      'one lost heartbeat starts an election.'
+    );
+  }
+  if (min >= MIN_BROADCASTS * broadcastMs) {
+    // A form has a reversed range while a person types.
+    if (!isShared || max < min || max - min >= broadcastMs) return undefined;
+    return (
+      `The election timeouts (${countOf(min)} to ${countOf(max)} ms) are too close together: nodes become candidates at the same time, ` +
+      `and their votes split. Let each node draw from a wider range, for example ${countOf(min)} to ${countOf(2 * min)} ms (§5.2).`
+    );
+  }
+  return (
+    `The election timeout (from ${countOf(min)} ms) is close to the ${countOf(broadcastMs)} ms that a message, a disk write ` +
+    'and the answer take, so elections can fail and repeat. The paper recommends ten times as much (§5.6).'
+  );
+}
+
+/** The same for the nodes of a cluster, with its present latencies. Settings that cannot work at its distances come first. */
+export function presentTimingWarning(
+  world: World,
+  config: RunConfig,
+  voters?: readonly NodeId[],
+  measured?: RoundTrips,
+): string | undefined {
+  const distant = findWorldWarnings(world, config, voters?.length === 0 ? undefined : voters, measured);
+  if (distant.length > 0) return distant.join(' ');
+  const { nodes, machines, network, newDisk } = world;
+  const warnings = nodes.map((node) => {
+    const { timing, disk = newDisk } = machines[node] ?? {};
+    const isShared = nodes.some((other) => other !== node && isSameData(machines[other]?.timing, timing));
+    return timing && timingWarning(timing, network.latency, disk, isShared);
+  });
+  return warnings.find((warning) => warning !== undefined);
+}
+
+/** Returns true if an action changes timeouts or distances, so that elections can fail afterwards. */
+export function changesTiming(action: Action): boolean {
+  if (action.type === 'set-links') return action.quality.latency !== undefined;
+  return action.type === 'set-timing' || action.type === 'move' || action.type === 'set-regions';
+}
+
+/** The warning that holds after such an action. */
+export function timingWarningAfter(view: View, config: RunConfig, action: Action): string | undefined {
+  if (!changesTiming(action)) return undefined;
+  return presentTimingWarning(changeWorld(view.world, action, view.atUs), config, presentConfiguration(view).voters);
 }
