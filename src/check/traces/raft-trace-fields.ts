@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { countOf } from '../../base/text.ts';
 import { anyText, whole as wholeNumber, yesOrNo } from '../../timeline/events/message-schema.ts';
 import { faultOf } from '../../timeline/run/run-schema.ts';
+import { type FieldName, fieldNames } from './field-names.ts';
 import { parseTime, type PrintedTime } from './raft-trace-times.ts';
 import { checkDepth, checkLength, TraceError } from './trace.ts';
 
@@ -120,17 +121,40 @@ function spellingsOf(schema: { readonly entries: object }, aliases: Readonly<Rec
   ]);
 }
 
-/** The other names are those of Figure 2 and of JSON loggers. */
+/** The fields by their other plain names. */
+function otherNamesOf<Field extends FieldName>(fields: readonly Field[]): Readonly<Record<string, Field>> {
+  return Object.fromEntries(fields.flatMap((field) => fieldNames[field].map((other) => [plainName(other), field])));
+}
+
+/** The other names of the time are those of JSON loggers. */
 const lineFields = spellingsOf(lineSchema, {
-  currentterm: 'term',
-  votedfor: 'vote',
-  commitindex: 'commit',
+  ...otherNamesOf(['term', 'vote', 'commit']),
   timestamp: 'time',
   ts: 'time',
 });
 const logFields = spellingsOf(logSchema);
 const sendFields = spellingsOf(sendSchema);
 const entryFields = spellingsOf(entrySchema);
+
+/** Without those of `type`, `entries` and `command`: in a trace, names such as `kind` and `value` can mean anything. */
+const otherSendFields = new Map(
+  Object.entries(otherNamesOf(['term', 'voteGranted', 'prevLogIndex', 'prevLogTerm', 'leaderCommit'])),
+);
+
+/** Another name counts only if the message lacks the field and the value fits. Otherwise it stays an unknown field. */
+function withOwnNames(send: JsonObject): JsonObject {
+  const keys = Object.keys(send);
+  return Object.fromEntries(
+    Object.entries(send).map(([key, value]) => {
+      const field = sendFields.has(key) ? undefined : otherSendFields.get(plainName(key));
+      const isRead =
+        field !== undefined &&
+        v.is(sendSchema.entries[field], value) &&
+        !keys.some((other) => fieldOf(send, other, sendFields) === field);
+      return [isRead ? field : key, value];
+    }),
+  );
+}
 
 /** Undefined if the format has no such field. A `log` that is a text is the name or the message of a logger. */
 function fieldOf(value: JsonObject, key: string, spellings: Spellings): string | undefined {
@@ -187,7 +211,7 @@ export class LineParser {
   }
 
   #readSend(value: JsonObject): JsonObject | undefined {
-    const send = this.#withEntries(this.#rename(value, sendFields, 'send.'), 'send');
+    const send = this.#withEntries(this.#rename(withOwnNames(value), sendFields, 'send.'), 'send');
     return send['type'] === '' && (send['to'] === '' || send['to'] === 0) ? undefined : send;
   }
 
@@ -227,7 +251,7 @@ export class LineParser {
     const exact = isObject(quoted) ? this.#rename(quoted, lineFields, '') : line;
     for (const field of rounded) line[field] = exact[field];
     if (!isObject(send) || !isObject(exact['send'])) return;
-    const exactSend = this.#rename(exact['send'], sendFields, 'send.');
+    const exactSend = this.#rename(withOwnNames(exact['send']), sendFields, 'send.');
     line['send'] = { ...send, ...Object.fromEntries(roundedInSend.map((field) => [field, exactSend[field]])) };
   }
 }

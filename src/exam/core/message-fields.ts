@@ -1,6 +1,7 @@
 import { isRecord } from '../../base/guards.ts';
 import { capitalize, listed, oneLine } from '../../base/text.ts';
-import type { Dialect, FieldName, Shifts } from './program/dialect.ts';
+import type { FieldName } from '../../check/traces/field-names.ts';
+import type { Dialect, Shifts } from './program/dialect.ts';
 import { type Rpc, rpcNames, type Shape } from './program/rpc.ts';
 
 // Conclusions from the fields of all messages in the survey.

@@ -159,6 +159,27 @@ describe('The fields of a Raft trace', () => {
     expect(read(cleanText.replaceAll(/"S(\d)"/g, '1027665774393297543$1')).events).toEqual(expected.events);
   });
 
+  const withAppend = (fields: Line): Trace =>
+    read([
+      ...clean,
+      { time: 251, node: 'S1', send: { id: 2, to: 'S2', type: 'AppendEntries', entries: [], ...fields } },
+    ]);
+  const previous = { prevLogIndex: 1, prevLogTerm: 1 };
+
+  it('of a message can have the other names that the exam reads', () => {
+    const trace = withAppend({ prevIndex: 1, PreLogTerm: 1, leader_commit_index: 1 });
+    expect(trace).toEqual(withAppend({ ...previous, leaderCommit: 1 }));
+  });
+
+  it.each<[string, Line]>([
+    ['beside the name of the paper', { prevIndex: 0, PrevLogIndex: 1, PrevLogTerm: 1 }],
+    ['with a value that does not fit', { ...previous, granted: 'maybe' }],
+  ])('ignore such a name %s', (_, fields) => {
+    const { events, remark } = withAppend(fields);
+    expect(events).toEqual(withAppend(previous).events);
+    expect(remark).toContain('1 unknown field ignored');
+  });
+
   it('can have numbers in quotes', () => {
     expect(read(cleanText.replaceAll(/(?<=:)\d+/g, '"$&"'))).toEqual(expected);
   });

@@ -1,36 +1,8 @@
 import * as v from 'valibot';
 import { isRecord } from '../../../base/guards.ts';
 import { listed } from '../../../base/text.ts';
+import { type FieldName, fieldNames } from '../../../check/traces/field-names.ts';
 import { quoted } from './protocol.ts';
-
-/** The fields of Figures 2 and 13 and of a node's state, each with the other names that need no mapping. */
-const fieldNames = {
-  type: ['kind', 'rpc', 'method'],
-  term: ['currentTerm'],
-  candidateId: ['candidate'],
-  lastLogIndex: [],
-  lastLogTerm: [],
-  voteGranted: ['granted'],
-  preVote: ['isPreVote'],
-  leaderId: ['leader'],
-  prevLogIndex: ['prevIndex', 'preLogIndex'],
-  prevLogTerm: ['prevTerm', 'preLogTerm'],
-  entries: ['logEntries', 'logs'],
-  leaderCommit: ['leaderCommitIndex'],
-  success: [],
-  matchIndex: [],
-  lastIncludedIndex: ['lastIncludeIndex', 'snapshotIndex'],
-  lastIncludedTerm: ['lastIncludeTerm', 'snapshotTerm'],
-  command: ['cmd', 'op', 'value', 'data'],
-  role: [],
-  vote: ['votedFor'],
-  commit: ['commitIndex'],
-  log: [],
-  snapshot: [],
-  index: [],
-} as const;
-
-export type FieldName = keyof typeof fieldNames;
 
 const typeNames = [
   'RequestVote',
