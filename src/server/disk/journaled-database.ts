@@ -67,8 +67,8 @@ export class JournaledDatabase implements RecordDatabase {
   /** The last deleted key, by its first letter. A log and its snapshots are deleted in the order of their keys. */
   readonly #lastDeleted = new Map<string, string>();
   #bytesSinceCompaction = 0;
-  /** Never rejects. */
-  #compaction: Promise<void> | undefined;
+  /** Resolves when all requested compactions have ended, one after the other. Never rejects. */
+  #compaction = Promise.resolve();
   #lastBatch = Promise.resolve();
   #failure: { readonly error: unknown } | undefined;
 
@@ -281,23 +281,20 @@ export class JournaledDatabase implements RecordDatabase {
     file.clear(this.#fileBytes + MAX_EXCESS_BYTES);
     if (freesSpace) this.#bytesSinceCompaction = COMPACT_AFTER_BYTES;
     if (!this.#isCompactionDue) return;
-    this.#compaction = this.#compactDeleted().then(() => {
-      this.#compaction = undefined;
-    });
+    // The count starts again only here, because a compaction cannot free records whose deletions are still in the journal.
+    this.#bytesSinceCompaction = 0;
+    this.#compaction = this.#compaction.then(() => this.#compactDeleted());
   }
 
   get #isCompactionDue(): boolean {
-    return this.#bytesSinceCompaction >= COMPACT_AFTER_BYTES && this.#compaction === undefined;
+    return this.#bytesSinceCompaction >= COMPACT_AFTER_BYTES;
   }
 
   async #compactDeleted(): Promise<void> {
-    while (this.#bytesSinceCompaction >= COMPACT_AFTER_BYTES) {
-      const ranges = [...this.#lastDeleted];
-      this.#lastDeleted.clear();
-      this.#bytesSinceCompaction = 0;
-      // If the disk fails, LevelDB refuses the next write.
-      for (const [first, last] of ranges) await this.#database.compactRange(first, last).catch(() => undefined);
-    }
+    const ranges = [...this.#lastDeleted];
+    this.#lastDeleted.clear();
+    // If the disk fails, LevelDB refuses the next write.
+    for (const [first, last] of ranges) await this.#database.compactRange(first, last).catch(() => undefined);
   }
 
   /** The last checkpoint must have ended, so that the other file is free. */

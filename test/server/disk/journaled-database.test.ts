@@ -315,6 +315,29 @@ it('replaced snapshots do not stay in the folder', async () => {
   expect(await measureFolder(path)).toBeLessThan(7 * data.length);
 });
 
+it('records that are deleted during a long compaction are freed by the next one', async () => {
+  const level = new ClassicLevel<string, Uint8Array>(folder, { valueEncoding: 'view' });
+  let endCompaction = (): void => undefined;
+  const longCompaction = new Promise<void>((resolve) => {
+    endCompaction = resolve;
+  });
+  const compactRange = vi.spyOn(level, 'compactRange').mockReturnValueOnce(longCompaction);
+  const database = new JournaledDatabase(level, folder);
+  await database.open();
+  const waitForCompaction = (key: string): Promise<unknown> =>
+    eventually(`${key} is compacted`, () => compactRange.mock.calls.find(([, last]) => last === key));
+  // An unordered deletion makes a compaction due, as 64 MiB of writes do.
+  await database.batch([{ type: 'del', key: 'first' }], { isUnordered: true });
+  await writeNumbers(database, 1, 1);
+  await waitForCompaction('first');
+  await database.batch([{ type: 'del', key: 'other' }], { isUnordered: true });
+  await database.batch([{ type: 'del', key: 'snapshot/1' }], {});
+  endCompaction();
+  await waitForCompaction('other');
+  await database.close();
+  expect(compactRange).toHaveBeenCalledWith('s', 'snapshot/1');
+});
+
 it('a write that needs space frees that of deleted records at once', async () => {
   const path = join(folder, 'one');
   const earlier = await openIn(path);
