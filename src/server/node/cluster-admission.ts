@@ -164,7 +164,8 @@ export class ClusterAdmission {
   }
 
   async #join(clusterId: string, created: Admission['created']): Promise<void> {
-    if (this.#isJoining) return;
+    // Frames still arrive while the connections of a stopped node close.
+    if (this.#isJoining || this.#ports.isStopped()) return;
     this.#isJoining = true;
     const { disk, logger, onJoined, stop } = this.#ports;
     try {

@@ -68,6 +68,8 @@ export class PeerDisks {
   }
 
   record({ id, disk, incarnation }: PeerIdentity, lastWrite: number): void {
+    // Pings still arrive while the connections close. A later save would write into a folder that another node may own by then.
+    if (this.#isClosed) return;
     // The last ping of an earlier process can arrive after the next one has connected.
     const incarnations = this.#incarnations.get(id) ?? [];
     if (!incarnations.includes(incarnation)) this.#incarnations.set(id, [...incarnations.slice(-1), incarnation]);

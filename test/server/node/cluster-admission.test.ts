@@ -1,6 +1,7 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ClusterAdmission } from '../../../src/server/node/cluster-admission.ts';
 import type { ClusterNode, ClusterNodeOptions } from '../../../src/server/node/cluster-node.ts';
 import { NodeDisk } from '../../../src/server/disk/node-disk.ts';
 import { StorageError } from '../../../src/host/ports.ts';
@@ -8,6 +9,7 @@ import type { MembershipChange } from '../../../src/raft/membership-change.ts';
 import type { NodeId } from '../../../src/raft/types.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { eventually } from '../../support/eventually.ts';
+import { identityOf } from '../peers/peer-identity.ts';
 import { ListeningNodes, writeKey } from './listening-nodes.ts';
 import { silentLogger } from '../../../src/server/system/logger.ts';
 
@@ -356,5 +358,20 @@ describe('A former member that is added again while it is down', () => {
       const { voters, disks } = n3.core.configuration;
       return voters.includes('n3') && disks?.['n3'] === n3.core.disk && keysOf(n3).includes('y') ? true : undefined;
     });
+  });
+});
+
+describe('A node that closes', () => {
+  it('does not write to its disk when an admission arrives late', async () => {
+    const start = vi.spyOn(ClusterAdmission.prototype, 'start');
+    onTestFinished(() => start.mockRestore());
+    await cluster.start('n1');
+    const [admission] = start.mock.contexts;
+    if (!(admission instanceof ClusterAdmission)) throw new Error('The node has no admission.');
+    await cluster.stop('n1');
+    const setIdentity = vi.spyOn(NodeDisk.prototype, 'setIdentity');
+    onTestFinished(() => setIdentity.mockRestore());
+    admission.onAdmission(identityOf('n2'), { clusterId: 'a cluster', created: undefined });
+    expect(setIdentity).not.toHaveBeenCalled();
   });
 });

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { PeerDisks } from '../../../src/server/node/peer-disks.ts';
 import type { WriteGap } from '../../../src/server/peers/handshake.ts';
 import { identityOf } from '../peers/peer-identity.ts';
@@ -25,6 +25,24 @@ it('objects to an older copy of a disk after a restart of the peer, but not to a
   disks.record(withEarlierClock, 40);
   expect(disks.objectTo(withEarlierClock)).toBeUndefined();
   await disks.close();
+});
+
+it('does not write its file after it is closed, although a late ping arrives', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'whitewater-test-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'peer-disks.json');
+  const disks = await PeerDisks.open(path);
+  const peer = identityOf('n2', { disk: 'a disk' });
+  disks.record(peer, 20);
+  await disks.close();
+  const saved = await readFile(path, 'utf8');
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  disks.record(peer, 30);
+  vi.runAllTimers();
+  // Waits for a save that has begun.
+  await disks.close();
+  expect(await readFile(path, 'utf8')).toBe(saved);
 });
 
 it('objects to a disk with a gap around a known write, but not to a gap that begins or ends with it', async () => {
