@@ -1,0 +1,189 @@
+import { checks } from '../../../src/exam/core/checks.ts';
+import { Director } from '../../../src/exam/core/director.ts';
+import { examine } from '../../../src/exam/core/exam.ts';
+import { Clients } from '../../../src/exam/core/maelstrom/clients.ts';
+import { judgeClients } from '../../../src/exam/core/maelstrom/judge-clients.ts';
+import { Recording } from '../../../src/exam/core/maelstrom/recording.ts';
+import { Dialect } from '../../../src/exam/core/program/dialect.ts';
+import { MAX_EFFECTS, type Program } from '../../../src/exam/core/program/protocol.ts';
+import type { ExamRuleId } from '../../../src/exam/core/rules/exam-rules.ts';
+import { expectCalm } from '../../../src/exam/core/scenarios/expectations.ts';
+import { scenarioConfig } from '../../../src/exam/core/survey.ts';
+import { untilEnded } from '../../../src/exam/core/trial.ts';
+import { RoundCounter } from '../../../src/exam/sandbox/loop-guard.ts';
+import type { NodeId } from '../../../src/raft/types.ts';
+import { edited, programOf } from '../subjects.ts';
+import { nodes } from './steps.ts';
+
+/** A mistake that neither the referee nor a stall shows. */
+interface PlayCase {
+  readonly rule: ExamRuleId;
+  readonly mistake: string;
+  /** Plays with or without the mistake, and returns what the exam finds. */
+  readonly play: (isWrong: boolean) => string | undefined;
+}
+
+const ELECTION_MS = 300;
+
+/** Plays three nodes of the program, and returns the rule that they break. */
+function judge(program: Program, direct = (director: Director): void => director.wait(1_000)): ExamRuleId | undefined {
+  const subject = {
+    program,
+    dialect: new Dialect({}, { log: 0, vote: 0, apply: 0 }),
+    electionMs: ELECTION_MS,
+    heartbeatMs: 50,
+    reportsLog: true,
+    has: { elections: true, replication: true, crashes: true, snapshots: true, random: true },
+  };
+  const director = new Director({ subject, seed: 1, config: scenarioConfig(subject, 3), isJudged: true });
+  untilEnded(() => direct(director));
+  return director.play.finding?.rule;
+}
+
+function answering(answer: (node: NodeId) => string): Program {
+  return { step: (node) => ({ answer: answer(node), prints: [] }) };
+}
+
+/** Each node gives its answers in order, beginning at its start. After them it does nothing. */
+function scripted(answers: Readonly<Record<NodeId, object[]>>): Program {
+  return answering((node) => JSON.stringify(answers[node]?.shift() ?? {}));
+}
+
+function sending(to: NodeId, body: object, state?: object): object {
+  return { do: [{ send: { to, body } }], state };
+}
+
+/** n1 commits x=1 with n2. Then n2 may vote for n3, whose RequestVote does not say where its log ends. */
+function electWithoutEntry(isGranted: boolean): Program {
+  const log = [{ term: 1, command: 'x=1' }];
+  const append = { type: 'AppendEntries', term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: log };
+  return scripted({
+    n1: [
+      sending('n2', { type: 'RequestVote', term: 1 }, { term: 1, role: 'candidate', log: [] }),
+      sending('n2', append, { term: 1, role: 'leader', log }),
+      { state: { term: 1, role: 'leader', log, commit: 1 } },
+    ],
+    n2: [
+      { state: { log: [] } },
+      sending('n1', { term: 1, voteGranted: true }, { term: 1, log: [] }),
+      sending('n1', { term: 1, success: true }, { term: 1, log }),
+      sending('n3', { term: 2, voteGranted: isGranted }, { term: 2, log }),
+    ],
+    n3: [
+      { wakeAt: 500, state: { log: [] } },
+      sending('n2', { type: 'RequestVote', term: 2 }, { term: 2, role: 'candidate', log: [] }),
+      { state: { term: 2, role: isGranted ? 'leader' : 'candidate', log: [] } },
+    ],
+  });
+}
+
+/** n1 is elected and sends one heartbeat. n2 starts an election at that time of its clock, or never. */
+function campaignAt(wakeAt: number | undefined): Program {
+  return scripted({
+    n1: [sending('n2', { type: 'RequestVote', term: 1 }), sending('n2', { type: 'AppendEntries', term: 1 })],
+    n2: [
+      { wakeAt },
+      sending('n1', { term: 1, voteGranted: true }),
+      sending('n1', { term: 1, success: true }),
+      sending('n1', { type: 'RequestVote', term: 2 }),
+    ],
+  });
+}
+
+function expectCalmAfterElection(director: Director): void {
+  director.wait(20);
+  expectCalm(director);
+}
+
+export const playCases: readonly PlayCase[] = [
+  {
+    rule: 'leader-lacks-entry',
+    mistake: 'a node without a committed entry is elected',
+    play: (isWrong) => judge(electWithoutEntry(isWrong)),
+  },
+  {
+    rule: 'no-heartbeats',
+    mistake: 'a follower times out long after the last heartbeat',
+    play: (isWrong) => judge(campaignAt(isWrong ? ELECTION_MS : undefined), expectCalmAfterElection),
+  },
+  {
+    rule: 'timer-not-reset',
+    mistake: 'a follower times out just after a heartbeat',
+    play: (isWrong) => judge(campaignAt(isWrong ? 50 : undefined), expectCalmAfterElection),
+  },
+  {
+    rule: 'timer-reset-by-refusal',
+    mistake: 'each RequestVote restarts the timer',
+    play: (isWrong) => {
+      const source = edited(isWrong ? [['const isCurrent =', 'this.resetElectionTimer(); const isCurrent =']] : []);
+      return judge(programOf(source), checks.find(({ id }) => id === 'times-out-while-refusing')?.scenario?.play);
+    },
+  },
+  {
+    rule: 'deadlock',
+    mistake: 'a node waits for a lock while the cluster stalls',
+    play: (isWrong) => {
+      const rule = judge(
+        scripted({ n1: [{ state: isWrong ? { waits: 'It waits for its lock' } : {} }] }),
+        (director) => {
+          director.wait(ELECTION_MS);
+          director.play.fail({ rule: 'no-election', node: 'n1', what: 'No node leads.' });
+        },
+      );
+      return rule === 'no-election' ? undefined : rule;
+    },
+  },
+  {
+    rule: 'program-fails',
+    mistake: 'a script throws',
+    play: (isWrong) => judge(programOf(`export class Raft { constructor() { if (${isWrong}) throw new Error(); } }`)),
+  },
+  {
+    rule: 'program-hangs',
+    mistake: 'a guarded loop does not end',
+    play: (isWrong) =>
+      judge(
+        answering(() => {
+          const counter = new RoundCounter();
+          for (let round = 0; round < (isWrong ? 10_000_000 : 10); round += 1) counter.count(1);
+          return '{}';
+        }),
+      ),
+  },
+  {
+    rule: 'program-floods',
+    mistake: 'one step has too many effects',
+    play: (isWrong) => {
+      const effects = Array.from({ length: isWrong ? MAX_EFFECTS + 1 : MAX_EFFECTS }, () => ({ save: 1 }));
+      return judge(scripted({ n1: [{ do: effects }] }));
+    },
+  },
+  {
+    rule: 'answers-nonsense',
+    mistake: 'an answer is not JSON',
+    play: (isWrong) => judge(answering(() => (isWrong ? 'Started' : '{}'))),
+  },
+  {
+    rule: 'not-deterministic',
+    mistake: 'a node keeps a counter across its starts',
+    play: (isWrong) => {
+      let steps = 0;
+      const program = answering(() => JSON.stringify({ do: [{ save: isWrong ? (steps += 1) : 0 }] }));
+      const options = { seed: 1, mapping: {}, checks: [], randomRuns: 0, budgetMs: 1, explained: [] };
+      return [...examine(program, options, () => 0)].find((event) => event.type === 'refused')?.reason;
+    },
+  },
+  {
+    rule: 'not-linearizable',
+    mistake: 'a read misses a write that was acknowledged before it',
+    play: (isWrong) => {
+      const clients = new Clients(new Recording(nodes, () => 0), () => undefined);
+      clients.ask('n1', { type: 'write', key: 1, value: 5 });
+      clients.answer('n1', 'c1', { type: 'write_ok' });
+      clients.ask('n2', { type: 'read', key: 1 });
+      clients.answer('n2', 'c2', { type: 'read_ok', value: isWrong ? null : 5 });
+      const verdict = judgeClients(clients);
+      return verdict === 'unknown' ? verdict : verdict?.rule;
+    },
+  },
+];
