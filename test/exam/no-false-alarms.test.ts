@@ -9,13 +9,13 @@ it('the example reaches and passes every scenario, and random faults', () => {
   expect(listOf(outcomesOf(programOf(example), { checks, randomRuns: scaled(100) }), 'passed')).toEqual(checks);
 });
 
-describe('A legal variation of the example fails nothing, and reaches most scenarios', () => {
-  for (const [place, { name, edits, mapping = {} }] of variations.entries()) {
+describe('A legal variation of the example fails nothing, and reaches all scenarios but the listed ones', () => {
+  for (const [place, { name, edits, mapping = {}, notReached = [] }] of variations.entries()) {
     it(name, { tags: place < 4 ? [] : ['slow'] }, () => {
       const outcomes = outcomesOf(programOf(edited(edits)), { checks, mapping, randomRuns: scaled(40) });
       expect(listOf(outcomes, 'failed')).toEqual([]);
       expect(listOf(outcomes, 'not-begun')).toEqual([]);
-      expect(listOf(outcomes, 'not-reached').length).toBeLessThan(aimed.length / 4);
+      expect(listOf(outcomes, 'not-reached')).toEqual(notReached);
     });
   }
 });

@@ -118,18 +118,46 @@ const withoutZeros: Edits = translated(
   '(message) => ({ lastLogIndex: 0, lastLogTerm: 0, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, matchIndex: 0, retryIndex: 0, success: false, voteGranted: false, ...message })',
 );
 
+interface Variation {
+  readonly name: string;
+  readonly edits: Edits;
+  readonly mapping?: Mapping;
+  /** The scenarios that cannot bring about their situation with this program. */
+  readonly notReached?: readonly string[];
+}
+
 /** Changes of examples/raft.ts that the paper allows. */
-export const variations: readonly { readonly name: string; readonly edits: Edits; readonly mapping?: Mapping }[] = [
+export const variations: readonly Variation[] = [
   { name: 'no reported state', edits: withoutState },
   { name: 'a no-op that is not applied', edits: noOp },
   { name: 'a no-op and no reported state', edits: [...noOp, ...withoutState] },
-  { name: 'pre-vote and leader stickiness', edits: preVote },
-  { name: 'pre-vote and no reported state', edits: [...preVote, ...withoutState] },
-  { name: 'pre-vote and messages in batches', edits: [...preVote, ...batched] },
+  {
+    name: 'pre-vote and leader stickiness',
+    edits: preVote,
+    notReached: ['keeps-its-vote-when-behind', 'remembers-its-candidacy'],
+  },
+  {
+    name: 'pre-vote and no reported state',
+    edits: [...preVote, ...withoutState],
+    notReached: ['keeps-its-vote-when-behind', 'remembers-its-candidacy'],
+  },
+  {
+    name: 'pre-vote and messages in batches',
+    edits: [...preVote, ...batched],
+    notReached: ['keeps-its-vote-when-behind', 'commits-only-confirmed', 'remembers-its-candidacy'],
+  },
   { name: 'messages without their zeros', edits: withoutZeros },
   { name: 'messages without their zeros, and no reported state', edits: [...withoutZeros, ...withoutState] },
-  { name: 'one entry for each message', edits: [['MAX_ENTRIES = 8', 'MAX_ENTRIES = 1']] },
-  { name: 'all entries in one message', edits: [['MAX_ENTRIES = 8', 'MAX_ENTRIES = 1e6']] },
+  {
+    name: 'one entry for each message',
+    edits: [['MAX_ENTRIES = 8', 'MAX_ENTRIES = 1']],
+    notReached: ['keeps-entries-after-a-snapshot'],
+  },
+  {
+    name: 'all entries in one message',
+    edits: [['MAX_ENTRIES = 8', 'MAX_ENTRIES = 1e6']],
+    notReached: ['commits-only-confirmed'],
+  },
   {
     name: 'entries only with heartbeats, and one step back for each',
     edits: [
@@ -137,9 +165,14 @@ export const variations: readonly { readonly name: string; readonly edits: Edits
       ['Math.min(before, retryIndex)', 'before - 1'],
       ['if (next !== before && next <= this.lastIndex()) this.replicate(peer);', ''],
     ],
+    notReached: ['commits-only-confirmed'],
   },
-  { name: 'saves and messages in batches', edits: batched },
-  { name: 'saves and messages in batches, and no reported state', edits: [...batched, ...withoutState] },
+  { name: 'saves and messages in batches', edits: batched, notReached: ['commits-only-confirmed'] },
+  {
+    name: 'saves and messages in batches, and no reported state',
+    edits: [...batched, ...withoutState],
+    notReached: ['commits-only-confirmed'],
+  },
   { name: 'snapshots in chunks', edits: chunked },
   { name: 'snapshots in chunks, and no reported state', edits: [...chunked, ...withoutState] },
   { name: 'timeouts of seconds', edits: timeouts(1_000, 3_000) },

@@ -25,21 +25,24 @@ describe('docs/reference/run-format.md', () => {
     expect(parseRun(example(text))).toMatchObject({ run: { seed: 7, config: { nodes: 5 }, untilUs: 5_000_000 } });
   });
 
+  // Each row has words that only its line has, and the words around the number.
   it.each([
-    MAX_RUN_BYTES,
-    MAX_ACTIONS,
-    MAX_ACTIONS_IN_ALL,
-    MAX_NODES,
-    MAX_CHUNK_BYTES,
-    MAX_DELAY_MS,
-    MAX_TIMEOUT_MS,
-    MAX_ENTRIES_LIMIT,
-    MAX_REQUEST_ID_LENGTH,
-    MAX_REASON_LENGTH,
-    MAX_KEY_BYTES,
-    MAX_VALUE_BYTES,
-  ])('names the limit %i', (limit) => {
-    expect(text).toMatch(new RegExp(`\\b${limit.toLocaleString('en-US')}\\b`));
+    ['Unknown fields are errors', 'at most # bytes', MAX_RUN_BYTES],
+    ['in order of `atUs`', '# by the user', MAX_ACTIONS],
+    ['in order of `atUs`', 'at most #:', MAX_ACTIONS_IN_ALL],
+    ['the number of nodes,', '1 to #;', MAX_NODES],
+    ['- `chunkBytes`', '(1 to #, default', MAX_CHUNK_BYTES],
+    ['A _delay_', 'each 0 to #, is', MAX_DELAY_MS],
+    ['Times are virtual milliseconds', '1 to #.', MAX_TIMEOUT_MS],
+    ['| `maxEntriesPerAppend`', '1 to # ', MAX_ENTRIES_LIMIT],
+    ['The id is unique in the run', '1 to # characters', MAX_REQUEST_ID_LENGTH],
+    ['`reason` is one sentence', 'at most # characters', MAX_REASON_LENGTH],
+    ['A key has', '1 to # bytes', MAX_KEY_BYTES],
+    ['A key has', 'a value up to #.', MAX_VALUE_BYTES],
+  ])('has one line with “%s”, which says “%s” with %i', (words, phrase, limit) => {
+    expect(text.split('\n').filter((line) => line.includes(words))).toEqual([
+      expect.stringContaining(phrase.replace('#', limit.toLocaleString('en-US'))),
+    ]);
   });
 
   it('names every action and its fields', () => {
