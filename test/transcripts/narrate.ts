@@ -1,0 +1,66 @@
+import type { Detail } from '../../src/learn/stories/picture.ts';
+import { playRun } from '../../src/sim/simulator.ts';
+import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import type { Run } from '../../src/timeline/run/run.ts';
+import { Timeline } from '../../src/timeline/timeline.ts';
+import { captionOf } from '../../src/ui/narration/caption.ts';
+import { headlineOf, type Narrated } from '../../src/ui/narration/headline.ts';
+import { describeProgress, nameBriefly } from '../../src/ui/narration/request-words.ts';
+
+/** A stretch of a run under one heading. It begins where the one before ends. */
+export interface Part {
+  readonly heading: string;
+  readonly untilUs: number;
+  readonly hide: readonly Detail[];
+}
+
+/** The words of the screen at one moment, by their place. Only this function knows where they come from. */
+function wordsOf(narrated: Narrated, hide: readonly Detail[]): ReadonlyMap<string, string> {
+  const { view, timeline } = narrated;
+  const { title, detail, isBroken } = headlineOf(narrated, hide);
+  const words = new Map([
+    ['headline', [title, detail, isBroken ? '(broken)' : ''].filter(Boolean).join(' | ')],
+    ['caption', captionOf(narrated).text],
+  ]);
+  for (const request of view.requests) {
+    const progress = describeProgress(request, view, timeline, false);
+    words.set(request.requestId, `${nameBriefly(request.operation)} ${progress}`);
+  }
+  return words;
+}
+
+/**
+ * Plays a run, and writes down each change of its words with the virtual time. It looks after the last event of each moment, as the
+ * screen does, and at the end of each part. A part begins with the headline and the caption that it finds.
+ */
+export function narrate(run: Run, parts: readonly Part[]): string {
+  const { config } = run;
+  const timeline = new Timeline(config);
+  const moments = new Map<number, TimelineEvent[]>();
+  for (const event of playRun(run)) moments.set(event.atUs, [...(moments.get(event.atUs) ?? []), event]);
+  const lines: string[] = [];
+  const said = new Map<string, string>();
+  const look = (shownUs: number, hide: readonly Detail[]): void => {
+    const clock = { nowUs: shownUs, playing: true, speed: 1, pace: 1, replay: undefined, busy: undefined };
+    for (const [place, text] of wordsOf({ view: timeline.view, config, shownUs, clock, timeline }, hide)) {
+      if (said.get(place) === text) continue;
+      said.set(place, text);
+      lines.push(`${(shownUs / 1_000).toFixed(3).padStart(10)} ms  ${place.padEnd(8)}  ${text}`);
+    }
+  };
+  let fromUs = 0;
+  for (const { heading, untilUs, hide } of parts) {
+    lines.push('', `## ${heading}`);
+    said.delete('headline');
+    said.delete('caption');
+    look(fromUs, hide);
+    for (const [atUs, events] of moments) {
+      if (atUs < fromUs || atUs >= untilUs) continue;
+      timeline.append(events);
+      look(atUs, hide);
+    }
+    look(untilUs, hide);
+    fromUs = untilUs;
+  }
+  return `${lines.join('\n')}\n`;
+}
