@@ -14,7 +14,7 @@ import { addMemberCommands } from './commands/member-commands.ts';
 import { addOpenCommand } from './commands/open/open-command.ts';
 import { addPlayCommand } from './commands/play-command.ts';
 import { addServeCommand } from './commands/serve-command.ts';
-import { addShellCommand } from './commands/shell-command.ts';
+import { addShellCommand } from './commands/shell/shell-command.ts';
 import { addWatchCommand } from './commands/watch-command.ts';
 import { addStatusCommand } from './commands/status-command.ts';
 import { addTransferCommand } from './commands/transfer-command.ts';

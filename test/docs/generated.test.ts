@@ -10,7 +10,8 @@ import type { ClusterFile } from '../../src/server/config/cluster-config.ts';
 import { environmentVariables, parseConfig } from '../../src/server/config/read-config.ts';
 import { buildOpenApi } from '../../src/server/api/openapi.ts';
 import { problemTypes } from '../../src/server/net/problem.ts';
-import { commandHelp } from '../../src/cluster/commands/help.ts';
+import { commandRecords } from '../../src/cluster/commands/catalog.ts';
+import { everywhere } from '../../src/cluster/commands/command-record.ts';
 import { defaultRunConfig } from '../../src/timeline/run/run.ts';
 import { commandFile } from '../../src/server/system/installation.ts';
 import { wrapText } from '../../src/cli/help-text.ts';
@@ -26,8 +27,13 @@ const metrics = await listMetrics();
 const lists: Readonly<Record<string, () => string>> = {
   'playground-commands': () =>
     table(
-      ['Command', 'Example', 'What it does'],
-      commandHelp.map(({ usage, example, summary }) => [code(usage), code(example), sentence(summary)]),
+      ['Command', 'Example', 'What it does', 'Where'],
+      commandRecords.map(({ usage, example, summary, places }) => [
+        code(usage),
+        code(example),
+        sentence(summary),
+        places === everywhere ? 'everywhere' : places.join(', ').replace('-', ' '),
+      ]),
     ),
   configuration: () =>
     table(

@@ -25,6 +25,8 @@ interface RequestFlags extends ConnectionFlags {
 interface ReadFlags extends RequestFlags {
   readonly via?: string;
   readonly notBefore?: number;
+  /** Called with the mode in which the node answered. */
+  readonly onVia?: (via: unknown) => void;
 }
 
 const valueHelp = `
@@ -114,13 +116,14 @@ export async function writeKey(
   request: HttpRequest,
 ): Promise<number> {
   const response = await sendRequest(client, request);
+  const index = logIndexOf(response);
   if (response.status === 412) {
+    if (index !== undefined) flags.onIndex?.(index);
     const actual = client.fieldOf(response, 'actual');
     const state = typeof actual === 'string' ? `has the value ${JSON.stringify(actual)}` : 'is absent';
     printResult(terminal, flags, { ok: false, actual }, `Not changed: the key ${state}.\n`);
     return EXIT.no;
   }
-  const index = logIndexOf(response);
   if (response.status >= 300 || index === undefined) throw responseError(client, response, request);
   flags.onIndex?.(index);
   printResult(terminal, flags, { ok: true, index }, `OK (index ${index})\n`);
@@ -132,7 +135,7 @@ export async function readKey(
   client: HttpClient,
   terminal: Terminal,
   key: string,
-  { via, notBefore, onIndex, json }: ReadFlags,
+  { via, notBefore, onIndex, onVia, json }: ReadFlags,
 ): Promise<number> {
   const headers = {
     ...(via !== undefined && { 'whitewater-read': via }),
@@ -144,6 +147,7 @@ export async function readKey(
   const isAbsent = response.status === 404;
   if (index === undefined || (response.status !== 200 && !isAbsent)) throw responseError(client, response, request);
   onIndex?.(index);
+  onVia?.(response.headers['whitewater-via']);
   const value = isAbsent ? null : response.body;
   if (json !== true && isAbsent) terminal.note(`${key} is absent.\n`);
   else printResult(terminal, { json }, { key, value, index, via: response.headers['whitewater-via'] }, `${value}\n`);

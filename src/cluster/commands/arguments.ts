@@ -1,6 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { Delay, DirectedLink, Lateness } from '../../timeline/run/action.ts';
-import type { CommandHelp } from './help.ts';
+import type { Delay, DirectedLink, Lateness, Timing } from '../../timeline/run/action.ts';
+import type { Command } from './command.ts';
 import type { World } from '../../timeline/run/world.ts';
 import { CLIENTS, notLate } from '../../timeline/run/links.ts';
 import { MAX_SPEED, MIN_SPEED } from '../cluster-control.ts';
@@ -8,12 +8,15 @@ import type { ClientReadMode } from '../../kv/command.ts';
 
 /** The input of a command's parser. */
 export interface Arguments {
-  readonly help: CommandHelp;
+  /** The verb and an example, for error messages. */
+  readonly help: { readonly name: string; readonly example: string };
   readonly words: readonly Word[];
   readonly nodes: readonly NodeId[];
   readonly leader: NodeId | undefined;
   /** Undefined where regions are not known. */
   readonly world: World | undefined;
+  /** See {@link passOver}. */
+  readonly isStrict: boolean;
 }
 
 /** `parseCommandLine` catches it and returns its message. */
@@ -21,6 +24,21 @@ export class CommandParseError extends Error {}
 
 export function usageError({ help }: Arguments, what: string): CommandParseError {
   return new CommandParseError(`${help.name} ${what}, for example ${help.example}.`);
+}
+
+/** Declares words that have no effect. The shell refuses them. The page and stories accept them, because saved lines can have them. */
+export function passOver({ isStrict }: Arguments, words: readonly Word[]): void {
+  if (!isStrict || words.length === 0) return;
+  const text = truncate(words.map((word) => word.text).join(' '));
+  throw new CommandParseError(`“${text}” would have no effect in this line, so leave it out.`);
+}
+
+/** A parser for a command that is its verb alone. */
+export function withoutArguments(command: Command): (given: Arguments) => Command {
+  return ({ help, words: [word] }) => {
+    if (word === undefined) return command;
+    throw new CommandParseError(`${help.name} takes no arguments, not “${truncate(word.text)}”.`);
+  };
 }
 
 export function truncate(text: string): string {
@@ -116,15 +134,18 @@ export function parseNumber(
 }
 
 /** `1 2` names both directions of a link, `1 > 2` only one. */
-export function parseLink(given: Arguments, words: readonly Word[]): readonly DirectedLink[] {
+export function parseLink(
+  given: Arguments,
+  words: readonly Word[],
+  ends: 'nodes' | 'nodes or clients' = 'nodes',
+): readonly DirectedLink[] {
   const found = splitSeparators(words);
   const oneWay = found.length === 3 && ['>', '->', '→'].includes(found[1] ?? '');
   const [from, to] = oneWay ? [found[0], found[2]] : found;
   if (from === undefined || to === undefined) throw usageError(given, 'needs two nodes');
   if (found.length > 2 && !oneWay) throw usageError(given, 'takes two nodes, with > between them for one direction');
-  const takesClients = given.help.name === 'cut' || given.help.name === 'heal';
   const findEnd = (text: string): NodeId =>
-    takesClients && text.toLowerCase() === CLIENTS ? CLIENTS : findNode(given, text);
+    ends === 'nodes or clients' && text.toLowerCase() === CLIENTS ? CLIENTS : findNode(given, text);
   const link = { from: findEnd(from), to: findEnd(to) };
   if (link.from === link.to) throw new CommandParseError('A node has no link to itself. Type two different nodes.');
   return oneWay ? [link] : [link, { from: link.to, to: link.from }];
@@ -161,9 +182,16 @@ export function parseFlapping(
 export function parseLateness(given: Arguments, words: readonly Word[]): Lateness {
   const [first, second] = words;
   const apart = second?.text === '%' ? 2 : 1;
-  if (first !== undefined && isWord('off')(first)) return notLate;
+  if (first !== undefined && isWord('off')(first)) {
+    passOver(given, words.slice(1));
+    return notLate;
+  }
   const chance = parsePercentage(given, words.slice(0, apart));
-  return chance === 0 ? notLate : { chance, delay: parseDelay(given, words.slice(apart)) };
+  const rest = words.slice(apart);
+  if (chance > 0) return { chance, delay: parseDelay(given, rest) };
+  // `0% 400 200` is complete, although no message gets the delay.
+  if (given.isStrict && rest.length > 0) parseDelay(given, rest);
+  return notLate;
 }
 
 export function parseDelay(given: Arguments, words: readonly Word[]): Delay {
@@ -194,6 +222,20 @@ export function parsePercentage(given: Arguments, words: readonly Word[]): numbe
   const percent = Number(match[1]);
   if (percent > 100) throw new CommandParseError('A percentage is a number from 0 to 100.');
   return percent / 100;
+}
+
+/** `150-300 heartbeat 50 lease 400` or any part of it, in milliseconds. Undefined if it is something else. */
+export function parseTiming(words: readonly string[]): (Partial<Timing> & { readonly leaseMs?: number }) | undefined {
+  const text = words.join(' ');
+  const [leaseWords = '', lease] = /(?:^| )lease (\d{1,6})(?= |$)/i.exec(text) ?? [];
+  const match = /^(?:(\d{1,5})(?:-(\d{1,5}))?)?(?: ?heartbeat (\d{1,5}))?$/i.exec(text.replace(leaseWords, '').trim());
+  if (match === null || text.trim() === '') return undefined;
+  const [, min, max = min, heartbeat] = match;
+  return {
+    ...(min !== undefined && { electionTimeoutMs: { min: Number(min), max: Number(max) } }),
+    ...(heartbeat !== undefined && { heartbeatMs: Number(heartbeat) }),
+    ...(lease !== undefined && { leaseMs: Number(lease) }),
+  };
 }
 
 /** Virtual time per real time, written `1/10` or `2x`. */
@@ -289,14 +331,10 @@ export const readModes: readonly { readonly mode: ClientReadMode; readonly meani
   { mode: 'stale', meaning: 'any node answers at once; may be out of date' },
 ];
 
-export function findReadMode(word: string): ClientReadMode | undefined {
-  return readModes.find(({ mode }) => mode === word.toLowerCase())?.mode;
+export function parseReadMode(given: Arguments, word: Word | undefined): ClientReadMode {
+  const mode = readModes.find((one) => one.mode === word?.text.toLowerCase())?.mode;
+  if (mode === undefined) {
+    throw usageError(given, `needs one of these modes after “via”: ${readModes.map((one) => one.mode).join(', ')}`);
+  }
+  return mode;
 }
-
-/** The options of `get`. */
-export const readHelp: readonly (readonly [way: string, meaning: string])[] = [
-  ...readModes.map(({ mode, meaning }) => [`via ${mode}`, meaning] as const),
-  ['on NODE', 'only that node is asked'],
-  ['not-before INDEX', 'the answer includes that log entry'],
-  ['not-before seen', 'the answer includes everything that this client has seen'],
-];

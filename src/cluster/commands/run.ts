@@ -10,9 +10,11 @@ import { electionWarning } from '../../timeline/analysis/diagnosis.ts';
 import { isNoise } from '../../timeline/view/step.ts';
 import { describeChange } from '../../timeline/describe/describe-membership.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
-import { commandHelp } from './help.ts';
-import { quoteWord, readHelp } from './arguments.ts';
-import type { Command } from './parse.ts';
+import { quoteWord } from './arguments.ts';
+import { commandRecords } from './catalog.ts';
+import type { Command } from './command.ts';
+import { nameOf } from './print.ts';
+import { printText } from './records/data.ts';
 import { type ClusterControl, ClusterError, speedInWords, type ClusterSwitcher } from '../cluster-control.ts';
 
 type MembershipCommand = Extract<Command, { readonly type: 'membership' }>['change'];
@@ -208,11 +210,11 @@ function describeResult(operation: Operation, result: OperationResult): string {
   switch (result.type) {
     case 'ok':
       if (operation.type === 'delete') return `${key} is deleted.`;
-      return result.value === undefined ? `${key} does not exist.` : `${key} is ${shown(result.value)}.`;
+      return result.value === undefined ? `${key} does not exist.` : `${key} is ${printText(result.value, 'brief')}.`;
     case 'mismatch':
       return result.actual === undefined
         ? `Nothing was written: ${key} does not exist.`
-        : `Nothing was written: ${key} is ${shown(result.actual)}.`;
+        : `Nothing was written: ${key} is ${printText(result.actual, 'brief')}.`;
     case 'refused':
     case 'expired':
       return `Nothing was written: ${result.message}`;
@@ -221,46 +223,15 @@ function describeResult(operation: Operation, result: OperationResult): string {
   }
 }
 
-/** Writes an operation as a person types it: `set x 5`. */
-export function nameOf(operation: Operation): string {
-  const key = shown(operation.key);
-  const at = operation.node === undefined ? '' : ` on ${operation.node.slice(1)}`;
-  switch (operation.type) {
-    case 'get': {
-      const { mode, notBefore } = operation;
-      const via = mode === undefined ? '' : ` via ${mode}`;
-      return `get ${key}${via}${at}${notBefore === undefined ? '' : ` not-before ${notBefore}`}`;
-    }
-    case 'set':
-      return `set ${key} ${shown(operation.value)}${at}`;
-    case 'delete':
-      return `del ${key}${at}`;
-    case 'append':
-      return `append ${key} ${shown(operation.value)}${at}`;
-    case 'compare-and-set': {
-      const { expected, value } = operation;
-      return `cas ${key} ${expected === undefined ? 'none' : shown(expected)} ${shown(value)}${at}`;
-    }
-    default:
-      return assertUnreachable(operation);
-  }
-}
-
-function shown(text: string): string {
-  const word = quoteWord(text);
-  return word.length > 60 ? `${word.slice(0, 59)}…` : word;
-}
-
 function helpText(topic: string | undefined): string {
   if (topic === undefined) {
-    const lines = commandHelp.map(({ usage, summary }) => `${usage}: ${summary}`);
+    const lines = commandRecords.map(({ usage, summary }) => `${usage}: ${summary}`);
     return ['Write a node as 3, n3 or leader. Quote text that contains spaces.', ...lines].join('\n');
   }
-  const help = commandHelp.find(({ name }) => name === topic);
+  const help = commandRecords.find(({ name }) => name === topic);
   if (help === undefined) return `There is no command ${topic}.`;
   const line = `${help.usage}: ${help.summary}. Example: ${help.example}`;
-  if (topic !== 'get') return line;
-  return [line, ...readHelp.map(([way, meaning]) => `${way}: ${meaning}`)].join('\n');
+  return [line, ...(help.options ?? []).map(([way, meaning]) => `${way}: ${meaning}`)].join('\n');
 }
 
 export function describeUndone(undone: Action | undefined): string {

@@ -7,8 +7,9 @@ import { actionSchema, faultOf, MAX_CLIENTS } from '../../timeline/run/run-schem
 import { contentFault } from '../../timeline/input/validate-action.ts';
 import type { World } from '../../timeline/run/world.ts';
 import { isOn, splitWords } from '../../cluster/commands/arguments.ts';
-import { commandHelp } from '../../cluster/commands/help.ts';
-import { type Command, findCommand, parseCommandLine } from '../../cluster/commands/parse.ts';
+import { commandRecords, findCommand, findCommandOfLine } from '../../cluster/commands/catalog.ts';
+import type { Command } from '../../cluster/commands/command.ts';
+import { parseCommandLine } from '../../cluster/commands/parse.ts';
 
 /** The longest `wait`, virtual milliseconds. The player keeps all events. */
 export const MAX_WAIT_MS = 3_600_000;
@@ -73,7 +74,8 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
     const example = `${word} append-entries 1>2${word === 'drop' ? '' : ' by 40'}`;
     return { error: `“${oneLine(line)}” must have the form “${example}”.` };
   }
-  const meant = closestWord(name, ['wait', 'until', 'drop', 'delay', ...commandHelp.map((help) => help.name)]);
+  const verbs = commandRecords.filter(({ places }) => places.includes('story')).map((record) => record.name);
+  const meant = closestWord(name, ['wait', 'until', 'drop', 'delay', ...verbs]);
   const hint = meant === undefined || meant === name ? '' : ` Did you mean ${meant}?`;
   return { error: `“${oneLine(name)}” is not a known command.${hint}` };
 }
@@ -88,9 +90,6 @@ function parseAction(json: string): ScenarioLine | { readonly error: string } {
   const error = contentFault(read.output);
   return error === undefined ? { type: 'action', action: read.output } : { error };
 }
-
-/** The number of keys and values of each request. */
-const requestTexts: Readonly<Record<string, number>> = { get: 1, del: 1, set: 2, append: 2, cas: 3 };
 
 const playableTypes = ['action', 'transfer', 'add-node', 'membership', 'operation'] as const;
 
@@ -119,10 +118,7 @@ function nameFollower(text: string, follower: string): string {
   const split = splitWords(text);
   if ('error' in split) return text;
   const { words } = split;
-  const isAssignment = words[1]?.text === '=';
-  const texts = requestTexts[isAssignment ? 'set' : (findCommand(words[0]?.text ?? '') ?? '')];
-  // A load names no node, only the read mode.
-  if (!isAssignment && findCommand(words[0]?.text ?? '') === 'load') return text;
+  const texts = findCommandOfLine(words)?.record.textCount;
   if (texts === undefined) return text.replaceAll('follower', follower);
   const on = words.find((word, at) => at > texts && isOn(word) && words[at + 1]?.text === 'follower');
   return on === undefined ? text : text.slice(0, on.start) + text.slice(on.start).replace('follower', follower);

@@ -1,4 +1,5 @@
-import { missingLease, nameOf } from '../../cluster/commands/run.ts';
+import { nameOf } from '../../cluster/commands/print.ts';
+import { missingLease } from '../../cluster/commands/run.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
 import { atIndex } from '../../timeline/describe/describe-message.ts';

@@ -1,4 +1,4 @@
-import type { Command } from '../../cluster/commands/parse.ts';
+import type { Command } from '../../cluster/commands/command.ts';
 import { describeUndone, runCommand } from '../../cluster/commands/run.ts';
 import type { Playground, PlaygroundActions } from './store.ts';
 

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import fc from 'fast-check';
 import { quoteWord, splitWords } from '../../../src/cluster/commands/arguments.ts';
-import { type Command, parseCommandLine } from '../../../src/cluster/commands/parse.ts';
+import type { Command } from '../../../src/cluster/commands/command.ts';
+import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
 import { completeLine, MAX_COMPLETIONS } from '../../../src/cluster/commands/complete.ts';
-import { commandHelp } from '../../../src/cluster/commands/help.ts';
+import { commandRecords } from '../../../src/cluster/commands/catalog.ts';
 import { sabotageNames } from '../../../src/raft/rules.ts';
 import { leasesToSee } from '../../../src/timeline/run/run.ts';
 import { configForRegions } from '../../../src/timeline/run/region-presets.ts';
@@ -408,7 +409,7 @@ describe('the command language', () => {
 
   test('every example in the help is a valid command', () => {
     const world = initialWorld(configForRegions({ nodes: { n1: 'London' }, clients: 'Tokyo' }));
-    for (const { example } of commandHelp) {
+    for (const { example } of commandRecords) {
       expect(parseCommandLine(example, nodes, undefined, world)).toHaveProperty('command');
     }
   });
@@ -424,7 +425,7 @@ describe('the command language', () => {
 
   test('any input gives a command or an error message', () => {
     const piece = fc.oneof(
-      fc.constantFrom(...commandHelp.map(({ name }) => `${name} `), '= ', '| ', '> ', '3 ', '"', 'on '),
+      fc.constantFrom(...commandRecords.map(({ name }) => `${name} `), '= ', '| ', '> ', '3 ', '"', 'on '),
       fc.string(),
     );
     fc.assert(
@@ -441,7 +442,7 @@ describe('completion', () => {
   const lines = (text: string, context = {}) => completeLine(text, nodes, context).map(({ line }) => line);
 
   test('an empty line offers every command', () => {
-    expect(lines('')).toHaveLength(commandHelp.length);
+    expect(lines('')).toHaveLength(commandRecords.length);
   });
 
   test('the start of a word completes commands and aliases', () => {

@@ -1,5 +1,4 @@
-import { readHelp } from '../../../cluster/commands/arguments.ts';
-import { commandHelp } from '../../../cluster/commands/help.ts';
+import { commandRecords } from '../../../cluster/commands/catalog.ts';
 import { Button } from '../../widgets/button.tsx';
 
 interface CommandHelpProps {
@@ -10,7 +9,7 @@ interface CommandHelpProps {
 
 /** The commands, each with an example to run. */
 export function CommandHelp({ topic, runLine }: CommandHelpProps) {
-  const listed = topic === undefined ? commandHelp : commandHelp.filter(({ name }) => name === topic);
+  const listed = topic === undefined ? commandRecords : commandRecords.filter(({ name }) => name === topic);
   return (
     <div className="command-help" role="region" aria-label="Commands">
       <p className="note">Write a node as 3, n3 or leader. Quote text that contains spaces.</p>
@@ -26,8 +25,8 @@ export function CommandHelp({ topic, runLine }: CommandHelpProps) {
             </span>
           </li>
         ))}
-        {topic === 'get' &&
-          readHelp.map(([way, meaning]) => (
+        {topic !== undefined &&
+          listed[0]?.options?.map(([way, meaning]) => (
             <li key={way}>
               <code>{way}</code>
               <span className="note">{meaning}</span>

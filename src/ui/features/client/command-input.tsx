@@ -1,6 +1,6 @@
 import { CornerDownLeft } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useEffectEvent, useId, useRef } from 'react';
-import { findCommand } from '../../../cluster/commands/parse.ts';
+import { findCommand } from '../../../cluster/commands/catalog.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { Suggestion } from './suggestions.ts';
@@ -87,7 +87,7 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
 /** Returns true if the line starts with a command other than a write. A key can have the name of a command. */
 function isCommand(line: string): boolean {
   const [, word = '', equals] = /^\s*([^\s=]*)\s*(=)?/.exec(line) ?? [];
-  return equals === undefined && (findCommand(word) ?? 'set') !== 'set';
+  return equals === undefined && (findCommand(word)?.name ?? 'set') !== 'set';
 }
 
 /** Returns false if the browser should handle the key. */

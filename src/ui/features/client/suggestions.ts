@@ -1,7 +1,8 @@
 import { ONLY_WRITES } from '../../../exam/browser/program-limits.ts';
 import { READ_ONLY } from '../../../cluster/cluster-control.ts';
 import { quoteWord } from '../../../cluster/commands/arguments.ts';
-import { type Completion, completeLine } from '../../../cluster/commands/complete.ts';
+import { completeLine } from '../../../cluster/commands/complete.ts';
+import type { Completion } from '../../../cluster/commands/offers.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';

@@ -1,6 +1,7 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
-import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
-import { nameOf } from '../../../cluster/commands/run.ts';
+import type { Command } from '../../../cluster/commands/command.ts';
+import { parseCommandLine } from '../../../cluster/commands/parse.ts';
+import { nameOf } from '../../../cluster/commands/print.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';

@@ -7,7 +7,8 @@ import {
   OWN_TIMEOUTS,
 } from '../../../exam/browser/program-limits.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
-import { type Command, parseCommandLine } from '../../../cluster/commands/parse.ts';
+import type { Command } from '../../../cluster/commands/command.ts';
+import { parseCommandLine } from '../../../cluster/commands/parse.ts';
 import { describeUndo } from '../../../timeline/describe/describe-action.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';

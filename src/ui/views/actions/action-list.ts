@@ -1,5 +1,5 @@
 import { NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../cluster/cluster-control.ts';
-import type { Command } from '../../../cluster/commands/parse.ts';
+import type { Command } from '../../../cluster/commands/command.ts';
 import type { MembershipChange } from '../../../raft/membership-change.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import type {

@@ -7,7 +7,7 @@ import { type CommittedSpan, entryAt, type NodeView, type View } from '../../../
 import { inFlightLimit } from '../../../raft/config.ts';
 import type { Progress } from '../../../raft/state.ts';
 import type { RunConfig } from '../../../timeline/run/run.ts';
-import { nameOf } from '../../../cluster/commands/run.ts';
+import { nameOf } from '../../../cluster/commands/print.ts';
 import type { Operation } from '../../../kv/command.ts';
 import { byteCount, listed, oneLine, pluralize } from '../../../base/text.ts';
 

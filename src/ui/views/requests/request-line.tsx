@@ -1,7 +1,7 @@
 import { CircleCheck, CircleHelp, CircleMinus, CircleX, Hourglass } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { durationOf } from '../../../base/text.ts';
-import { nameOf } from '../../../cluster/commands/run.ts';
+import { nameOf } from '../../../cluster/commands/print.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { RequestView } from '../../../timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';

@@ -1,5 +1,5 @@
 import { memo, useRef } from 'react';
-import { nameOf } from '../../../cluster/commands/run.ts';
+import { nameOf } from '../../../cluster/commands/print.ts';
 import type { RequestView } from '../../../timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import { useScrolledSpan } from '../../widgets/scrolling.ts';

@@ -1,0 +1,234 @@
+import * as v from 'valibot';
+import { ClusterError } from '../../../cluster/cluster-control.ts';
+import type { Command } from '../../../cluster/commands/command.ts';
+import { parseStrictly } from '../../../cluster/commands/parse.ts';
+import type { Operation } from '../../../kv/command.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import type { HttpClient, HttpRequest } from '../../../server/net/http-client.ts';
+import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { type Action, isProcessAction } from '../../../timeline/run/action.ts';
+import { nextNode } from '../../../timeline/run/world.ts';
+import { addMember } from '../../add-member.ts';
+import {
+  CommandError,
+  connect,
+  type ConnectionFlags,
+  type Members,
+  memberUrls,
+  parseBody,
+  requireAnswer,
+  requireSuccess,
+  snapshotRequest,
+  withMember,
+} from '../../connection.ts';
+import type { RemoteClusterClient } from '../../remote-cluster-client.ts';
+import { EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
+import { keyPath, listKeys, readKey, writeKey } from '../kv-commands.ts';
+import { printStatus } from '../status-command.ts';
+import { helpRows, ownCommands } from './shell-help.ts';
+
+interface ShellContext {
+  readonly client: HttpClient;
+  readonly flags: ConnectionFlags;
+  readonly terminal: Terminal;
+  readonly members: Members;
+  /** The highest log index in any answer so far, for `not-before seen`. */
+  readonly seen: { index: number };
+  /** Connects to every node. Rejects with a ClusterError. */
+  readonly connectToAll: () => Promise<RemoteClusterClient>;
+}
+
+/** Runs one line and prints the outcome. Returns the exit code. */
+export async function runLine(text: string, context: ShellContext): Promise<number> {
+  const { terminal, members, client, flags } = context;
+  try {
+    if (text === 'status') {
+      await printStatus(client, flags, terminal);
+      return EXIT.ok;
+    }
+    const [, prefix] = /^keys(?:\s+(\S+))?$/.exec(text) ?? [];
+    if (prefix !== undefined || text === 'keys') return await listKeys(client, terminal, flags, prefix);
+    const parsed = parseStrictly(text, nodesOf(members), members.leader ?? undefined);
+    if ('error' in parsed) throw new CommandError(describeMisusedOwnCommand(text) ?? parsed.error, EXIT.invalid);
+    return await runCommand(parsed.command, context);
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    return reportError(terminal, flags, error.message, error.code);
+  }
+}
+
+function nodesOf({ members }: Members): readonly NodeId[] {
+  return members.map(({ node }) => node);
+}
+
+/** The parser does not know the shell's own commands, so it would call `status on 3` unknown. `status = 5` is a write. */
+function describeMisusedOwnCommand(text: string): string | undefined {
+  const [, verb] = /^(\S+)\s+[^\s=]/.exec(text) ?? [];
+  const own = ownCommands.find(({ name }) => name === verb);
+  return own && `Type “${own.usage}” without further words.`;
+}
+
+async function runCommand(command: Command, context: ShellContext): Promise<number> {
+  const { terminal, flags, members } = context;
+  switch (command.type) {
+    case 'operation': {
+      const { operation } = command;
+      if (operation.node === undefined) return runOperation(operation, context);
+      return withNode(operation.node, context, (client) => runOperation(operation, { ...context, client }));
+    }
+    case 'action':
+      return runAction(command.action, context);
+    case 'transfer': {
+      const request = { method: 'POST', path: '/transfer', body: JSON.stringify({ to: command.to }) };
+      return runRequest(context, request, `Leadership is being transferred to ${command.to}.`);
+    }
+    case 'add-node': {
+      const { node = nextNode({ nodes: nodesOf(members) }), voter, force = false } = command;
+      const added = await addMember(context.client, { node, voter, force });
+      const message = `${added.wasStarted ? `Started ${node}. It` : node} is being added as a ${voter ? 'voter' : 'learner'}.`;
+      printResult(terminal, flags, added.members, `${message}\n`);
+      return EXIT.ok;
+    }
+    case 'membership': {
+      const { change } = command;
+      const request = membershipRequest(change);
+      if (request !== undefined) return runRequest(context, request, 'The leader has started the change.');
+      if (members.leader === null) throw new CommandError('There is no leader to change the membership.', EXIT.no);
+      return runRemotely({ type: 'change-membership', from: members.leader, change }, context);
+    }
+    case 'help': {
+      const rows = helpRows(command.topic);
+      const width = Math.max(...rows.map(({ usage }) => usage.length));
+      const text = rows.map(({ usage, summary }) => `  ${usage.padEnd(width)}  ${summary}\n`).join('');
+      printResult(terminal, flags, { commands: rows }, text === '' ? `${playgroundOnly}\n` : text);
+      return EXIT.ok;
+    }
+    default:
+      throw new CommandError(playgroundOnly, EXIT.invalid);
+  }
+}
+
+const playgroundOnly = 'This command works only in the playground, on a simulated cluster.';
+
+/** Sends a request and prints the message, or with `--json` the response. */
+async function runRequest(
+  { client, terminal, flags }: ShellContext,
+  request: HttpRequest,
+  message: string,
+): Promise<number> {
+  const { body } = await requireSuccess(client, request);
+  printResult(terminal, flags, parseBody(v.unknown(), body), `${message}\n`);
+  return EXIT.ok;
+}
+
+/** Calls `run` with a client that asks only this node. */
+async function withNode(
+  node: NodeId,
+  { flags, members }: ShellContext,
+  run: (client: HttpClient) => Promise<number>,
+): Promise<number> {
+  const member = members.members.find((one) => one.node === node);
+  if (member === undefined || member.addresses.length === 0) {
+    throw new CommandError(`The address of ${node} is unknown.`, EXIT.unavailable);
+  }
+  return withMember(flags, member, run);
+}
+
+/** Sends the operation through `context.client`, whatever its `node`. */
+async function runOperation(operation: Operation, context: ShellContext): Promise<number> {
+  const { client, terminal, seen } = context;
+  const path = keyPath(operation.key);
+  const flags = {
+    ...context.flags,
+    onIndex: (index: number): void => {
+      seen.index = Math.max(seen.index, index);
+    },
+  };
+  const write = (request: HttpRequest): Promise<number> => writeKey(client, terminal, flags, request);
+  switch (operation.type) {
+    case 'get': {
+      const { key, mode } = operation;
+      const notBefore = operation.notBefore === 'seen' ? seen.index : operation.notBefore;
+      const readFlags = { ...flags, ...(mode && { via: mode }), ...(notBefore !== undefined && { notBefore }) };
+      const onVia = (via: unknown): void => {
+        // JSON has the field `via`.
+        if (mode !== 'lease' || via !== 'read-index' || flags.json === true) return;
+        terminal.note('Read via read-index, because the leader held no lease.\n');
+      };
+      return readKey(client, terminal, key, { ...readFlags, onVia });
+    }
+    case 'set':
+      return write({ method: 'PUT', path, body: operation.value });
+    case 'delete':
+      return write({ method: 'DELETE', path });
+    case 'append':
+      return write({ method: 'POST', path: `${path}/append`, body: operation.value });
+    case 'compare-and-set': {
+      const { expected = null, value } = operation;
+      return write({ method: 'POST', path: `${path}/compare-and-set`, body: JSON.stringify({ expected, value }) });
+    }
+  }
+}
+
+async function runAction(action: Action, context: ShellContext): Promise<number> {
+  if (isProcessAction(action)) {
+    const { node, type } = action;
+    // A node that is killed or paused does not answer, so another one takes the request.
+    const others = context.members.members.filter((member) => member.node !== node);
+    const urls = [...others.flatMap((member) => memberUrls(context.flags, member)), context.client.url];
+    const client = await connect(context.flags, urls);
+    const request = { method: 'POST', path: `/processes/${node}/${type}` };
+    return runRequest({ ...context, client }, request, `Done: ${type} ${node}.`).finally(() => client.close());
+  }
+  switch (action.type) {
+    case 'snapshot':
+      return withNode(action.node, context, async (client) => {
+        await requireAnswer(client);
+        return runRequest({ ...context, client }, snapshotRequest, `${action.node} took a snapshot.`);
+      });
+    case 'request':
+      throw new CommandError(playgroundOnly, EXIT.invalid);
+    case 'set-load':
+      throw new CommandError('Only the playground can run a load.', EXIT.invalid);
+    default:
+      return runRemotely(action, context);
+  }
+}
+
+/** Runs an action that the HTTP API does not offer over the playground's protocol. */
+async function runRemotely(
+  action: Exclude<Action, { readonly type: 'request' | 'set-load' }>,
+  { connectToAll, terminal, flags }: ShellContext,
+): Promise<number> {
+  try {
+    await (await connectToAll()).act(action);
+  } catch (error) {
+    if (error instanceof ClusterError) throw new CommandError(error.message, EXIT.no);
+    throw error;
+  }
+  printResult(terminal, flags, { done: action }, `Done: ${describeAction(action)}.\n`);
+  return EXIT.ok;
+}
+
+type MembershipCommand = Extract<Command, { readonly type: 'membership' }>;
+
+/** Returns undefined if the HTTP API does not offer the change. */
+function membershipRequest(change: MembershipCommand['change']): HttpRequest | undefined {
+  const query = change.force === true ? '?force=true' : '';
+  switch (change.type) {
+    case 'promote':
+    case 'demote': {
+      const role = change.type === 'promote' ? 'voter' : 'learner';
+      return { method: 'PATCH', path: `/members/${change.node}${query}`, body: JSON.stringify({ role }) };
+    }
+    case 'remove':
+      return { method: 'DELETE', path: `/members/${change.node}${query}` };
+    case 'set-voters':
+      if (!change.autoLeave) return undefined;
+      return { method: 'PUT', path: `/members${query}`, body: JSON.stringify({ voters: change.voters }) };
+    case 'replace':
+      return { method: 'POST', path: `/members/${change.node}/replace${query}` };
+    case 'leave-joint':
+      return undefined;
+  }
+}

@@ -1,0 +1,95 @@
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline/promises';
+import type { HttpClient } from '../../../server/net/http-client.ts';
+import { makeFolder, replaceFile } from '../../../server/system/durable-writes.ts';
+import { addConnectionOptions, type ConnectionFlags, withClient } from '../../connection.ts';
+import { stateFolder } from '../../local-tokens.ts';
+import { type AddCommand, EXIT, type Terminal } from '../../terminal.ts';
+import { completeShellLine, listVerbs } from './shell-help.ts';
+import { openSession } from './shell-session.ts';
+
+const help = `
+Commands are those of the playground, one per line, such as x=5, get x on 2 or split 1 2 | 3 4 5:
+${listVerbs()}
+
+Only whitewater cluster can stop and start its nodes. The network commands need a cluster that runs with --faults.
+
+Tab completes commands. The history is in $XDG_STATE_HOME/whitewater/shell-history (default: ~/.local/state). If the input is
+not a terminal, the shell stops at the first command that fails and returns its exit code.
+`;
+const json =
+  'one line per command, as the command of that name prints it. Commands on processes print {"processes":[…]}, commands on links {"done":…} with the action, help {"commands":[…]}.';
+
+/** `whitewater shell`: runs commands in the language of the playground. */
+export const addShellCommand: AddCommand = (program, terminal, exit) => {
+  const command = program.command('shell').description('Run commands from a prompt or from standard input');
+  addConnectionOptions(command, json, help).action(async (flags: ConnectionFlags) => {
+    exit(await withClient(flags, terminal, (client) => runShell(client, flags, terminal)));
+  });
+};
+
+const MAX_HISTORY_LINES = 1_000;
+
+async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Terminal): Promise<number> {
+  const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
+  const session = await openSession(client, flags, terminal);
+  const history = isTerminal ? await readHistory() : [];
+  const lines = createInterface({
+    input: process.stdin,
+    ...(isTerminal ? { output: process.stdout } : {}),
+    prompt: 'whitewater> ',
+    history: [...history].reverse(),
+    historySize: MAX_HISTORY_LINES,
+    completer: (line: string): [string[], string] => [completeShellLine(line, session.members()), line],
+  });
+  if (isTerminal) {
+    const members = session.members();
+    const leader = members.leader === null ? 'no leader' : `leader ${members.leader}`;
+    const summary = `${members.members.length} members, ${leader}. Type help for the commands, exit to quit.`;
+    if (flags.json !== true) terminal.out(`${summary}\n`);
+    lines.prompt();
+  }
+  let code: number = EXIT.ok;
+  for await (const line of lines) {
+    const text = line.trim();
+    if (text === 'exit' || text === 'quit') break;
+    if (text !== '' && !text.startsWith('#')) {
+      const ended = await session.run(text);
+      if (isTerminal) {
+        history.push(line);
+        // Saved after each command, because the terminal may be closed at any time.
+        await writeHistory(history);
+      } else if (ended !== EXIT.ok) {
+        code = ended;
+        break;
+      }
+    }
+    // `true` keeps the cursor behind what was typed while the command ran.
+    lines.prompt(true);
+  }
+  lines.close();
+  await session.close();
+  return code;
+}
+
+function historyPath(): string {
+  return join(stateFolder(), 'shell-history');
+}
+
+async function readHistory(): Promise<string[]> {
+  const text = await readFile(historyPath(), 'utf8').catch(() => '');
+  return text
+    .split('\n')
+    .filter((line) => line !== '')
+    .slice(-MAX_HISTORY_LINES);
+}
+
+/** Ignores errors: the shell works without a history. */
+async function writeHistory(lines: readonly string[]): Promise<void> {
+  const path = historyPath();
+  const text = `${lines.slice(-MAX_HISTORY_LINES).join('\n')}\n`;
+  await makeFolder(dirname(path))
+    .then(() => replaceFile(path, text))
+    .catch(() => undefined);
+}

@@ -1,0 +1,45 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { MembershipChange } from '../../raft/membership-change.ts';
+import type { Operation } from '../../kv/command.ts';
+import type { Breakpoint } from '../../timeline/analysis/breakpoint.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
+
+/** What a typed line means. */
+export type Command =
+  | { readonly type: 'operation'; readonly operation: Operation }
+  | { readonly type: 'action'; readonly action: Action }
+  | { readonly type: 'transfer'; readonly to: NodeId }
+  /** `node` undefined: a new node. */
+  | { readonly type: 'add-node'; readonly node: NodeId | undefined; readonly voter: boolean; readonly force?: true }
+  | {
+      readonly type: 'membership';
+      readonly change: Exclude<MembershipChange, { readonly type: 'add-voter' | 'add-learner' }>;
+    }
+  | { readonly type: 'play' }
+  | { readonly type: 'pause' }
+  | { readonly type: 'step' }
+  /** Undefined: removes all breakpoints. */
+  | { readonly type: 'break'; readonly breakpoint: Breakpoint | undefined }
+  /** Virtual time per real time, 0.001 to 20. */
+  | { readonly type: 'speed'; readonly timesRealTime: number }
+  | { readonly type: 'undo' }
+  /** Undefined: from the moment that the page shows. */
+  | { readonly type: 'branch'; readonly atUs: number | undefined }
+  | { readonly type: 'runs' }
+  | {
+      readonly type: 'reset';
+      readonly nodes: number | undefined;
+      readonly seed: number | undefined;
+      /** Settings that differ from the default. */
+      readonly config?: Partial<RunConfig>;
+    }
+  /** `address`: of any node of a real cluster. */
+  | { readonly type: 'attach'; readonly address: string; readonly token: string | undefined }
+  | { readonly type: 'detach' }
+  | { readonly type: 'fuzz' }
+  | { readonly type: 'help'; readonly topic: string | undefined };
+
+export function actionCommand(action: Action): Command {
+  return { type: 'action', action };
+}

@@ -1,0 +1,161 @@
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { errorMessage } from '../../../src/base/errors.ts';
+import { openSession, type ShellSession } from '../../../src/cli/commands/shell/shell-session.ts';
+import { connect } from '../../../src/cli/connection.ts';
+import { EXIT } from '../../../src/cli/terminal.ts';
+import { splitWords } from '../../../src/cluster/commands/arguments.ts';
+import { commandRecords, findCommandOfLine } from '../../../src/cluster/commands/catalog.ts';
+import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
+import { runCommand } from '../../../src/cluster/commands/run.ts';
+import type { HttpClient } from '../../../src/server/net/http-client.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
+import { eventually } from '../../support/eventually.ts';
+import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
+import { startCluster, type StartedCluster } from '../run-whitewater.ts';
+
+/** A line, a part of the page's answer, a part of the shell's output, and the shell's exit code unless it is 0. */
+type Row = readonly [line: string, page: string, shell: string, code?: number];
+
+const down = ['failed:', 'does not respond', EXIT.unavailable] as const;
+const changed = ['The leader accepted the change', 'The leader has started the change.'] as const;
+const done = (line: string, what: string): Row => [line, `Done: ${what}`, `Done: ${what}`];
+
+/** The rows run in order on three nodes. n1 leads until the last transfer. */
+const rows: readonly Row[] = [
+  ['x=5', 'x is 5.', 'OK'],
+  ['append x 7 on 2', 'x is 57.', 'OK'],
+  ['cas x 5 6 on 2', 'Nothing was written: x is 57.', 'the key has the value "57"', EXIT.no],
+  ['cas x 57 6 on 1', 'x is 6.', 'OK'],
+  ['get x via stale on 3 not-before seen', 'x is 6.', '6\n'],
+  ['get x via lease', 'because the leader held no lease', 'because the leader held no lease'],
+  ['set y 1 on leader', 'y is 1.', 'OK'],
+  ['del y on 3', 'y is deleted.', 'OK'],
+  ['get y', 'y does not exist.', 'y is absent.', EXIT.no],
+  done('kill 3', 'kill n3.'),
+  ['x=7 on 3', ...down],
+  ['append x 7 on 3', ...down],
+  ['cas x 6 7 on 3', ...down],
+  ['del x on 3', ...down],
+  ['get x on 3', ...down],
+  ['get x', 'x is 6.', '6\n'],
+  ['x=7 on 9', 'There is no node “9”', 'There is no node “9”', EXIT.invalid],
+  done('revive 3', 'revive n3.'),
+  done('restart 3', 'restart n3.'),
+  done('pause 3', 'pause n3.'),
+  done('resume 3', 'resume n3.'),
+  ['get x on 3', 'x is 6.', '6\n'],
+  ['snapshot 1', 'Done:', 'n1 took a snapshot.'],
+  done('isolate 3', 'isolate n3.'),
+  ['x=8', 'x is 8.', 'OK'],
+  ['get x via stale on 3', 'x is 6.', '6\n'],
+  done('heal', 'heal all cuts.'),
+  done('cut 2 > 3', 'cut'),
+  done('split 1 2 | 3', 'split'),
+  done('heal 3', 'heal'),
+  done('latency 2 1 on 2 3', 'set'),
+  done('loss 10% on 2 3', 'set'),
+  done('duplicate 5% on 2 3', 'set'),
+  done('reorder 5% 10 on 2 3', 'set'),
+  done('replay 5% 10 on 2 3', 'set'),
+  ['demote 3', ...changed],
+  ['promote 3', ...changed],
+  ['members 1 2 joint', 'Joint configuration started.', 'Done:'],
+  ['leave', 'The leader accepted the change', 'Done:'],
+  ['add 4 learner', 'The leader adds n4 as a learner.', 'is being added as a learner.'],
+  ['remove 4', ...changed],
+  ['replace 2', 'disk', 'disk', EXIT.no],
+  done('timeout 2', ''),
+  ['help kill', 'kill NODE', 'kill NODE'],
+  ['transfer 2', 'Leadership transfer to n2 started.', 'Leadership is being transferred to n2.'],
+];
+
+it('the table has a line for each command of the shell', () => {
+  const names = rows.map(([line]) => {
+    const split = splitWords(line);
+    return 'words' in split ? findCommandOfLine(split.words)?.record.name : undefined;
+  });
+  const wanted = commandRecords.filter(({ places }) => places.includes('shell')).map(({ name }) => name);
+  expect(new Set(names)).toEqual(new Set(wanted));
+});
+
+it('the page answers each line of the table', async () => {
+  // As on real nodes.
+  const config = { ...defaultRunConfig, nodes: 3, forwarding: true, preVote: true, leaderStickiness: true };
+  const control = createSimulatedCluster({ seed: 11, config });
+  const advance = async (): Promise<void> => control.advanceTo((await control.status()).clock.nowUs / 1_000 + 6_000);
+  await control.act({ type: 'time-out-now', node: 'n1' });
+  await advance();
+  for (const [line, page] of rows) {
+    const nodes = (await control.status()).nodes.map(({ id }) => id);
+    const parsed = parseCommandLine(line, nodes, 'n1');
+    const answer = 'error' in parsed ? parsed.error : runCommand(control, parsed.command).catch(errorMessage);
+    await advance();
+    expect.soft(await answer, `the answer to ${line}`).toContain(page);
+  }
+  await control.dispose();
+});
+
+describe('the shell', () => {
+  let cluster: StartedCluster;
+  let client: HttpClient;
+  let session: ShellSession;
+  let output = '';
+
+  async function run(line: string): Promise<{ readonly line: string; readonly code: number; readonly output: string }> {
+    output = '';
+    const code = await session.run(line);
+    return { line, code, output };
+  }
+
+  beforeAll(async () => {
+    cluster = await startCluster(3, ['--election-timeout=3000-4000', '--faults']);
+    vi.stubEnv('WHITEWATER_TOKEN', cluster.token);
+    const flags = { url: cluster.urls.join(',') };
+    const print = (text: string): void => void (output += text);
+    client = await connect(flags);
+    session = await openSession(client, flags, {
+      out: print,
+      note: print,
+      dim: (text) => text,
+      progress: () => undefined,
+      readInput: () => Promise.resolve(new Uint8Array()),
+    });
+    await eventually('n1 leads', async () => {
+      await run('transfer 1');
+      return session.members().leader === 'n1' ? true : undefined;
+    });
+  });
+  afterAll(async () => {
+    vi.unstubAllEnvs();
+    await session.close();
+    client.close();
+    await cluster.command.end();
+  });
+
+  it('refuses the commands that its help does not list', async () => {
+    for (const { example, usage, places } of commandRecords) {
+      expect((await run('help')).output.includes(`  ${usage}  `), `help lists ${usage}`).toBe(places.includes('shell'));
+      if (!places.includes('shell')) expect(await run(example)).not.toMatchObject({ code: EXIT.ok });
+    }
+  });
+
+  it.each([
+    ['get x on 1 on 2', '“on 1” would have no effect in this line, so leave it out.\n'],
+    ['status on 2', 'Type “status” without further words.\n'],
+    ['keys x on 2', 'Type “keys [PREFIX]” without further words.\n'],
+    ['pause', 'This command works only in the playground, on a simulated cluster.\n'],
+  ])('refuses “%s” in one sentence', async (line, sentence) => {
+    expect(await run(line)).toEqual({ line, code: EXIT.invalid, output: sentence });
+  });
+
+  it('answers each line of the table', async () => {
+    for (const [line, , shell, code = EXIT.ok] of rows) {
+      // A real node needs time to start or to commit a change. Until then it refuses the line, which changes nothing.
+      const ended = await eventually(`${line} is not refused`, async () => {
+        const tried = await run(line);
+        return code === EXIT.ok && (tried.code === EXIT.no || tried.code === EXIT.unavailable) ? undefined : tried;
+      });
+      expect(ended).toEqual({ line, code, output: expect.stringContaining(shell) as string });
+    }
+  });
+});
