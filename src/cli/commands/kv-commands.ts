@@ -26,7 +26,7 @@ interface ReadFlags extends RequestFlags {
   readonly via?: string;
   readonly notBefore?: number;
   /** Called with the mode in which the node answered. */
-  readonly onVia?: (via: unknown) => void;
+  readonly onVia?: (via: string) => void;
 }
 
 const valueHelp = `
@@ -147,10 +147,11 @@ export async function readKey(
   const isAbsent = response.status === 404;
   if (index === undefined || (response.status !== 200 && !isAbsent)) throw responseError(client, response, request);
   onIndex?.(index);
-  onVia?.(response.headers['whitewater-via']);
+  const answeredVia = response.headers['whitewater-via'];
+  if (typeof answeredVia === 'string') onVia?.(answeredVia);
   const value = isAbsent ? null : response.body;
   if (json !== true && isAbsent) terminal.note(`${key} is absent.\n`);
-  else printResult(terminal, { json }, { key, value, index, via: response.headers['whitewater-via'] }, `${value}\n`);
+  else printResult(terminal, { json }, { key, value, index, via: answeredVia }, `${value}\n`);
   return isAbsent ? EXIT.no : EXIT.ok;
 }
 

@@ -27,7 +27,9 @@ const rows: readonly Row[] = [
   ['cas x 5 6 on 2', 'Nothing was written: x is 57.', 'the key has the value "57"', EXIT.no],
   ['cas x 57 6 on 1', 'x is 6.', 'OK'],
   ['get x via stale on 3 not-before seen', 'x is 6.', '6\n'],
-  ['get x via lease', 'because the leader held no lease', 'because the leader held no lease'],
+  ['get x via lease on 1', 'because the leader held no lease', 'because the leader held no lease'],
+  // A simulated follower refuses a read that only the leader can answer.
+  ['get x via lease on 2', 'failed: n2', 'Read via follower instead of lease.'],
   ['set y 1 on leader', 'y is 1.', 'OK'],
   ['del y on 3', 'y is deleted.', 'OK'],
   ['get y', 'y does not exist.', 'y is absent.', EXIT.no],

@@ -150,10 +150,11 @@ async function runOperation(operation: Operation, context: ShellContext): Promis
       const { key, mode } = operation;
       const notBefore = operation.notBefore === 'seen' ? seen.index : operation.notBefore;
       const readFlags = { ...flags, ...(mode && { via: mode }), ...(notBefore !== undefined && { notBefore }) };
-      const onVia = (via: unknown): void => {
+      const onVia = (via: string): void => {
         // JSON has the field `via`.
-        if (mode !== 'lease' || via !== 'read-index' || flags.json === true) return;
-        terminal.note('Read via read-index, because the leader held no lease.\n');
+        if (mode === undefined || via === mode || flags.json === true) return;
+        const why = mode === 'lease' && via === 'read-index' ? ', because the leader held no lease' : '';
+        terminal.note(`Read via ${via} instead of ${mode}${why}.\n`);
       };
       return readKey(client, terminal, key, { ...readFlags, onVia });
     }
