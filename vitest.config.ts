@@ -1,103 +1,49 @@
 import react from '@vitejs/plugin-react';
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { defineConfig } from 'vitest/config';
+import { findTestRun, tierOf } from './scripts/test-tiers.mjs';
 
-/** The main paths through the playground: `npm test` runs these of test/e2e, `npm run test:all` runs all. */
-export const mainBrowserTests = ['attach', 'build', 'determinism', 'first-visit', 'promises', 'reload', 'tour'].map(
-  (name) => `test/e2e/${name}.test.ts`,
-);
+const { tiers, waitMs } = findTestRun(process.env['TEST_RUN']);
 
-/**
- * Only `npm run test:all` runs these files. They are slow, for example with many processes, and test no main path. A single test of that
- * kind in another file has the tag `slow`.
- */
-export const slowTests = [
-  'test/cli/commands/cluster-data.test.ts',
-  'test/cli/commands/permissions.test.ts',
-  'test/cli/commands/serve.test.ts',
-  'test/etcd/export-keys.test.ts',
-  'test/etcd/local-cluster.test.ts',
-  'test/etcd/watched-cluster.test.ts',
-  'test/exam/etcd-raft.test.ts',
-  'test/exam/go-lab/command.test.ts',
-  'test/exam/go-lab/mistakes.test.ts',
-  'test/exam/go-lab/subject.test.ts',
-  'test/exam/maelstrom/command.test.ts',
-  'test/exam/maelstrom/processes.test.ts',
-  'test/scripts/start.test.ts',
-  'test/server/api/limits.test.ts',
-  'test/server/api/malformed-requests.test.ts',
-  'test/server/api/remote-cluster.test.ts',
-  'test/server/process/bad-disks.test.ts',
-  'test/server/process/clocks.test.ts',
-  'test/server/process/delay.test.ts',
-  'test/server/process/failed-sync.test.ts',
-  'test/server/process/full-disk.test.ts',
-  'test/server/process/lab.test.ts',
-  'test/server/process/leases.test.ts',
-  'test/server/process/lost-disks.test.ts',
-  'test/server/process/membership.test.ts',
-  'test/server/process/partitions.test.ts',
-  'test/server/process/restarts.test.ts',
-  'test/server/process/two-networks.test.ts',
-  'test/sim/fuzz/shrink.test.ts',
-  'test/sim/sabotage.test.ts',
-  'test/timeline/view/fold-properties.test.ts',
-  'test/server/maelstrom-node/maelstrom.test.ts',
-  'test/ops/recovery/new-cluster.test.ts',
-  'test/ops/recovery/random-logs.test.ts',
-  'test/ops/recovery/recover.test.ts',
-  'test/ops/recovery/small-heap.test.ts',
-];
+type Project = 'unit' | 'dom' | 'mocking' | 'e2e';
 
-/** A mock does not reach modules that an earlier file has loaded, so these files get modules of their own. */
-const mockingTests = readdirSync(`${import.meta.dirname}/test`, { recursive: true, encoding: 'utf8' })
+/** A worker ends when the next file needs other surroundings, so the files of each kind form a project. */
+function projectOf(path: string): Project {
+  if (path.startsWith('test/e2e/')) return 'e2e';
+  const source = readFileSync(`${import.meta.dirname}/${path}`, 'utf8');
+  if (source.includes('vi.mock(')) return 'mocking';
+  return source.includes('@vitest-environment happy-dom') ? 'dom' : 'unit';
+}
+
+const files = readdirSync(`${import.meta.dirname}/test`, { recursive: true, encoding: 'utf8' })
   .map((path) => `test/${path.replaceAll('\\', '/')}`)
-  .filter((path) => /\.test\.tsx?$/.test(path))
-  .filter((path) => readFileSync(`${import.meta.dirname}/${path}`, 'utf8').includes('vi.mock('));
+  .filter((path) => /\.test\.tsx?$/.test(path) && tiers.includes(tierOf(path)))
+  .map((path) => ({ path, project: projectOf(path) }));
 
-/** A real browser on the built site: run `npm run build` first. */
-const inBrowser = (name: string, include: string[]): TestProjectInlineConfiguration => ({
-  test: {
-    name,
-    include,
-    globalSetup: ['test/e2e/serve-dist.ts'],
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
-  },
+const select = (name: Project): { name: Project; include: string[] } => ({
+  name,
+  include: files.filter(({ project }) => project === name).map(({ path }) => path),
 });
+
+const setupFiles = ['test/setup.ts'];
 
 export default defineConfig({
   test: {
     // Many tests wait for sockets, disks and timers.
     maxWorkers: availableParallelism() + 1,
-    // A condition that never comes true fails here. It is no measure of speed, because the machine may be busy.
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
-    expect: { poll: { timeout: 180_000 } },
+    testTimeout: 3.5 * waitMs,
+    hookTimeout: 3.5 * waitMs,
+    expect: { poll: { timeout: waitMs } },
     tags: [{ name: 'slow', description: 'Only `npm run test:all` runs it.' }],
     projects: [
-      {
-        plugins: [react()],
-        extends: true,
-        test: {
-          name: 'unit',
-          include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/e2e/**', ...slowTests, ...mockingTests],
-          setupFiles: ['test/setup.ts'],
-          // To load the modules anew for each file takes as long as the tests.
-          isolate: false,
-        },
-      },
-      {
-        plugins: [react()],
-        extends: true,
-        test: { name: 'mocking', include: mockingTests, setupFiles: ['test/setup.ts'] },
-      },
-      { extends: true, test: { name: 'slow', include: slowTests, setupFiles: ['test/setup.ts'], isolate: false } },
-      { extends: true, ...inBrowser('e2e-main', mainBrowserTests) },
-      { extends: true, ...inBrowser('e2e', ['test/e2e/*.test.ts']) },
+      // To load the modules anew for each file takes as long as the tests.
+      { plugins: [react()], extends: true, test: { ...select('unit'), setupFiles, isolate: false } },
+      { plugins: [react()], extends: true, test: { ...select('dom'), setupFiles: [...setupFiles, 'test/ui/fail-on-warnings.ts'], isolate: false } },
+      // A mock does not reach modules that an earlier file has loaded, so these files get modules of their own.
+      { plugins: [react()], extends: true, test: { ...select('mocking'), setupFiles } },
+      // A real browser on the built site: run `npm run build` first.
+      { extends: true, test: { ...select('e2e'), globalSetup: ['test/e2e/serve-dist.ts'] } },
     ],
   },
 });

@@ -6,6 +6,8 @@ import { runInstalled } from './run-program.mjs';
 
 const folders = ['src', 'workers', 'test', 'bench'].filter((folder) => existsSync(root + folder));
 
+const AT_ONCE = 2;
+
 /** The slowest checks come first, because several can run at a time. */
 const checks = [
   { name: 'types', program: '@typescript/native/bin/tsc', args: ['-b'] },
@@ -24,12 +26,12 @@ const checks = [
 ];
 
 /**
- * Runs all checks and prints a line for each, with the output of the tool if it fails.
+ * Runs all checks and prints a line for each, with the output of the tool if it fails. A security advisory is only a warning,
+ * because a commit that has passed must keep passing.
  *
- * @param {{ atOnce?: number, print?: (text: string) => void }} [options] `atOnce` checks run at the same time
  * @returns {Promise<{ passed: number, failed: number }>}
  */
-export async function runChecks({ atOnce = 2, print = console.log } = {}) {
+export async function runChecks() {
   const waiting = [...checks];
   let passed = 0;
   const runWaiting = async () => {
@@ -38,20 +40,15 @@ export async function runChecks({ atOnce = 2, print = console.log } = {}) {
       const { ok, output } = await runInstalled(check.program, check.args, { capture: true });
       if (ok) passed += 1;
       const seconds = ((Date.now() - startedMs) / 1000).toFixed(1);
-      print(`${check.name.padEnd(10)} ${ok ? 'passed' : 'FAILED'}  ${seconds} s`);
-      if (!ok) print(output.trimEnd());
+      console.log(`${check.name.padEnd(10)} ${ok ? 'passed' : 'FAILED'}  ${seconds} s`);
+      if (!ok) console.log(output.trimEnd());
     }
   };
   const pendingAudit = findAdvisories();
-  await Promise.all(Array.from({ length: Math.min(atOnce, availableParallelism()) }, runWaiting));
-  const failed = checks.length - passed;
+  await Promise.all(Array.from({ length: Math.min(AT_ONCE, availableParallelism()) }, runWaiting));
   const audit = await pendingAudit;
-  if (!audit.answered) {
-    print('advisories skipped: the registry does not answer.');
-    return { passed, failed };
-  }
-  print(`advisories ${audit.advisories.length === 0 ? 'passed' : 'FAILED'}`);
-  if (audit.advisories.length === 0) return { passed: passed + 1, failed };
-  print(audit.advisories.join('\n'));
-  return { passed, failed: failed + 1 };
+  if (!audit.answered) console.log('advisories unknown: the registry does not answer.');
+  else if (audit.advisories.length === 0) console.log('advisories none');
+  else console.log(`advisories WARNING\n${audit.advisories.join('\n')}`);
+  return { passed, failed: checks.length - passed };
 }

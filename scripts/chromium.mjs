@@ -1,13 +1,52 @@
-import { posix, win32 } from 'node:path';
-import { findOnPath, installPackage, isExecutable } from './apt.mjs';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join, posix, win32 } from 'node:path';
+import { findOnPath, isExecutable } from './find-program.mjs';
 import { runProgram } from './run-program.mjs';
+import { folderOfPackage, unpackPackage } from './unpack-package.mjs';
 
 /** It needs two thirds of the processor time of a full browser, because it draws no window around the page. */
 const HEADLESS_SHELL = 'chromium-headless-shell';
 
 const names = [HEADLESS_SHELL, 'chromium', 'chromium-browser', 'google-chrome', 'microsoft-edge'];
 
-export const NO_BROWSER = 'There is no browser. Install Chrome, Edge or Chromium, or set CHROMIUM to its path.';
+const unpackedFolder = folderOfPackage(HEADLESS_SHELL);
+const launcher = join(unpackedFolder, HEADLESS_SHELL);
+
+/** Starts the unpacked browser with the libraries and fonts beside it. */
+const LAUNCHER_SCRIPT = `#!/bin/sh
+here=$(dirname "$0")
+for folder in "$here"/lib/*-linux-* "$here"/usr/lib/*-linux-* "$here"/usr/lib/*-linux-*/pulseaudio; do
+  export LD_LIBRARY_PATH="$folder\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+done
+export FONTCONFIG_FILE="$here/fonts.conf"
+exec "$here/usr/lib/chromium/${HEADLESS_SHELL}" "$@"
+`;
+
+const FONT_CONFIG = `<fontconfig>
+  <include ignore_missing="yes">/etc/fonts/fonts.conf</include>
+  <dir prefix="relative">usr/share/fonts</dir>
+  <cachedir prefix="xdg">fontconfig</cachedir>
+</fontconfig>
+`;
+
+export const NO_BROWSER = `There is no browser. Set CHROMIUM to the path of one, or install one: ${chooseInstallCommand(process.platform, (name) => findOnPath(name) !== undefined)}`;
+
+/**
+ * Returns the one command that installs a browser where {@link findChromium} looks for it.
+ *
+ * @param {NodeJS.Platform} platform
+ * @param {(program: string) => boolean} has
+ * @returns {string}
+ */
+export function chooseInstallCommand(platform, has) {
+  if (platform === 'darwin') return 'brew install --cask google-chrome';
+  if (platform === 'win32') return 'winget install Google.Chrome';
+  if (has('dnf')) return 'sudo dnf install chromium';
+  if (has('pacman')) return 'sudo pacman -S chromium';
+  if (has('apk')) return 'sudo apk add chromium';
+  if (has('zypper')) return 'sudo zypper install chromium';
+  return 'sudo apt-get install chromium';
+}
 
 /**
  * Returns where the installers of macOS and Windows put Chrome, Edge and Chromium. These folders are not on the PATH.
@@ -35,7 +74,8 @@ export function listBrowserPaths(platform, env) {
 }
 
 /**
- * Returns the path of the browser for the end-to-end tests: $CHROMIUM, or the Chromium, Chrome or Edge of the system.
+ * Returns the path of the browser for the end-to-end tests: $CHROMIUM, the Chromium, Chrome or Edge of the system, or the
+ * one that {@link ensureChromium} has unpacked.
  *
  * @returns {string | undefined}
  */
@@ -45,36 +85,31 @@ export function findChromium() {
   return [
     ...names.flatMap((name) => [`/usr/bin/${name}`, findOnPath(name) ?? '']),
     ...listBrowserPaths(process.platform, process.env),
+    launcher,
   ].find((path) => path !== '' && isExecutable(path));
 }
 
 /**
- * Finds the browser, or installs the Debian package. Resolves to undefined if neither works. Exits if $CHROMIUM is wrong.
+ * Finds the browser, or unpacks Debian's inside the checkout. Resolves to undefined if neither works. Exits if $CHROMIUM is wrong.
  *
  * @returns {Promise<string | undefined>}
  */
 export async function ensureChromium() {
   const found = findChromium();
-  if (found === undefined) return installChromium();
-  if (!isExecutable(found)) {
-    console.error(`CHROMIUM is ${found}, which is not an executable file.`);
-    process.exit(1);
-  }
-  if (found === process.env['CHROMIUM'] || found.endsWith(HEADLESS_SHELL)) return found;
-  // Only Debian has the package. Other systems must not try to install it in each run.
-  const isOffered = (await runProgram('apt-cache', ['show', HEADLESS_SHELL], { capture: true })).ok;
-  if (isOffered) await installPackage('the headless shell of Chromium', HEADLESS_SHELL);
-  return findChromium();
+  if (found === undefined) return unpackChromium();
+  if (isExecutable(found)) return found;
+  console.error(`CHROMIUM is ${found}, which is not an executable file.`);
+  process.exit(1);
 }
 
 /** @returns {Promise<string | undefined>} */
-async function installChromium() {
-  let errors = '';
-  for (const name of [HEADLESS_SHELL, 'chromium']) {
-    errors = await installPackage('Chromium', name);
-    const installed = findChromium();
-    if (installed !== undefined) return installed;
-  }
-  if (errors !== '') console.error(errors);
+async function unpackChromium() {
+  if (!(await unpackPackage(HEADLESS_SHELL, 'No browser is installed.'))) return undefined;
+  writeFileSync(join(unpackedFolder, 'fonts.conf'), FONT_CONFIG);
+  writeFileSync(launcher, LAUNCHER_SCRIPT, { mode: 0o755 });
+  const { ok, output } = await runProgram(launcher, ['--version'], { capture: true });
+  if (ok) return launcher;
+  console.log(`The unpacked browser does not start: ${output.trim()}`);
+  rmSync(unpackedFolder, { recursive: true });
   return undefined;
 }

@@ -1,20 +1,24 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { installPackage } from './apt.mjs';
+import { join } from 'node:path';
+import { folderOfPackage, unpackPackage } from './unpack-package.mjs';
+
+const PACKAGE = 'libfaketime';
 
 /**
- * Returns the path of libfaketime, which gives a test process its own clock, or undefined if it is not installed.
+ * Returns the path of libfaketime, which gives a test process its own clock: that of the system, or the one that
+ * {@link ensureFaketime} has unpacked.
  *
  * @returns {string | undefined}
  */
 export function findFaketime() {
-  const libraries = '/usr/lib';
-  if (process.platform !== 'linux' || !existsSync(libraries)) return undefined;
-  return readdirSync(libraries)
-    .map((folder) => `${libraries}/${folder}/faketime/libfaketimeMT.so.1`)
+  if (process.platform !== 'linux') return undefined;
+  return ['/usr/lib', join(folderOfPackage(PACKAGE), 'usr/lib')]
+    .filter((libraries) => existsSync(libraries))
+    .flatMap((libraries) => readdirSync(libraries).map((name) => join(libraries, name, 'faketime/libfaketimeMT.so.1')))
     .find((path) => existsSync(path));
 }
 
-/** Installs libfaketime if possible. Tests that need it are skipped with a message if it is missing. */
+/** Unpacks Debian's package if there is no libfaketime. Without it, tests that need it are skipped. */
 export async function ensureFaketime() {
-  if (process.platform === 'linux' && findFaketime() === undefined) await installPackage('libfaketime', 'libfaketime');
+  if (findFaketime() === undefined) await unpackPackage(PACKAGE, 'libfaketime is not installed.');
 }

@@ -1,10 +1,11 @@
-// `npm test`: every check, all unit tests, and short forms of the rest, from a fresh clone, with a sum on the last line.
-// `npm run test:all`: the same in full, with all browser tests and the full counts of all random tests.
+// `npm test`, `npm run test:system` and `npm run test:all`. They work in a fresh clone, and end with a sum. See test-tiers.mjs.
 // Without a browser, the browser tests count as skipped. `--require-browser` makes that a failure.
+// `--new-seeds` lets the fuzzer start at a random seed.
 import './node-version.mjs';
-import { mkdir, readFile, rm } from 'node:fs/promises';
-import { relative } from 'node:path';
+import { randomInt } from 'node:crypto';
+import { mkdir, rm } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
+import { checkSite } from './check-site.mjs';
 import { runChecks } from './checks.mjs';
 import { ensureChromium, NO_BROWSER } from './chromium.mjs';
 import { ensureEtcd } from './etcd.mjs';
@@ -12,102 +13,28 @@ import { ensureFaketime } from './faketime.mjs';
 import { ensureInstalled } from './install.mjs';
 import { root } from './root.mjs';
 import { runInstalled, runProgram } from './run-program.mjs';
+import { countTests, formatSum, printSlowest, readReport } from './test-report.mjs';
+import { findTestRun } from './test-tiers.mjs';
 
-const { values } = parseArgs({
-  options: { all: { type: 'boolean', default: false }, 'require-browser': { type: 'boolean', default: false } },
-});
+/** @typedef {import('./test-report.mjs').Counts} Counts */
 
-/** The part of their full counts that random tests play, see test/support/scale.ts; and the projects of vitest.config.ts. */
-const { scale, projects, browserProject } = values.all
-  ? { scale: 1, projects: ['unit', 'mocking', 'slow'], browserProject: 'e2e' }
-  : { scale: 0.1, projects: ['unit', 'mocking'], browserProject: 'e2e-main' };
-
-/** How many seeds the fuzzer plays, from 1 on. */
-const fuzzSeeds = values.all ? 15_000 : 500;
-
-/** Only `--all` runs the tests with this tag of vitest.config.ts. */
-const SLOW = 'slow';
 /** Matches no title, so that vitest skips every test and its hooks. */
 const SKIP_ALL = '--testNamePattern=[^\\s\\S]';
-const SLOWEST_SHOWN = 10;
 
-const total = { passed: 0, failed: 0, skipped: 0 };
+const options = readOptions();
+const { tiers, scale, fuzzSeeds, rest } = findTestRun(options.run);
+const isFull = tiers.includes('slow');
 
-/** @param {{ passed: number, failed: number, skipped?: number }} counted */
-function add({ passed, failed, skipped = 0 }) {
-  total.passed += passed;
-  total.failed += failed;
-  total.skipped += skipped;
-}
-
-/**
- * Runs projects of vitest side by side and counts their tests from its report. A file that cannot be loaded and a runner
- * that crashes are failures too.
- *
- * @param {readonly string[]} projects
- * @param {NodeJS.ProcessEnv} env
- * @param {readonly string[]} [args]
- */
-async function runTests(projects, env, args = []) {
-  const report = 'test-results/tests.json';
-  await rm(root + report, { force: true });
-  const named = projects.flatMap((project) => ['--project', project]);
-  const tags = values.all ? [] : [`--tags-filter=!${SLOW}`];
-  const { ok } = await runInstalled(
-    'vitest/vitest.mjs',
-    ['run', ...named, ...tags, ...args, '--reporter=default', '--reporter=json', `--outputFile.json=${report}`],
-    { env: { ...process.env, ...env } },
-  );
-  const files = await readReport(root + report);
-  if (values.all && !args.includes(SKIP_ALL)) printSlowest(files);
-  const counted = countTests(files);
-  if (!ok && counted.failed === 0) {
-    console.log('The tests did not end well, though none of them failed: see above.');
-    counted.failed = 1;
+function readOptions() {
+  const flag = /** @type {const} */ ({ type: 'boolean', default: false });
+  try {
+    return parseArgs({
+      options: { run: { type: 'string', default: 'quick' }, 'require-browser': flag, 'new-seeds': flag },
+    }).values;
+  } catch {
+    console.error('The options are --require-browser and --new-seeds. To run some files: npx vitest run test/raft');
+    process.exit(1);
   }
-  add(counted);
-}
-
-/**
- * @typedef {{ title: string, status: string, tags: string[], duration?: number }} TestReport
- * @typedef {{ name: string, status: string, assertionResults: TestReport[] }} FileReport
- * @param {string} path
- * @returns {Promise<readonly FileReport[]>}
- */
-async function readReport(path) {
-  const text = await readFile(path, 'utf8').catch(() => undefined);
-  return text === undefined ? [] : /** @type {{ testResults: FileReport[] }} */ (JSON.parse(text)).testResults;
-}
-
-/** @param {readonly FileReport[]} files */
-function printSlowest(files) {
-  const tests = files.flatMap(({ name, assertionResults }) =>
-    assertionResults.map(({ title, duration = 0 }) => ({ file: relative(root, name), title, duration })),
-  );
-  console.log('The slowest tests:');
-  for (const { file, title, duration } of tests
-    .sort((one, other) => other.duration - one.duration)
-    .slice(0, SLOWEST_SHOWN)) {
-    console.log(`${(duration / 1000).toFixed(0).padStart(5)} s  ${file}: ${title}`);
-  }
-}
-
-/**
- * @param {readonly FileReport[]} files
- * @returns {{ passed: number, failed: number, skipped: number }}
- */
-function countTests(files) {
-  const counts = { passed: 0, failed: 0, skipped: 0 };
-  for (const file of files) {
-    let failedHere = 0;
-    for (const { status, tags } of file.assertionResults) {
-      if (status === 'passed') counts.passed += 1;
-      else if (status === 'failed') failedHere += 1;
-      else if (values.all || !tags.includes(SLOW)) counts.skipped += 1;
-    }
-    counts.failed += file.status === 'failed' ? Math.max(1, failedHere) : failedHere;
-  }
-  return counts;
 }
 
 /** @param {boolean} ok */
@@ -116,60 +43,87 @@ const once = (ok) => (ok ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 });
 /**
  * Runs a stage under its title and prints how long it took.
  *
- * @template Result
  * @param {string} title
- * @param {() => Promise<Result>} run
- * @returns {Promise<Result>}
+ * @param {() => Promise<Counts>} run
+ * @returns {Promise<Counts>}
  */
 async function stage(title, run) {
-  console.log(`\n== ${title}`);
+  console.log(`== ${title}`);
   const startedMs = Date.now();
-  const result = await run();
-  console.log(`-- ${title}: ${((Date.now() - startedMs) / 1000).toFixed(0)} s`);
-  return result;
+  const counts = await run();
+  console.log(`-- ${title}: ${counts.failed > 0 ? 'FAILED' : 'done'} in ${((Date.now() - startedMs) / 1000).toFixed(0)} s\n`);
+  return counts;
+}
+
+async function buildSite() {
+  const { ok, output } = await runInstalled('vite/bin/vite.js', ['build'], { capture: true });
+  if (!ok) console.log(output.trimEnd());
+  return once(ok);
+}
+
+/**
+ * Browsers, vitest and our own command keep files in these folders, which are in the user's home by default.
+ *
+ * @returns {NodeJS.ProcessEnv}
+ */
+function redirectUserFolders() {
+  const kinds = ['cache', 'config', 'data', 'state'];
+  return Object.fromEntries(kinds.map((kind) => [`XDG_${kind.toUpperCase()}_HOME`, `${root}node_modules/.cache/user/${kind}`]));
+}
+
+/**
+ * Runs vitest and counts the tests from its report. A runner that crashes is a failure too.
+ *
+ * @param {string | undefined} chromium
+ * @param {readonly string[]} args
+ * @returns {Promise<Counts>}
+ */
+async function runTests(chromium, args) {
+  const report = `test-results/${options.run}.json`;
+  await rm(root + report, { force: true });
+  const reporters = ['./scripts/test-progress.mjs', 'minimal', 'json'].map((name) => `--reporter=${name}`);
+  const tags = isFull ? [] : ['--tags-filter=!slow'];
+  const env = { ...redirectUserFolders(), CHROMIUM: chromium, TEST_RUN: options.run, TEST_SCALE: String(scale) };
+  const { ok } = await runInstalled('vitest/vitest.mjs', ['run', ...args, ...tags, ...reporters, `--outputFile.json=${report}`], {
+    env: { ...process.env, ...env },
+  });
+  const files = await readReport(root + report);
+  if (isFull && !args.includes(SKIP_ALL)) printSlowest(files);
+  const counts = countTests(files, tiers);
+  if (ok || counts.failed > 0) return counts;
+  console.log('vitest failed outside of a test: see above.');
+  return { ...counts, failed: 1 };
+}
+
+async function fuzz() {
+  const from = options['new-seeds'] ? randomInt(1_000_000, 2_000_000_000) : fuzzSeeds.from;
+  const args = ['--from', String(from), '--seeds', String(fuzzSeeds.count)];
+  console.log(`npm run fuzz -- ${args.join(' ')}`);
+  return once((await runProgram(process.execPath, ['scripts/fuzz.mjs', ...args])).ok);
 }
 
 await ensureInstalled();
 const chromium = await ensureChromium();
-if (chromium === undefined && values['require-browser']) {
+if (chromium === undefined && options['require-browser']) {
   console.error(NO_BROWSER);
   process.exit(1);
 }
-await ensureEtcd();
-// Only the slow tests change clocks.
-if (values.all) await ensureFaketime();
+if (tiers.includes('system')) await ensureEtcd();
+if (isFull) await ensureFaketime();
 await mkdir(`${root}test-results`, { recursive: true });
 
-const isBuilt = await stage('Build', async () => {
-  const { ok, output } = await runInstalled('vite/bin/vite.js', ['build'], { capture: true });
-  console.log(ok ? 'site       passed' : `site       FAILED\n${output.trimEnd()}`);
-  add(once(ok));
-  return ok;
-});
-
-// The checks use the processor while tests wait for timers and disks. Their lines are printed at the end.
-/** @type {string[]} */
-const checkLines = [];
-const checked = runChecks({ atOnce: 1, print: (text) => checkLines.push(text) });
-
-const hasBrowserTests = isBuilt && chromium !== undefined;
-const env = { CHROMIUM: chromium, TEST_SCALE: String(scale) };
-await stage('Tests', () => runTests(hasBrowserTests ? [...projects, browserProject] : projects, env));
-if (isBuilt && !hasBrowserTests) {
-  await stage('Skipped browser tests', () => runTests([browserProject], env, [SKIP_ALL]));
+/** @type {Counts[]} */
+const counts = [];
+if (isFull || (await checkSite()) !== 'fresh') counts.push(await stage('Build', buildSite));
+const isBuilt = counts.every(({ failed }) => failed === 0);
+counts.push(await stage('Tests', () => runTests(chromium, isBuilt && chromium !== undefined ? [] : ['--project=!e2e'])));
+if (isBuilt && chromium === undefined) {
+  counts.push(await stage('Skipped browser tests', () => runTests(chromium, ['--project=e2e', SKIP_ALL])));
 }
+counts.push(await stage('Fuzz', fuzz));
+if (isFull) counts.push(await stage('Checks', runChecks));
 
-await stage('Fuzz', async () => {
-  const { ok } = await runProgram(process.execPath, ['scripts/fuzz.mjs', '--seeds', String(fuzzSeeds)]);
-  add(once(ok));
-});
-
-await stage('Checks', async () => {
-  add(await checked);
-  console.log(checkLines.join('\n'));
-});
-
-if (chromium === undefined) console.log(`\n${NO_BROWSER} The browser tests were skipped.`);
-const skipped = total.skipped > 0 ? `, ${total.skipped} skipped` : '';
-console.log(`\n${total.passed} passed, ${total.failed} failed${skipped}`);
-process.exit(total.failed > 0 ? 1 : 0);
+if (chromium === undefined) console.log(`The browser tests were skipped. ${NO_BROWSER}`);
+if (rest !== undefined) console.log(rest);
+console.log(formatSum(counts));
+process.exit(counts.some(({ failed }) => failed > 0) ? 1 : 0);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
-import { findOnPath } from '../../scripts/apt.mjs';
+import { findOnPath } from '../../scripts/find-program.mjs';
 import { findEtcd } from '../../scripts/etcd.mjs';
 import { EtcdClient } from '../../src/etcd/etcd-client.ts';
 import { LocalEtcdCluster } from '../../src/etcd/local-cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listBrowserPaths } from '../../scripts/chromium.mjs';
+import { chooseInstallCommand, listBrowserPaths } from '../../scripts/chromium.mjs';
 
 it('looks for Chrome and Edge among the applications of macOS, also those of the user', () => {
   expect(listBrowserPaths('darwin', { HOME: '/Users/ada' })).toEqual(
@@ -18,4 +18,10 @@ it('looks for Chrome and Edge in the program folders of Windows', () => {
       'C:\\Users\\ada\\AppData\\Local\\Google\\Chrome\\Application\\chrome.exe',
     ]),
   );
+});
+
+it('names the command of this system that installs a browser', () => {
+  expect(chooseInstallCommand('linux', (program) => program === 'dnf')).toBe('sudo dnf install chromium');
+  expect(chooseInstallCommand('linux', (program) => program === 'apt-get')).toBe('sudo apt-get install chromium');
+  expect(chooseInstallCommand('darwin', () => false)).toBe('brew install --cask google-chrome');
 });

@@ -3,7 +3,7 @@ import { playRun } from '../../src/sim/simulator.ts';
 import { playScenario, transcriptOf, scenarioFiles } from '../support/scenario.ts';
 import { watchOver } from '../support/watched.ts';
 
-// `npx vitest run --project unit test/sim/scenarios.test.ts -u` writes the transcripts anew: read what changed in them.
+// `npx vitest run test/sim/scenarios.test.ts -u` writes the transcripts anew: read what changed in them.
 test.each(scenarioFiles().map((file) => [file.name, file] as const))(
   '%s goes as its transcript says',
   async (_, { scenario, transcriptPath }) => {

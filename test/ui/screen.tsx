@@ -1,4 +1,4 @@
-import { act, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { vi } from 'vitest';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
@@ -7,6 +7,7 @@ import { PlaygroundContext } from '../../src/ui/state/hooks.ts';
 import { type WiredPlayground, wirePlayground } from '../../src/ui/state/playground.ts';
 import { eventually } from '../support/eventually.ts';
 import { createFrameScheduler } from '../../src/ui/state/frame-scheduler.ts';
+import { act } from './act.ts';
 
 /** A part of the screen with a simulated cluster, drawn in happy-dom. The test controls the time. */
 export interface TestScreen {
@@ -50,7 +51,7 @@ class InitialResizeObserver {
 }
 
 export async function drawScreen(part: ReactNode, seed = 7): Promise<TestScreen> {
-  Object.assign(globalThis, { IS_REACT_ACT_ENVIRONMENT: true, ResizeObserver: InitialResizeObserver });
+  Object.assign(globalThis, { ResizeObserver: InitialResizeObserver });
   for (const [name, value] of Object.entries({
     offsetWidth: WIDTH,
     offsetHeight: HEIGHT,

@@ -8,7 +8,7 @@ import { defaultRunConfig, type Run, type RunConfig } from '../../../src/timelin
 import { Timeline } from '../../../src/timeline/timeline.ts';
 import { sampleTraces } from '../../../src/ui/state/runs/files.ts';
 
-// The sample traces that the page offers. `npx vitest run --project unit test/check/traces/samples.test.ts --update`
+// The sample traces that the page offers. `npx vitest run test/check/traces/samples.test.ts --update`
 // updates them.
 
 function write(key: string, value: string, atUs: number, node?: string): TimedAction {

@@ -94,8 +94,7 @@ describe('A second connection of a pair', () => {
     expect(await dial(n2, 'n1', 2)).toBe(409);
     for (const client of server.clients) client.terminate();
     server.close();
-    await eventually('the first one has ended', () => n2.transport.findNode('n1') === undefined || undefined);
-    expect(await dial(n2, 'n1', 2)).toBeInstanceOf(WebSocket);
+    await expect.poll(() => dial(n2, 'n1', 2)).toBeInstanceOf(WebSocket);
     await eventually('it replaces the first', () => (n2.transport.status()[0]?.connections === 2 ? true : undefined));
   });
 });

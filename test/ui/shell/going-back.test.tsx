@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ClockStatus } from '../../../src/cluster/cluster-control.ts';
 import { Headline } from '../../../src/ui/views/stage/stage-words.tsx';
 import { drawScreen, type TestScreen } from '../screen.tsx';
+import { act } from '../act.ts';
 
 let screen: TestScreen;
 beforeEach(async () => {

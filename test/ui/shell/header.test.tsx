@@ -1,11 +1,11 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { sabotageCatalog } from '../../../src/raft/sabotage.ts';
 import { Header } from '../../../src/ui/shell/header.tsx';
 import { openPlace } from '../../../src/ui/state/places.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 import { drawScreen, type TestScreen } from '../screen.tsx';
+import { act } from '../act.ts';
 
 const SENTENCE = 'A live Raft cluster. Try to break it.';
 

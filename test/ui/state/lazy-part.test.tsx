@@ -1,9 +1,10 @@
 // @vitest-environment happy-dom
-import { act, type FunctionComponent } from 'react';
+import type { FunctionComponent } from 'react';
 import { afterEach, expect, test } from 'vitest';
 import { useShown } from '../../../src/ui/state/hooks.ts';
 import { lazyPart } from '../../../src/ui/state/lazy-part.tsx';
 import { drawScreen, type TestScreen } from '../screen.tsx';
+import { act } from '../act.ts';
 
 let screen: TestScreen | undefined;
 afterEach(async () => {

@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { act, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { details } from '../../../src/learn/stories/picture.ts';
 import { type Emphasis, EmphasisContext, findLabel, NO_EMPHASIS } from '../../../src/ui/state/emphasis.ts';
@@ -16,6 +16,7 @@ import { Stage } from '../../../src/ui/views/stage/stage.tsx';
 import type { DrawingContext } from '../../../src/ui/widgets/svg-context.ts';
 import { drawScreen, type TestScreen } from '../screen.tsx';
 import { Drawing } from './stage/drawing.tsx';
+import { act } from '../act.ts';
 
 const LABEL = 'Ann pays 5 for a large coffee';
 const labels = { 'ann=5': LABEL };

@@ -1,11 +1,11 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
 import { sabotageNames } from '../../../../src/raft/rules.ts';
 import { sabotageCatalog } from '../../../../src/raft/sabotage.ts';
 import type { RunConfig } from '../../../../src/timeline/run/run.ts';
 import { SabotageDialog } from '../../../../src/ui/features/checks/sabotage-dialog.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let drawn: TestScreen;
 afterEach(() => drawn.dispose());

@@ -1,11 +1,11 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { describe, expect, test } from 'vitest';
 import { parseCommandLine } from '../../../../src/cluster/commands/parse.ts';
 import { WriteBox } from '../../../../src/ui/features/client/client-panel.tsx';
 import { suggestStarters } from '../../../../src/ui/features/client/suggestions.ts';
 import type { TestScreen } from '../../screen.tsx';
 import { drawForTest, leaderIn, texts, withKey } from '../../with-key.ts';
+import { act } from '../../act.ts';
 
 const field = ({ root }: TestScreen): HTMLInputElement | null => root.querySelector('.command-line input');
 const lines = ({ root }: TestScreen) => texts(root.querySelectorAll('.latest-lines .request'));

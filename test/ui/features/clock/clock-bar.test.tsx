@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ClockBar } from '../../../../src/ui/features/clock/clock-bar.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 describe('The clock bar', () => {
   let screen: TestScreen;

@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
 import { UndoButton } from '../../../../src/ui/features/clock/undo-button.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let drawn: TestScreen;
 afterEach(() => drawn.dispose());

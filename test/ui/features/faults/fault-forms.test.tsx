@@ -1,10 +1,10 @@
 // @vitest-environment happy-dom
 import { DropdownMenu } from 'radix-ui';
-import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
 import { FaultForms } from '../../../../src/ui/features/faults/fault-forms.tsx';
 import { FaultItems } from '../../../../src/ui/views/actions/cluster-items.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let drawn: TestScreen;
 afterEach(() => drawn.dispose());

@@ -1,10 +1,10 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodeIds } from '../../../../src/timeline/run/world.ts';
 import { Invitation } from '../../../../src/ui/features/invitations/invitation.tsx';
 import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 const scene = layOut(nodeIds(5), [], ['c1'], emptyRoom({ x: 0, y: 0, width: 900, height: 600 }));
 let screen: TestScreen;

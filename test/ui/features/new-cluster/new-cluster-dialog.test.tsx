@@ -1,10 +1,10 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
 import { configForRegions } from '../../../../src/timeline/run/region-presets.ts';
 import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../../../src/timeline/run/run.ts';
 import { NewClusterDialog, switchesOf } from '../../../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let screen: TestScreen | undefined;
 afterEach(async () => {

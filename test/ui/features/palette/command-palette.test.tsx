@@ -1,10 +1,10 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { ClockBar } from '../../../../src/ui/features/clock/clock-bar.tsx';
 import { MAX_LISTED } from '../../../../src/ui/features/palette/palette-items.ts';
 import { PaletteOpener } from '../../../../src/ui/shell/palette-opener.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act, actAtOnce } from '../../act.ts';
 
 let screen: TestScreen | undefined;
 afterEach(async () => {
@@ -29,13 +29,13 @@ describe('the command palette', () => {
     );
     screen = drawn;
     const { playing } = (await drawn.control.status()).clock;
-    act(() => {
+    actAtOnce(() => {
       document.body.dispatchEvent(
         new KeyboardEvent('keydown', { key: 'k', ctrlKey: true, bubbles: true, cancelable: true }),
       );
     });
     expect(input()).toBeNull();
-    act(() => {
+    actAtOnce(() => {
       for (const key of [' ', 'h', 'e', 'x', 'Backspace', 'a']) {
         document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, cancelable: true }));
       }

@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { DiagramPanel } from '../../../../src/ui/views/diagram/diagram-panel.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 describe('The playhead', () => {
   let screen: TestScreen;

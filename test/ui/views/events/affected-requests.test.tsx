@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, expect, test, vi } from 'vitest';
 import { EventsPanel } from '../../../../src/ui/views/events/events-panel.tsx';
 import { LeaderChangeList } from '../../../../src/ui/views/events/leader-change-list.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 /** The button of the second change of leader. */
 const AFTER_KILL = '.affected-button:not([title*="term 1 "])';

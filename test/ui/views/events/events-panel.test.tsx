@@ -1,10 +1,10 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { leaderOf } from '../../../../src/timeline/view/selectors.ts';
 import { EventsPanel } from '../../../../src/ui/views/events/events-panel.tsx';
 import { ROW_PX } from '../../../../src/ui/views/events/use-wrapped-rows.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let screen: TestScreen | undefined;
 afterEach(async () => {

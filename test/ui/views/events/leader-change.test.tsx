@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, expect, test } from 'vitest';
 import { usePlayground } from '../../../../src/ui/state/hooks.ts';
 import { LeaderChangeCost } from '../../../../src/ui/views/events/leader-change.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let drawn: TestScreen;
 afterEach(() => drawn.dispose());

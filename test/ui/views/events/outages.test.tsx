@@ -1,9 +1,9 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LeaderChangeList } from '../../../../src/ui/views/events/leader-change-list.tsx';
 import { ClientPanel } from '../../../../src/ui/features/client/client-panel.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let drawn: TestScreen;
 let leader: string;

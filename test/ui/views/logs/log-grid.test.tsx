@@ -1,12 +1,13 @@
 // @vitest-environment happy-dom
 import fc from 'fast-check';
 import { List } from 'immutable';
-import { act, useEffect, useRef } from 'react';
+import { useEffect, useRef } from 'react';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Entry } from '../../../../src/raft/types.ts';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
 import { spanOf, useScrolledSpan } from '../../../../src/ui/widgets/scrolling.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let screen: TestScreen | undefined;
 afterEach(async () => {

@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, describe, expect, test } from 'vitest';
 import { LogsPanel } from '../../../../src/ui/views/logs/logs-panel.tsx';
 import { drawForTest, leaderIn, removeFollower, texts, withKey } from '../../with-key.ts';
+import { act } from '../../act.ts';
 
 afterEach(() => localStorage.clear());
 

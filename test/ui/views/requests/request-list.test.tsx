@@ -1,8 +1,8 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { expect, onTestFinished, test } from 'vitest';
 import { RequestList } from '../../../../src/ui/views/requests/request-list.tsx';
 import { drawScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 test('a write that two leaders have appended is called logged twice and applied once', async () => {
   const screen = await drawScreen(<RequestList />);

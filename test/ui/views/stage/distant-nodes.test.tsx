@@ -1,5 +1,4 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, expect, test, vi } from 'vitest';
 import { parseCommandLine } from '../../../../src/cluster/commands/parse.ts';
 import { runCommand } from '../../../../src/cluster/commands/run.ts';
@@ -10,6 +9,7 @@ import { LeaderChangeList } from '../../../../src/ui/views/events/leader-change-
 import { captionOf } from '../../../../src/ui/narration/caption.ts';
 import { headlineOf } from '../../../../src/ui/narration/headline.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let drawn: TestScreen;
 afterEach(async () => {

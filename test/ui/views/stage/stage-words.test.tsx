@@ -1,10 +1,10 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { captionOf } from '../../../../src/ui/narration/caption.ts';
 import { headlineOf } from '../../../../src/ui/narration/headline.ts';
 import { Caption } from '../../../../src/ui/views/stage/stage-words.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let screen: TestScreen;
 let leader: string;

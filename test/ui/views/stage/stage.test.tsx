@@ -1,5 +1,4 @@
 // @vitest-environment happy-dom
-import { act } from 'react';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { View } from '../../../../src/timeline/view/view.ts';
 import { halves } from '../../../../src/ui/views/actions/cluster-actions.ts';
@@ -8,6 +7,7 @@ import { chipOf } from '../../../../src/ui/views/stage/message-chip.ts';
 import { findWaves } from '../../../../src/ui/views/stage/moments.tsx';
 import { Drawing } from './drawing.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
+import { act } from '../../act.ts';
 
 let screen: TestScreen;
 let leader: string;

@@ -1,0 +1,31 @@
+/** @typedef {import('vitest/node').Reporter} Reporter */
+
+/** Output that is not a terminal gets this many lines of progress. */
+const LINES = 5;
+
+/**
+ * A reporter for vitest that prints how many files have ended, and names a file as soon as it fails.
+ *
+ * @implements {Reporter}
+ */
+export default class TestProgress {
+  #startedMs = Date.now();
+  #files = 0;
+  #ended = 0;
+
+  /** @param {readonly unknown[]} files */
+  onTestRunStart(files) {
+    this.#files = files.length;
+  }
+
+  /** @param {import('vitest/node').TestModule} file */
+  onTestModuleEnd(file) {
+    this.#ended += 1;
+    const clear = process.stdout.isTTY ? '\r\x1b[K' : '';
+    if (!file.ok()) console.log(`${clear}FAILED ${file.relativeModuleId}`);
+    const line = `${this.#ended} of ${this.#files} files, ${((Date.now() - this.#startedMs) / 1000).toFixed(0)} s`;
+    const partOf = (/** @type {number} */ ended) => Math.floor((ended * LINES) / this.#files);
+    if (process.stdout.isTTY) process.stdout.write(`${clear}${line}${this.#ended === this.#files ? '\n' : '\r'}`);
+    else if (partOf(this.#ended) > partOf(this.#ended - 1)) console.log(line);
+  }
+}

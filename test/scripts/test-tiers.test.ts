@@ -1,0 +1,45 @@
+import { readdirSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { countTests, formatSum } from '../../scripts/test-report.mjs';
+import { findTestRun, tierOf } from '../../scripts/test-tiers.mjs';
+
+const files = readdirSync(new URL('..', import.meta.url), { recursive: true, encoding: 'utf8' })
+  .map((path) => path.replaceAll('\\', '/'))
+  .filter((path) => /\.test\.tsx?$/.test(path));
+
+it.each([
+  ['test/raft/commit.test.ts', 'quick'],
+  ['test/server/system/locks.test.ts', 'quick'],
+  ['test/ui/header.system.test.tsx', 'system'],
+  ['test/e2e/map.slow.test.ts', 'slow'],
+])('%s is in the tier %s', (path, tier) => {
+  expect(tierOf(path)).toBe(tier);
+});
+
+it('no test file has a misspelt tier, which would make it a quick one', () => {
+  expect(files.filter((path) => !/(?:^|\/)[a-z\d-]+(?:\.system|\.slow)?\.test\.tsx?$/.test(path))).toEqual([]);
+});
+
+it('every top folder of tests has quick ones', () => {
+  const folderOf = (path: string): string | undefined => path.split('/')[0];
+  const quick = new Set(files.filter((path) => tierOf(path) === 'quick').map(folderOf));
+  expect(files.map(folderOf).filter((folder) => !quick.has(folder))).toEqual([]);
+});
+
+it('the quick and the system run share no tier and no seed, and the full run has all tiers', () => {
+  const [quick, system] = [findTestRun('quick'), findTestRun('system')];
+  expect([...quick.tiers, ...system.tiers, 'slow']).toEqual(findTestRun('all').tiers);
+  expect(system.fuzzSeeds.from).toBe(quick.fuzzSeeds.from + quick.fuzzSeeds.count);
+});
+
+it('the sum counts a file that cannot be loaded as a failure, and a slow test of another tier not at all', () => {
+  const test = (status: string, ...tags: string[]) => ({ title: status, status, tags });
+  const report = [
+    { name: 'a', status: 'passed', assertionResults: [test('passed'), test('skipped'), test('skipped', 'slow')] },
+    { name: 'b', status: 'failed', assertionResults: [] },
+    { name: 'c', status: 'failed', assertionResults: [test('failed'), test('failed')] },
+  ];
+  expect(formatSum([countTests(report, ['quick']), { passed: 1, failed: 0 }])).toBe('2 passed, 3 failed, 1 skipped');
+  expect(countTests(report, ['quick', 'system', 'slow']).skipped).toBe(2);
+  expect(formatSum([{ passed: 1, failed: 0 }])).toBe('1 passed, 0 failed');
+});
