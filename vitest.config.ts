@@ -39,7 +39,11 @@ export default defineConfig({
     projects: [
       // To load the modules anew for each file takes as long as the tests.
       { plugins: [react()], extends: true, test: { ...select('unit'), setupFiles, isolate: false } },
-      { plugins: [react()], extends: true, test: { ...select('dom'), setupFiles: [...setupFiles, 'test/ui/fail-on-warnings.ts'], isolate: false } },
+      {
+        plugins: [react()],
+        extends: true,
+        test: { ...select('dom'), setupFiles: [...setupFiles, 'test/ui/fail-on-warnings.ts'], isolate: false },
+      },
       // A mock does not reach modules that an earlier file has loaded, so these files get modules of their own.
       { plugins: [react()], extends: true, test: { ...select('mocking'), setupFiles } },
       // A real browser on the built site: run `npm run build` first.

@@ -3,7 +3,7 @@ import { measureCommand, reportWithLimit } from './exam-command.ts';
 import type { Report } from './report.ts';
 
 const SUBJECT = 'test/exam/go-lab/subject';
-/** As in test/exam/go-lab/subject.test.ts. */
+/** As in test/exam/go-lab/subject.slow.test.ts. */
 const NOT_REACHED = 1;
 const MAX_SECONDS = 60;
 const MAX_MB = 1_000;

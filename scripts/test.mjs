@@ -51,7 +51,9 @@ async function stage(title, run) {
   console.log(`== ${title}`);
   const startedMs = Date.now();
   const counts = await run();
-  console.log(`-- ${title}: ${counts.failed > 0 ? 'FAILED' : 'done'} in ${((Date.now() - startedMs) / 1000).toFixed(0)} s\n`);
+  console.log(
+    `-- ${title}: ${counts.failed > 0 ? 'FAILED' : 'done'} in ${((Date.now() - startedMs) / 1000).toFixed(0)} s\n`,
+  );
   return counts;
 }
 
@@ -68,7 +70,9 @@ async function buildSite() {
  */
 function redirectUserFolders() {
   const kinds = ['cache', 'config', 'data', 'state'];
-  return Object.fromEntries(kinds.map((kind) => [`XDG_${kind.toUpperCase()}_HOME`, `${root}node_modules/.cache/user/${kind}`]));
+  return Object.fromEntries(
+    kinds.map((kind) => [`XDG_${kind.toUpperCase()}_HOME`, `${root}node_modules/.cache/user/${kind}`]),
+  );
 }
 
 /**
@@ -84,9 +88,13 @@ async function runTests(chromium, args) {
   const reporters = ['./scripts/test-progress.mjs', 'minimal', 'json'].map((name) => `--reporter=${name}`);
   const tags = isFull ? [] : ['--tags-filter=!slow'];
   const env = { ...redirectUserFolders(), CHROMIUM: chromium, TEST_RUN: options.run, TEST_SCALE: String(scale) };
-  const { ok } = await runInstalled('vitest/vitest.mjs', ['run', ...args, ...tags, ...reporters, `--outputFile.json=${report}`], {
-    env: { ...process.env, ...env },
-  });
+  const { ok } = await runInstalled(
+    'vitest/vitest.mjs',
+    ['run', ...args, ...tags, ...reporters, `--outputFile.json=${report}`],
+    {
+      env: { ...process.env, ...env },
+    },
+  );
   const files = await readReport(root + report);
   if (isFull && !args.includes(SKIP_ALL)) printSlowest(files);
   const counts = countTests(files, tiers);
@@ -116,7 +124,9 @@ await mkdir(`${root}test-results`, { recursive: true });
 const counts = [];
 if (isFull || (await checkSite()) !== 'fresh') counts.push(await stage('Build', buildSite));
 const isBuilt = counts.every(({ failed }) => failed === 0);
-counts.push(await stage('Tests', () => runTests(chromium, isBuilt && chromium !== undefined ? [] : ['--project=!e2e'])));
+counts.push(
+  await stage('Tests', () => runTests(chromium, isBuilt && chromium !== undefined ? [] : ['--project=!e2e'])),
+);
 if (isBuilt && chromium === undefined) {
   counts.push(await stage('Skipped browser tests', () => runTests(chromium, ['--project=e2e', SKIP_ALL])));
 }

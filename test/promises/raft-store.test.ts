@@ -5,7 +5,7 @@ import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../src/serv
 import { reservePorts } from '../support/free-ports.ts';
 import { expected, TOKEN, unpackDataFolders } from './fixtures.ts';
 
-// test/server/raft-store.test.ts checks that programs find the packed package by `import` and `require`.
+// test/server/raft-store.system.test.ts checks that programs find the packed package by `import` and `require`.
 
 async function expectError(failing: Promise<unknown>, code: string, outcome: string): Promise<void> {
   await expect(failing).rejects.toBeInstanceOf(RaftStoreError);

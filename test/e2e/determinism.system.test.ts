@@ -7,7 +7,7 @@ import { smallRuns } from '../support/random-run.ts';
 import { scaled } from '../support/scale.ts';
 import { getEvents, getRun, getStatus, openPlayground, playUntil, stopClock, toPlainData } from './playground.ts';
 
-/** The runs that test/cluster/workers/worker-engine.test.ts plays in Node.js, and how many the page plays before they are compared. */
+/** The runs that test/cluster/workers/worker-engine.system.test.ts plays in Node.js, and how many the page plays before they are compared. */
 const small = smallRuns().slice(0, scaled(200));
 const BATCH = 20;
 
