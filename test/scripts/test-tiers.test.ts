@@ -20,10 +20,10 @@ it('no test file has a misspelt tier, which would make it a quick one', () => {
   expect(files.filter((path) => !/(?:^|\/)[a-z\d-]+(?:\.system|\.slow)?\.test\.tsx?$/.test(path))).toEqual([]);
 });
 
-it('every top folder of tests has quick ones', () => {
+it('every folder of src has quick tests', () => {
   const folderOf = (path: string): string | undefined => path.split('/')[0];
   const quick = new Set(files.filter((path) => tierOf(path) === 'quick').map(folderOf));
-  expect(files.map(folderOf).filter((folder) => !quick.has(folder))).toEqual([]);
+  expect(readdirSync(new URL('../../src', import.meta.url)).filter((folder) => !quick.has(folder))).toEqual([]);
 });
 
 it('the quick and the system run share no tier and no seed, and the full run has all tiers', () => {

@@ -112,7 +112,7 @@ export class ProcessClients {
   report(what: string): void {
     const { committed, failed, unknown } = this.tally;
     const read = this.#leaseReads === 0 ? '' : `, and ${this.#leaseReads} reads by lease`;
-    process.stdout.write(`${what}; requests: ${committed} committed, ${failed} failed, ${unknown} unknown${read}\n`);
+    console.log(`${what}; requests: ${committed} committed, ${failed} failed, ${unknown} unknown${read}`);
   }
 
   #newClient(id: string, nodes: readonly NodeId[], deadlineUs = DEADLINE_US): Client {

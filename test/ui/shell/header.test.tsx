@@ -45,6 +45,6 @@ test('the header does not name the cluster of Play above a story', async () => {
   await act(() => drawn.playground.actions.clusters.showFile(createSimulatedCluster({ seed: 3 }), 'No leader'));
   await drawn.until(() => drawn.root.querySelector('.header-title'));
   onTestFinished(() => openPlace('play'));
-  act(() => openPlace('learn'));
+  await act(() => openPlace('learn'));
   expect(drawn.text('.header-tagline')).toBe(SENTENCE);
 });
