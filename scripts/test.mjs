@@ -109,7 +109,7 @@ async function fuzz() {
   console.log(`npm run fuzz -- ${args.join(' ')}`);
   // A short run needs no progress, and of its statistics only the first line.
   const { ok, output } = await runProgram(process.execPath, ['scripts/fuzz.mjs', ...args], { capture: !isFull });
-  if (!isFull) console.log(ok ? /^.* events checked\.$/m.exec(output)?.[0] ?? '' : output.trimEnd());
+  if (!isFull) console.log(ok ? (/^.* events checked\.$/m.exec(output)?.[0] ?? '') : output.trimEnd());
   return once(ok);
 }
 
