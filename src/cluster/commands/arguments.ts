@@ -15,8 +15,8 @@ export interface Arguments {
   readonly leader: NodeId | undefined;
   /** Undefined where regions are not known. */
   readonly world: World | undefined;
-  /** See {@link passOver}. */
-  readonly isStrict: boolean;
+  /** Collects the words that have no effect, see {@link passOver}. */
+  readonly ignored: Word[];
 }
 
 /** `parseCommandLine` catches it and returns its message. */
@@ -26,11 +26,9 @@ export function usageError({ help }: Arguments, what: string): CommandParseError
   return new CommandParseError(`${help.name} ${what}, for example ${help.example}.`);
 }
 
-/** Declares words that have no effect. The shell refuses them. The page and stories accept them, because saved lines can have them. */
-export function passOver({ isStrict }: Arguments, words: readonly Word[]): void {
-  if (!isStrict || words.length === 0) return;
-  const text = truncate(words.map((word) => word.text).join(' '));
-  throw new CommandParseError(`“${text}” would have no effect in this line, so leave it out.`);
+/** Declares words that have no effect. They are no error, because scripts and saved lines can have them. */
+export function passOver({ ignored }: Arguments, words: readonly Word[]): void {
+  ignored.push(...words);
 }
 
 /** A parser for a command that is its verb alone. */
@@ -189,8 +187,7 @@ export function parseLateness(given: Arguments, words: readonly Word[]): Latenes
   const chance = parsePercentage(given, words.slice(0, apart));
   const rest = words.slice(apart);
   if (chance > 0) return { chance, delay: parseDelay(given, rest) };
-  // `0% 400 200` is complete, although no message gets the delay.
-  if (given.isStrict && rest.length > 0) parseDelay(given, rest);
+  passOver(given, rest);
   return notLate;
 }
 

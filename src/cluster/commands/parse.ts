@@ -1,6 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { World } from '../../timeline/run/world.ts';
-import { type Arguments, CommandParseError, splitWords } from './arguments.ts';
+import { type Arguments, CommandParseError, splitWords, truncate, type Word } from './arguments.ts';
 import { describeUnknownCommand, findCommandOfLine } from './catalog.ts';
 import type { Command } from './command.ts';
 
@@ -9,12 +9,19 @@ export type ParsedLine = { readonly command: Command } | { readonly error: strin
 
 /** Parses a typed line: `x=5`, `kill 3`, `split 1 2 | 3 4 5`. A node is written `3`, `n3` or `leader`. */
 export function parseCommandLine(text: string, nodes: readonly NodeId[], leader?: NodeId, world?: World): ParsedLine {
-  return parseLine(text, { nodes, leader, world, isStrict: false });
+  return parseLine(text, { nodes, leader, world, ignored: [] });
 }
 
-/** As {@link parseCommandLine}, but refuses words that would have no effect, such as `on 1` in `get x on 1 on 2`. */
-export function parseStrictly(text: string, nodes: readonly NodeId[], leader?: NodeId): ParsedLine {
-  return parseLine(text, { nodes, leader, world: undefined, isStrict: true });
+/** As {@link parseCommandLine}, with a `note` on words that have no effect, such as `on 1` in `get x on 1 on 2`. */
+export function parseWithNote(
+  text: string,
+  nodes: readonly NodeId[],
+  leader?: NodeId,
+): ParsedLine & { readonly note?: string } {
+  const ignored: Word[] = [];
+  const parsed = parseLine(text, { nodes, leader, world: undefined, ignored });
+  if (ignored.length === 0) return parsed;
+  return { ...parsed, note: `“${truncate(ignored.map((word) => word.text).join(' '))}” has no effect in this line.` };
 }
 
 function parseLine(text: string, context: Omit<Arguments, 'help' | 'words'>): ParsedLine {

@@ -27,6 +27,7 @@ const rows: readonly Row[] = [
   ['cas x 5 6 on 2', 'Nothing was written: x is 57.', 'the key has the value "57"', EXIT.no],
   ['cas x 57 6 on 1', 'x is 6.', 'OK'],
   ['get x via stale on 3 not-before seen', 'x is 6.', '6\n'],
+  ['get x on 2 on 1', 'x is 6.', '“on 2” has no effect in this line.\n6\n'],
   ['get x via lease on 1', 'because the leader held no lease', 'because the leader held no lease'],
   // A simulated follower refuses a read that only the leader can answer.
   ['get x via lease on 2', 'failed: n2', 'Read via follower instead of lease.'],
@@ -142,7 +143,6 @@ describe('the shell', () => {
   });
 
   it.each([
-    ['get x on 1 on 2', '“on 1” would have no effect in this line, so leave it out.\n'],
     ['status on 2', 'Type “status” without further words.\n'],
     ['keys x on 2', 'Type “keys [PREFIX]” without further words.\n'],
     ['pause', 'This command works only in the playground, on a simulated cluster.\n'],

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { commandRecords, findCommand } from '../../../src/cluster/commands/catalog.ts';
 import type { Command } from '../../../src/cluster/commands/command.ts';
-import { parseCommandLine, parseStrictly } from '../../../src/cluster/commands/parse.ts';
+import { parseCommandLine, parseWithNote } from '../../../src/cluster/commands/parse.ts';
 import { commandOf, nameOf, printCommand } from '../../../src/cluster/commands/print.ts';
 import { unsupportedReason } from '../../../src/cluster/remote/remote-actions.ts';
 import type { Operation } from '../../../src/kv/command.ts';
@@ -88,16 +88,11 @@ describe('printing and parsing', () => {
     ['get x via log on 1 via stale', 'via log'],
     ['reorder off 300', '300'],
     ['help kill 3', '3'],
-  ])('only the strict parser refuses “%s”', (line, idle) => {
-    expect(parseCommandLine(line, nodes)).toHaveProperty('command');
-    expect(parseStrictly(line, nodes)).toEqual({
-      error: `“${idle}” would have no effect in this line, so leave it out.`,
-    });
-  });
-
-  test('the strict parser accepts a delay after 0%, but no other words', () => {
-    expect(parseStrictly('replay 0% 300 200', nodes)).toHaveProperty('command');
-    expect(parseStrictly('replay 0% soon', nodes)).toHaveProperty('error');
+    ['replay 0% soon', 'soon'],
+  ])('“%s” is valid, with a note on “%s”', (line, idle) => {
+    const parsed = parseCommandLine(line, nodes);
+    expect(parsed).toHaveProperty('command');
+    expect(parseWithNote(line, nodes)).toEqual({ ...parsed, note: `“${idle}” has no effect in this line.` });
   });
 });
 

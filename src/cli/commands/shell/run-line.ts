@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
-import { parseStrictly } from '../../../cluster/commands/parse.ts';
+import { parseWithNote } from '../../../cluster/commands/parse.ts';
 import type { Operation } from '../../../kv/command.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import type { HttpClient, HttpRequest } from '../../../server/net/http-client.ts';
@@ -48,8 +48,9 @@ export async function runLine(text: string, context: ShellContext): Promise<numb
     }
     const [, prefix] = /^keys(?:\s+(\S+))?$/.exec(text) ?? [];
     if (prefix !== undefined || text === 'keys') return await listKeys(client, terminal, flags, prefix);
-    const parsed = parseStrictly(text, nodesOf(members), members.leader ?? undefined);
+    const parsed = parseWithNote(text, nodesOf(members), members.leader ?? undefined);
     if ('error' in parsed) throw new CommandError(describeMisusedOwnCommand(text) ?? parsed.error, EXIT.invalid);
+    if (parsed.note !== undefined) terminal.note(`${parsed.note}\n`);
     return await runCommand(parsed.command, context);
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
