@@ -26,7 +26,8 @@ afterEach(async () => {
 });
 
 async function startServer(id: string, config: string, tls?: TlsCredentials): Promise<NodeServer> {
-  const timeouts = 'electionTimeoutMs: { min: 50, max: 100 }\nheartbeatMs: 10\n';
+  // On a busy machine, a follower with shorter timeouts forgets its leader and refuses requests.
+  const timeouts = 'electionTimeoutMs: { min: 1000, max: 1200 }\nheartbeatMs: 50\n';
   const read = parseConfig(`${config}${timeouts}`, join(folder, 'cluster.yml'), {});
   if ('error' in read) throw new Error(read.error);
   const logger = pino({ level: 'silent' });
