@@ -27,6 +27,7 @@ const select = (name: Project): { name: Project; include: string[] } => ({
 });
 
 const setupFiles = ['test/setup.ts'];
+const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts'];
 
 export default defineConfig({
   test: {
@@ -42,10 +43,10 @@ export default defineConfig({
       {
         plugins: [react()],
         extends: true,
-        test: { ...select('dom'), setupFiles: [...setupFiles, 'test/ui/fail-on-warnings.ts'], isolate: false },
+        test: { ...select('dom'), setupFiles: domSetupFiles, isolate: false },
       },
       // A mock does not reach modules that an earlier file has loaded, so these files get modules of their own.
-      { plugins: [react()], extends: true, test: { ...select('mocking'), setupFiles } },
+      { plugins: [react()], extends: true, test: { ...select('mocking'), setupFiles: domSetupFiles } },
       // A real browser on the built site: run `npm run build` first.
       { extends: true, test: { ...select('e2e'), globalSetup: ['test/e2e/serve-dist.ts'] } },
     ],

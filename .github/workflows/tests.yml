@@ -11,6 +11,11 @@ on:
 permissions:
   contents: read
 
+# A newer push ends the run of an older one, so that Pages never goes back.
+concurrency:
+  group: tests-${{ github.event_name == 'schedule' && 'nightly' || github.ref }}
+  cancel-in-progress: true
+
 jobs:
   test:
     if: github.event_name != 'schedule'

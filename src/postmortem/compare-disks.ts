@@ -1,8 +1,12 @@
 import { type MemberDisk, type MemberEvidence, type StoredMember, storedMembers } from './evidence.ts';
 
-/** The members to recover from: those with the newest log among the intact ones. */
+/** The members to recover from: those with the newest log among the intact ones, unless a database is ahead of that log. */
 export function mostUpToDate(members: readonly MemberEvidence[]): readonly StoredMember[] {
-  return withNewestLog(members.filter(({ disk }) => disk?.isDamaged !== true));
+  const intact = storedMembers(members).filter(({ disk }) => disk.isDamaged !== true);
+  const newest = withNewestLog(intact);
+  // A log that is damaged in its middle ends early, but its database has the later entries.
+  const applied = Math.max(0, ...intact.map(({ disk }) => disk.applied ?? 0));
+  return applied > (newest[0]?.disk.lastIndex ?? 0) ? intact.filter(({ disk }) => disk.applied === applied) : newest;
 }
 
 /**

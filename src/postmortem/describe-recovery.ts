@@ -24,8 +24,13 @@ export function describeRecovery(members: readonly MemberEvidence[]): readonly s
   const newest = withNewestLog(members);
   const chosen = newest[0]?.disk;
   const [first] = best;
-  if (first === undefined || chosen === undefined) return hasDamage ? [NONE_INTACT, ...dangers] : [];
+  if (first === undefined) return hasDamage ? [NONE_INTACT, ...dangers] : [];
   const labels = best.map(({ label }) => label);
+  const { applied = 0, lastIndex } = first.disk;
+  if (chosen === undefined || applied > lastIndex) {
+    const reason = `it has applied entry ${applied}, and no intact log or database here has more`;
+    return [`Recover from the database of ${listed(labels, 'or')}: ${reason}.`, ...dangers];
+  }
   const newestLabels = newest.map(({ label }) => label);
   const { terms } = chosen;
   // A snapshot holds only committed entries.

@@ -98,6 +98,27 @@ describe('a member with damaged data', () => {
     expect(describeEvidence(report)).toContain('Do not start n1 with these files: its log has a fatal error');
   });
 
+  const CRC = 'C | etcdserver: read wal error (walpb: crc mismatch) and cannot be repaired';
+
+  it('stays a choice if only its WAL is damaged, because a restore reads the database', () => {
+    const report = read([...etcdDisks, logOf('n1.log', CRC), logOf('n3.log', CRC)]);
+    expect(summaryOf(report)).toMatchObject({ recoverFrom: ['n1', 'n3'] });
+    expect(describeEvidence(report)).toContain('Do not start n1 with these files: its write-ahead log is damaged.');
+  });
+
+  it('is no choice if its WAL is damaged and its database is damaged or missing', () => {
+    for (const files of [withDamage('n1'), etcdDisks.filter(({ path }) => path.endsWith('.wal'))]) {
+      expect(summaryOf(read([...files, logOf('n1.log', CRC)]))).toMatchObject({ recoverFrom: ['n3'] });
+    }
+  });
+
+  it('is the choice if its database is ahead of every log that can be read', () => {
+    const { disk } = memberOf('a', 2, 2);
+    expect(describeRecovery([{ label: 'a', disk: disk && { ...disk, applied: 9 } }, memberOf('b', 5, 5)])).toEqual([
+      'Recover from the database of a: it has applied entry 9, and no intact log or database here has more.',
+    ]);
+  });
+
   it('is found by the name in its log', () => {
     const log = logOf('pasted.log', '{"level":"info","msg":"starting an etcd server","name":"n3"}', PANIC);
     expect(summaryOf(read([...etcdDisks, log]))).toMatchObject({ recoverFrom: ['n1'] });
@@ -113,7 +134,7 @@ describe('a member with damaged data', () => {
 
 describe('etcd without a majority', () => {
   const REBUILD =
-    /copy their data folders.*newest intact member.*etcdutl snapshot restore \S+ --skip-hash-check.*--bump-revision \d+ --mark-compacted.*Restore a backup only if/s;
+    /copy their data folders.*newest intact member.*etcdutl snapshot restore \S+ --skip-hash-check.*same --initial-cluster,.*new --initial-cluster-token.*--bump-revision \d+ --mark-compacted.*Restore a backup only if/s;
 
   it.each([
     'etcd-database-behind-snapshot',
@@ -147,5 +168,7 @@ it.each<readonly [string, string | undefined]>([
   ...(cRaft.messages ?? []).map(({ id, check, avoid }) => [id, `${check} ${avoid}`] as const),
   ['the recovery', cRaft.caution?.join(' ')],
 ])('keeps the identity of a member of dqlite in the advice for %s', (_, advice) => {
-  expect(advice).toMatch(/Stop all servers, and back up.*only database\/global.*Do not replace.*local\.db, info\.yaml/);
+  expect(advice).toMatch(
+    /Stop all servers, and back up.*only database\/global.*Do not replace.*local\.db or info\.yaml/,
+  );
 });

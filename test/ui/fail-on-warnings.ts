@@ -1,7 +1,7 @@
 import { format } from 'node:util';
 import { afterEach, beforeEach, expect } from 'vitest';
 
-// React prints its warnings with `console.error`. vitest.config.ts loads this file for the tests that have a DOM.
+// React prints its warnings with `console.error`. vitest.config.ts loads this file for the tests that can have a DOM.
 const printError = console.error;
 const warnings: string[] = [];
 

@@ -89,6 +89,8 @@ export interface KnownMessage {
   readonly isFatal?: boolean;
   /** The data of the server that wrote it is damaged or incomplete, so no recovery may start from it. */
   readonly isDataDamaged?: boolean;
+  /** That damage is in the log, so a database beside it can still be restored. */
+  readonly isOnlyLogDamaged?: boolean;
   /** It tells why there is no leader, so it is over once there is one. */
   readonly endsWithLeader?: boolean;
   /** It is logged once, and lasts until the message with this ID. */

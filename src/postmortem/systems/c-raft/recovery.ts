@@ -2,10 +2,10 @@
 
 const STOP_AND_BACK_UP = 'Stop all servers, and back up the database folder of each.';
 const RAFT_DATA =
-  'In LXD and Incus, replace only database/global. In MicroK8s and other users of dqlite, replace the files in the folder with the segments.';
+  'In LXD and Incus, replace only database/global. In MicroK8s and other users of dqlite, remove the old segments and snapshot-* files, and copy those of the intact member.';
 
 export const KEEP_IDENTITY =
-  'Do not replace or delete local.db, info.yaml, cluster.crt or cluster.key, because each member needs its own.';
+  'Do not replace or delete local.db or info.yaml, because each member needs its own. Keep cluster.crt and cluster.key, too.';
 
 /** The next step for a member whose data is damaged. */
 export const COPY_RAFT_DATA = [
