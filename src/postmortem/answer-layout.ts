@@ -12,6 +12,8 @@ interface ShownLine {
 
 export interface Statement {
   readonly text?: string;
+  /** The words of a command to run. A line breaks only between them. */
+  readonly command?: readonly string[];
   readonly basis?: Finding['basis'];
   readonly lines?: readonly ShownLine[];
 }
@@ -70,7 +72,9 @@ function layOutGroup(answer: GroupAnswer, fatal: readonly Row[]): AnswerSection 
 const rowOf = (kind: Row['kind'], label: string, statements: readonly Statement[]): readonly Row[] =>
   statements.length === 0 ? [] : [{ kind, label, statements }];
 
-const say = (text: string | undefined): readonly Statement[] => (text === undefined ? [] : [{ text }]);
+/** Advice has one step on each line. An indented line is a command. */
+const say = (text: string | undefined): readonly Statement[] =>
+  text?.split('\n').map((line) => (line.startsWith(' ') ? { command: line.trim().split(' ') } : { text: line })) ?? [];
 
 const quote = (lines: readonly Quote[]): readonly Statement[] =>
   lines.length === 0 ? [] : [{ lines: showLines(lines) }];

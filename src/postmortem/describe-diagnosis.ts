@@ -41,9 +41,11 @@ function describeGroup({
       ...state.lines.map(describeQuote),
     ],
     cause === undefined ? [] : [`Likely cause (${cause.basis}): ${cause.text}`, ...cause.lines.map(describeQuote)],
-    [nextStep && `Next step: ${nextStep}`, avoid && `  ${avoid}`, missing && `Missing: ${missing}`].filter(
-      (line) => line !== undefined,
-    ),
+    [
+      nextStep && `Next step: ${nextStep.replaceAll('\n', '\n  ')}`,
+      avoid && `  ${avoid}`,
+      missing && `Missing: ${missing}`,
+    ].filter((line) => line !== undefined),
     titled(
       'Also in the logs:',
       others.flatMap(({ text, basis, lines }) => [

@@ -18,7 +18,8 @@ export const answerStyle = `
 .quotes { margin: 0 0 8px; padding: 4px 12px; border-radius: 8px; background: var(--wash); color: var(--quiet); list-style: none; }
 .quotes li { display: grid; grid-template-columns: 9em minmax(0, 1fr); gap: 0 12px; margin: 6px 0; font-size: 13px; }
 .quotes small { display: block; font-size: inherit; }
-.quotes samp { font-family: ui-monospace, monospace; }
+.next code { display: inline-block; font-size: 13px; }
+.quotes samp, .next code { font-family: ui-monospace, monospace; }
 .quotes b { color: var(--ink); }
 @media (max-width: 640px) { .diagnosis dl > div, .quotes li { grid-template-columns: minmax(0, 1fr); } }
 `;
@@ -43,7 +44,8 @@ export function sectionHtml({ head, rows }: AnswerSection): string {
 const basisHtml = (basis: Statement['basis']): string =>
   basis === undefined ? '' : ` <span class="basis ${basis}">${basis}</span>`;
 
-function statementHtml({ text, basis, lines = [] }: Statement): string {
+function statementHtml({ text, command, basis, lines = [] }: Statement): string {
+  if (command !== undefined) return `<p>${command.map((word) => `<code>${escapeHtml(word)}</code>`).join(' ')}</p>`;
   const quotes = lines.map(({ place, parts: [before, message, after], repeats }) => {
     const where = `${escapeHtml(place)}${repeats === undefined ? '' : ` <small>${repeats}</small>`}`;
     return `<li><span>${where}</span><samp>${escapeHtml(before)}<b>${escapeHtml(message)}</b>${escapeHtml(after)}</samp></li>`;

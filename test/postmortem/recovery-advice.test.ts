@@ -44,7 +44,7 @@ function memberOf(label: string, lastIndex: number, commit: number, isDamaged = 
 it('empties no member of etcd after a cluster ID mismatch before the side with the data is known', () => {
   const log = logOf('n1.log', 'E | rafthttp: request cluster ID mismatch (got c1 want c2)');
   const [{ nextStep, avoid } = {}] = answerOf(read([log])).groups;
-  expect(nextStep).toMatch(/copy their data folders.*which cluster has your data.*only the members of the other one/);
+  expect(nextStep).toMatch(/copy their data folders.*which cluster has your data.*only the members of the other one/s);
   expect(avoid).toContain('Do not empty a member before you know which cluster has the data.');
 });
 
@@ -148,6 +148,14 @@ describe('etcd without a majority', () => {
     expect(message?.check).toMatch(REBUILD);
     expect(message?.check).toContain('That loses the last writes');
     expect(message?.isDataDamaged).toBe(true);
+  });
+
+  it('gets one step in each paragraph, and the command as code', () => {
+    const html = htmlReport(
+      read([logOf('n1.log', 'C | etcdserver: read wal error (walpb: crc mismatch) and cannot be repaired')]),
+    );
+    expect(html).toContain('with an empty data folder.</p><p> Otherwise stop all members');
+    expect(html).toContain('<p><code>etcdutl</code> <code>snapshot</code>');
   });
 
   it('gets the same steps with data files', () => {

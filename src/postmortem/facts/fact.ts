@@ -79,7 +79,7 @@ export interface KnownMessage {
   readonly words: readonly string[];
   readonly pattern?: RegExp;
   readonly meaning: string;
-  /** The next step. */
+  /** The next step. Several have a line each, and an indented line is a command. */
   readonly check: string;
   /** Replaces both if the line is repeated for minutes under one leader. It is then a cause. */
   readonly ifLasting?: { readonly meaning: string; readonly check: string };

@@ -16,7 +16,7 @@ import { startCluster, type StartedCluster } from '../run-whitewater.ts';
 /** A line, a part of the page's answer, a part of the shell's output, and the shell's exit code unless it is 0. */
 type Row = readonly [line: string, page: string, shell: string, code?: number];
 
-const down = ['failed:', 'does not respond', EXIT.unavailable] as const;
+const down = ['failed:', 'n3: http://', EXIT.unavailable] as const;
 const changed = ['The leader accepted the change', 'The leader has started the change.'] as const;
 const done = (line: string, what: string): Row => [line, `Done: ${what}`, `Done: ${what}`];
 

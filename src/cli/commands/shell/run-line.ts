@@ -4,7 +4,7 @@ import type { Command } from '../../../cluster/commands/command.ts';
 import { parseWithNote } from '../../../cluster/commands/parse.ts';
 import type { Operation } from '../../../kv/command.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import type { HttpClient, HttpRequest } from '../../../server/net/http-client.ts';
+import { type HttpClient, type HttpRequest, NoResponseError } from '../../../server/net/http-client.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import { type Action, isProcessAction } from '../../../timeline/run/action.ts';
 import { nextNode } from '../../../timeline/run/world.ts';
@@ -132,7 +132,10 @@ async function withNode(
   if (member === undefined || member.addresses.length === 0) {
     throw new CommandError(`The address of ${node} is unknown.`, EXIT.unavailable);
   }
-  return withMember(flags, member, run);
+  return withMember(flags, member, run).catch((error: unknown) => {
+    const isSilent = error instanceof CommandError && error.cause instanceof NoResponseError;
+    throw isSilent ? new CommandError(`${node}: ${error.message}`, error.code) : error;
+  });
 }
 
 /** Sends the operation through `context.client`, whatever its `node`. */

@@ -241,7 +241,7 @@ export const etcdMessages: readonly KnownMessage[] = [
     words: ['cluster ID mismatch'],
     meaning:
       'Members of different clusters call each other. One of them may have been started with the data of an older cluster, or as a new cluster.',
-    check: `Stop all members and copy their data folders. The log of each member has its cluster ID. Find out which cluster has your data: etcdutl snapshot status COPY/member/snap/db shows the revision and the number of keys. Start only that cluster. If it has no majority, rebuild it from its newest member with ${RESTORE}. Then add only the members of the other one again, with empty data folders.`,
+    check: `Stop all members and copy their data folders.\nThe log of each member has its cluster ID. Find out which cluster has your data: etcdutl snapshot status COPY/member/snap/db shows the revision and the number of keys.\nStart only that cluster. If it has no majority, rebuild it from its newest member:\n  ${RESTORE}\nThen add only the members of the other one again, with empty data folders.`,
     avoid:
       'Do not empty a member before you know which cluster has the data. A single member can have it while the others form a new, empty cluster. Two clusters cannot be merged, and a member that has data ignores new --initial-cluster flags.',
     weight: 'cause',

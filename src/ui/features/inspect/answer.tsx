@@ -1,3 +1,4 @@
+import { Fragment } from 'react';
 import { CircleCheck, CircleHelp, OctagonAlert, TriangleAlert } from 'lucide-react';
 import type { Explained } from '../../../cluster/files/open-file.ts';
 import './answer.css';
@@ -55,9 +56,18 @@ function Basis({ basis }: { readonly basis: keyof typeof meanings }) {
   );
 }
 
-function StatementView({ text, basis, lines = [] }: Statement) {
+function StatementView({ text, command, basis, lines = [] }: Statement) {
   return (
     <>
+      {command !== undefined && (
+        <p className="diagnosis-command">
+          {command.map((word) => (
+            <Fragment key={word}>
+              <code>{word}</code>{' '}
+            </Fragment>
+          ))}
+        </p>
+      )}
       {text !== undefined && (
         <p>
           {basis !== undefined && <Basis basis={basis} />} {text}
