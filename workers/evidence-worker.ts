@@ -15,11 +15,12 @@ export interface DroppedFile {
 export type { Explained } from '../src/postmortem/explain.ts';
 
 /** `explained` is undefined if no file is of a known system. */
-export type EvidenceResult =
-  { readonly explained: Explained | undefined } | { readonly error: string };
+export type EvidenceResult = { readonly explained: Explained | undefined } | { readonly error: string };
 
-/** How often the page is told how much is done. The first time is late enough that small files show no progress. */
+/** How often the page is told how much is done. */
 const PROGRESS_MS = 300;
+/** Progress takes the person to Inspect. Smaller files show none, even on a busy machine, because they may turn out to be no logs. */
+const MIN_PROGRESS_BYTES = 256 * 1024;
 
 exposeJob(read);
 
@@ -36,8 +37,9 @@ async function read(dropped: readonly DroppedFile[], report: (share: number) => 
       }
     }
     let toldMs = performance.now();
+    const isSmall = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) < MIN_PROGRESS_BYTES;
     const tellProgress = (share: number): void => {
-      if (performance.now() - toldMs < PROGRESS_MS) return;
+      if (isSmall || performance.now() - toldMs < PROGRESS_MS) return;
       toldMs = performance.now();
       report(share);
     };

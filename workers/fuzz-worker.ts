@@ -1,4 +1,10 @@
-import { type FuzzProgress, type FuzzResult, type FuzzSettings, type FuzzTotals, playSeeds } from '../src/sim/fuzz/play-seeds.ts';
+import {
+  type FuzzProgress,
+  type FuzzResult,
+  type FuzzSettings,
+  type FuzzTotals,
+  playSeeds,
+} from '../src/sim/fuzz/play-seeds.ts';
 import { shrink } from '../src/sim/fuzz/shrink.ts';
 import { MAX_SEED } from '../src/timeline/run/run.ts';
 import { exposeJob } from './job.ts';
