@@ -4,7 +4,7 @@
 const LINES = 5;
 
 /**
- * A reporter for vitest that prints how many files have ended, and names a file as soon as it fails.
+ * A reporter for vitest that prints how many files have ended, and the first line of each error without waiting for the end.
  *
  * @implements {Reporter}
  */
@@ -22,7 +22,10 @@ export default class TestProgress {
   onTestModuleEnd(file) {
     this.#ended += 1;
     const clear = process.stdout.isTTY ? '\r\x1b[K' : '';
-    if (!file.ok()) console.log(`${clear}FAILED ${file.relativeModuleId}`);
+    for (const test of file.children.allTests('failed')) {
+      const [error] = test.result().errors ?? [];
+      console.log(`${clear}FAILED ${file.relativeModuleId}: ${error?.message.split('\n')[0] ?? test.name}`);
+    }
     const line = `${this.#ended} of ${this.#files} files, ${((Date.now() - this.#startedMs) / 1000).toFixed(0)} s`;
     const partOf = (/** @type {number} */ ended) => Math.floor((ended * LINES) / this.#files);
     if (process.stdout.isTTY) process.stdout.write(`${clear}${line}${this.#ended === this.#files ? '\n' : '\r'}`);
