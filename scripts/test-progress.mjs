@@ -9,6 +9,7 @@ const LINES = 5;
  * @implements {Reporter}
  */
 export default class TestProgress {
+  /** @readonly */
   #startedMs = Date.now();
   #files = 0;
   #ended = 0;

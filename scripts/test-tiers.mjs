@@ -12,7 +12,7 @@
  */
 
 /** What `npm test`, `npm run test:system` and `npm run test:all` run. */
-export const testRuns = /** @satisfies {Record<string, TestRun>} */ ({
+const testRuns = /** @satisfies {Record<string, TestRun>} */ ({
   quick: {
     tiers: ['quick'],
     scale: 0.1,

@@ -1,15 +1,14 @@
 import { format } from 'node:util';
-import { afterEach, beforeEach, expect } from 'vitest';
+import { beforeEach, expect, vi } from 'vitest';
 
 // React prints its warnings with `console.error`. vitest.config.ts loads this file for the tests that can have a DOM.
-const printError = console.error;
-const warnings: string[] = [];
-
 beforeEach(() => {
-  console.error = (...parts: unknown[]) => void warnings.push(format(...parts));
-});
-
-afterEach(() => {
-  console.error = printError;
-  expect(warnings.splice(0)).toEqual([]);
+  const warnings: string[] = [];
+  const spy = vi
+    .spyOn(console, 'error')
+    .mockImplementation((...parts: unknown[]) => void warnings.push(format(...parts)));
+  return () => {
+    spy.mockRestore();
+    expect(warnings).toEqual([]);
+  };
 });

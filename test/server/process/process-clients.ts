@@ -108,11 +108,12 @@ export class ProcessClients {
     expect(verdict, 'the history of the clients').toMatchObject({ type: 'linearizable' });
   }
 
-  /** Prints the number of requests by outcome after a description of the test. */
+  /** Prints the number of requests by outcome after a description of the test. `npm test` keeps its output short. */
   report(what: string): void {
+    if (process.env['TEST_RUN'] === 'quick') return;
     const { committed, failed, unknown } = this.tally;
     const read = this.#leaseReads === 0 ? '' : `, and ${this.#leaseReads} reads by lease`;
-    console.log(`${what}; requests: ${committed} committed, ${failed} failed, ${unknown} unknown${read}`);
+    process.stdout.write(`${what}; requests: ${committed} committed, ${failed} failed, ${unknown} unknown${read}\n`);
   }
 
   #newClient(id: string, nodes: readonly NodeId[], deadlineUs = DEADLINE_US): Client {

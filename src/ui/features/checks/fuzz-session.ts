@@ -1,7 +1,12 @@
 import { createStore } from 'zustand/vanilla';
 import { errorMessage } from '../../../base/errors.ts';
 import type { ClusterControl } from '../../../cluster/cluster-control.ts';
-import { type Counterexample, fuzzInWorker, type FuzzSettings, type FuzzTotals } from '../../../cluster/jobs/fuzz-in-worker.ts';
+import {
+  type Counterexample,
+  fuzzInWorker,
+  type FuzzSettings,
+  type FuzzTotals,
+} from '../../../cluster/jobs/fuzz-in-worker.ts';
 import type { PlaygroundActions } from '../../state/store.ts';
 
 /** The state of the fuzzer, which runs on while the dialog is closed. */
@@ -36,7 +41,10 @@ export function startFuzzing(settings: FuzzSettings): void {
     },
     signal,
   ).then(
-    (result) => set(result.type === 'found' ? result : { type: 'ended', sum: result.sum, description: 'There are no more seeds.' }),
+    (result) =>
+      set(
+        result.type === 'found' ? result : { type: 'ended', sum: result.sum, description: 'There are no more seeds.' },
+      ),
     (error: unknown) => set({ type: 'ended', sum, description: errorMessage(error) }),
   );
 }

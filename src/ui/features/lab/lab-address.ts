@@ -1,5 +1,11 @@
 import * as v from 'valibot';
-import { type ExperimentName, isExperimentName, type LabSettings, settingsOf, withRegions } from '../../../lab/experiments.ts';
+import {
+  type ExperimentName,
+  isExperimentName,
+  type LabSettings,
+  settingsOf,
+  withRegions,
+} from '../../../lab/experiments.ts';
 import { regionPresets } from '../../../timeline/run/region-presets.ts';
 import { regionsSchema } from '../../../timeline/regions/regions-schema.ts';
 import { type Regions, roundTripMs } from '../../../timeline/regions/regions.ts';

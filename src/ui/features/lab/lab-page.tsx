@@ -1,7 +1,14 @@
 import { type SyntheticEvent, useEffect, useState } from 'react';
 import { useStore } from 'zustand';
 import { findOwnError, findOwnWarnings } from '../../../lab/conditions.ts';
-import { type ExperimentName, experimentNames, experiments, type LabSettings, settingsOf, withRegions } from '../../../lab/experiments.ts';
+import {
+  type ExperimentName,
+  experimentNames,
+  experiments,
+  type LabSettings,
+  settingsOf,
+  withRegions,
+} from '../../../lab/experiments.ts';
 import { RegionsFields } from '../../views/regions/regions-fields.tsx';
 import { Button } from '../../widgets/button.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';

@@ -1,7 +1,14 @@
 import { createStore } from 'zustand/vanilla';
 import { errorMessage } from '../../../base/errors.ts';
 import { findOwnError } from '../../../lab/conditions.ts';
-import { type ExperimentName, experiments, type LabCase, type LabSample, type LabSettings, SEEDS } from '../../../lab/experiments.ts';
+import {
+  type ExperimentName,
+  experiments,
+  type LabCase,
+  type LabSample,
+  type LabSettings,
+  SEEDS,
+} from '../../../lab/experiments.ts';
 import { playInWorkers } from './play-in-workers.ts';
 
 /** An experiment and its results. It goes on while another place is shown. */

@@ -2,7 +2,16 @@ import { Download } from 'lucide-react';
 import { type ReactNode, useRef } from 'react';
 import { describeConditions } from '../../../lab/conditions.ts';
 import { type Experiment, experiments, type LabSample, runOfSample, stretchOfPaper } from '../../../lab/experiments.ts';
-import { csvOf, explainDashes, figuresOf, hasStalls, noteOf, summarize, type Summary, tableOf } from '../../../lab/summary.ts';
+import {
+  csvOf,
+  explainDashes,
+  figuresOf,
+  hasStalls,
+  noteOf,
+  summarize,
+  type Summary,
+  tableOf,
+} from '../../../lab/summary.ts';
 import { useActions, useControl } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';

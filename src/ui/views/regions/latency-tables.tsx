@@ -1,6 +1,14 @@
 import { Crown, Download } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { describeMethod, describeOutage, explainGaps, flattenTable, formatMs, markOf, requestTitles } from '../../../lab/regions/describe-table.ts';
+import {
+  describeMethod,
+  describeOutage,
+  explainGaps,
+  flattenTable,
+  formatMs,
+  markOf,
+  requestTitles,
+} from '../../../lab/regions/describe-table.ts';
 import type { LatencyTable } from '../../../lab/regions/latency-table.ts';
 import { type LatencyRow, type RequestKind, requestKinds } from '../../../lab/regions/measure-requests.ts';
 import { recommendLeader } from '../../../lab/regions/recommend-leader.ts';
