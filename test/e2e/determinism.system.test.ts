@@ -67,13 +67,13 @@ describe('Web workers and the simulator produce the same events', () => {
     expect(toPlainData(playRun(run))).toEqual(toPlainData(events));
   });
 
-  it(`in ${small.length} small random runs`, async () => {
-    for (let first = 0; first < small.length; first += BATCH) {
-      const batch = small.slice(first, first + BATCH);
-      const timelines = await playAll(batch);
-      for (const [position, run] of batch.entries()) {
-        expect(toPlainData(timelines[position]), `run ${first + position}`).toEqual(toPlainData(playRun(run)));
-      }
+  // One test for all runs would come close to the limit of its time.
+  const firsts = [...small.keys()].filter((position) => position % BATCH === 0);
+  it.each(firsts)('in the small random runs from %i on', async (first) => {
+    const batch = small.slice(first, first + BATCH);
+    const timelines = await playAll(batch);
+    for (const [position, run] of batch.entries()) {
+      expect(toPlainData(timelines[position]), `run ${first + position}`).toEqual(toPlainData(playRun(run)));
     }
   });
 });
