@@ -90,7 +90,7 @@ const kinds: readonly (readonly [kind: string, log: Log, said: RegExp])[] = [
   [
     'an old database',
     [etcd(1, 'failed to recover v3 backend from snapshot', { level: 'panic' })],
-    /has stopped.*older than its last snapshot.*backup/,
+    /has stopped.*older than its last snapshot.*backup/s,
   ],
   [
     'a wrong certificate',
