@@ -65,8 +65,10 @@ export interface ClockStatus {
   readonly pace: number;
   /** Set while a loaded run is being replayed. It ends at `untilUs` virtual microseconds. */
   readonly replay: { readonly untilUs: number; readonly actionsLeft: number } | undefined;
-  /** The reason why the cluster is busy, as a short phrase: it is starting, being restored or fast-forwarding. */
+  /** The reason why the cluster is busy, as a short phrase for people. Code reads {@link task} instead. */
   readonly busy: string | undefined;
+  /** What the cluster is busy with. It is set exactly while {@link busy} is. */
+  readonly task?: ClockTask | undefined;
   readonly progress?: BusyProgress | undefined;
   /** The action that {@link ClusterControl.undo} would undo. */
   readonly undoable?: Action | undefined;
@@ -80,6 +82,9 @@ export interface ClockStatus {
   /** Set while the nodes run a person's program. Its run plays the same only with that program, so it is never stored. */
   readonly program?: ShownProgram;
 }
+
+/** `going-to-moment` rebuilds a recorded run up to a moment, for a branch or a link. `going-back` does so for an undo. */
+export type ClockTask = 'starting' | 'restoring' | 'fast-forwarding' | 'going-to-moment' | 'going-back';
 
 export interface ShownProgram {
   readonly name: string;
@@ -444,6 +449,3 @@ export async function loadChunk<Part>(loading: Promise<Part>): Promise<Part> {
     throw new ChunkLoadError(message, { cause: error });
   }
 }
-
-/** The prefix of {@link ClockStatus.busy} while undo replays the run. */
-export const GOING_BACK = 'going back';

@@ -11,7 +11,6 @@ import {
   ClusterError,
   type ClusterStatus,
   type ClusterUpdate,
-  GOING_BACK,
   loadChunk,
   type LoadOptions,
   momentOf,
@@ -231,8 +230,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     for (const { action } of actionLog.slice(position)) {
       if (action.type === 'request') this.requests.reject(action.requestId, 'Undo went back to before the request.');
     }
-    await this.#loop.replace(actionLog.seed, actionLog.config, { untilUs: atUs, actions }, GOING_BACK);
-    await this.#loop.goTo(atUs, GOING_BACK);
+    await this.#loop.replace(actionLog.seed, actionLog.config, { untilUs: atUs, actions }, 'going-back');
+    await this.#loop.goTo(atUs, 'going-back');
     this.notify('info', `Undo went back to ${secondsOf(atUs)} s, because the action has no inverse.`);
   }
 
@@ -270,7 +269,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       await this.exclusive(async () => {
         this.requests.abandon(REPLACED);
         await loop.replace(seed ?? this.#session.actionLog.seed, config, recording);
-        if (atUs !== undefined) await loop.goTo(atUs, 'going to that moment');
+        if (atUs !== undefined) await loop.goTo(atUs, 'going-to-moment');
       });
     } finally {
       loop.pendingReplacements -= 1;

@@ -7,6 +7,7 @@ import {
   type BusyProgress,
   ChunkLoadError,
   type ClockStatus,
+  type ClockTask,
   ClusterError,
   type ClusterUpdate,
   type ShownProgram,
@@ -21,6 +22,14 @@ import { errorMessage } from '../../base/errors.ts';
 /** How long other work waits at most for a frame, and for a stretch of a jump ahead, in real milliseconds. */
 const FRAME_WALL_MS = 12;
 const JUMP_WALL_MS = 100;
+
+const taskPhrases: Readonly<Record<ClockTask, string>> = {
+  starting: 'starting a new cluster',
+  restoring: 'restoring the cluster',
+  'fast-forwarding': 'fast-forwarding',
+  'going-to-moment': 'going to that moment',
+  'going-back': 'going back',
+};
 
 export interface RunLoopOptions {
   readonly seed: number;
@@ -70,6 +79,7 @@ export class RunLoop {
   readonly #options: RunLoopOptions;
   readonly #emit: (update: ClusterUpdate) => void;
   readonly #journal: JournalWriter;
+  #task: ClockTask | undefined;
   #busy: string | undefined;
   #progress: BusyProgress | undefined;
   #isJumpStopped = false;
@@ -94,6 +104,7 @@ export class RunLoop {
       pace,
       replay: replay && { untilUs: replay.recording.untilUs, actionsLeft: replay.actionsLeft },
       busy: this.#busy,
+      task: this.#task,
       progress: this.#progress,
       undoable: actionLog.undo.top,
       undoBackToUs: actionLog.undo.backToUs,
@@ -141,26 +152,26 @@ export class RunLoop {
   }
 
   /** Plays until a moment of a recorded run, without breakpoints. Pausing does not stop it anywhere else. */
-  async goTo(untilUs: number, busy: string): Promise<void> {
+  async goTo(untilUs: number, task: ClockTask): Promise<void> {
     this.#canPauseJump = false;
     try {
-      await this.jumpTo(untilUs, busy);
+      await this.jumpTo(untilUs, task);
     } finally {
       this.#canPauseJump = true;
     }
   }
 
   /** Plays as fast as possible until that moment or a breakpoint: in simulators if they are faster, otherwise on the nodes. */
-  async jumpTo(untilUs: number, busy: string): Promise<void> {
+  async jumpTo(untilUs: number, task: ClockTask): Promise<void> {
     this.#isJumpStopped = false;
     const { session } = this;
     session.show();
     const fastForward = await this.#options.fastForward?.(session, untilUs, (share) => {
       if (this.#isJumpStopped || this.isClosed) throw new ClusterError('The jump was stopped.');
-      this.setBusy(`${busy}: replaying the run so far`, { share, canStop: this.#canPauseJump });
+      this.setBusy(task, { share, canStop: this.#canPauseJump }, `${taskPhrases[task]}: replaying the run so far`);
     });
-    if (fastForward === undefined) await this.#playUntil(untilUs, busy, JUMP_WALL_MS);
-    else await this.#fastForward(fastForward, untilUs, busy);
+    if (fastForward === undefined) await this.#playUntil(untilUs, task, JUMP_WALL_MS);
+    else await this.#fastForward(fastForward, untilUs, task);
     this.setBusy(undefined);
   }
 
@@ -169,10 +180,10 @@ export class RunLoop {
    * journal and the databases stay as they are, so that a page that is closed meanwhile restores the run from before
    * the jump.
    */
-  async #fastForward(fastForward: FastForward, untilUs: number, busy: string): Promise<void> {
+  async #fastForward(fastForward: FastForward, untilUs: number, task: ClockTask): Promise<void> {
     const before = this.session;
     this.session = this.#createSession({ ...before.parts, engine: fastForward.engine }, false);
-    await this.#playUntil(untilUs, busy, FRAME_WALL_MS, async () => {
+    await this.#playUntil(untilUs, task, FRAME_WALL_MS, async () => {
       fastForward.follow(this.session.actionLog.slice(0));
       await yieldToEventLoop();
     });
@@ -183,7 +194,7 @@ export class RunLoop {
       fastForward.dispose();
       return;
     }
-    this.setBusy('starting the nodes from there');
+    this.setBusy(task, undefined, 'starting the nodes from there');
     const cluster = this.#options.nameCluster();
     const engine = await fastForward.startNodes(cluster);
     this.session = this.#createSession({ ...this.session.parts, cluster, engine });
@@ -192,12 +203,17 @@ export class RunLoop {
   }
 
   /** Plays in stretches of `wallMs` real milliseconds, and calls `afterStretch` after each. */
-  async #playUntil(untilUs: number, busy: string, wallMs: number, afterStretch?: () => Promise<void>): Promise<void> {
+  async #playUntil(
+    untilUs: number,
+    task: ClockTask,
+    wallMs: number,
+    afterStretch?: () => Promise<void>,
+  ): Promise<void> {
     const { session } = this;
     const fromUs = session.engine.nowUs;
     do {
       const share = (session.engine.nowUs - fromUs) / Math.max(1, untilUs - fromUs);
-      this.setBusy(busy, { share, canStop: this.#canPauseJump });
+      this.setBusy(task, { share, canStop: this.#canPauseJump });
       // At least once, because a replay may have actions at this very moment.
       const isStopped = await session.runTo(untilUs, this.#options.wallMs() + wallMs);
       await afterStretch?.();
@@ -230,13 +246,13 @@ export class RunLoop {
   async #restore(saved: SavedRun): Promise<boolean> {
     const { restore } = this.#options;
     if (restore === undefined) return false;
-    const busy = 'restoring the cluster';
+    const task = 'restoring';
     let restored: RestoredRun | SubstituteRun;
     try {
-      this.setBusy(busy);
+      this.setBusy(task);
       restored = await restore(saved, (share) => {
         if (this.pendingReplacements > 0) throw new ClusterError('A new cluster was asked for.');
-        this.setBusy(busy, { share, canStop: false });
+        this.setBusy(task, { share, canStop: false });
       });
     } catch (error) {
       if (error instanceof ChunkLoadError) throw error;
@@ -246,7 +262,7 @@ export class RunLoop {
       }
       return false;
     }
-    if ('recording' in restored) await this.#substitute(saved, restored, busy);
+    if ('recording' in restored) await this.#substitute(saved, restored, task);
     else await this.#continue(saved, restored);
     return true;
   }
@@ -255,11 +271,11 @@ export class RunLoop {
   async #substitute(
     saved: SavedRun,
     { seed, config, recording, atUs, remark }: SubstituteRun,
-    busy: string,
+    task: ClockTask,
   ): Promise<void> {
-    await this.replace(seed, config, recording, busy);
+    await this.replace(seed, config, recording, task);
     this.#deleteDatabasesOf(saved.cluster, nodesOfRun(saved.run));
-    await this.goTo(atUs, busy);
+    await this.goTo(atUs, task);
     this.notify('info', remark);
   }
 
@@ -287,21 +303,22 @@ export class RunLoop {
 
   /**
    * Starts a new cluster. Its databases have new names, so that it need not wait until the old ones are deleted. With
-   * `busy`, it stays busy for the jump that follows.
+   * `task`, it stays busy for the jump that follows.
    */
-  async replace(seed: number, config: RunConfig, recording?: Recording, busy?: string): Promise<void> {
-    this.setBusy(busy ?? 'starting a new cluster');
+  async replace(seed: number, config: RunConfig, recording?: Recording, task?: ClockTask): Promise<void> {
+    this.setBusy(task ?? 'starting');
     const old = this.session;
     await old.engine.dispose();
-    this.#become(this.#newSession(seed, config, recording), busy);
+    this.#become(this.#newSession(seed, config, recording), task);
     await this.session.begin();
     this.#deleteDatabases(old);
   }
 
-  #become(session: RunSession, busy?: string): void {
+  #become(session: RunSession, task?: ClockTask): void {
     this.session = session;
     this.pauseAtUs = Infinity;
-    this.#busy = busy;
+    this.#task = task;
+    this.#busy = task && taskPhrases[task];
     this.#progress = undefined;
     this.#emit(this.started);
   }
@@ -339,9 +356,10 @@ export class RunLoop {
     });
   }
 
-  /** Shows what keeps the cluster busy, as a short phrase. */
-  setBusy(busy: string | undefined, progress?: BusyProgress): void {
-    this.#busy = busy;
+  /** Shows what keeps the cluster busy. */
+  setBusy(task: ClockTask | undefined, progress?: BusyProgress, phrase = task && taskPhrases[task]): void {
+    this.#task = task;
+    this.#busy = phrase;
     this.#progress = progress;
     this.#emit({ type: 'clock', clock: this.clockStatus });
   }

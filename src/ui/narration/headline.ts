@@ -4,7 +4,6 @@ import { EXAM_REMARK } from '../../timeline/describe/exam-remark.ts';
 import { obstacleOf, presentConfiguration, workingLeader } from '../../timeline/view/membership.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
 import type { View } from '../../timeline/view/view.ts';
-import { GOING_BACK } from '../../cluster/cluster-control.ts';
 import type { Playground } from '../state/store.ts';
 import { capitalize, countOf, listed, pluralize } from '../../base/text.ts';
 import type { Detail } from '../../learn/stories/picture.ts';
@@ -39,7 +38,7 @@ export function headlineOf(narrated: Narrated, hide: readonly Detail[] = []): He
 
 function describeState(narrated: Narrated): HeadlineText {
   const { view, config, shownUs, clock } = narrated;
-  if (clock.busy?.startsWith(GOING_BACK) === true) return say('Going back…');
+  if (clock.task === 'going-back') return say('Going back…');
   if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
   if (clock.file?.remark?.startsWith(EXAM_REMARK) === true && shownUs >= clock.nowUs && clock.nowUs > 0) {
     return say('The exam fails here', 'The card of the file has the rule.', true);

@@ -38,6 +38,7 @@ const initialClock: ClockStatus = {
   pace: 1,
   replay: undefined,
   busy: 'starting',
+  task: 'starting',
 };
 
 export interface WiredPlayground extends PlaygroundContextValue {

@@ -33,7 +33,7 @@ test('an undo says all the way that it goes back, and keeps the breakpoints in s
   expect(new Set(clocks.map(({ breakpoints }) => breakpoints?.length))).toEqual(new Set([1]));
   expect(new Set(clocks.slice(1, -1).map(({ busy }) => busy))).toEqual(new Set(['going back']));
   await screen.frame();
-  await act(async () => playground.store.setState(({ clock }) => ({ clock: { ...clock, busy: 'going back' } })));
+  await act(async () => playground.store.setState(({ clock }) => ({ clock: { ...clock, task: 'going-back' } })));
   await expect.poll(() => screen.text('h2')).toBe('Going back…');
 });
 
