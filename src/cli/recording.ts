@@ -5,6 +5,7 @@ import { FILE_TOO_LARGE, MAX_FILE_BYTES, type ReadFile, readFile } from '../chec
 import { type ReadOptions, timeUnits } from '../check/traces/trace.ts';
 import type { NodeId } from '../raft/types.ts';
 import { playInParts } from '../sim/simulator.ts';
+import type { RecordedFailure } from '../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
 import type { Run, RunConfig } from '../timeline/run/run.ts';
 import { durationOf } from '../base/text.ts';
@@ -21,6 +22,7 @@ export interface Recording {
   readonly invariants: readonly InvariantName[];
   readonly isPartial: boolean;
   readonly remark?: string;
+  readonly examFailure?: RecordedFailure;
   /** In parts. */
   readonly events: Iterable<readonly TimelineEvent[]>;
 }

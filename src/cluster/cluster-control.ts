@@ -12,6 +12,7 @@ import type {
   Timing,
 } from '../timeline/run/action.ts';
 import type { Breakpoint } from '../timeline/analysis/breakpoint.ts';
+import type { RecordedFailure } from '../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
 import type { Regions } from '../timeline/regions/regions.ts';
 import type { Load } from '../timeline/run/load.ts';
@@ -103,8 +104,10 @@ export interface OpenedFile {
   readonly invariants: readonly InvariantName[];
   /** Some state before the first event is unknown. */
   readonly isPartial: boolean;
-  /** A sentence about what the file leaves out. */
+  /** Sentences for the reader: the failure of an exam, and what the file leaves out. */
   readonly remark?: string;
+  /** Set if the file ends with a failure of the exam. */
+  readonly examFailure?: RecordedFailure;
 }
 
 /** True if the cluster plays a run of our own nodes, which can be saved, linked and replayed anywhere. */

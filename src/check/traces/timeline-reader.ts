@@ -10,6 +10,7 @@ import { countOf } from '../../base/text.ts';
 import { jsonFault } from '../../base/json-fault.ts';
 import { upgradeEvent } from '../../timeline/input/run-version-1.ts';
 import { describeCutLine, LeftOutLines, remarkOf } from '../left-out-lines.ts';
+import { readEarlierFailure } from './earlier-exam-failure.ts';
 import { jsonLinesOf, readOrFail, type ReadResult, type Trace, TraceError } from './trace.ts';
 
 /** Reads a Whitewater timeline: a header, then one event per line. */
@@ -70,6 +71,19 @@ function isCutOff(json: string): boolean {
 
 const hue = v.picklist(noTermHues.unused);
 
+const failureSchema = v.object(
+  {
+    rule: v.exactOptional(anyText),
+    requirement: anyText,
+    source: anyText,
+    what: anyText,
+    node: anyText,
+    atUs: moment,
+    caveat: v.exactOptional(anyText),
+  },
+  'must be an object',
+);
+
 const headerSchema: v.GenericSchema<unknown, TimelineHeader> = v.object(
   {
     format: v.literal('whitewater-timeline'),
@@ -85,6 +99,7 @@ const headerSchema: v.GenericSchema<unknown, TimelineHeader> = v.object(
     omits: v.exactOptional(v.picklist(['heartbeats', 'events'], 'must be "heartbeats" or "events"')),
     termHues: v.exactOptional(v.array(v.tuple([moment, hue]), 'must be a list')),
     remark: v.exactOptional(anyText),
+    examFailure: v.exactOptional(failureSchema),
     invariants: v.exactOptional(v.array(anyText, 'must be a list')),
   },
   'must be an object',
@@ -113,6 +128,8 @@ function readEvents(text: string): Trace {
   }
   if (header === undefined) throw new TraceError(1, ' is missing: this file is empty.');
   const { seed: drawn, config, firstIndex, omits, state, termHues, invariants } = header;
+  const examFailure = header.examFailure ?? readEarlierFailure(header.remark, events.at(-1));
+  const content = examFailure === undefined ? header.remark : undefined;
   return {
     format: 'a Whitewater timeline',
     seed: drawn,
@@ -122,7 +139,8 @@ function readEvents(text: string): Trace {
     invariants: invariantsWithout(omits).filter((name) => invariants?.includes(name) ?? true),
     isPartial: firstIndex > 0 || omits === 'events',
     ...(termHues && { termHues }),
-    ...remarkOf(header.remark, remark, describeMissing(firstIndex, state !== undefined, omits)),
+    ...(examFailure && { examFailure }),
+    ...remarkOf(content, remark, describeMissing(firstIndex, state !== undefined, omits)),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../raft/types.ts';
+import type { RecordedFailure } from '../../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { InvariantName } from '../invariants/invariant-catalog.ts';
@@ -23,6 +24,8 @@ export interface Trace {
   readonly isPartial: boolean;
   /** Sentences about what the file lacks, and what the reader left out or assumed. */
   readonly remark?: string;
+  /** Set if the events end with a failure of the exam. */
+  readonly examFailure?: RecordedFailure;
   /** The hues that terms had in the run, if these events do not suffice to find them. */
   readonly termHues?: readonly (readonly [term: number, hue: number])[];
 }

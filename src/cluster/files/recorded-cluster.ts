@@ -1,5 +1,7 @@
 import type { InvariantName } from '../../check/invariants/invariant-catalog.ts';
+import { remarkOf } from '../../check/left-out-lines.ts';
 import type { Trace } from '../../check/traces/trace.ts';
+import { describeRecordedFailure } from '../../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
@@ -112,7 +114,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
   }
 
   protected get clockStatus(): ClockStatus {
-    const { format, names, isPartial, remark } = this.#trace;
+    const { format, names, isPartial, remark, examFailure } = this.#trace;
     const invariants: readonly InvariantName[] = this.#trace.invariants;
     return {
       nowUs: this.#timeline.view.atUs,
@@ -121,7 +123,15 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
       pace: 1,
       replay: undefined,
       busy: undefined,
-      file: { name: this.#name, format, names, invariants, isPartial, ...(remark !== undefined && { remark }) },
+      file: {
+        name: this.#name,
+        format,
+        names,
+        invariants,
+        isPartial,
+        ...remarkOf(examFailure && describeRecordedFailure(examFailure), remark),
+        ...(examFailure && { examFailure }),
+      },
     };
   }
 }

@@ -1,3 +1,4 @@
+import type { RecordedFailure } from '../describe/recorded-failure.ts';
 import type { NodeStateReport, TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Excerpt, Row } from './excerpt.ts';
@@ -26,6 +27,8 @@ export interface TimelineHeader {
   readonly termHues?: readonly (readonly [term: number, hue: number])[];
   /** The content of the file, in a few sentences. */
   readonly remark?: string;
+  /** Set if the timeline ends with a failure of the exam. `remark` then says the same in words. */
+  readonly examFailure?: RecordedFailure;
   /** The invariants that the events suffice to check. Left out: all. */
   readonly invariants?: readonly string[];
 }

@@ -1,6 +1,5 @@
 import { majorityOf } from '../../base/majority.ts';
 import { diagnose } from '../../timeline/analysis/diagnosis.ts';
-import { EXAM_REMARK } from '../../timeline/describe/exam-remark.ts';
 import { obstacleOf, presentConfiguration, workingLeader } from '../../timeline/view/membership.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
 import type { View } from '../../timeline/view/view.ts';
@@ -40,7 +39,7 @@ function describeState(narrated: Narrated): HeadlineText {
   const { view, config, shownUs, clock } = narrated;
   if (clock.task === 'going-back') return say('Going back…');
   if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
-  if (clock.file?.remark?.startsWith(EXAM_REMARK) === true && shownUs >= clock.nowUs && clock.nowUs > 0) {
+  if (shownUs >= (clock.file?.examFailure?.atUs ?? Infinity) && clock.nowUs > 0) {
     return say('The exam fails here', 'The card of the file has the rule.', true);
   }
   const { voters, outgoing } = presentConfiguration(view);

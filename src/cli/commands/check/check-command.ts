@@ -28,6 +28,7 @@ import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, ty
 import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../../check/invariants/invariant-checker.ts';
 import type { NodeId } from '../../../raft/types.ts';
+import type { RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import { countOf, milliseconds, pluralize } from '../../../base/text.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { writePrivateFile } from '../../../server/system/permissions.ts';
@@ -71,6 +72,7 @@ Keys are absent at first. That is nil in a register, and nil or "" in a kv.
 Output with --json, one line:
   {"valid":true,"invariants":{…}}                           no violation, and how often each invariant was checked
   {"valid":false,"violated":…,"description":…}
+  {"valid":false,"violated":"exam","rule":…,…}              of a timeline that whitewater test saved
   {"linearizable":true}                                     of a history
   {"linearizable":false,"key":…,"culprit":…,"stretch":…}    the operation that fits nowhere, and the smallest part that is
                                                             not linearizable
@@ -303,8 +305,9 @@ function violationText({ history, key, explanation, drawing }: LinearizabilityVi
 
 /** Checks the invariants of a run or a trace, and the linearizability of its requests if none is missing. */
 function checkRecording(recording: Recording, options: OutputOptions, terminal: Terminal): number {
-  const { config, invariants, isPartial, names, format, remark } = recording;
+  const { config, invariants, isPartial, names, format, remark, examFailure } = recording;
   const report = startReport(remark, options, terminal);
+  if (examFailure !== undefined) return reportExamFailure(examFailure, report);
   const checker = new InvariantChecker(config, { only: invariants, isPartial });
   const clients = new LinearizabilityChecker(
     undefined,
@@ -343,6 +346,16 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
   const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${checked}`;
   report({ valid: true, events, invariants: Object.fromEntries(counts) }, text);
   return EXIT.ok;
+}
+
+/** The exam stops at the first broken rule, and knows more rules than the invariants do. */
+function reportExamFailure(failure: RecordedFailure, report: Report): number {
+  const { rule, requirement, source, what, atUs, caveat } = failure;
+  const value = { valid: false, violated: 'exam', rule, description: what, requirement, source, atUs, caveat };
+  const place = `The exam found this ${milliseconds(atUs)} after the start.`;
+  const lines = [`Violated: a rule of the exam (${source}).`, what, requirement, place, caveat];
+  report(value, lines.map((line) => (line === undefined ? '' : `${line}\n`)).join(''));
+  return EXIT.no;
 }
 
 /** Replaces n1, n2, ... by the names that the trace gives to them. */

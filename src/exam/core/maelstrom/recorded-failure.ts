@@ -14,7 +14,7 @@ const MAX_TOLD_REQUESTS = 12;
 const MAX_PRINTS = 8;
 
 const CAVEAT =
-  ' The run was recorded in real time. Its messages and faults are facts. Roles, votes, logs and commit indexes are inferred from the messages, and timers, disks and stores are not known.';
+  'The run was recorded in real time. Its messages and faults are facts. Roles, votes, logs and commit indexes are inferred from the messages, and timers, disks and stores are not known.';
 
 /** Explains the broken rule of a cluster, or else what its clients have seen. Undefined if there is neither. */
 export function explainRecording(

@@ -1,6 +1,6 @@
 import type { TimelineEvent } from '../../../timeline/events/event.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../../timeline/export/ndjson.ts';
-import { EXAM_REMARK } from '../../../timeline/describe/exam-remark.ts';
+import { describeRecordedFailure, type RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import { type ExamPlay, invariantsOf } from '../exam-play.ts';
 import { examRules, type Finding } from '../rules/exam-rules.ts';
@@ -22,7 +22,7 @@ export interface Picture {
 const MAX_STEPS = 40;
 const MAX_PRINTS = 12;
 
-/** As much of a play as its picture needs. `caveat` ends the remark of its timeline. */
+/** As much of a play as its picture needs. `caveat` goes with the failure into its timeline. */
 export type Pictured = Pick<ExamPlay, 'events' | 'steps'> & { readonly caveat?: string };
 
 /** A finding becomes the last step. */
@@ -34,6 +34,7 @@ export function pictureOf(subject: Pick<Subject, 'reportsLog'>, run: Run, play: 
   const prints = play.events.flatMap(({ atUs, actor, event }) =>
     event.type === 'note' ? [{ atUs, node: actor, text: event.text }] : [],
   );
+  const examFailure = finding && recordFailure(finding, play);
   const header: TimelineHeader = {
     format: 'whitewater-timeline',
     version: TIMELINE_VERSION,
@@ -41,10 +42,10 @@ export function pictureOf(subject: Pick<Subject, 'reportsLog'>, run: Run, play: 
     config,
     firstIndex: 0,
     dropped: 0,
-    ...(finding && { remark: remarkOn(finding) + (play.caveat ?? '') }),
+    ...(examFailure && { remark: describeRecordedFailure(examFailure), examFailure }),
     invariants: invariantsOf(subject),
   };
-  const last = finding ? [{ atUs: play.events.at(-1)?.atUs ?? 0, node: finding.node, text: finding.what }] : [];
+  const last = examFailure ? [{ atUs: examFailure.atUs, node: examFailure.node, text: examFailure.what }] : [];
   const verdict = last.map(({ atUs, node, text }): TimelineEvent => ({
     atUs,
     actor: node,
@@ -58,6 +59,8 @@ export function pictureOf(subject: Pick<Subject, 'reportsLog'>, run: Run, play: 
   };
 }
 
-function remarkOn({ rule, what }: Finding): string {
-  return `${EXAM_REMARK}${what} ${examRules[rule].rule} (${examRules[rule].source})`;
+function recordFailure({ rule, what, node }: Finding, { events, caveat }: Pictured): RecordedFailure {
+  const { rule: requirement, source } = examRules[rule];
+  const atUs = events.at(-1)?.atUs ?? 0;
+  return { rule, requirement, source, what, node, atUs, ...(caveat !== undefined && { caveat }) };
 }

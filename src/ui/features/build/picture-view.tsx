@@ -195,7 +195,7 @@ const MAX_PRINTS = 200;
 /** The prints up to the moment shown. */
 function Prints() {
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
-  const hasVerdict = usePlayground(({ clock }) => clock.file?.remark !== undefined);
+  const hasVerdict = usePlayground(({ clock }) => clock.file?.examFailure !== undefined);
   const prints = useMemo(() => {
     // The last note of a failure is the exam's.
     const events = timeline.slice().slice(0, hasVerdict ? -1 : undefined);

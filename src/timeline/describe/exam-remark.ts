@@ -1,2 +1,0 @@
-/** Begins the remark of a timeline that ends with a failure of the exam. */
-export const EXAM_REMARK = 'The exam has found: ';
