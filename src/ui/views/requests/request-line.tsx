@@ -1,4 +1,4 @@
-import { CircleCheck, CircleHelp, CircleMinus, CircleX, Hourglass } from 'lucide-react';
+import { CircleCheck, CircleHelp, CircleMinus, CircleX, History, Hourglass } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { durationOf } from '../../../base/text.ts';
 import { nameOf } from '../../../cluster/commands/print.ts';
@@ -9,6 +9,7 @@ import type { Playground } from '../../state/store.ts';
 import { findDeletion, findLoggedEntry } from '../../narration/request-entries.ts';
 import { describeDetails, describeProgress, nameBriefly, OVERWRITTEN } from '../../narration/request-words.ts';
 import { findLabel, useEmphasis } from '../../state/emphasis.ts';
+import { isStaleRead } from './stale-read.ts';
 import './requests.css';
 
 const MAX_TITLE_VALUE = 500;
@@ -78,7 +79,8 @@ export function PlainRequestLine({ request }: Pick<RequestLineProps, 'request'>)
 function RequestSentence({ request, progress, children }: RequestLineProps & { readonly progress: string }) {
   const color = usePlayground((playground) => findColor(request, playground));
   const label = findLabel(useEmphasis().labels, request.operation);
-  const Icon = icons[classify(request)];
+  const isStale = usePlayground(({ view }) => isStaleRead(request, view));
+  const Icon = isStale ? History : icons[classify(request)];
   return (
     <>
       <Icon size={16} style={{ color }} aria-hidden="true" />
