@@ -11,10 +11,10 @@ function rowsOf(...tallies: Tallies): readonly string[] {
   );
   const shapes = [...filled, ...hollow];
   return [...new Set(shapes.map(({ y }) => y))]
-    .toSorted((a, b) => Number(a) - Number(b))
+    .sort((a, b) => Number(a) - Number(b))
     .map((y) =>
       [...shapes.filter((shape) => shape.y === y), ...line]
-        .toSorted((a, b) => a.x - b.x)
+        .sort((a, b) => a.x - b.x)
         .map(({ sign }) => sign)
         .join(''),
     );

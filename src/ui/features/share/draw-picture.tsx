@@ -16,6 +16,7 @@ import { NodeLayer } from '../../views/stage/node-layer.tsx';
 import { createPlaygroundStore, type Playground } from '../../state/store.ts';
 import { drawnViewOf } from '../../state/stage-view.ts';
 import { drawWords } from './draw-words.ts';
+import { countFirstVoters } from '../../views/logs/configuration-brief.ts';
 import { LogsDrawing } from './logs-drawing.tsx';
 import { layOutLogs } from './logs-layout.ts';
 import { framePicture, type Picture } from '../../widgets/picture.ts';
@@ -105,7 +106,11 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
       const frame = { width: WIDTH, height: HEIGHT, caption: describeSource(subject, playground, stretch), ink };
       if (subject === 'ring') return framePicture({ ...frame, markup: drawRing(playground), ground: 'var(--stage)' });
       if (subject === 'diagram') return framePicture({ ...frame, markup: drawStretch(playground, stretch) });
-      const layout = layOutLogs(view, (text) => measureText(text, `600 14px ${MONO}`).width);
+      const layout = layOutLogs(
+        view,
+        countFirstVoters(playground),
+        (text) => measureText(text, `600 14px ${MONO}`).width,
+      );
       const markup = markupOf(<LogsDrawing view={view} layout={layout} />);
       return framePicture({ ...frame, width: layout.width, height: layout.height, markup });
     },

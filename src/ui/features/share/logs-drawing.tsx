@@ -3,7 +3,7 @@ import type { Entry } from '../../../raft/types.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { isCommitted } from '../../views/logs/log-details.tsx';
-import { type Column, entryText, type LogsLayout, MARGIN, NAMES_WIDTH, ROW_HEIGHT, TOP } from './logs-layout.ts';
+import { type Column, type LogsLayout, MARGIN, NAMES_WIDTH, ROW_HEIGHT, TOP } from './logs-layout.ts';
 
 const CELL_HEIGHT = 36;
 const GAP = 4;
@@ -26,23 +26,24 @@ export function LogsDrawing({ view, layout }: { readonly view: View; readonly la
       </g>
       {rows.map((node, row) => (
         <g key={node.id} transform={`translate(0 ${TOP + row * ROW_HEIGHT})`}>
-          <LogRow node={node} view={view} columns={columns} />
+          <LogRow row={row} node={node} view={view} columns={columns} />
         </g>
       ))}
       <text x={MARGIN} y={height - 8} style={soft}>
-        Filled entries are committed. The bar is the commit index. Colour is the term.
+        Filled entries are committed. The bar is the commit index. Colour and number are the term.
       </text>
     </svg>
   );
 }
 
 interface LogRowProps {
+  readonly row: number;
   readonly node: NodeView;
   readonly view: View;
   readonly columns: readonly Column[];
 }
 
-function LogRow({ node, view, columns }: LogRowProps) {
+function LogRow({ row, node, view, columns }: LogRowProps) {
   const { id, role, term, base, commitIndex } = node;
   const isDown = view.world.machines[id]?.status === 'down';
   const left = MARGIN + NAMES_WIDTH;
@@ -83,7 +84,16 @@ function LogRow({ node, view, columns }: LogRowProps) {
         // A node that is down has no commit index, but its entries stay committed.
         const isFilled = isCommitted(entry, commitIndex, isDown ? view.committed : undefined);
         const color = termColor(entry.term, view.termHues);
-        return <EntryCell key={column.index} entry={entry} column={column} color={color} isFilled={isFilled} />;
+        return (
+          <EntryCell
+            key={column.index}
+            entry={entry}
+            text={column.texts[row] ?? ''}
+            column={column}
+            color={color}
+            isFilled={isFilled}
+          />
+        );
       })}
       {commitEnd !== undefined && !isDown && (
         <rect x={commitEnd - GAP + 0.5} y={-2} width={3} height={CELL_HEIGHT + 4} rx={1.5} />
@@ -94,12 +104,13 @@ function LogRow({ node, view, columns }: LogRowProps) {
 
 interface EntryCellProps {
   readonly entry: Entry;
+  readonly text: string;
   readonly column: Column;
   readonly color: string;
   readonly isFilled: boolean;
 }
 
-function EntryCell({ entry, column, color, isFilled }: EntryCellProps) {
+function EntryCell({ entry, text, column, color, isFilled }: EntryCellProps) {
   const width = column.width - GAP;
   return (
     <g transform={`translate(${column.left} 0)`}>
@@ -125,7 +136,7 @@ function EntryCell({ entry, column, color, isFilled }: EntryCellProps) {
         textAnchor="middle"
         style={{ fill: isFilled ? 'var(--on-term)' : 'var(--ink)', fontFamily: 'var(--mono)', fontWeight: 600 }}
       >
-        {entryText(entry)}
+        {text}
       </text>
     </g>
   );

@@ -1,4 +1,3 @@
-import type { Entry } from '../../../raft/types.ts';
 import { nodesOf, operationOf } from '../../../timeline/view/selectors.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../../timeline/view/view.ts';
 import { entryBrief } from '../../views/logs/log-details.tsx';
@@ -25,6 +24,8 @@ export interface Column {
   readonly width: number;
   /** The room of the longest term in the column. */
   readonly termWidth: number;
+  /** The command of each row. */
+  readonly texts: readonly string[];
 }
 
 /** All in CSS pixels. */
@@ -36,17 +37,18 @@ export interface LogsLayout {
 }
 
 /** Makes each column as wide as its entries need, and takes as many of the last ones as fit. `measure` returns the width of a text. */
-export function layOutLogs(view: View, measure: (text: string) => number): LogsLayout {
+export function layOutLogs(view: View, firstVoters: number | undefined, measure: (text: string) => number): LogsLayout {
   const rows = nodesOf(view);
   const sizes: Omit<Column, 'left'>[] = [];
   let used = 2 * MARGIN + NAMES_WIDTH;
   for (let index = Math.max(0, ...rows.map(lastIndexOf)); index >= 1; index -= 1) {
     const entries = rows.flatMap((node) => entryAt(node, index) ?? []);
     const termWidth = DIGIT_WIDTH * Math.max(1, ...entries.map(({ term }) => String(term).length));
-    const textWidth = Math.max(0, ...entries.map((entry) => measure(entryText(entry))));
+    const texts = rows.map((node) => entryText(node, index, firstVoters));
+    const textWidth = Math.max(0, ...texts.map(measure));
     const width = Math.max(MIN_COLUMN_WIDTH, Math.ceil(textWidth) + termWidth + PADDING);
     if (sizes.length > 0 && used + width > MAX_WIDTH) break;
-    sizes.unshift({ index, width, termWidth });
+    sizes.unshift({ index, width, termWidth, texts });
     used += width;
     // All nodes have earlier entries only in their snapshots.
     if (entries.length === 0) break;
@@ -60,9 +62,13 @@ export function layOutLogs(view: View, measure: (text: string) => number): LogsL
 }
 
 /** Unlike the screen, a picture has no tooltip for the rest of a key or a value. */
-export function entryText(entry: Entry): string {
+function entryText(node: NodeView, index: number, firstVoters: number | undefined): string {
+  const entry = entryAt(node, index);
+  if (entry === undefined) return '';
   const operation = operationOf(entry);
-  if (operation?.type !== 'set' && operation?.type !== 'append') return oneLine(entryBrief(entry));
+  if (operation?.type !== 'set' && operation?.type !== 'append') {
+    return oneLine(entryBrief(entry, { ...node, firstVoters }));
+  }
   return `${shorten(operation.key)}${operation.type === 'set' ? '=' : '+'}${shorten(operation.value)}`;
 }
 

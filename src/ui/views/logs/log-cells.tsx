@@ -20,6 +20,7 @@ export interface LogWindow {
   readonly isAnimated: boolean;
   /** True in a story. */
   readonly isPlain: boolean;
+  readonly firstVoters: number | undefined;
 }
 
 interface LogCellsProps extends Pick<NodeView, 'id' | 'base' | 'log' | 'overwritten' | 'commitIndex' | 'durableIndex'> {
@@ -34,7 +35,7 @@ interface LogCellsProps extends Pick<NodeView, 'id' | 'base' | 'log' | 'overwrit
 /** The visible entries of one log. They change only with the log, while the node changes with every heartbeat. */
 export const LogCells = memo(function LogCells(props: LogCellsProps) {
   const { id, base, log, commitIndex, durableIndex, activeIndex } = props;
-  const { from, to, layout, hues, isAnimated } = props.window;
+  const { from, to, layout, hues, isAnimated, firstVoters } = props.window;
   const { point, hide, labels } = useEmphasis();
   const box = useRef<HTMLDivElement>(null);
   const before = useRef({ base, log, commitIndex });
@@ -44,9 +45,11 @@ export const LogCells = memo(function LogCells(props: LogCellsProps) {
   }, [base, log, commitIndex, isAnimated]);
 
   const last = lastIndexOf(props);
-  const place = (entry: Entry) => ({
+  const source = { base, log, firstVoters };
+  const place = (entry: Entry, brief: string) => ({
     entry,
-    label: findLabel(labels, entryBrief(entry)),
+    brief,
+    label: findLabel(labels, brief),
     prominence: findEntryProminence(point, id, entry.index),
     hasTerm: !hide.includes('terms'),
     color: termColor(entry.term, hues),
@@ -69,7 +72,7 @@ export const LogCells = memo(function LogCells(props: LogCellsProps) {
         // Under load a cell keeps its place and gets a new text, which costs less than a new element.
         key={isAnimated ? index : index - from}
         id={cellId(id, index)}
-        {...place(entry)}
+        {...place(entry, entryBrief(entry, source))}
         letters={layout.letters}
         classes={classes.filter(Boolean).join(' ')}
       />,
@@ -81,7 +84,7 @@ export const LogCells = memo(function LogCells(props: LogCellsProps) {
       <LogCell
         key={`gone ${index}`}
         id={`${cellId(id, index)}-gone`}
-        {...place(entry)}
+        {...place(entry, entryBrief(entry))}
         letters={layout.letters}
         classes={index <= last ? 'gone replaced' : 'gone'}
       />,
@@ -117,6 +120,7 @@ function unmarkChange({ target }: AnimationEvent): void {
 interface LogCellProps {
   readonly id: string;
   readonly entry: Entry;
+  readonly brief: string;
   readonly label: string | undefined;
   readonly prominence: Prominence;
   readonly hasTerm: boolean;
@@ -128,10 +132,10 @@ interface LogCellProps {
 }
 
 const LogCell = memo(function LogCell(props: LogCellProps) {
-  const { id, entry, label, prominence, hasTerm, color, left, letters, classes } = props;
+  const { id, entry, brief, label, prominence, hasTerm, color, left, letters, classes } = props;
   // Two entries in one place have one line each, and plain.css fits their type to it.
   const isShared = /replaced|replacing/.test(classes);
-  const text = label ?? shortenCommand(entryBrief(entry), letters);
+  const text = label ?? shortenCommand(brief, letters);
   return (
     <div
       id={id}

@@ -9,7 +9,8 @@ import type { Progress } from '../../../raft/state.ts';
 import type { RunConfig } from '../../../timeline/run/run.ts';
 import { nameOf } from '../../../cluster/commands/print.ts';
 import type { Operation } from '../../../kv/command.ts';
-import { byteCount, listed, oneLine, pluralize } from '../../../base/text.ts';
+import { byteCount, listed, oneLine } from '../../../base/text.ts';
+import { configurationBrief, type EntrySource } from './configuration-brief.ts';
 
 /** A position in one log. Index 0 is the name of the node. */
 export interface LogPlace {
@@ -153,8 +154,9 @@ const MAX_BRIEF_PART = 64;
 
 const briefs = new WeakMap<Entry, string>();
 
-/** An entry's command in its shortest form: `x=5`, `no-op`. */
-export function entryBrief(entry: Entry): string {
+/** An entry's command in its shortest form: `x=5`, `no-op`, `add n6`. */
+export function entryBrief(entry: Entry, source?: EntrySource): string {
+  if (entry.type === 'configuration') return configurationBrief(entry, source);
   const known = briefs.get(entry);
   if (known !== undefined) return known;
   const operation = operationOf(entry);
@@ -169,11 +171,7 @@ function foreignCommand(entry: Entry): string | undefined {
 }
 
 function nameOfOther(entry: Entry): string {
-  if (entry.type === 'command') return foreignCommand(entry)?.slice(0, MAX_BRIEF_PART) ?? 'session';
-  if (entry.type !== 'configuration') return 'no-op';
-  const { voters, outgoing, learners } = entry.configuration;
-  if (outgoing.length > 0) return `${outgoing.length} to ${pluralize(voters.length, 'voter')}`;
-  return `${pluralize(voters.length, 'voter')}${learners.length > 0 ? ` + ${learners.length}` : ''}`;
+  return entry.type === 'command' ? (foreignCommand(entry)?.slice(0, MAX_BRIEF_PART) ?? 'session') : 'no-op';
 }
 
 function operationBrief(operation: Operation): string {

@@ -19,6 +19,8 @@ import { BreakMenu } from '../actions/action-menu.tsx';
 import { isBusy } from '../../state/busy.ts';
 import type { LogWindow } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
+import { usePlayground } from '../../state/hooks.ts';
+import { countFirstVoters } from './configuration-brief.ts';
 import { columnLeft, countLetters, layOutLogs } from './log-layout.ts';
 import { HIDDEN_COLUMNS, LogRows } from './log-rows.tsx';
 import { cellId, useLogPointing } from './use-log-pointing.tsx';
@@ -124,7 +126,7 @@ export function LogGrid({ height, showsProgress, isPlain = false }: LogGridProps
           <p>
             {entries === 0
               ? 'Entries appear here when a leader appends them.'
-              : 'Filled entries are committed. The bar is the commit index.'}
+              : 'The small number is the term. Filled entries are committed. The bar is the commit index.'}
           </p>
         )}
       </div>
@@ -143,7 +145,8 @@ function useLogWindow(
   const { width } = useBoxSize(scroller);
   const { point, labels } = useEmphasis();
   const scale = useTypeScale();
-  const wanted = countLetters(view, last, labels);
+  const firstVoters = usePlayground(countFirstVoters);
+  const wanted = countLetters(view, last, labels, firstVoters);
   // Only the plain layout depends on it. The other one stays the same object while the logs grow.
   const entries = isPlain ? Math.max(last, findLastOverwritten(view)) : 0;
   const [letters, setLetters] = useState(wanted);
@@ -186,8 +189,8 @@ function useLogWindow(
   }, [pointedIndex, isScrolling, revealPlace, follow]);
   const [from, to, hues, isAnimated] = [span.from + 1, span.to + 1, view.termHues, !isBusy(view)];
   const window = useMemo(
-    (): LogWindow => ({ from, to, layout, hues, isAnimated, isPlain }),
-    [from, to, layout, hues, isAnimated, isPlain],
+    (): LogWindow => ({ from, to, layout, hues, isAnimated, isPlain, firstVoters }),
+    [from, to, layout, hues, isAnimated, isPlain, firstVoters],
   );
   const reveal = useCallback((index: number) => revealPlace(index - 1), [revealPlace]);
   return { ...span, count, window, reveal };

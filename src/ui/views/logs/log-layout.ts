@@ -47,14 +47,20 @@ export function findLogHeights(nodes: number, scale: number): { readonly minPx: 
 }
 
 /** The length of the longest recent command up to index `last`, within the limits of a column. A label has no limit. */
-export function countLetters({ nodes }: View, last: number, labels: Emphasis['labels']): number {
+export function countLetters(
+  { nodes }: View,
+  last: number,
+  labels: Emphasis['labels'],
+  firstVoters: number | undefined,
+): number {
   let letters = MIN_LETTERS;
   const lengthOf = (brief: string): number => findLabel(labels, brief)?.length ?? Math.min(brief.length, MAX_LETTERS);
   for (const node of Object.values(nodes)) {
     const end = Math.min(last, lastIndexOf(node));
+    const source = { base: node.base, log: node.log, firstVoters };
     for (let index = end; index > Math.max(node.base.index, end - RECENT_ENTRIES); index -= 1) {
       const entry = entryAt(node, index);
-      if (entry !== undefined) letters = Math.max(letters, lengthOf(entryBrief(entry)));
+      if (entry !== undefined) letters = Math.max(letters, lengthOf(entryBrief(entry, source)));
     }
     // The columns must not shrink at the moment when an entry is struck out.
     for (const { entry } of node.overwritten.takeLast(RECENT_ENTRIES)) {

@@ -3,7 +3,7 @@ import { inFlightLimit } from '../../../../src/raft/config.ts';
 import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
 import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
 import type { EventBody } from '../../../../src/timeline/events/event.ts';
-import { entryBrief, explainProgress } from '../../../../src/ui/views/logs/log-details.tsx';
+import { explainProgress } from '../../../../src/ui/views/logs/log-details.tsx';
 
 test('the details of a node show the progress of replication', () => {
   const config = { ...defaultRunConfig, nodes: 4, maxInflightMessages: 5 };
@@ -36,13 +36,4 @@ test('the details of a node show the progress of replication', () => {
   ]);
   expect(explainProgress(view, config, 'n9')).toEqual([]);
   expect(inFlightLimit(config)).toBe(5);
-});
-
-test.each([
-  [{}, '2 voters'],
-  [{ learners: ['n3'] }, '2 voters + 1'],
-  [{ outgoing: ['n1', 'n2', 'n3'] }, '3 to 2 voters'],
-])('the cell of a configuration with %j says “%s”', (changes, brief) => {
-  const configuration = { voters: ['n1', 'n2'], outgoing: [], learners: [], autoLeave: false, ...changes };
-  expect(entryBrief({ type: 'configuration', index: 2, term: 1, configuration })).toBe(brief);
 });

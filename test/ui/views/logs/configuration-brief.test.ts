@@ -1,0 +1,47 @@
+import { List } from 'immutable';
+import { expect, test } from 'vitest';
+import { type Configuration, configurationOf, type Entry } from '../../../../src/raft/types.ts';
+import { entryBrief } from '../../../../src/ui/views/logs/log-details.tsx';
+
+const three = ['n1', 'n2', 'n3'];
+const four = [...three, 'n4'];
+
+function briefsOf(changes: readonly Partial<Configuration>[], firstVoters?: number, baseIndex = 0): readonly string[] {
+  const entries = changes.map((change, place): Entry => {
+    const configuration = { ...configurationOf(three), ...change };
+    return { type: 'configuration', index: baseIndex + place + 1, term: 1, configuration };
+  });
+  const source = { base: { index: baseIndex, term: 0 }, log: List(entries), firstVoters };
+  return entries.map((entry) => entryBrief(entry, source));
+}
+
+test('the cell of a configuration names its change', () => {
+  const changes = [
+    { learners: ['n4'], joining: ['n4'] },
+    { voters: four },
+    { learners: ['n4'] },
+    { learners: ['n4'], disks: { n4: 'second' } },
+    {},
+    { voters: ['n1', 'n5', 'n6'], outgoing: three },
+    { voters: ['n1', 'n5', 'n6'] },
+  ];
+  expect(briefsOf(changes, 3)).toEqual([
+    'add n4',
+    'promote n4',
+    'demote n4',
+    'replace n4',
+    'remove n4',
+    'joint +n5 +n6 -n2 -n3',
+    'leave joint',
+  ]);
+});
+
+test('the first change of a run is compared with the nodes that the cluster started with', () => {
+  expect(briefsOf([{}], 4)).toEqual(['remove n4']);
+  expect(briefsOf([{}], 2)).toEqual(['add n3']);
+});
+
+test('a cell counts the members if the configuration before it is unknown, and starts with no digit', () => {
+  expect(briefsOf([{ learners: ['n4'] }, { voters: four }])).toEqual(['voters: 3 + 1', 'promote n4']);
+  expect(briefsOf([{}], 4, 20)).toEqual(['voters: 3']);
+});
