@@ -47,7 +47,8 @@ export function forwardRequest(
   leader: NodeId | undefined,
 ): ClientRequest | undefined {
   if (leader === undefined || request.forwardedFor !== undefined) return undefined;
-  return { ...request, forwardedFor: client };
+  const { type, requestId, command } = request;
+  return { type, requestId, command, forwardedFor: client };
 }
 
 /** The reply that a node passes on to the client of a forwarded request. Undefined if the node itself sent the request. */

@@ -41,32 +41,45 @@ export function raftTimingOf({ electionTimeoutMs, heartbeatMs }: Timing): RaftTi
   };
 }
 
-/** `disk` is the name of the node's disk. Undefined: its first disk. */
-export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId): RaftConfig {
+/**
+ * `disk` is the name of the node's disk. Undefined: its first disk. The result always has all fields, because the core reads
+ * them in every turn, which is slow if they have many hidden classes (CONTRIBUTING.md).
+ */
+export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId, timing: Timing = config): RaftConfig {
   const members = nodeIds(config.nodes);
+  const { snapshot, leases, commitDelayMs, maxInflightBytes, maxBytesPerAppend, maxUncommittedBytes } = config;
+  const limitsInBytes = [maxInflightBytes, maxBytesPerAppend, maxUncommittedBytes, snapshot?.keepBytes];
+  const measuresEntries = config.adaptiveWindows === true || limitsInBytes.some((limit) => limit !== undefined);
   return {
     id,
     // A node that was started later or has lost its disk knows no members until a leader contacts it.
     members: members.includes(id) && disk === undefined ? members : [],
     disk,
-    ...raftTimingOf(config),
+    ...raftTimingOf(timing),
     maxEntriesPerAppend: config.maxEntriesPerAppend,
     maxUncommittedEntries: config.maxUncommittedEntries,
     preVote: config.preVote ?? false,
     checkQuorum: config.checkQuorum ?? false,
     leaderStickiness: config.leaderStickiness ?? false,
     keepsMajority: true,
-    ...(config.catchUpRounds === true && { catchUpRounds: true }),
-    ...(config.transfersWhenRemoved === true && { transfersWhenRemoved: true }),
-    ...(config.maxAppliedPerStep !== undefined && { maxAppliedPerStep: config.maxAppliedPerStep }),
-    ...(config.unlimitedSnapshots === true && { maxSnapshotBytes: Infinity }),
-    ...flowConfigOf(config),
-    keepEntries: config.snapshot?.keepEntries ?? 0,
-    ...(config.snapshot?.keepBytes !== undefined && { keepBytes: config.snapshot.keepBytes, sizeOf: commandBytes }),
-    snapshotChunkBytes: config.snapshot?.chunkBytes ?? SNAPSHOT_CHUNK_BYTES,
-    ...(config.leases !== undefined && {
-      lease: { durationUs: microseconds(config.leases.durationMs), driftPpm: config.leases.driftPpm },
-    }),
+    catchUpRounds: config.catchUpRounds,
+    transfersWhenRemoved: config.transfersWhenRemoved,
+    maxAppliedPerStep: config.maxAppliedPerStep,
+    maxSnapshotBytes: config.unlimitedSnapshots === true ? Infinity : undefined,
+    pipelining: config.pipelining,
+    probeSilent: config.probeSilent,
+    eagerCommit: config.eagerCommit,
+    commitDelayUs: commitDelayMs === undefined ? undefined : microseconds(commitDelayMs),
+    adaptiveWindows: config.adaptiveWindows,
+    maxInflightMessages: config.maxInflightMessages,
+    maxInflightBytes,
+    maxBytesPerAppend,
+    maxUncommittedBytes,
+    sizeOf: measuresEntries ? commandBytes : undefined,
+    keepEntries: snapshot?.keepEntries ?? 0,
+    keepBytes: snapshot?.keepBytes,
+    snapshotChunkBytes: snapshot?.chunkBytes ?? SNAPSHOT_CHUNK_BYTES,
+    lease: leases && { durationUs: microseconds(leases.durationMs), driftPpm: leases.driftPpm },
     observe: true,
   };
 }
@@ -74,26 +87,11 @@ export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId): Raft
 /** The same with the times that actions have set. */
 export function presentRaftConfigOf(id: NodeId, config: RunConfig, world: World): RaftConfig {
   const { timing, diskId } = world.machines[id] ?? {};
-  const raft = raftConfigOf(id, { ...config, ...timing }, diskId);
+  const raft = raftConfigOf(id, config, diskId, timing);
   const { leaseMs, longestLeaseMs } = world;
   if (raft.lease === undefined || leaseMs === undefined || longestLeaseMs === undefined) return raft;
   return {
     ...raft,
     lease: { ...raft.lease, durationUs: microseconds(leaseMs), longestUs: microseconds(longestLeaseMs) },
-  };
-}
-
-/** The flow control options that the run sets. The core has defaults for the others. */
-function flowConfigOf(config: RunConfig): Partial<RaftConfig> {
-  const { pipelining, probeSilent, eagerCommit, maxInflightMessages, adaptiveWindows, commitDelayMs } = config;
-  const { maxInflightBytes, maxBytesPerAppend, maxUncommittedBytes } = config;
-  const inBytes = { maxInflightBytes, maxBytesPerAppend, maxUncommittedBytes };
-  const measures = adaptiveWindows === true || Object.values(inBytes).some((limit) => limit !== undefined);
-  const all = { pipelining, probeSilent, eagerCommit, maxInflightMessages, adaptiveWindows, ...inBytes };
-  return {
-    ...Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)),
-    ...(commitDelayMs !== undefined && { commitDelayUs: microseconds(commitDelayMs) }),
-    // Entries are measured only if there is a limit in bytes.
-    ...(measures && { sizeOf: commandBytes }),
   };
 }

@@ -67,8 +67,8 @@ export interface Envelope {
   /** Counts the sender's messages. Orders messages that are due at the same moment. */
   readonly sequence: number;
   readonly from: ActorId;
-  /** The sender's disk. Left out for its first disk, and for clients. */
-  readonly disk?: DiskId;
+  /** The sender's disk. Undefined for its first disk, and for clients. */
+  readonly disk?: DiskId | undefined;
   readonly to: ActorId;
   readonly sentUs: number;
   readonly dueUs: number;

@@ -22,6 +22,7 @@ export class WaitingWrites {
 
   /** Removes all of them and returns them as one write; undefined if there are none. */
   takeAll(): Persist | undefined {
+    if (this.#writes.length === 0) return undefined;
     const joined = joinWrites(this.#writes);
     this.#writes = [];
     return joined;

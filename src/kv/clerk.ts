@@ -182,7 +182,9 @@ export class Clerk {
    */
   handleUnreachable(requestId: string): void {
     const request = this.#pending.get(requestId) ?? this.#openingNamed(requestId);
-    if (request?.progress.type === 'asked') request.progress = { ...request.progress, isUnreachable: true };
+    if (request?.progress.type !== 'asked') return;
+    const { node, untilUs, mayRepeat } = request.progress;
+    request.progress = { type: 'asked', node, untilUs, mayRepeat, isUnreachable: true };
   }
 
   /** Handles a node's answer. Answers to earlier attempts change nothing, unless they say that the request was applied. */

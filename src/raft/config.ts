@@ -30,67 +30,67 @@ export interface RaftConfig extends RaftTiming {
   /** A leader refuses proposals while this many entries are uncommitted. */
   readonly maxUncommittedEntries: number;
   /** The size of a command in bytes, the same on every node. Without it, limits in bytes have no effect. */
-  readonly sizeOf?: (command: Command) => number;
+  readonly sizeOf?: ((command: Command) => number) | undefined;
   /** The maximum size of the entries of one AppendEntries. A single larger entry is still sent. Default: no limit. */
-  readonly maxBytesPerAppend?: number;
+  readonly maxBytesPerAppend?: number | undefined;
   /** A leader refuses proposals while this many bytes of entries are uncommitted. Default: no limit. */
-  readonly maxUncommittedBytes?: number;
+  readonly maxUncommittedBytes?: number | undefined;
   /** Send entries to a peer before it has acknowledged earlier ones (thesis 10.2.1). Default: true. */
-  readonly pipelining?: boolean;
+  readonly pipelining?: boolean | undefined;
   /** The maximum number of unacknowledged appends with entries to one peer, at least 1. Default: 256. */
-  readonly maxInflightMessages?: number;
+  readonly maxInflightMessages?: number | undefined;
   /** Send no more entries to a peer while this many bytes are unacknowledged. Default: no limit. */
-  readonly maxInflightBytes?: number;
+  readonly maxInflightBytes?: number | undefined;
   /**
    * For links with a limited bandwidth. The leader fills a peer's window with several appends at once. That window and the uncommitted
    * bytes follow what was acknowledged recently, within their maximums. Needs `sizeOf`. Default: false.
    */
-  readonly adaptiveWindows?: boolean;
+  readonly adaptiveWindows?: boolean | undefined;
   /**
    * A learner has also caught up if it has all entries that the leader had an election timeout ago (thesis 4.2.1). Otherwise a distant
    * learner is always behind while clients write. Default: false.
    */
-  readonly catchUpRounds?: boolean;
+  readonly catchUpRounds?: boolean | undefined;
   /**
    * Probe a peer that leaves an append unanswered for the minimum election timeout: send it one append at a time.
    * Default: false, which probes only peers whose whole window is unanswered.
    */
-  readonly probeSilent?: boolean;
+  readonly probeSilent?: boolean | undefined;
   /** An idle leader announces a new commit index at once instead of with the next heartbeat. Default: false. */
-  readonly eagerCommit?: boolean;
+  readonly eagerCommit?: boolean | undefined;
   /**
    * With `eagerCommit`: the idle leader waits this long, because the next entries would carry the commit index too. That halves the
    * messages of a client that writes without a pause. Default: 0.
    */
-  readonly commitDelayUs?: number;
+  readonly commitDelayUs?: number | undefined;
   /** One step applies at most this many entries, so that a long log does not block the node. The host must call the next step. Default: no limit. */
-  readonly maxAppliedPerStep?: number;
+  readonly maxAppliedPerStep?: number | undefined;
   /** A node asks a majority whether it would win before it starts an election (thesis 9.6). Default: false. */
-  readonly preVote?: boolean;
+  readonly preVote?: boolean | undefined;
   /** A leader steps down if no majority answers it for the maximum election timeout (thesis 6.2). Default: false. */
-  readonly checkQuorum?: boolean;
+  readonly checkQuorum?: boolean | undefined;
   /**
    * A node that heard from a leader within the minimum election timeout ignores vote requests and their terms
    * (thesis 4.2.3). Default: false.
    */
-  readonly leaderStickiness?: boolean;
+  readonly leaderStickiness?: boolean | undefined;
   /**
    * A leader refuses a membership change after which the voters that answer would not be a majority (thesis 4.2), unless the change
    * says `force`. Default: false.
    */
-  readonly keepsMajority?: boolean;
+  readonly keepsMajority?: boolean | undefined;
   /** A leader that has committed its own removal transfers its leadership, so that no election timeout passes (thesis 4.2.2). Default: false. */
-  readonly transfersWhenRemoved?: boolean;
+  readonly transfersWhenRemoved?: boolean | undefined;
   /** How many entries stay in the log behind a snapshot, for followers that lag a little. Default: 0. */
-  readonly keepEntries?: number;
+  readonly keepEntries?: number | undefined;
   /** The maximum size of those entries in bytes. With it, a leader also keeps the entries that its followers still need. Default: no limit. */
-  readonly keepBytes?: number;
+  readonly keepBytes?: number | undefined;
   /** The maximum size of the snapshot data in one message, above 0. Default: {@link SNAPSHOT_CHUNK_BYTES}. Chunks exceed that default only on links that are fast enough. */
-  readonly snapshotChunkBytes?: number;
+  readonly snapshotChunkBytes?: number | undefined;
   /** The maximum size of a snapshot that the node takes or receives. Default: {@link MAX_SNAPSHOT_BYTES}. */
-  readonly maxSnapshotBytes?: number;
+  readonly maxSnapshotBytes?: number | undefined;
   /** Leaders answer reads by lease (thesis 6.4.1). Must be the same on every member. Default: no leases. */
-  readonly lease?: LeaseConfig;
+  readonly lease?: LeaseConfig | undefined;
   /** Produce `event` effects. Production nodes and benchmarks turn this off to save the work. */
   readonly observe: boolean;
 }

@@ -303,7 +303,10 @@ function complete(
   }
   const stillJoining = joining.filter((id) => next.learners.includes(id));
   return {
-    ...next,
+    voters: next.voters,
+    outgoing: next.outgoing,
+    learners: next.learners,
+    autoLeave: next.autoLeave,
     ...(stillJoining.length > 0 && { joining: stillJoining }),
     ...(Object.keys(disks).length > 0 && { disks }),
   };

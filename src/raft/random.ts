@@ -1,5 +1,5 @@
 /**
- * The state of a pseudo-random number generator: four unsigned 32-bit integers, which each draw changes. It is plain data, so
+ * The state of a pseudo-random number generator: four 32-bit integers, which each draw changes. It is plain data, so
  * a copy continues with the same numbers.
  *
  * The generator is Chris Doty-Humphrey's sfc32, seeded through splitmix32. It uses only integer arithmetic, so that every
@@ -30,7 +30,7 @@ export function createRandom(seed: number, ...salts: readonly (string | number)[
   }
   const word = (): number => {
     state = (state + 0x9e3779b9) >>> 0;
-    return scramble(state);
+    return scramble(state) | 0;
   };
   const random: Random = { a: word(), b: word(), c: word(), d: 1 };
   // The author of sfc32 recommends 12 rounds before the first draw, so that every bit of the seed affects every word.
@@ -40,22 +40,22 @@ export function createRandom(seed: number, ...salts: readonly (string | number)[
 
 /** The next number, uniform in [0, 2^32). */
 export function nextUint32(random: Random): number {
-  const sum = (random.a + random.b + random.d) >>> 0;
-  random.d = (random.d + 1) >>> 0;
-  random.a = (random.b ^ (random.b >>> 9)) >>> 0;
-  random.b = (random.c + (random.c << 3)) >>> 0;
-  random.c = (((random.c << 21) | (random.c >>> 11)) + sum) >>> 0;
-  return sum;
+  // The state is signed, because JavaScript engines compute fastest with signed integers.
+  const sum = (random.a + random.b + random.d) | 0;
+  random.d = (random.d + 1) | 0;
+  random.a = random.b ^ (random.b >>> 9);
+  random.b = (random.c + (random.c << 3)) | 0;
+  random.c = (((random.c << 21) | (random.c >>> 11)) + sum) | 0;
+  return sum >>> 0;
 }
 
 /** A uniform integer in [0, limit), without bias. `limit` is an integer from 1 to 2^32. Lower values count as 1. */
 export function below(random: Random, limit: number): number {
   if (limit <= 1) return 0;
   if (limit >= TWO_TO_32) return nextUint32(random);
-  // 2^32 mod limit. Draws below it are discarded, because they would favour small results.
-  const unfair = ((TWO_TO_32 - limit) >>> 0) % limit;
   let draw = nextUint32(random);
-  while (draw < unfair) draw = nextUint32(random);
+  // Draws below 2^32 mod limit are discarded, because they would favour small results.
+  while (draw < limit && draw < TWO_TO_32 % limit) draw = nextUint32(random);
   return draw % limit;
 }
 

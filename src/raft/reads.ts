@@ -118,22 +118,22 @@ function assignRound(core: RaftCore): void {
   core.emit({ type: 'read-round-started', round, index, ...counts, rule: 'read-index' });
 }
 
-/** Adds the current round and the length of the lease to a leader's message. Leaves the message as it is if no one needs the reply. */
+/** Adds the current round and the length of the lease to a leader's new message. Leaves the message as it is if no one needs the reply. */
 export function addRound<Sent extends AppendEntries | InstallSnapshot>(
   { reads, config }: RaftCore,
   message: Sent,
 ): Sent {
   const { round, confirmedRound } = reads;
-  if (config.lease !== undefined) return { ...message, round, leaseUs: config.lease.durationUs };
-  return round > confirmedRound ? { ...message, round } : message;
+  if (config.lease !== undefined) return Object.assign(message, { round, leaseUs: config.lease.durationUs });
+  return round > confirmedRound ? Object.assign(message, { round }) : message;
 }
 
-/** Repeats the round of the request in the reply. */
+/** Repeats the round of the request in a new reply. */
 export function echoRound<Reply extends AppendEntriesReply | InstallSnapshotReply>(
   { round }: AppendEntries | InstallSnapshot,
   reply: Reply,
 ): Reply {
-  return round === undefined ? reply : { ...reply, round };
+  return round === undefined ? reply : Object.assign(reply, { round });
 }
 
 /** A peer acknowledged a round, so it had not followed another leader when the round began. */

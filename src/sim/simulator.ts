@@ -15,8 +15,8 @@ import { type Actor, actorRank } from '../host/simulated/actor.ts';
 export interface SimulatedNode extends Omit<Actor, 'advance'> {
   /** The error of its disk or its program that stopped the node. */
   readonly failure: { readonly error: Error } | undefined;
-  /** Handles only the next message, write or timer. */
-  advanceOne(): void | Promise<void>;
+  /** Handles only the next message, write or timer, which is due at `dueUs`. */
+  advanceOne(dueUs: number): void | Promise<void>;
   /** Completes the step that the last action began, if that takes real time. */
   finishAction?(): void | Promise<void>;
   /** Ends the process of the node. */
@@ -54,7 +54,7 @@ export class Simulator {
   /** Nodes, then clients, each in order of number. */
   #actors: (SimulatedNode | ClientHost)[] = [];
   /** The time of the next event of each actor. Updated when the actor handles or receives something, and after each action. */
-  #dues: number[] = [];
+  #dues = new Float64Array();
   readonly #positions = new Map<ActorId, number>();
   /** False after an actor was started or stopped. */
   #isOrdered = false;
@@ -107,7 +107,8 @@ export class Simulator {
   advance(untilUs: number): void {
     this.#momentStart = this.#events.length;
     for (let place = this.#goToNext(untilUs); place !== -1; place = this.#goToNext(untilUs)) {
-      if (this.#actors[place]?.advanceOne() !== undefined) throw new Error('The simulator needs synchronous disks.');
+      if (this.#actors[place]?.advanceOne(this.#nowUs) !== undefined)
+        throw new Error('The simulator needs synchronous disks.');
       this.#endStep(place);
     }
   }
@@ -116,7 +117,7 @@ export class Simulator {
   async advanceAsync(untilUs: number): Promise<void> {
     this.#momentStart = this.#events.length;
     for (let place = this.#goToNext(untilUs); place !== -1; place = this.#goToNext(untilUs)) {
-      await this.#actors[place]?.advanceOne();
+      await this.#actors[place]?.advanceOne(this.#nowUs);
       this.#endStep(place);
     }
   }
@@ -184,28 +185,42 @@ export class Simulator {
     this.#world = changeWorld(before, action, this.#nowUs);
     this.#performed.push({ atUs: this.#nowUs, action });
     this.#emit({ atUs: this.#nowUs, actor: 'cluster', event: { type: 'action', action } });
-    if (this.#world !== before) this.#changeDisk(action);
+    const hasChanged = this.#world !== before;
+    if (hasChanged) this.#changeDisk(action);
     const start = this.#events.length;
-    for (const node of this.#world.nodes) {
-      const machine = this.#world.machines[node];
-      const previous = before.machines[node];
-      if (machine?.status === 'down' || machine?.incarnation !== previous?.incarnation) this.#stopNode(node);
-    }
+    if (hasChanged) this.#stopEndedNodes(before);
     if (action.type === 'request') this.#startClient(action.client);
     if (action.type === 'set-load') for (const client of loadClients(action.load)) this.#startClient(client);
     const known = withKnownNodes(action, this.#world);
+    this.#orderActors();
+    for (const actor of this.#actors) actor.act(this.#nowUs, known, this.#world);
+    if (hasChanged) this.#startMissingNodes();
+    if (action.type === 'power-failure' && action.clients) this.clientIncarnation += 1;
     this.#updateActors();
-    for (const actor of this.#actors) actor.act(this.#nowUs, known);
+    this.#orderEffects(start);
+    this.#options.afterStep?.(this);
+  }
+
+  #stopEndedNodes(before: World): void {
+    for (const node of this.#world.nodes) {
+      const machine = this.#world.machines[node];
+      const hasEnded = machine?.status === 'down' || machine?.incarnation !== before.machines[node]?.incarnation;
+      if (hasEnded && this.#isRunning(node)) this.#stopNode(node);
+    }
+  }
+
+  #startMissingNodes(): void {
     for (const node of this.#world.nodes) {
       if (this.#world.machines[node]?.status !== 'down' && !this.#isRunning(node)) this.#startNode(node);
     }
-    if (action.type === 'power-failure' && action.clients) this.clientIncarnation += 1;
-    this.#updateActors();
-    // The immediate effects follow the action, in order of actors.
-    const effects = this.#events.splice(start);
+  }
+
+  /** The immediate effects of an action follow it from `start` on, in order of actors. */
+  #orderEffects(start: number): void {
+    const effects = this.#events.slice(start);
+    if (effects.every(({ actor }) => actor === effects[0]?.actor)) return;
     effects.sort((one, other) => actorRank(one.actor) - actorRank(other.actor));
-    for (const event of effects) this.#events.push(event);
-    this.#options.afterStep?.(this);
+    for (const [place, event] of effects.entries()) this.#events[start + place] = event;
   }
 
   /** Crashes a node that has failed. Like every action, the crash comes before all other events of its moment. */
@@ -293,16 +308,22 @@ export class Simulator {
     this.#isOrdered = false;
   }
 
+  #orderActors(): void {
+    if (this.#isOrdered) return;
+    this.#isOrdered = true;
+    this.#actors = [...this.nodes.values(), ...this.#foreignNodes.values(), ...this.clients.values()].sort(
+      (one, other) => actorRank(one.id) - actorRank(other.id),
+    );
+    this.#dues = new Float64Array(this.#actors.length);
+    this.#positions.clear();
+    for (const [place, { id }] of this.#actors.entries()) this.#positions.set(id, place);
+  }
+
   #updateActors(): void {
-    if (!this.#isOrdered) {
-      this.#isOrdered = true;
-      this.#actors = [...this.nodes.values(), ...this.#foreignNodes.values(), ...this.clients.values()].sort(
-        (one, other) => actorRank(one.id) - actorRank(other.id),
-      );
-      this.#positions.clear();
-      for (const [place, { id }] of this.#actors.entries()) this.#positions.set(id, place);
+    this.#orderActors();
+    for (let place = 0; place < this.#dues.length; place += 1) {
+      this.#dues[place] = this.#actors[place]?.nextDueUs() ?? Infinity;
     }
-    this.#dues = this.#actors.map((actor) => actor.nextDueUs());
   }
 
   readonly #emit = (event: TimelineEvent): void => {
@@ -311,7 +332,8 @@ export class Simulator {
 
   /** A message to a stopped node is lost. One in flight is lost with the inbox of its receiver. */
   readonly #deliver = (envelope: Envelope): void => {
-    const place = this.#positions.get(envelope.to) ?? -1;
+    const place = this.#positions.get(envelope.to);
+    if (place === undefined) return;
     const receiver = this.#actors[place];
     if (receiver === undefined) return;
     receiver.receive(envelope);

@@ -133,18 +133,18 @@ export function compileHistory(operations: readonly HistoryOperation[], initial:
     if (step.kind === READ) continue;
     const number = compiler.numberOf(step);
     const group = groups.get(number);
-    if (group === undefined) groups.set(number, { ...step, operations: [operation] });
+    if (group === undefined) groups.set(number, { operations: [operation], ...step });
     else group.operations.push(operation);
     hasAppends ||= step.kind === APPEND;
   }
   return {
-    ...columns,
     required,
     transitionCount: compiler.transitionCount,
     pending: [...groups.values()],
     states: compiler.states,
     initial: compiler.states.intern(initial),
     hasAppends,
+    ...columns,
   };
 }
 

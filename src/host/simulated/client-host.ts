@@ -33,6 +33,8 @@ export class ClientHost implements Actor {
   #world: World;
   #incarnation: number;
   #clerk: Clerk;
+  /** The clerk's next deadline. It is kept, because the clerk searches all its requests for it. */
+  #clerkDueUs = Infinity;
   #outbox: Outbox;
   #load: LoadGenerator;
   readonly #pending = new Set<string>();
@@ -59,23 +61,16 @@ export class ClientHost implements Actor {
   }
 
   nextDueUs(): number {
-    return Math.min(this.#inbox.nextDueUs(), this.#clerk.nextDeadlineUs, this.#load.nextDueUs(this.#pending.size));
+    return Math.min(this.#inbox.nextDueUs(), this.#clerkDueUs, this.#load.nextDueUs(this.#pending.size));
   }
 
   receive(envelope: Envelope): void {
     this.#inbox.add(envelope);
   }
 
-  act(atUs: number, action: Action): void {
-    const before = this.#world;
-    this.#world = changeWorld(before, action, atUs);
-    if (this.#world.regions !== before.regions) this.#clerk.setNearestNodes(this.#nearestNodes());
-    if (this.#world.cuts !== before.cuts) {
-      this.#inbox.dropDueFrom(atUs, (from) => isLinkCut(this.#world, from, this.id));
-    }
+  act(atUs: number, action: Action, world = changeWorld(this.#world, action, atUs)): void {
+    if (world !== this.#world) this.#setWorld(atUs, world);
     this.#updateStopped(action);
-    this.#load.setLoad(atUs, this.#world.load);
-    this.#clerk.setLinksMayDuplicate(this.#linksMayDuplicate());
     if (action.type === 'change-message') this.#inbox.change(atUs, action.messageId, action.change);
     if (action.type === 'start-node') this.#clerk.setNodes(this.#world.nodes);
     if (action.type === 'request' && action.client === this.id) {
@@ -84,16 +79,24 @@ export class ClientHost implements Actor {
     if (action.type === 'power-failure' && action.clients) this.#losePower(atUs);
   }
 
+  #setWorld(atUs: number, world: World): void {
+    const before = this.#world;
+    this.#world = world;
+    if (world.regions !== before.regions) this.#clerk.setNearestNodes(this.#nearestNodes());
+    if (world.cuts !== before.cuts) this.#inbox.dropDueFrom(atUs, (from) => isLinkCut(world, from, this.id));
+    this.#load.setLoad(atUs, world.load);
+    this.#clerk.setLinksMayDuplicate(this.#linksMayDuplicate());
+  }
+
   advance(untilUs: number): void {
     while (this.nextDueUs() < untilUs) this.advanceOne();
   }
 
   /** Handles the next message or timer, or sends the next request of the load. At the same moment they go in that order. */
-  advanceOne(): void {
-    const nowUs = this.nextDueUs();
+  advanceOne(nowUs = this.nextDueUs()): void {
     const envelope = this.#inbox.takeDue(nowUs);
     if (envelope === undefined) {
-      if (this.#clerk.nextDeadlineUs <= nowUs) return this.#apply(nowUs, this.#clerk.handleTimer(nowUs));
+      if (this.#clerkDueUs <= nowUs) return this.#apply(nowUs, this.#clerk.handleTimer(nowUs));
       const { requestId, operation } = this.#load.next(nowUs);
       return this.#apply(nowUs, this.#clerk.submit(nowUs, requestId, operation));
     }
@@ -114,6 +117,7 @@ export class ClientHost implements Actor {
     this.#inbox.clear();
     this.#incarnation += 1;
     this.#clerk = this.#createClerk();
+    this.#clerkDueUs = Infinity;
     this.#outbox = this.#createOutbox();
     this.#load = this.#createLoad(atUs);
   }
@@ -134,6 +138,7 @@ export class ClientHost implements Actor {
       }
       this.#ports.emit({ atUs: nowUs, actor: this.id, event });
     }
+    this.#clerkDueUs = this.#clerk.nextDeadlineUs;
   }
 
   #updateStopped(action: Action): void {

@@ -9,6 +9,7 @@ export class UnsyncedWriteCache {
 
   /** Adds a write, and returns the oldest writes beyond `most` as one write for the disk; undefined if there are none. */
   add(write: StorageWrite, most: number): StorageWrite | undefined {
+    if (most === 0 && this.#writes.length === 0) return write;
     this.#writes.push(write);
     const synced = joinWrites(this.#writes.splice(0, Math.max(0, this.#writes.length - most)));
     return synced && { ...synced, atUs: write.atUs };

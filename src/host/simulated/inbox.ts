@@ -24,14 +24,15 @@ export class Inbox {
   }
 
   add(envelope: Envelope): void {
-    // A new message is mostly due last, so the search starts at the end.
-    let place = this.#envelopes.length;
-    for (let before = this.#envelopes[place - 1]; before !== undefined; before = this.#envelopes[place - 1]) {
-      if (!precedes(envelope, before)) break;
-      place -= 1;
+    // A new message is mostly due last, so it moves forward from the end. V8 is slow to splice, and to read index -1.
+    const envelopes = this.#envelopes;
+    let place = envelopes.push(envelope) - 1;
+    for (; place > 0; place -= 1) {
+      const before = envelopes[place - 1];
+      if (before === undefined || !precedes(envelope, before)) break;
+      envelopes[place] = before;
     }
-    if (place === this.#envelopes.length) this.#envelopes.push(envelope);
-    else this.#envelopes.splice(place, 0, envelope);
+    envelopes[place] = envelope;
   }
 
   /** Removes and returns the first message if it is due by `nowUs`. */

@@ -79,6 +79,10 @@ export class NodeHost implements Actor {
   #emitEvent: (event: TimelineEvent) => void;
   readonly #diskRandom;
   #world: World;
+  /** What every step reads of the node's machine in `#world`. */
+  #clock = trueClock;
+  #isPaused = false;
+  #isSlow = false;
   /** The times that the node uses. A paused node gets new ones when it is resumed. */
   #timing: Timing | undefined;
   #leaseMs: number | undefined;
@@ -97,6 +101,7 @@ export class NodeHost implements Actor {
     this.#outbox = new Outbox({ id, seed, incarnation, disk: diskId, orderedLinks: config.orderedLinks }, options);
     this.#diskRandom = createRandom(seed, 'disk', id, incarnation);
     this.#world = world;
+    this.#readMachine();
     this.#timing = timing;
     this.#leaseMs = world.leaseMs;
     this.#wakeUs = nowUs;
@@ -104,16 +109,16 @@ export class NodeHost implements Actor {
     if (recovered.torn !== undefined) this.#emit(nowUs, { type: 'torn-write-dropped', index: recovered.torn });
     this.#driver = new NodeDriver(
       {
-        ...driverSettingsOf(config),
         raft: presentRaftConfigOf(id, config, world),
         seed: nextUint32(createRandom(seed, 'node', id, incarnation)),
         nowUs,
         recovered,
+        ...driverSettingsOf(config),
         ...(rules && { rules }),
       },
       {
-        reading: (atUs) => clockReading(this.clock, atUs),
-        emit: (atUs, event) => this.#emit(atUs, inVirtualTime(event, this.clock)),
+        reading: (atUs) => clockReading(this.#clock, atUs),
+        emit: (atUs, event) => this.#emit(atUs, inVirtualTime(event, this.#clock)),
         send: (atUs, to, message) => this.#outbox.send(atUs, to, message, this.#world),
         startWrite: (atUs, write) => this.#startWrite(atUs, write),
         stageSnapshot: (taken, atUs) => this.#staging.add(atUs, taken),
@@ -138,7 +143,7 @@ export class NodeHost implements Actor {
 
   /** The clock of the node's machine, which the core uses. */
   get clock(): NodeClock {
-    return this.#world.machines[this.id]?.clock ?? trueClock;
+    return this.#clock;
   }
 
   /** Continues on another disk with the same content, and with other receivers. */
@@ -148,12 +153,15 @@ export class NodeHost implements Actor {
     this.#outbox.moveTo({ deliver, emit });
   }
 
-  get #paused(): boolean {
-    return this.#world.machines[this.id]?.status === 'paused';
+  #readMachine(): void {
+    const machine = this.#world.machines[this.id];
+    this.#clock = machine?.clock ?? trueClock;
+    this.#isPaused = machine?.status === 'paused';
+    this.#isSlow = isSlow(machine);
   }
 
   nextDueUs(): number {
-    if (this.#paused || this.failure !== undefined) return Infinity;
+    if (this.#isPaused || this.failure !== undefined) return Infinity;
     const due = Math.min(
       this.#writing?.dueUs ?? Infinity,
       this.#handling.dueUs,
@@ -167,43 +175,45 @@ export class NodeHost implements Actor {
   }
 
   #deadlineUs(): number {
-    return momentOfReading(this.clock, this.#driver.deadlineUs);
+    return momentOfReading(this.#clock, this.#driver.deadlineUs);
   }
 
   receive(envelope: Envelope): void {
     this.#inbox.add(envelope);
     // The sender has reached `sentUs`, so every message that was due before has arrived.
-    if (this.#paused) this.#inbox.trimBacklog(envelope.sentUs);
+    if (this.#isPaused) this.#inbox.trimBacklog(envelope.sentUs);
   }
 
   /** `action` comes from `withKnownNodes`. */
-  act(atUs: number, action: Action): void {
+  act(atUs: number, action: Action, world = changeWorld(this.#world, action, atUs)): void {
     const before = this.#world;
-    const clockBefore = this.clock;
-    this.#world = changeWorld(before, action, atUs);
-    if (this.clock !== clockBefore) this.#changeClock(atUs);
+    const clockBefore = this.#clock;
+    const wasPaused = this.#isPaused;
+    this.#world = world;
+    if (world !== before) this.#readMachine();
+    if (this.#clock !== clockBefore) this.#changeClock(atUs);
     if (this.#world.cuts !== before.cuts) {
       this.#inbox.dropDueFrom(atUs, (from) => isLinkCut(this.#world, from, this.id));
     }
     if (action.type === 'change-message') this.#inbox.change(atUs, action.messageId, action.change);
-    if (action.type === 'resume' && action.node === this.id && this.#world !== before) this.#resume(atUs);
+    if (action.type === 'resume' && action.node === this.id && wasPaused) this.#resume(atUs);
     if (action.type === 'time-out-now' && action.node === this.id) {
       this.#driver.handle(atUs, [{ type: 'time-out-now' }]);
     }
     const { timing } = this.#world.machines[this.id] ?? {};
     const { leaseMs } = this.#world;
-    if (timing !== undefined && (timing !== this.#timing || leaseMs !== this.#leaseMs) && !this.#paused) {
+    if (timing !== undefined && (timing !== this.#timing || leaseMs !== this.#leaseMs) && !this.#isPaused) {
       this.#leaseMs = leaseMs;
       this.#timing = timing;
       this.#driver.handle(atUs, [
         { type: 'set-timing', timing: raftTimingOf(timing), leaseUs: leaseMs && microseconds(leaseMs) },
       ]);
     }
-    if (action.type === 'snapshot' && action.node === this.id && !this.#paused) this.#driver.takeSnapshot(atUs);
-    if (action.type === 'transfer' && action.from === this.id && !this.#paused) {
+    if (action.type === 'snapshot' && action.node === this.id && !this.#isPaused) this.#driver.takeSnapshot(atUs);
+    if (action.type === 'transfer' && action.from === this.id && !this.#isPaused) {
       this.#driver.handle(atUs, [{ type: 'transfer-leadership', to: action.to }]);
     }
-    if (action.type === 'change-membership' && action.from === this.id && !this.#paused) {
+    if (action.type === 'change-membership' && action.from === this.id && !this.#isPaused) {
       this.#driver.handle(atUs, [{ type: 'change-membership', change: action.change }]);
     }
     this.#scheduleStep(atUs);
@@ -218,9 +228,9 @@ export class NodeHost implements Actor {
     }
   }
 
-  /** Handles only the next message, write or timer. */
-  advanceOne(): void | Promise<void> {
-    return this.#handleNext(this.nextDueUs());
+  /** Handles only the next message, write or timer. A caller that knows {@link nextDueUs} passes it. */
+  advanceOne(dueUs = this.nextDueUs()): void | Promise<void> {
+    return this.#handleNext(dueUs);
   }
 
   /** The core's deadlines are at other moments now. Those in the past are handled now. */
@@ -228,7 +238,7 @@ export class NodeHost implements Actor {
     this.#wakeUs = Math.max(this.#wakeUs, atUs);
     const { role, lease } = this.#driver.core;
     const momentOf = (readingUs: number): number | undefined =>
-      readingUs === 0 ? undefined : momentOfReading(this.clock, readingUs);
+      readingUs === 0 ? undefined : momentOfReading(this.#clock, readingUs);
     this.#emit(atUs, {
       type: 'clock-changed',
       deadlineUs: this.#deadlineUs(),
@@ -273,34 +283,39 @@ export class NodeHost implements Actor {
   }
 
   #handleWaiting(nowUs: number): void {
-    if (this.#batchesInputs) return this.#handleEnvelopes(nowUs, this.#handling.takeAllDone(nowUs));
+    if (this.#batchesInputs) return this.#handleBatch(nowUs, this.#handling.takeAllDone(nowUs));
     const handled = this.#handling.takeDone(nowUs, this.#drawHandlingUs);
-    if (handled !== undefined) this.#handleEnvelopes(nowUs, [handled]);
+    if (handled !== undefined) this.#handleEnvelope(nowUs, handled);
   }
 
   /** Handles a message at once, unless the node is slow or other messages wait. */
   #handleArrival(nowUs: number): void {
     const envelope = this.#inbox.takeDue(nowUs);
     if (envelope === undefined) return;
-    if (this.#handling.isEmpty && !isSlow(this.#world.machines[this.id])) {
-      return this.#handleEnvelopes(
-        nowUs,
-        this.#batchesInputs ? [envelope, ...this.#inbox.takeAllDue(nowUs)] : [envelope],
-      );
+    if (this.#handling.isEmpty && !this.#isSlow) {
+      if (!this.#batchesInputs) return this.#handleEnvelope(nowUs, envelope);
+      return this.#handleBatch(nowUs, [envelope, ...this.#inbox.takeAllDue(nowUs)]);
     }
     const count = this.#handling.add(nowUs, envelope, this.#drawHandlingUs);
     if (count > 0) this.#emit(nowUs, { type: 'inbox-overflow', count });
   }
 
-  #handleEnvelopes(nowUs: number, envelopes: readonly Envelope[]): void {
-    const inputs: DriverInput[] = [];
-    for (const { messageId, from, disk, message } of envelopes) {
-      if (message.type === 'foreign') continue;
-      this.#emit(nowUs, { type: 'message-received', messageId, from, messageType: message.type });
-      inputs.push({ type: 'received', from, disk, message });
-    }
-    if (this.#batchesInputs && this.#driver.isOverdue(nowUs)) inputs.push({ type: 'timer' });
+  #handleEnvelope(nowUs: number, envelope: Envelope): void {
+    const input = this.#open(nowUs, envelope);
+    this.#driver.handle(nowUs, input === undefined ? [] : [input]);
+  }
+
+  #handleBatch(nowUs: number, envelopes: readonly Envelope[]): void {
+    const inputs = envelopes.map((envelope) => this.#open(nowUs, envelope)).filter((input) => input !== undefined);
+    if (this.#driver.isOverdue(nowUs)) inputs.push({ type: 'timer' });
     this.#driver.handle(nowUs, inputs);
+  }
+
+  /** Reports the arrival, and returns the message as an input. Our nodes ignore the messages of other programs. */
+  #open(nowUs: number, { messageId, from, disk, message }: Envelope): DriverInput | undefined {
+    if (message.type === 'foreign') return undefined;
+    this.#emit(nowUs, { type: 'message-received', messageId, from, messageType: message.type });
+    return { type: 'received', from, disk, message };
   }
 
   #startWrite(nowUs: number, write: Persist): void {
@@ -315,7 +330,7 @@ export class NodeHost implements Actor {
     const injected = injectedWriteError(this.id, this.#world.machines[this.id]?.writes ?? 'kept');
     if (injected !== undefined) return this.#fail(nowUs, injected);
     const unsynced = this.#world.machines[this.id]?.unsynced ?? 0;
-    const synced = this.#unsyncedWrites.add({ ...write, atUs: nowUs }, unsynced);
+    const synced = this.#unsyncedWrites.add({ atUs: nowUs, ...write }, unsynced);
     if (synced === undefined) return this.#written(nowUs);
     try {
       const writing = this.#storage.write(synced);
@@ -348,6 +363,7 @@ export class NodeHost implements Actor {
 /** Converts the times in an event from readings of the node's clock to virtual time. */
 export function inVirtualTime(event: EventBody, clock: NodeClock): EventBody {
   if (clock.driftPpm === 0 && clock.sinceUs === clock.readsUs) return event;
+  if (event.type === 'timer-set') return { type: 'timer-set', deadlineUs: momentOfReading(clock, event.deadlineUs) };
   if ('deadlineUs' in event) return { ...event, deadlineUs: momentOfReading(clock, event.deadlineUs) };
   if ('untilUs' in event) return { ...event, untilUs: momentOfReading(clock, event.untilUs) };
   return event;

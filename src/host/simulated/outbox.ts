@@ -1,6 +1,6 @@
 import { below, chance, createRandom, type Random } from '../../raft/random.ts';
 import type { DiskId } from '../../raft/types.ts';
-import type { Delay, Lateness } from '../../timeline/run/action.ts';
+import type { Delay, Lateness, LinkQuality } from '../../timeline/run/action.ts';
 import { type ActorId, type TimelineEvent, summarizeMessage } from '../../timeline/events/event.ts';
 import { heldUntilUs, isFlappedDown, isLinkCut, linkKey } from '../../timeline/run/links.ts';
 import { LATENCY_FLOOR_US } from '../../timeline/run/run.ts';
@@ -21,7 +21,18 @@ export function drawDelayUs(random: Random, delay: Delay, floorUs: number): numb
   return drawn < floorUs ? floorUs : drawn;
 }
 
+/** The state of a link in one world. Only actions change it, so it is not looked up for each message. */
+interface LinkConditions {
+  readonly world: World;
+  readonly quality: LinkQuality;
+  readonly isCut: boolean;
+  /** The link flaps or was clogged, so the fate of a message depends on its moment. */
+  readonly hasTrouble: boolean;
+}
+
 interface Link {
+  readonly to: ActorId;
+  conditions: LinkConditions;
   /** Its `linkKey`. */
   readonly key: string;
   readonly random: Random;
@@ -56,7 +67,9 @@ export class Outbox {
   readonly #id: ActorId;
   readonly #seed: number;
   readonly #incarnation: number;
-  readonly #disk: Pick<Envelope, 'disk'>;
+  readonly #disk: DiskId | undefined;
+  /** The start of its message ids. */
+  readonly #prefix: string;
   readonly #isOrdered: boolean;
   #ports: OutboxPorts;
   readonly #links = new Map<ActorId, Link>();
@@ -66,7 +79,8 @@ export class Outbox {
     this.#id = id;
     this.#seed = seed;
     this.#incarnation = incarnation;
-    this.#disk = disk === undefined ? {} : { disk };
+    this.#disk = disk;
+    this.#prefix = `${id}.${incarnation}.`;
     this.#isOrdered = orderedLinks;
     this.#ports = ports;
   }
@@ -76,46 +90,45 @@ export class Outbox {
   }
 
   send(nowUs: number, to: ActorId, message: Envelope['message'], world: World): void {
-    const link = this.#linkTo(to);
+    const link = this.#linkTo(to, world);
     const { key, random } = link;
-    // Without regions the link's key is enough, and making it again for each message takes time.
-    const quality =
-      world.regions === undefined ? (world.linkQualities[key] ?? world.network) : qualityOf(world, this.#id, to);
+    const { quality, isCut, hasTrouble } = link.conditions;
     // Every message makes the same draws, so that a change of the loss rate does not change later latencies.
     const latencyUs = drawDelayUs(random, quality.latency, LATENCY_FLOOR_US);
     const lost = chance(random, quality.loss);
     const duplicated = chance(random, quality.duplication);
     const copyLatencyUs = drawDelayUs(random, quality.latency, LATENCY_FLOOR_US);
-    const heldBackUs = this.#drawLateUs(link, to, quality.reordering);
-    const replayedUs = this.#drawLateUs(link, to, quality.replay);
-    const isDown = isLinkCut(world, this.#id, to) || isFlappedDown(world, key, nowUs);
+    const heldBackUs = quality.reordering && this.#drawLateUs(link, quality.reordering);
+    const replayedUs = quality.replay && this.#drawLateUs(link, quality.replay);
+    const isDown = isCut || (hasTrouble && isFlappedDown(world, key, nowUs));
     const stopped = isDown ? 'cut' : lost ? 'lost' : undefined;
-    const sendCopy = (wishedUs: number, isDuplicate: boolean): void => {
-      const dueUs = Math.max(wishedUs, heldUntilUs(world, key, nowUs));
-      const delivery = stopped ?? (isFlappedDown(world, key, dueUs) ? 'cut' : 'sent');
-      this.#sendOne(nowUs, to, message, dueUs, delivery, isDuplicate);
-    };
     const arrivesUs = nowUs + latencyUs;
-    if (heldBackUs !== undefined) sendCopy(arrivesUs + heldBackUs, false);
-    else sendCopy(this.#isOrdered ? Math.max(arrivesUs, link.lastDueUs) : arrivesUs, false);
+    const inOrderUs = this.#isOrdered ? Math.max(arrivesUs, link.lastDueUs) : arrivesUs;
+    this.#sendCopy(nowUs, link, message, heldBackUs === undefined ? inOrderUs : arrivesUs + heldBackUs, stopped, false);
     // A lost message is not duplicated, so that nothing passes at a loss of 1.
     if (stopped !== undefined) return;
     if (heldBackUs === undefined) link.lastDueUs = Math.max(arrivesUs, link.lastDueUs);
-    if (duplicated) sendCopy(nowUs + copyLatencyUs, true);
-    if (replayedUs !== undefined) sendCopy(nowUs + copyLatencyUs + replayedUs, true);
+    if (duplicated) this.#sendCopy(nowUs, link, message, nowUs + copyLatencyUs, undefined, true);
+    if (replayedUs === undefined) return;
+    this.#sendCopy(nowUs, link, message, nowUs + copyLatencyUs + replayedUs, undefined, true);
   }
 
-  #sendOne(
+  #sendCopy(
     nowUs: number,
-    to: ActorId,
+    link: Link,
     message: Envelope['message'],
-    dueUs: number,
-    wished: 'sent' | 'lost' | 'cut',
+    wishedUs: number,
+    stopped: 'lost' | 'cut' | undefined,
     isDuplicate: boolean,
   ): void {
-    const delivery = wished === 'sent' && !reserve(this.#linkTo(to), nowUs, dueUs) ? 'lost' : wished;
+    const { to, key } = link;
+    const { world, hasTrouble } = link.conditions;
+    const dueUs = hasTrouble ? Math.max(wishedUs, heldUntilUs(world, key, nowUs)) : wishedUs;
+    const isDownOnArrival = hasTrouble && isFlappedDown(world, key, dueUs);
+    const delivery = stopped ?? (isDownOnArrival ? 'cut' : reserve(link, nowUs, dueUs) ? 'sent' : 'lost');
     this.#sequence += 1;
-    const messageId = `${this.#id}.${this.#incarnation}.${this.#sequence}`;
+    const sequence = this.#sequence;
+    const messageId = this.#prefix + sequence;
     const summary = message.type === 'foreign' ? message.summary : summarizeMessage(message);
     this.#ports.emit({
       atUs: nowUs,
@@ -123,29 +136,43 @@ export class Outbox {
       event: { type: 'message-sent', messageId, to, dueUs, delivery, isDuplicate, message: summary },
     });
     if (delivery !== 'sent') return;
-    const sender = { from: this.#id, ...this.#disk };
-    this.#ports.deliver({ messageId, sequence: this.#sequence, ...sender, to, sentUs: nowUs, dueUs, message });
+    this.#ports.deliver({ messageId, sequence, from: this.#id, disk: this.#disk, to, sentUs: nowUs, dueUs, message });
   }
 
-  #linkTo(to: ActorId): Link {
-    let link = this.#links.get(to);
-    if (link === undefined) {
-      const random = createRandom(this.#seed, 'link', this.#id, to, this.#incarnation);
-      link = { key: linkKey(this.#id, to), random, lateRandom: undefined, dueUs: [], lastDueUs: 0 };
-      this.#links.set(to, link);
-    }
+  #linkTo(to: ActorId, world: World): Link {
+    const link = this.#links.get(to) ?? this.#addLink(to, world);
+    if (link.conditions.world !== world) link.conditions = conditionsOf(world, this.#id, to, link.key);
+    return link;
+  }
+
+  #addLink(to: ActorId, world: World): Link {
+    const key = linkKey(this.#id, to);
+    const link: Link = {
+      to,
+      conditions: conditionsOf(world, this.#id, to, key),
+      key,
+      random: createRandom(this.#seed, 'link', this.#id, to, this.#incarnation),
+      lateRandom: undefined,
+      dueUs: [],
+      lastDueUs: 0,
+    };
+    this.#links.set(to, link);
     return link;
   }
 
   /** Draws the extra delay of this message, microseconds; undefined if it has none. */
-  #drawLateUs(link: Link, to: ActorId, lateness: Lateness | undefined): number | undefined {
-    if (lateness === undefined) return undefined;
-    link.lateRandom ??= createRandom(this.#seed, 'late', this.#id, to, this.#incarnation);
+  #drawLateUs(link: Link, lateness: Lateness): number | undefined {
+    link.lateRandom ??= createRandom(this.#seed, 'late', this.#id, link.to, this.#incarnation);
     const random = link.lateRandom;
     const isLate = chance(random, lateness.chance);
     const lateUs = drawDelayUs(random, lateness.delay, 0);
     return isLate ? lateUs : undefined;
   }
+}
+
+function conditionsOf(world: World, from: ActorId, to: ActorId, key: string): LinkConditions {
+  const hasTrouble = world.flaps[key] !== undefined || world.clogs[key] !== undefined;
+  return { world, quality: qualityOf(world, from, to), isCut: isLinkCut(world, from, to), hasTrouble };
 }
 
 /** Records a message in flight. Returns false if the link is full. */
