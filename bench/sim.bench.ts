@@ -1,7 +1,9 @@
 import { InvariantChecker } from '../src/check/invariants/invariant-checker.ts';
 import { LinearizabilityChecker } from '../src/check/linearizability/linearizability-checker.ts';
 import type { Operation } from '../src/kv/command.ts';
-import { Simulator } from '../src/sim/simulator.ts';
+import { drawRun } from '../src/sim/fuzz/draw-run.ts';
+import { playSeeds } from '../src/sim/fuzz/play-seeds.ts';
+import { playInParts, Simulator } from '../src/sim/simulator.ts';
 import { defaultRunConfig } from '../src/timeline/run/run.ts';
 import type { Report } from './report.ts';
 
@@ -15,33 +17,63 @@ const VOPR_SPEED = 700;
 const REQUEST_EVERY_US = 100_000;
 const KEYS = 8;
 const CLIENTS = 3;
+/** The number of the fuzzer's runs in each case with faults. */
+const SEEDS = 200;
 
-/** Measures the speed of the simulator: with an idle cluster, as when a page reloads, and with clients and all checkers. */
+/**
+ * Measures the speed of the simulator: with an idle cluster, as when a page reloads, with clients and all checkers, and with
+ * faults. It counts processor time, so that other processes do not disturb the result.
+ */
 export function run(report: Report): void {
   for (const nodes of [3, 5, 9]) {
     const speeds = Array.from({ length: ROUNDS }, (_, round) => {
       const simulator = new Simulator({ seed: round + 1, config: { ...defaultRunConfig, nodes } });
-      const started = performance.now();
+      const startedUs = processorUs();
       for (let second = 1; second <= SECONDS; second += 1) {
         simulator.advance(second * 1_000_000);
         simulator.takeEvents();
       }
-      return (SECONDS * 1_000) / (performance.now() - started);
+      return (SECONDS * 1_000_000) / (processorUs() - startedUs);
     });
-    report(`${nodes} nodes`, Math.max(...speeds), 'times real time');
+    report(`${nodes} nodes`, Math.max(...speeds), 'times processor time');
   }
   const checkedSpeed = Math.max(...Array.from({ length: ROUNDS }, (_, round) => measureCheckedSpeed(round + 1)));
   report('5 nodes, clients, all checkers on', checkedSpeed, 'times processor time');
   report('5 nodes, clients, all checkers on / VOPR', checkedSpeed / VOPR_SPEED, 'times VOPR');
+  report('random runs with faults', measureReplays(), 'runs/s');
+  report('the fuzzer', measureFuzzer(), 'runs/s');
+}
+
+function processorUs(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+}
+
+/** The time includes that of compiling the code for faults, which no earlier case has run. */
+function measureReplays(): number {
+  const runs = Array.from({ length: SEEDS }, (_, place) => drawRun(place + 1));
+  const startedUs = processorUs();
+  let events = 0;
+  for (const drawn of runs) for (const part of playInParts(drawn)) events += part.length;
+  if (events === 0) throw new Error('The runs have no events.');
+  return (SEEDS * 1_000_000) / (processorUs() - startedUs);
+}
+
+/** Draws, plays and checks other runs than those of {@link measureReplays}. */
+function measureFuzzer(): number {
+  const startedUs = processorUs();
+  const { found } = playSeeds(SEEDS + 1, SEEDS, {});
+  if (found !== undefined) throw new Error(found.failure.description);
+  return (SEEDS * 1_000_000) / (processorUs() - startedUs);
 }
 
 /**
  * Plays five nodes with clients. Each event is checked against all invariants, and the history is checked every virtual second.
- * Returns virtual time divided by processor time, so that other processes do not disturb the result.
+ * Returns virtual time divided by processor time.
  */
 function measureCheckedSpeed(seed: number): number {
   const config = { ...defaultRunConfig, nodes: 5, heartbeatMs: 50 };
-  const started = process.cpuUsage();
+  const startedUs = processorUs();
   const simulator = new Simulator({ seed, config });
   const invariants = new InvariantChecker(config);
   const linearizability = new LinearizabilityChecker();
@@ -55,8 +87,7 @@ function measureCheckedSpeed(seed: number): number {
     }
     if (request % 10 === 0 && linearizability.verdict().type !== 'linearizable') throw new Error('Not linearizable.');
   }
-  const { user, system } = process.cpuUsage(started);
-  return (SECONDS * 1_000_000) / (user + system);
+  return (SECONDS * 1_000_000) / (processorUs() - startedUs);
 }
 
 function createOperation(request: number): Operation {

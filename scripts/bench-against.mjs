@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, symlink } from 'node:fs/promises';
+import { copyFile, mkdtemp, readFile, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { benchSuffix, bundleBench, runBench } from './bench-run.mjs';
@@ -14,6 +14,9 @@ const turns = 5;
  * Other benchmarks import source files, so each side runs its own.
  */
 const siteBenchmarks = ['diagram', 'page'];
+
+/** Benchmarks whose present file also runs with the sources of the commit, so that both sides have the same cases. */
+const portableBenchmarks = ['sim'];
 
 /** @typedef {import('./bench-run.mjs').Figure} Figure */
 /** @typedef {{ case: string, unit: string, before: number, after: number, ratio: number }} Comparison */
@@ -87,6 +90,25 @@ async function providePackages(checkout) {
 }
 
 /**
+ * Bundles a benchmark with the sources of the commit. Uses the commit's own file if the present one does not fit them.
+ *
+ * @param {string} name
+ * @param {string} checkout
+ */
+async function bundleForCommit(name, checkout) {
+  if (!portableBenchmarks.includes(name)) return bundleBench(name, checkout);
+  const path = `bench/${name}${benchSuffix}`;
+  await copyFile(root + path, checkout + path);
+  try {
+    return await bundleBench(name, checkout);
+  } catch {
+    console.error(`The present ${path} does not fit the sources of the commit, which runs its own version.`);
+    await runGit(['-C', checkout, 'checkout', '--', path]);
+    return bundleBench(name, checkout);
+  }
+}
+
+/**
  * Runs one benchmark alternately on both sides.
  *
  * @param {string} name
@@ -99,7 +121,7 @@ async function compareBench(name, checkout) {
     {
       title: 'the commit',
       folder: checkout,
-      module: siteBenchmarks.includes(name) ? module : await bundleBench(name, checkout),
+      module: siteBenchmarks.includes(name) ? module : await bundleForCommit(name, checkout),
       figures: /** @type {Figure[]} */ ([]),
     },
     {
