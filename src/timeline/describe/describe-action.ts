@@ -1,12 +1,12 @@
 import { assertUnreachable, type NodeId } from '../../raft/types.ts';
-import type { Action, Delay, DiskDamage, DiskWrites, LinkQuality, MessageChange } from '../run/action.ts';
+import type { Action, Delay, DiskDamage, DiskWrites, Lateness, LinkQuality, MessageChange } from '../run/action.ts';
 import { changeEffects, describeChange } from './describe-membership.ts';
 import { type Load, MAX_PENDING_LOAD } from '../run/load.ts';
 import { describeOperation, nameMessage } from './describe-message.ts';
 import { describeRegions } from './describe-regions.ts';
 import { CLIENTS } from '../run/links.ts';
 import type { View } from '../view/view.ts';
-import { entryRange, listedLinks, listedNodes, shownDelay, shownDrift, shownLateness } from './words.ts';
+import { entryRange, listedLinks, listedNodes, shownDelay, shownDrift } from './words.ts';
 import { countOf, listed, percent, pluralize, secondsOf } from '../../base/text.ts';
 
 type ActionByType = { readonly [One in Action as One['type']]: One };
@@ -184,15 +184,20 @@ function isNone({ meanMs, spreadMs }: Delay): boolean {
   return meanMs === 0 && spreadMs === 0;
 }
 
-function describeQuality({ latency, loss, duplication, reordering, replay }: Partial<LinkQuality>): string {
+/** `40 ± 10 ms latency, 5 % loss`. */
+export function describeQuality({ latency, loss, duplication, reordering, replay }: Partial<LinkQuality>): string {
   const parts = [
-    latency && `latency ${shownDelay(latency)}`,
-    loss === undefined ? undefined : `loss ${percent(loss)}`,
-    duplication === undefined ? undefined : `duplication ${percent(duplication)}`,
-    reordering && `reordering ${shownLateness(reordering)}`,
-    replay && `replay ${shownLateness(replay)}`,
+    latency && `${shownDelay(latency)} latency`,
+    loss === undefined ? undefined : `${percent(loss)} loss`,
+    duplication === undefined ? undefined : `${percent(duplication)} duplication`,
+    reordering && describeLateness('reordering', 'by', reordering),
+    replay && describeLateness('replay', 'after', replay),
   ];
   return parts.filter((part) => part !== undefined).join(', ');
+}
+
+function describeLateness(name: string, preposition: string, { chance, delay }: Lateness): string {
+  return `${percent(chance)} ${name}${chance === 0 ? '' : ` ${preposition} ${shownDelay(delay)}`}`;
 }
 
 type SetDisk = Extract<Action, { readonly type: 'set-disk' }>;

@@ -120,7 +120,7 @@ describe('whitewater cluster --data', () => {
     // A new connection heals links that another one cut.
     expect(await shell('heal', 'loss 10%', 'loss 0%', 'heal')).toMatchObject({
       code: 1,
-      out: 'Done: heal all cuts.\nDone: set all links to loss 10 %.\nDone: set all links to loss 0 %.\n',
+      out: 'Done: heal all cuts.\nDone: set all links to 10 % loss.\nDone: set all links to 0 % loss.\n',
     });
   });
 

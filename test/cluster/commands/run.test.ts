@@ -82,9 +82,9 @@ test('every action and every undo reports what it did', async () => {
 test('settings of links, disks and the clock are reported with their values', async () => {
   const lines = ['latency 20 10', 'loss 12.5% on 1 2', 'duplicate 5%', 'disk 50 on 2', 'speed 1/10', 'pause', 'undo'];
   expect(await transcript(lines)).toEqual([
-    'Done: set all links to latency 20 ± 10 ms.',
-    'Done: set n1–n2 to loss 12.5 %.',
-    'Done: set all links to duplication 5 %.',
+    'Done: set all links to 20 ± 10 ms latency.',
+    'Done: set n1–n2 to 12.5 % loss.',
+    'Done: set all links to 5 % duplication.',
     'Done: set the disk latency of n2 to 50 ms.',
     'The clock runs at 1/10 of real time.',
     'The clock is paused.',
@@ -106,7 +106,7 @@ test('timeouts that are too short for the heartbeat or the latency are reported 
     'Done: set the election timeout of n3 to 60–120 ms. The election timeout (from 60 ms) is shorter than two heartbeat intervals (50 ms each): one lost heartbeat starts an election.',
     'Done: set the election timeout of n3 to 40–80 ms. The election timeout (from 40 ms) is not longer than the heartbeat interval (50 ms): followers start elections while the leader runs.',
     'Done: set the election timeout of all nodes to 150–300 ms.',
-    'Done: set all links to latency 60 ms. The election timeout (from 150 ms) is close to the 123 ms that a message, a disk write and the answer take, so elections can fail and repeat. The paper recommends ten times as much (§5.6).',
+    'Done: set all links to 60 ms latency. The election timeout (from 150 ms) is close to the 123 ms that a message, a disk write and the answer take, so elections can fail and repeat. The paper recommends ten times as much (§5.6).',
     'Done: set the election timeout of all nodes to 1,000–1,000 ms. The election timeouts (1,000 to 1,000 ms) are too close together: nodes become candidates at the same time, and their votes split. Let each node draw from a wider range, for example 1,000 to 2,000 ms (§5.2).',
     'Done: set the election timeout of all nodes to 1,000–2,000 ms.',
     '! The nodes use these times already.',

@@ -4,13 +4,18 @@ import { timingWarningAfter } from '../../../timeline/analysis/timing-warnings.t
 import { Button } from '../../widgets/button.tsx';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { unsupportedReason } from '../../../cluster/remote/remote-actions.ts';
-import type { Action, Lateness, LinkQuality } from '../../../timeline/run/action.ts';
-import { notLate } from '../../../timeline/run/links.ts';
+import type { Action, Lateness, LinkQuality, Timing } from '../../../timeline/run/action.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';
-import { initialWorld, isSameData } from '../../../timeline/run/world.ts';
+import { isSameData } from '../../../timeline/run/world.ts';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import type { ScreenRequest } from '../../state/store.ts';
 import { TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
+import {
+  findChangedTiming,
+  findQualityToRestore,
+  findTimingToRestore,
+  readChangedQuality,
+} from './changed-settings.ts';
 import { Select } from '../../widgets/select.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useMedia } from '../../widgets/use-media.ts';
@@ -79,15 +84,13 @@ export function FaultForms() {
   );
 }
 
-type FaultActions = readonly [Action, ...Action[]];
-
 interface FaultFormProps extends FormProps {
   readonly title: string;
   readonly lead: string;
-  /** Returns the actions for the values of the fields. An empty or disabled field is undefined. */
-  readonly actionsFor: (valueOf: (name: string) => number | undefined) => FaultActions;
+  /** Returns the actions for the fields that were changed. An empty or disabled field is undefined. */
+  readonly actionsFor: (valueOf: (name: string) => number | undefined) => readonly Action[];
   /** The actions that restore the initial state. */
-  readonly normal: FaultActions;
+  readonly normal: readonly Action[];
   /** The fields: cells of a grid of two columns. */
   readonly children: ReactNode;
 }
@@ -95,12 +98,13 @@ interface FaultFormProps extends FormProps {
 function FaultForm({ title, lead, actionsFor, normal, onDone, children }: FaultFormProps) {
   const actions = useActions();
   const world = usePlayground(({ view }) => view.world);
-  const actAll = (all: FaultActions): void => {
+  const actAll = (all: readonly Action[]): void => {
+    if (all.length === 0) return onDone();
     const changes = all.filter((action) => validateAction(world, action).possible);
     // Several actions cannot all be the first one of a branch.
     actions.rewind(undefined);
     // If nothing changes, the first action is refused with the reason.
-    for (const action of changes.length > 0 ? changes : [all[0]]) actions.act(action);
+    for (const action of changes.length > 0 ? changes : all.slice(0, 1)) actions.act(action);
     onDone();
   };
   const store = usePlaygroundStore();
@@ -108,9 +112,8 @@ function FaultForm({ title, lead, actionsFor, normal, onDone, children }: FaultF
   const checkLatency = ({ currentTarget }: SyntheticEvent<HTMLFormElement>): void => {
     const { view, config, clock } = store.getState();
     const [action] = actionsFor(numbersOf(currentTarget));
-    if (action.type === 'set-links' && clock.program === undefined) {
-      setWarning(timingWarningAfter(view, config, action));
-    }
+    const canWarn = action?.type === 'set-links' && clock.program === undefined;
+    setWarning(canWarn ? timingWarningAfter(view, config, action) : undefined);
   };
   const submit = (event: SyntheticEvent<HTMLFormElement>): void => {
     event.preventDefault();
@@ -171,8 +174,7 @@ function DiskForm({ onDone }: FormProps) {
         // An unchanged field must not make nodes of different speed equal.
         const changed = handling === handlingMs ? [] : [setHandling(handling)];
         if (meanMs !== undefined) return [{ type: 'set-disk', nodes, latency: { meanMs, spreadMs } }, ...changed];
-        // Without a change, the first node refuses its own value with the reason.
-        return [changed[0] ?? { ...setHandling(handling), nodes: world.nodes.slice(0, 1) }];
+        return changed;
       }}
       normal={[{ type: 'set-disk', nodes, latency: normal }, setHandling(0)]}
       onDone={onDone}
@@ -195,9 +197,12 @@ function TimingForm({ onDone }: FormProps) {
   const [selected, setSelected] = useState('all');
   const nodes = selected === 'all' ? undefined : [selected];
   const present = world.machines[selected]?.timing ?? world.newTiming;
-  const { electionTimeoutMs, heartbeatMs } = config;
   const leaseOf = (leaseMs: number | undefined) =>
     nodes === undefined && leaseMs !== undefined && leaseMs !== world.leaseMs && { leaseMs };
+  const setTiming = (timing: Partial<Timing>, leaseMs: number | undefined): readonly Action[] => {
+    const changes = { ...timing, ...leaseOf(leaseMs) };
+    return Object.keys(changes).length === 0 ? [] : [{ type: 'set-timing', nodes, ...changes }];
+  };
   const { show } = useActions();
   const measure = (): void => {
     const { min, max } = present.electionTimeoutMs;
@@ -220,10 +225,8 @@ function TimingForm({ onDone }: FormProps) {
     <FaultForm
       title="Timeouts"
       lead="In virtual time. “New cluster” sets the attempt timeout of clients."
-      actionsFor={(valueOf) => [
-        { type: 'set-timing', nodes, ...timingFrom(valueOf, present), ...leaseOf(valueOf('lease')) },
-      ]}
-      normal={[{ type: 'set-timing', nodes, electionTimeoutMs, heartbeatMs, ...leaseOf(config.leases?.durationMs) }]}
+      actionsFor={(valueOf) => setTiming(findChangedTiming(timingFrom(valueOf, present), [present]), valueOf('lease'))}
+      normal={setTiming(findTimingToRestore(world, config, nodes), config.leases?.durationMs)}
       onDone={onDone}
     >
       <NodeSelect id="timing-node" selected={selected} onChange={setSelected} />
@@ -259,15 +262,16 @@ function NodeSelect({ id, selected, onChange }: NodeSelectProps) {
 
 /** Latency, loss, duplication, reordering and replay on all links. */
 function NetworkForm({ onDone }: FormProps) {
-  const { latency, loss, duplication, reordering, replay } = usePlayground(({ view }) => view.world.network);
-  const normal = initialWorld(usePlayground(({ config }) => config)).network;
-  const hasRegions = usePlayground(({ view }) => view.world.regions !== undefined);
+  const world = usePlayground(({ view }) => view.world);
+  const config = usePlayground((playground) => playground.config);
+  const { latency, loss, duplication, reordering, replay } = world.network;
+  const hasRegions = world.regions !== undefined;
   const real = usePlayground(({ clock }) => clock.real);
   const reasons = real?.unsupported.others ?? {};
-  const supported = (quality: LinkQuality): Partial<LinkQuality> => {
-    const rest = { ...quality };
-    for (const name of Object.keys(reasons)) Reflect.deleteProperty(rest, name);
-    return rest;
+  const setLinks = (wanted: Partial<LinkQuality>): readonly Action[] => {
+    const quality = { ...wanted };
+    for (const name of Object.keys(reasons)) Reflect.deleteProperty(quality, name);
+    return Object.keys(quality).length === 0 ? [] : [{ type: 'set-links', links: undefined, quality }];
   };
   return (
     <FaultForm
@@ -279,28 +283,8 @@ function NetworkForm({ onDone }: FormProps) {
             ? 'Of all links, in virtual time.'
             : 'Of all links, in addition to their own.'
       }
-      actionsFor={(valueOf) => {
-        const number = (name: string): number => valueOf(name) ?? 0;
-        const lateness = (name: string): Lateness => {
-          const meanMs = number(`${name}Ms`);
-          return { chance: number(name) / 100, delay: { meanMs, spreadMs: meanMs / 2 } };
-        };
-        const quality = {
-          latency: { meanMs: number('latency'), spreadMs: number('spread') },
-          loss: number('loss') / 100,
-          duplication: number('duplication') / 100,
-          reordering: lateness('reordering'),
-          replay: lateness('replay'),
-        };
-        return [{ type: 'set-links', links: undefined, quality: supported(quality) }];
-      }}
-      normal={[
-        {
-          type: 'set-links',
-          links: undefined,
-          quality: supported({ reordering: notLate, replay: notLate, ...normal }),
-        },
-      ]}
+      actionsFor={(valueOf) => setLinks(readChangedQuality(valueOf, world.network))}
+      normal={setLinks(findQualityToRestore(world, config))}
       onDone={onDone}
     >
       <NumberField

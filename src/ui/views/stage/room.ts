@@ -13,6 +13,7 @@ const HEADLINE = { width: 350, height: 84 };
 const INVITATION = { width: 250, height: 124 };
 const TOOLS = { width: 84, height: 180 };
 const TOOL_ROW_HEIGHT = 48;
+const CHIP_ROW_HEIGHT = 24;
 const CAPTION_HEIGHT = { wide: 56, narrow: 68, low: 4 };
 const CLIENT_WIDTH = 64;
 
@@ -24,8 +25,15 @@ export function bareRoomOf(width: number, height: number): Room {
 }
 
 /** Returns the room for the nodes on a stage of this size. */
-export function roomOf(width: number, height: number, hasTools: boolean, shape = stageShapeOf(width, height)): Room {
-  const bottom = height - CAPTION_HEIGHT[shape] - (hasTools && shape === 'narrow' ? TOOL_ROW_HEIGHT : 0);
+export function roomOf(
+  width: number,
+  height: number,
+  hasTools: boolean,
+  shape = stageShapeOf(width, height),
+  hasChips = false,
+): Room {
+  const floor = height - CAPTION_HEIGHT[shape] - (hasTools && shape === 'narrow' ? TOOL_ROW_HEIGHT : 0);
+  const bottom = floor - (hasChips ? CHIP_ROW_HEIGHT : 0);
   if (shape === 'narrow') {
     const box = { x: 4, y: 68, width: width - 8, height: bottom - 72 };
     return { box, covered: [], clear: { ...box, x: 8, width: width - 16 }, client: { x: width - 32, y: 26 } };
@@ -33,7 +41,7 @@ export function roomOf(width: number, height: number, hasTools: boolean, shape =
   const headline = shape === 'low' ? { ...HEADLINE, height: 40 } : HEADLINE;
   const left = hasTools ? TOOLS.width + 4 : 20;
   const tools = [
-    { ...TOOLS, x: 0, y: bottom - TOOLS.height },
+    { ...TOOLS, x: 0, y: floor - TOOLS.height },
     { ...INVITATION, x: width - INVITATION.width, y: 0 },
   ];
   return {
@@ -43,7 +51,7 @@ export function roomOf(width: number, height: number, hasTools: boolean, shape =
         : { x: 8, y: 16, width: width - 16, height: bottom - 24 },
     covered: [{ ...headline, x: 0, y: 0 }, ...(hasTools ? tools : [])],
     clear: { x: left, y: headline.height, width: width - left - CLIENT_WIDTH, height: bottom - headline.height - 4 },
-    client: { x: width - CLIENT_WIDTH / 2 - 2, y: bottom - 44 },
+    client: { x: width - CLIENT_WIDTH / 2 - 2, y: floor - 44 },
   };
 }
 

@@ -7,6 +7,7 @@ import { bareRoomOf, findGuidedZoom, guidedRoomOf, roomOf, type StageShape, stag
 import { useScene } from './use-scene.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { enlarge } from './layout.ts';
+import { type LinkCondition, listLinkConditions } from './link-conditions.ts';
 import { useTypeScale } from '../type-scale.ts';
 import '../emphasis.css';
 import './stage.css';
@@ -17,6 +18,10 @@ const Headline = lazyPart('The headline', async () => (await loadWords()).Headli
 const Caption = lazyPart('The caption', async () => (await loadWords()).Caption);
 const MapView = lazyPart('The map', async () => (await import('../map/map-view.tsx')).MapView);
 const CutBar = lazyPart('The tool that cuts', async () => (await import('./cut-controls.tsx')).CutBar);
+const ConditionChips = lazyPart(
+  'The conditions of the links',
+  async () => (await import('./condition-chips.tsx')).ConditionChips,
+);
 
 interface StageProps {
   /** Draws the tools. Without them the stage is only a picture, which leaves a finger free to scroll the page around a frame. */
@@ -40,11 +45,13 @@ export function Stage({ renderTools, prefersMap = false, isGuided = false, hasHe
   const shape = stageShapeOf(size.width, size.height);
   const typeScale = useTypeScale();
   const zoom = isGuided ? findGuidedZoom(size.width, size.height, typeScale) : size.width < 600 ? 1 : typeScale;
+  const conditions = useLinkConditions();
+  const hasChips = !isGuided && conditions.length > 0;
   const room = useMemo(() => {
     if (size.width === 0) return undefined;
     const inner = [size.width / zoom, size.height / zoom] as const;
-    return isGuided ? guidedRoomOf(...inner, hasHeadline) : roomOf(...inner, hasTools, shape);
-  }, [size, zoom, shape, hasTools, isGuided, hasHeadline]);
+    return isGuided ? guidedRoomOf(...inner, hasHeadline) : roomOf(...inner, hasTools, shape, hasChips);
+  }, [size, zoom, shape, hasTools, isGuided, hasHeadline, hasChips]);
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
   const scene = useScene(isMap ? undefined : room);
   const mode = isGuided ? 'guided' : hasTools ? 'free' : 'inert';
@@ -74,6 +81,7 @@ export function Stage({ renderTools, prefersMap = false, isGuided = false, hasHe
         />
       )}
       {room !== undefined && renderTools?.(scene && enlarge(scene, zoom), shape)}
+      {hasChips && <ConditionChips isNeeded conditions={conditions} canEnd={hasTools} />}
       {isGuided ? undefined : cutting === undefined ? (
         <div className="caption">
           <Caption />
@@ -83,6 +91,12 @@ export function Stage({ renderTools, prefersMap = false, isGuided = false, hasHe
       )}
     </section>
   );
+}
+
+function useLinkConditions(): readonly LinkCondition[] {
+  const world = usePlayground(({ view }) => view.world);
+  const config = usePlayground((playground) => playground.config);
+  return useMemo(() => listLinkConditions(world, config), [world, config]);
 }
 
 /** Only the nodes and their messages, for a page that has the words elsewhere. */

@@ -1,6 +1,7 @@
 // @vitest-environment happy-dom
 import { DropdownMenu } from 'radix-ui';
 import { afterEach, expect, test } from 'vitest';
+import { describeAction } from '../../../../src/timeline/describe/describe-action.ts';
 import { FaultForms } from '../../../../src/ui/features/faults/fault-forms.tsx';
 import { FaultItems } from '../../../../src/ui/views/actions/cluster-items.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
@@ -54,5 +55,44 @@ test('the menu shows the network, disks and timeouts that differ from the start 
     expect.stringMatching(/^Network…Now .* ms, 10 % lost$/),
     'Disks…Now 100 ms',
     'Timeouts…Now n2: 0.5–1 s',
+  ]);
+});
+
+/** Opens a form, fills fields, presses a button, and returns the actions that this added to the run. */
+async function fillForm(
+  form: 'network' | 'timing',
+  fields: Readonly<Record<string, string>>,
+  button: string,
+): Promise<readonly string[]> {
+  const listActions = () => drawn.playground.store.getState().liveTimeline.outline.actions;
+  const before = [...listActions()].length;
+  await act(async () => drawn.playground.actions.show(form));
+  for (const [name, value] of Object.entries(fields)) {
+    await drawn.type(document.querySelector(`input[name=${name}]`), value);
+  }
+  if (button === 'Set') {
+    const event = new Event('submit', { bubbles: true, cancelable: true });
+    await act(async () => document.querySelector('form')?.dispatchEvent(event));
+  } else await drawn.click(document.querySelector('.form-buttons button'));
+  await drawn.playTo(drawn.playground.store.getState().shownUs / 1_000 + 1);
+  return [...listActions()].slice(before).map(({ action }) => describeAction(action));
+}
+
+test('a form sends only what it changes', async () => {
+  drawn = await drawScreen(<FaultForms />);
+  expect(await fillForm('network', { loss: '7' }, 'Set')).toEqual(['set all links to 7 % loss']);
+  const reordering = { chance: 0.2, delay: { meanMs: 300, spreadMs: 200 } };
+  await act(() => drawn.control.act({ type: 'set-links', links: undefined, quality: { reordering } }));
+  await drawn.frame();
+  expect(await fillForm('network', { duplication: '5' }, 'Set')).toEqual(['set all links to 5 % duplication']);
+  expect(await fillForm('network', {}, 'Set')).toEqual([]);
+  expect(await fillForm('network', {}, 'Back to normal')).toEqual([
+    'set all links to 0 % loss, 0 % duplication, 0 % reordering',
+  ]);
+  expect(await fillForm('timing', { heartbeat: '20' }, 'Set')).toEqual([
+    'set the heartbeat interval of all nodes to 20 ms',
+  ]);
+  expect(await fillForm('timing', {}, 'Back to normal')).toEqual([
+    expect.stringMatching(/^set the heartbeat interval of all nodes to \d+ ms$/),
   ]);
 });

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import type { LinkQuality } from '../../../../src/timeline/run/action.ts';
+import { defaultRunConfig, type RunConfig } from '../../../../src/timeline/run/run.ts';
+import { changeWorld, initialWorld, type World } from '../../../../src/timeline/run/world.ts';
+import { listLinkConditions } from '../../../../src/ui/views/stage/link-conditions.ts';
+
+const withQuality = (world: World, quality: Partial<LinkQuality>): World =>
+  changeWorld(world, { type: 'set-links', links: undefined, quality }, 0);
+const textsOf = (world: World, config: RunConfig = defaultRunConfig): readonly string[] =>
+  listLinkConditions(world, config).map(({ text }) => text);
+
+test('each changed property of all links has a chip, which ends that property alone', () => {
+  const delay = { meanMs: 300, spreadMs: 0 };
+  const late = { chance: 0.1, delay };
+  const quality = { loss: 1, latency: delay, duplication: 0.05, reordering: late, replay: late };
+  const world = withQuality(initialWorld(defaultRunConfig), quality);
+  const texts = textsOf(world);
+  expect(texts).toEqual([
+    '100 % loss',
+    '300 ms latency',
+    '5 % duplication',
+    '10 % reordering by 300 ms',
+    '10 % replay after 300 ms',
+  ]);
+  for (const { text, end } of listLinkConditions(world, defaultRunConfig)) {
+    expect(textsOf(changeWorld(world, end, 0))).toEqual(texts.filter((other) => other !== text));
+  }
+});
+
+test('the configuration of the run and the distances of regions are no conditions', () => {
+  const lossy = { ...defaultRunConfig, network: { ...defaultRunConfig.network, loss: 0.1 } };
+  expect(textsOf(initialWorld(lossy), lossy)).toEqual([]);
+  const regions = { nodes: { n1: 'London' }, clients: 'London' };
+  const placed = changeWorld(initialWorld(defaultRunConfig), { type: 'set-regions', regions }, 0);
+  expect(textsOf(placed)).toEqual([]);
+  expect(textsOf(withQuality(placed, { latency: { meanMs: 9, spreadMs: 0 } }))).toEqual(['9 ms latency added']);
+});
