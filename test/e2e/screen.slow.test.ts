@@ -207,8 +207,8 @@ describe('The screen', () => {
       .toEqual({
         type: 'split',
         groups: [
-          ['n1', 'n3'],
           ['n2', 'n4', 'n5'],
+          ['n1', 'n3'],
         ],
       });
   });

@@ -18,7 +18,7 @@ steps:
       until n3 campaigns
       wait 10ms
     check: [n3 campaigns, n1 follows, n2 follows, n3 in term 1]
-  - say: n3 has started an **election**. It is now a **candidate**. It has its own vote so far, and these two messages ask the others for theirs.
+  - say: n3 has started an **election**. It is now a **candidate**. Each dot above it is a node's vote. It has only its own, and these two messages ask for the others.
     point: [n3, request-vote]
     ask:
       question: When will n3 become the leader?

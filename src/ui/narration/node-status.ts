@@ -1,4 +1,6 @@
 import { majorityOf } from '../../base/majority.ts';
+import { neededIn, type Tallies } from '../../base/tally.ts';
+import { type Rules, rulesOf } from '../../raft/rules.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
 import {
   findShortage,
@@ -7,7 +9,8 @@ import {
   membershipIn,
   presentConfiguration,
 } from '../../timeline/view/membership.ts';
-import type { NodeView, View } from '../../timeline/view/view.ts';
+import { type NodeView, tellsLog, type View } from '../../timeline/view/view.ts';
+import type { RunConfig } from '../../timeline/run/run.ts';
 import { shownDrift } from '../../timeline/describe/words.ts';
 import type { Machine } from '../../timeline/run/world.ts';
 import type { Detail } from '../../learn/stories/picture.ts';
@@ -65,10 +68,8 @@ export function roleText(node: NodeView, machine: Machine | undefined): string {
 }
 
 /** Returns the collected share of the votes that a candidate needs, 0 to 1; in a joint configuration the smaller share. */
-export function voteShare({ configuration, votes }: Pick<NodeView, 'configuration' | 'votes'>): number {
-  const shareOf = (members: readonly NodeId[]): number =>
-    members.length === 0 ? 1 : members.filter((id) => votes[id] === true).length / majorityOf(members.length);
-  return Math.min(1, shareOf(configuration.voters), shareOf(configuration.outgoing));
+export function voteShare(votes: Tallies): number {
+  return Math.min(1, ...votes.map((one) => one.count / neededIn(one)));
 }
 
 /**
@@ -141,11 +142,40 @@ export function countVotes({ configuration, votes }: Pick<NodeView, 'configurati
   return tally(configuration, (id) => votes[id] === true);
 }
 
-/** `2 of 3`: the copies of an entry that a leader knows of, and those that it needs. */
-export function countConfirmed({ id: leader, configuration, progress, durableIndex }: NodeView, index: number): string {
-  const { granted, needed } = tally(
+/** The rule by which the nodes of a run count. A sabotage can lower it. */
+export type MajorityRule = Rules['majoritySize'];
+
+export function findMajorityRule({ sabotages }: RunConfig): MajorityRule {
+  return rulesOf(sabotages).majoritySize;
+}
+
+/** Empty if the node knows no voters. */
+function tallyVoters(
+  { voters, outgoing }: Configuration,
+  rule: MajorityRule,
+  counts: (id: NodeId) => boolean,
+): Tallies {
+  return [outgoing, voters]
+    .filter((members) => members.length > 0)
+    .map((members) => ({ count: members.filter(counts).length, voters: members.length, needed: rule(members.length) }));
+}
+
+/** Members of another program tell the votes of others only in the lines that they log. */
+export function tellsVotes(node: NodeView): boolean {
+  return tellsLog(node) || Object.values(node.votes).filter(Boolean).length !== 1;
+}
+
+/** The votes that a candidate has. Empty if they are unknown. */
+export function tallyVotes(node: NodeView, rule: MajorityRule): Tallies {
+  return tellsVotes(node) ? tallyVoters(node.configuration, rule, (id) => node.votes[id] === true) : [];
+}
+
+/** The copies of an entry that a leader knows of. */
+export function tallyConfirmed(leader: NodeView, index: number, rule: MajorityRule): Tallies {
+  const { id: own, configuration, progress, durableIndex } = leader;
+  return tallyVoters(
     configuration,
-    (id) => (id === leader ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
+    rule,
+    (id) => (id === own ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
   );
-  return `${Math.min(granted, needed)} of ${needed}`;
 }

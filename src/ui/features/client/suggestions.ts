@@ -8,6 +8,7 @@ import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import type { Playground } from '../../state/store.ts';
 import { actionItem, clusterActions, halves, reviveItem, withLimits } from '../../views/actions/cluster-actions.ts';
+import { orderSides } from '../../views/side-order.ts';
 
 /** A line that the write box offers. */
 export interface Suggestion extends Completion {
@@ -75,7 +76,7 @@ function suggestFaults({ view, clock }: Playground): readonly Suggestion[] {
   const revive = reviveItem(view, clock);
   const revived = revive?.action.type === 'revive' ? revive.action.node : undefined;
   const [split, heal] = withLimits(clusterActions(view), clock);
-  const groups = halves(view).map((group) => group.join(' '));
+  const groups = orderSides(view.world.nodes, halves(view)).map((group) => group.join(' '));
   const fault = (line: string, detail: string, reason: string | undefined): Suggestion => {
     return { line, label: line, detail, reason, isImmediate: true };
   };

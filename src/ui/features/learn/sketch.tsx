@@ -1,4 +1,5 @@
 import { Crown } from 'lucide-react';
+import { MajorityMark, measureMajorityMark } from '../../widgets/majority-mark.tsx';
 
 /** A small picture of a cluster, in the shapes and colours of the stage and the logs. */
 export interface Sketch {
@@ -11,6 +12,8 @@ export interface Sketch {
   readonly cutLink?: readonly [from: number, to: number];
   /** Draws a message on each link of a leader or a candidate. */
   readonly hasMessages?: boolean;
+  /** The votes of each candidate. */
+  readonly votes?: number;
 }
 
 const WIDTH = 272;
@@ -27,7 +30,7 @@ const colorOf = (term: string | undefined): string => `var(--term-${Number(term 
 
 /** Only illustrates the text beside it, so it is hidden from screen readers. */
 export function SketchPicture({ sketch }: { readonly sketch: Sketch }) {
-  const { logs, cuts = [], cutLink, hasMessages = false } = sketch;
+  const { logs, cuts = [], cutLink, hasMessages = false, votes } = sketch;
   const nodes = sketch.nodes.split(' ');
   const count = nodes.length;
   const center = { x: logs === undefined ? WIDTH / 2 : 76, y: HEIGHT / 2 + (count === 3 ? 10 : count === 5 ? 4 : 0) };
@@ -76,6 +79,15 @@ export function SketchPicture({ sketch }: { readonly sketch: Sketch }) {
         .map(({ node, x, y }) => (
           <Node key={`${x} ${y}`} node={node} x={x} y={y} radius={count > 5 ? 9 : count > 3 ? 12 : 14} />
         ))}
+      {votes !== undefined &&
+        nodes.map((node, position) => {
+          const tallies = [{ count: votes, voters: count }];
+          const { x, y } = at(position);
+          const left = x < center.x ? x - 20 - measureMajorityMark(tallies).width : x + 20;
+          return (
+            node.startsWith('C') && <MajorityMark key={`${x} ${y}`} tallies={tallies} unit="vote" at={{ x: left, y }} />
+          );
+        })}
       {logs !== undefined && <Logs rows={logs.split(' ')} />}
     </svg>
   );

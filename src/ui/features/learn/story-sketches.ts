@@ -2,12 +2,12 @@ import type { Sketch } from './sketch.tsx';
 
 /** By the name of the story's file, without its number. */
 const sketches: Readonly<Record<string, Sketch>> = {
-  elections: { nodes: 'F1 F1 C1', hasMessages: true },
+  elections: { nodes: 'F1 F1 C1', hasMessages: true, votes: 1 },
   'paused-leader': { nodes: 'L1 F1 F1', hasMessages: true },
   commits: { nodes: 'L1 F1 F1', logs: '1|1 1|1 1|', hasMessages: true },
   'catching-up': { nodes: 'L1 F1 D', logs: '1111| 1111| 1|' },
   failures: { nodes: 'D L2 F2', logs: '11| 112| 112|' },
-  'split-vote': { nodes: 'D C2 C2', hasMessages: true },
+  'split-vote': { nodes: 'D C2 C2', hasMessages: true, votes: 1 },
   partitions: { nodes: 'L1 F1 F2 L2 F2', logs: '1|1 1|1 122| 122| 122|', cuts: [[0, 2]] },
   'three-groups': {
     nodes: 'C3 F3 F3 F2 C2 F2 F4 F4 C4',

@@ -6,6 +6,7 @@ import { type Action, isProcessAction } from '../../../timeline/run/action.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
+import { orderSides } from '../side-order.ts';
 
 export interface ActionItem {
   readonly type: 'item';
@@ -39,7 +40,10 @@ export function actionItem(view: View, label: string, action: Action, key?: stri
 export function clusterActions(view: View): readonly ActionItem[] {
   const heal = actionItem(view, 'Heal all cuts', { type: 'heal', links: undefined });
   const reason = heal.reason && `${heal.reason} Network… changes the loss and latency of links.`;
-  return [actionItem(view, 'Split in two', { type: 'split', groups: halves(view) }), { ...heal, reason }];
+  return [
+    actionItem(view, 'Split in two', { type: 'split', groups: orderSides(view.world.nodes, halves(view)) }),
+    { ...heal, reason },
+  ];
 }
 
 /**

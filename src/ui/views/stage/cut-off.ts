@@ -2,12 +2,13 @@ import type { NodeId } from '../../../raft/types.ts';
 import type { Action } from '../../../timeline/run/action.ts';
 import { sidesOf } from '../../../timeline/run/links.ts';
 import type { World } from '../../../timeline/run/world.ts';
+import { orderSides } from '../side-order.ts';
 
 /** Returns the split that takes these nodes from the others, and keeps the present sides apart. Undefined if it separates no nodes. */
-export function cutOff(world: World, nodes: readonly NodeId[]): Action | undefined {
+export function cutOff(world: World, nodes: readonly NodeId[], xOf?: (id: NodeId) => number): Action | undefined {
   const sides = sidesOf(world);
   const groups = sides
     .flatMap((side) => [side.filter((id) => nodes.includes(id)), side.filter((id) => !nodes.includes(id))])
     .filter((group) => group.length > 0);
-  return groups.length > sides.length ? { type: 'split', groups } : undefined;
+  return groups.length > sides.length ? { type: 'split', groups: orderSides(world.nodes, groups, xOf) } : undefined;
 }

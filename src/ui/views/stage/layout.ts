@@ -14,6 +14,7 @@ import {
   SMALL_RADIUS,
   squareAround,
 } from './geometry.ts';
+import { orderSides } from '../side-order.ts';
 import { fitRing, type NodeSize, placeOnRing, reachOf } from './ring.ts';
 
 /** The room for the nodes, and what else stands on the stage. */
@@ -194,11 +195,7 @@ function arrangeIslands(
   box: Box,
   size: NodeSize,
 ): Arrangement | undefined {
-  const acrossOf = (side: readonly NodeId[]): number =>
-    side.reduce((sum, id) => sum + Math.sin((2 * Math.PI * nodes.indexOf(id)) / nodes.length), 0) / side.length;
-  const ordered = sides
-    .map((side) => nodes.filter((id) => side.includes(id)))
-    .sort((one, other) => acrossOf(one) - acrossOf(other));
+  const ordered = orderSides(nodes, sides);
   for (let perRow = ordered.length; perRow > 0; perRow -= 1) {
     const rows = Array.from({ length: Math.ceil(ordered.length / perRow) }, (_, row) =>
       ordered.slice(row * perRow, (row + 1) * perRow),

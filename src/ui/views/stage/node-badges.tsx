@@ -1,13 +1,16 @@
 import { Lock } from 'lucide-react';
-import { type CSSProperties, memo } from 'react';
+import { type CSSProperties, memo, useMemo } from 'react';
+import type { Tallies } from '../../../base/tally.ts';
 import type { NodeId } from '../../../raft/types.ts';
+import { isSameData } from '../../../timeline/run/world.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
-import { type NodeView, termAt } from '../../../timeline/view/view.ts';
+import { termAt } from '../../../timeline/view/view.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { chipLabel, followedWrites } from '../../narration/followed-writes.ts';
 import { SMALL_RADIUS } from './geometry.ts';
-import { countConfirmed, countVotes } from '../../narration/node-status.ts';
+import { findMajorityRule, tallyConfirmed } from '../../narration/node-status.ts';
+import { MajorityMark, measureMajorityMark } from '../../widgets/majority-mark.tsx';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 
 /** The widths of characters in badges, in pixels. Measuring a text would force a layout. */
@@ -28,15 +31,28 @@ export const TermBadge = memo(function TermBadge({ term, radius }: { readonly te
   );
 });
 
+interface VoteBadgeProps {
+  readonly votes: Tallies;
+  readonly unit: 'vote' | 'pre-vote';
+  readonly radius: number;
+  readonly maxWidth: number;
+}
+
 /** The votes of a candidate, on its upper rim. */
-export function VoteBadge({ node, radius }: { readonly node: NodeView; readonly radius: number }) {
-  const { granted, needed } = countVotes(node);
-  const text = `${granted} of ${needed} votes`;
-  const width = text.length * 7 + 14;
+export function VoteBadge({ votes, unit, radius, maxWidth }: VoteBadgeProps) {
+  const markWidth = measureMajorityMark(votes).width;
+  const wordWidth = unit === 'vote' ? 43 : 71;
+  const hasWord = markWidth + wordWidth + 18 <= maxWidth;
+  const width = markWidth + (hasWord ? wordWidth : 0) + 18;
   return (
     <g className="vote-badge" transform={`translate(0 ${-radius - 5})`}>
       <rect x={-width / 2} y={-12} width={width} height={24} rx={12} />
-      <text y={5}>{text}</text>
+      {hasWord && (
+        <text x={10 - width / 2} y={4.5} aria-hidden="true">
+          {`${unit}s`}
+        </text>
+      )}
+      <MajorityMark tallies={votes} unit={unit} at={{ x: width / 2 - 9 - markWidth, y: 0 }} />
     </g>
   );
 }
@@ -45,32 +61,46 @@ export function VoteBadge({ node, radius }: { readonly node: NodeView; readonly 
 const LOCKED_MS = 3_000;
 const MIN_LOCKED_US = 300_000;
 
-/** Returns the state, the hue, the count and the label of the newest followed write that a node has, as lines of one text. */
-function describeWriteOn(
-  id: NodeId,
-  { view, shownUs, playback, clock }: Playground,
-  { hide, labels }: Emphasis,
-): string {
+interface WriteOnNode {
+  readonly state: 'neutral' | 'locked' | 'open';
+  readonly hue: string;
+  readonly label: string;
+  /** Empty unless the node leads and waits for copies. */
+  readonly copies: Tallies;
+}
+
+/** Finds the newest followed write that a node has. */
+function findWriteOn(id: NodeId, playground: Playground, { hide, labels }: Emphasis): WriteOnNode | undefined {
+  const { view, shownUs, playback, clock } = playground;
   const node = view.nodes[id];
-  if (node === undefined) return '';
+  if (node === undefined) return undefined;
   for (const { request, entry } of followedWrites(view)) {
     if (entry === undefined || termAt(node, entry.index) !== entry.term) continue;
     const isLocked = node.commitIndex >= entry.index;
     const stayUs = Math.max(MIN_LOCKED_US, LOCKED_MS * 1_000 * (playback?.speed ?? clock.speed));
     // A node that restarts has forgotten what is committed, but such a write is old news.
     if ((isLocked || request.outcome?.type === 'committed') && shownUs > (request.endedUs ?? shownUs) + stayUs) {
-      return '';
+      return undefined;
     }
-    const count =
-      node.role === 'leader' && !isLocked && !hide.includes('commits') ? countConfirmed(node, entry.index) : '';
-    return [
-      hide.includes('commits') ? 'neutral' : isLocked ? 'locked' : 'open',
-      termColor(entry.term, view.termHues),
-      count,
-      chipLabel(request.operation, labels),
-    ].join('\n');
+    const isCounting = node.role === 'leader' && !isLocked && !hide.includes('commits');
+    return {
+      state: hide.includes('commits') ? 'neutral' : isLocked ? 'locked' : 'open',
+      hue: termColor(entry.term, view.termHues),
+      label: chipLabel(request.operation, labels),
+      copies: isCounting ? tallyConfirmed(node, entry.index, findMajorityRule(playground.config)) : [],
+    };
   }
-  return '';
+  return undefined;
+}
+
+/** Returns a selector that keeps its result while that stays equal, so that the badge is drawn only when it changes. */
+function selectWriteOn(id: NodeId, emphasis: Emphasis): (playground: Playground) => WriteOnNode | undefined {
+  let last: WriteOnNode | undefined;
+  return (playground) => {
+    const next = findWriteOn(id, playground, emphasis);
+    if (!isSameData(last, next)) last = next;
+    return last;
+  };
 }
 
 interface WriteBadgeProps {
@@ -85,26 +115,26 @@ const MIN_LABEL_LENGTH = 3;
 /** A write that has landed on a node. The leader counts its copies, and it locks when the node knows that it is committed. */
 export const WriteBadge = memo(function WriteBadge({ id, radius, maxWidth }: WriteBadgeProps) {
   const emphasis = useEmphasis();
-  const [state, hue, copies = '', whole] = usePlayground((playground) =>
-    describeWriteOn(id, playground, emphasis),
-  ).split('\n');
-  if (whole === undefined) return null;
-  // The words of a story are never cut. They take the room of the lock, and if need be that of the count.
+  const write = usePlayground(useMemo(() => selectWriteOn(id, emphasis), [id, emphasis]));
+  if (write === undefined) return null;
+  const { state, hue, label: whole, copies } = write;
+  // The words of a story are never cut. They take the room of the lock, and the copies move to a line above them.
   const isWorded = Object.values(emphasis.labels).includes(whole);
-  const hasRoom = (whole.length + copies.length) * MONO_WIDTH < maxWidth;
-  const count = !isWorded || copies === '' ? copies : hasRoom ? `(${copies})` : '';
+  const markWidth = copies.length === 0 ? 0 : measureMajorityMark(copies).width;
+  const isStacked = markWidth > 0 && isWorded && whole.length * WORD_WIDTH + markWidth + 22 > maxWidth;
   const lockWidth = state === 'locked' && !isWorded ? 17 : 0;
-  const otherWidth = lockWidth + (count === '' ? 0 : count.length * 6.6 + 9) + 16;
+  const otherWidth = lockWidth + (markWidth === 0 || isStacked ? 0 : markWidth + 6) + 16;
   const length = Math.max(MIN_LABEL_LENGTH + 1, Math.floor((maxWidth - otherWidth) / MONO_WIDTH));
   const characters = Array.from(whole);
   const label = !isWorded && characters.length > length ? `${characters.slice(0, length - 1).join('')}…` : whole;
   const labelWidth = label.length * (isWorded ? WORD_WIDTH : MONO_WIDTH);
   const width = otherWidth + labelWidth;
   const left = 8 - width / 2;
+  const top = isStacked ? -28 : -12;
   return (
     <g transform={`translate(0 ${-radius - 5})`} style={{ '--hue': hue } as CSSProperties}>
       <g key={state} className="write-badge" data-state={state}>
-        <rect x={-width / 2} y={-12} width={width} height={24} rx={6} />
+        <rect x={-width / 2} y={top} width={width} height={12 - top} rx={6} />
         {lockWidth > 0 && <Lock x={left} y={-7} size={13} strokeWidth={2.75} />}
         <text
           className={isWorded ? 'write-label worded' : 'write-label'}
@@ -113,10 +143,12 @@ export const WriteBadge = memo(function WriteBadge({ id, radius, maxWidth }: Wri
         >
           {label}
         </text>
-        {count !== '' && (
-          <text className="write-count" x={left + labelWidth + 8} y={5}>
-            {count}
-          </text>
+        {markWidth > 0 && (
+          <MajorityMark
+            tallies={copies}
+            unit="copy"
+            at={isStacked ? { x: -markWidth / 2, y: -17 } : { x: left + labelWidth + 6, y: 0 }}
+          />
         )}
       </g>
     </g>

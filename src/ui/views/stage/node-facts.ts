@@ -1,11 +1,12 @@
 import { majorityOf } from '../../../base/majority.ts';
+import { describeTallies } from '../../../base/tally.ts';
 import { type Configuration, isVoter, membersOf, type NodeId } from '../../../raft/types.ts';
 import { describeDamage } from '../../../timeline/describe/describe-action.ts';
 import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts';
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
 import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view/view.ts';
 import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/describe/words.ts';
-import { membershipOf, roleText } from '../../narration/node-status.ts';
+import { type MajorityRule, membershipOf, roleText, tallyVotes, tellsVotes } from '../../narration/node-status.ts';
 import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
 
 /** Returns the lines of a node's tooltip at the moment shown. `present` is the cluster's configuration at that moment. */
@@ -14,6 +15,7 @@ export function nodeFacts(
   machine: Machine | undefined,
   nowUs: number,
   present: Configuration,
+  rule: MajorityRule = majorityOf,
 ): readonly string[] {
   const role = roleText(node, machine);
   const isDown = machine?.status === 'down';
@@ -23,7 +25,7 @@ export function nodeFacts(
   lines.push(...machineFacts(node.id, machine));
   if (isDown) return [...lines, 'Data that was not yet on its disk is lost.'];
   if (node.role === 'pre-candidate') lines.push('Asks for pre-votes.');
-  if (node.role === 'candidate' || node.role === 'pre-candidate') lines.push(votesFact(node));
+  if (node.role === 'candidate' || node.role === 'pre-candidate') lines.push(votesFact(node, rule));
   if (node.transferTo !== undefined) lines.push(`Transfers its leadership to ${node.transferTo}.`);
   if (node.role === 'follower') {
     const voted = node.votedFor === undefined ? '' : `Voted for ${node.votedFor}. `;
@@ -37,17 +39,20 @@ export function nodeFacts(
   return [...lines, ...leaseFacts(node, machine, nowUs), logFact(node), ...snapshotFacts(node)];
 }
 
-/** Members of another program tell the votes of others only in the lines that they log. */
-function votesFact(node: NodeView): string {
-  const votes = Object.values(node.votes).filter(Boolean).length;
-  if (votes === 1 && !tellsLog(node)) return 'The votes of the others are unknown.';
+function votesFact(node: NodeView, rule: MajorityRule): string {
+  const votes = tallyVotes(node, rule);
+  if (!tellsVotes(node)) return 'The votes of the others are unknown.';
+  const unit = node.role === 'candidate' ? 'vote' : 'pre-vote';
   const votersWith = (vote: boolean): readonly string[] =>
-    Object.keys(node.votes).filter((id) => id !== node.id && node.votes[id] === vote);
+    Object.keys(node.votes)
+      .filter((id) => node.votes[id] === vote)
+      .map((id) => (id === node.id ? 'itself' : id));
   const [granted, refused] = [votersWith(true), votersWith(false)];
   const answers =
     (granted.length > 0 ? ` Granted by ${listed(granted)}.` : '') +
     (refused.length > 0 ? ` Refused by ${listed(refused)}.` : '');
-  return `${pluralize(votes, 'vote')} so far, its own included.${answers}`;
+  // A trace need not say who the voters are.
+  return `${votes.length === 0 ? pluralize(granted.length, unit) : describeTallies(votes, unit)}.${answers}`;
 }
 
 function logFact(node: NodeView): string {

@@ -1,9 +1,9 @@
 import { Crown, Power, TriangleAlert } from 'lucide-react';
 import { type CSSProperties, memo, useState } from 'react';
+import { describeTallies, type Tallies } from '../../../base/tally.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
-import type { NodeView } from '../../../timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { isBusy } from '../../state/busy.ts';
@@ -11,11 +11,13 @@ import { badgeRoom, type NodePlace, type Scene, SMALL_RADIUS } from './geometry.
 import { labelBox } from './ring.ts';
 import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
 import {
+  findMajorityRule,
   leaderTrouble,
   membershipNow,
   membershipWord,
   nodeLabel,
   shownStatusOf,
+  tallyVotes,
   voteShare,
 } from '../../narration/node-status.ts';
 import { JointHalves, RimMarks } from './rim-marks.tsx';
@@ -58,6 +60,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   const isJoint = usePlayground(({ view }) => presentConfiguration(view).outgoing.length > 0);
   const isSelected = usePlayground(({ selection }) => selection?.type === 'node' && selection.node === id);
   const hue = usePlayground(({ view }) => termColor(node?.term ?? 0, view.termHues));
+  const config = usePlayground((playground) => playground.config);
   if (node === undefined) return null;
   const status = shownStatusOf(node, machine, hide);
   const role = hide.includes('roles') ? undefined : node.role;
@@ -65,6 +68,8 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   const isLarge = radius >= SMALL_RADIUS;
   const isEnded = status === 'down' && membership === 'removed';
   const isCampaigning = status === 'candidate' || status === 'pre-candidate';
+  const votes = isCampaigning ? tallyVotes(node, findMajorityRule(config)) : [];
+  const unit = status === 'candidate' ? 'vote' : 'pre-vote';
   const word =
     status === 'leader' && trouble !== undefined
       ? `${trouble} leader`
@@ -89,6 +94,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
     >
       <desc>
         {nodeLabel(node, machine, membership, hide) +
+          (votes.length === 0 ? '' : `, ${describeTallies(votes, unit)}`) +
           (trouble === undefined || hide.includes('commits') ? '' : ', cannot commit')}
       </desc>
       <circle className="node-halo" r={radius + (isLarge ? 12 : 7)} />
@@ -98,7 +104,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       <circle className="node-hull" r={radius} />
       {(membership === 'learner' || membership === 'joining') && <circle className="node-learning" r={radius - 5} />}
       {isJoint && <JointHalves membership={membership} radius={radius - 5} />}
-      {status === 'candidate' && <VoteFill node={node} radius={radius - 1} />}
+      {status === 'candidate' && votes.length > 0 && <VoteFill votes={votes} radius={radius - 1} />}
       {status === 'paused' && (
         <circle
           r={radius - 1}
@@ -114,11 +120,11 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       {radius >= 13 && !hide.includes('terms') && <TermBadge term={node.term} radius={radius} />}
       <RimMarks node={node} machine={machine} isNewDisk={membership === 'new-disk'} radius={radius} />
       {isLarge &&
-        (isCampaigning ? (
-          <VoteBadge node={node} radius={radius} />
-        ) : (
-          status !== 'down' && <WriteBadge id={id} radius={radius} maxWidth={badgeRoom(scene, place)} />
-        ))}
+        (isCampaigning
+          ? votes.length > 0 && (
+              <VoteBadge votes={votes} unit={unit} radius={radius} maxWidth={badgeRoom(scene, place)} />
+            )
+          : status !== 'down' && <WriteBadge id={id} radius={radius} maxWidth={badgeRoom(scene, place)} />)}
       <NodeLabel
         scene={scene}
         place={place}
@@ -131,8 +137,8 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
 });
 
 /** Fills a candidate from below with its share of the votes for a majority. */
-function VoteFill({ node, radius }: { readonly node: NodeView; readonly radius: number }) {
-  const level = radius * (1 - 2 * Math.min(0.999, voteShare(node)));
+function VoteFill({ votes, radius }: { readonly votes: Tallies; readonly radius: number }) {
+  const level = radius * (1 - 2 * Math.min(0.999, voteShare(votes)));
   const half = Math.sqrt(radius * radius - level * level);
   return (
     <path

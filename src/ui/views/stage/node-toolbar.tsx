@@ -1,12 +1,12 @@
-import { Bandage, Ellipsis, type LucideIcon, Pause, Play, Power, Unplug } from 'lucide-react';
+import { Bandage, Ellipsis, Pause, Play, Power, Unplug } from 'lucide-react';
 import { Toolbar } from 'radix-ui';
 import { useEffect, useLayoutEffect, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { sidesOf } from '../../../timeline/run/links.ts';
 import { useActions, usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { itemOfKey } from '../actions/action-list.ts';
+import { listNodeButtons } from './click-hints.ts';
 import { overlaps, type Point, type Scene, squareAround } from './geometry.ts';
 
 interface NodeToolbarProps {
@@ -24,6 +24,8 @@ const EDGE = 6;
 /** How far the name of a node reaches from its centre, in pixels. */
 const NAME_REACH = 10;
 
+const icons = { Kill: Power, Revive: Power, Isolate: Unplug, Reconnect: Bandage, Pause, Resume: Play };
+
 /** The most common actions on a node, at the node. It stays open, so that a killed node is revived with one more click. */
 export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) {
   const actions = useActions();
@@ -31,13 +33,9 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
   const world = usePlayground(({ view }) => view.world);
   const view = useThrottledSelector((playground) => playground.view, 250, selectWorld);
   const clock = useThrottledSelector((playground) => playground.clock, 250);
-  const status = world.machines[node]?.status;
-  const isAlone = world.nodes.length > 1 && sidesOf(world).some((side) => side.length === 1 && side[0] === node);
-  const buttons: readonly (readonly [key: string, label: string, icon: LucideIcon])[] = [
-    ['K', status === 'down' ? 'Revive' : 'Kill', Power],
-    isAlone ? ['H', 'Reconnect', Bandage] : ['I', 'Isolate', Unplug],
-    status === 'paused' ? ['P', 'Resume', Play] : ['P', 'Pause', Pause],
-  ];
+  const buttons = listNodeButtons({ world }, node);
+  // The labels decide the width.
+  const labels = buttons.map(({ label }) => label).join();
 
   useLayoutEffect(() => {
     const [element, place] = [bar.current, scene.places.get(node)];
@@ -50,7 +48,7 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
         .length;
     element.style.left = `${left}px`;
     element.style.top = `${above >= EDGE && countHidden(above) <= countHidden(below) ? above : below}px`;
-  }, [scene, node, status, isAlone]);
+  }, [scene, node, labels]);
   useEffect(() => {
     // The focus follows only a person who uses the keyboard.
     if (document.activeElement?.matches('[data-node]:focus-visible') === true) {
@@ -74,14 +72,14 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
 
   return (
     <Toolbar.Root ref={bar} className="node-toolbar floating" aria-label={`Actions on ${node}`}>
-      {buttons.map(([key, label, icon], place) => {
+      {buttons.map(({ key, label }, place) => {
         const item = itemOfKey(view, node, key, clock);
         return (
           // The key stays when the label changes, so that the button keeps the focus.
           <Toolbar.Button key={'KIP'[place]} asChild>
             <Button
               look="quiet"
-              icon={icon}
+              icon={icons[label]}
               className={label === 'Kill' ? 'harmful' : ''}
               aria-disabled={item?.reason !== undefined}
               title={item?.reason ?? `${label} ${node} (${key})`}

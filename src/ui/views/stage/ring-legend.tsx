@@ -1,6 +1,7 @@
 import { type CSSProperties, type ReactNode, useLayoutEffect, useRef } from 'react';
 import { noTermHues } from '../../../timeline/view/term-hues.ts';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { MajorityMark } from '../../widgets/majority-mark.tsx';
 import { drawBurst, drawMessage, type MessageShape } from './message-mark.ts';
 import { createInk } from '../../widgets/ink.ts';
 import { ClockMark, DiskMark, SlowMark } from './rim-marks.tsx';
@@ -52,6 +53,12 @@ export function RingLegend() {
             <NodeSample status={status} />
           </Sample>
         ))}
+        <li>
+          <MajorityMark tallies={[{ count: 1, voters: 3 }]} unit="vote" />
+          <span>
+            <ExplainedText text="A dot for each voter, filled if it has voted or has a copy. A majority reaches the line. Two rows: the old and the new voters." />
+          </span>
+        </li>
         <Sample meaning="Time until its election timer runs out. Around a leader: its lease.">
           <circle className="timer-sample" r={9} pathLength={100} strokeDasharray="60 40" transform="rotate(125)" />
         </Sample>

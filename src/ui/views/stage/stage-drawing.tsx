@@ -99,7 +99,9 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
     isGuided,
     findTarget: (at, reach) => targetAt(scene, at, marks(), reach),
     onSplit: (from, to) => {
-      const split = cutOff(store.getState().view.world, splitAlong(scene, from, to)?.[0] ?? []);
+      // The nodes of a map stay in their places.
+      const xOf = map && ((id: NodeId): number => scene.places.get(id)?.x ?? 0);
+      const split = cutOff(store.getState().view.world, splitAlong(scene, from, to)?.[0] ?? [], xOf);
       if (split === undefined) return;
       store.setState({ cutting: undefined, selection: undefined });
       actions.act(split);

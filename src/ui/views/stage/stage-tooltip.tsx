@@ -2,11 +2,13 @@ import { useLayoutEffect, useRef, useState } from 'react';
 import { describeMessage } from '../../../timeline/describe/describe-message.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import type { View } from '../../../timeline/view/view.ts';
-import { usePlayground } from '../../state/hooks.ts';
+import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
+import { describeClick } from './click-hints.ts';
 import type { Target } from './geometry.ts';
 import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
-import { membershipNow, nodeLabel } from '../../narration/node-status.ts';
+import { findMajorityRule, membershipNow, nodeLabel } from '../../narration/node-status.ts';
 import { nameMessage } from './pointed-messages.ts';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 
@@ -23,8 +25,8 @@ export function StageTooltip({ pointed, ...props }: TooltipProps & { readonly po
 function Tooltip({ target, at, zoom, isGuided }: Pointed & TooltipProps) {
   const emphasis = useEmphasis();
   const box = useRef<HTMLDivElement>(null);
-  const text = usePlayground(({ view, shownUs }) =>
-    (isGuided ? explainPlainly(target, view, emphasis) : explain(target, view, shownUs)).join('\n'),
+  const text = usePlayground((playground) =>
+    (isGuided ? explainPlainly(target, playground.view, emphasis) : explain(target, playground)).join('\n'),
   );
   // The text of a message stays after its arrival, until the pointer moves on.
   const [last, setLast] = useState(text);
@@ -48,8 +50,23 @@ function Tooltip({ target, at, zoom, isGuided }: Pointed & TooltipProps) {
       {lines.map((line) => (
         <p key={line}>{line}</p>
       ))}
+      {!isGuided && <ClickHint key={JSON.stringify(target)} target={target} />}
     </div>
   );
+}
+
+/** Finding the possible actions is too slow for every frame. */
+const HINT_INTERVAL_MS = 250;
+
+const selectWorld = ({ view }: Playground): unknown => view.world;
+
+function ClickHint({ target }: Pick<Pointed, 'target'>) {
+  const hint = useThrottledSelector(
+    ({ view, clock }) => describeClick(target, view, clock),
+    HINT_INTERVAL_MS,
+    selectWorld,
+  );
+  return hint === undefined ? null : <p>{hint}</p>;
 }
 
 /** Names the target with only the words that a story has introduced. */
@@ -64,21 +81,21 @@ function explainPlainly(target: NonNullable<Target>, view: View, { hide, labels 
 }
 
 /** Returns a title and sentences, or nothing if the target no longer exists. */
-function explain(target: NonNullable<Target>, view: View, shownUs: number): readonly string[] {
+function explain(target: NonNullable<Target>, { view, shownUs, config }: Playground): readonly string[] {
   switch (target.type) {
     case 'node': {
       const node = view.nodes[target.node];
       if (node === undefined) return [];
       const machine = view.world.machines[node.id];
-      const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view));
-      return [node.id, ...facts, ...diskSpeedFacts(node.id, view.world), 'Click to kill, isolate or pause it.'];
+      const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view), findMajorityRule(config));
+      return [node.id, ...facts, ...diskSpeedFacts(node.id, view.world)];
     }
     case 'message': {
       const found = view.messages.get(target.messageId);
       if (found === undefined) return [];
       const { from, to, message, delivery } = found;
       const outcomes = {
-        sent: ['Click to drop, delay or duplicate it.'],
+        sent: [],
         lost: ['The network loses it.'],
         cut: ['Lost: the link is cut.'],
         down: [`Lost: ${to} is down.`],
@@ -95,7 +112,7 @@ function explain(target: NonNullable<Target>, view: View, shownUs: number): read
       ];
     }
     case 'region':
-      return [target.region, 'Click for the actions on this region.'];
+      return [target.region];
     case 'link':
       return linkFacts(target.link.from, target.link.to, view, shownUs);
   }

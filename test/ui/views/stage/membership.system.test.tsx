@@ -3,7 +3,6 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { addNodeItems, leaveJointAction, membershipActions } from '../../../../src/ui/views/actions/action-list.ts';
 import { headlineOf } from '../../../../src/ui/narration/headline.ts';
 import { nodeFacts } from '../../../../src/ui/views/stage/node-facts.ts';
-import { voteShare } from '../../../../src/ui/narration/node-status.ts';
 import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
 import { presentConfiguration } from '../../../../src/timeline/view/membership.ts';
 import type { View } from '../../../../src/timeline/view/view.ts';
@@ -183,13 +182,4 @@ describe('The tooltips', () => {
       'Entry 2 of term 1: configuration: voters n1, n2, n3, n4 and n5; learner n6',
     );
   });
-});
-
-it('a candidate in a joint configuration shows the smaller of its two vote shares', () => {
-  const votes = { n1: true, n2: true, n3: false, n9: true };
-  const of = (voters: readonly string[], outgoing: readonly string[] = []): number =>
-    voteShare({ configuration: { voters, outgoing, learners: [], autoLeave: false }, votes });
-  expect(of(['n1', 'n2', 'n3', 'n4', 'n5'])).toBeCloseTo(2 / 3);
-  expect(of(['n1', 'n2', 'n3'])).toBe(1);
-  expect(of(['n1', 'n2', 'n3'], ['n3', 'n4', 'n1'])).toBe(0.5);
 });

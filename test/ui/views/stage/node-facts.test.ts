@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { configurationOf } from '../../../../src/raft/types.ts';
 import { Simulator } from '../../../../src/sim/simulator.ts';
 import { fold, initialView } from '../../../../src/timeline/view/fold.ts';
 import type { Action } from '../../../../src/timeline/run/action.ts';
@@ -50,10 +51,11 @@ test('the tooltip of a candidate counts its votes, unless another program runs i
   const { nodes, world } = initialView(config);
   const node = nodes['n1'];
   if (node === undefined) throw new Error('There is no n1.');
-  const candidate = { ...node, role: 'candidate', votes: { n1: true } } as const;
+  const configuration = configurationOf(['n1', 'n2', 'n3']);
+  const candidate = { ...node, role: 'candidate', votes: { n1: true }, configuration } as const;
   const factsOf = (commitIndex: number): readonly string[] =>
     nodeFacts({ ...candidate, commitIndex }, world.machines['n1'], 0, node.configuration);
-  expect(factsOf(0)).toContain('1 vote so far, its own included.');
+  expect(factsOf(0)).toContain('1 vote, needs 2. Granted by itself.');
   // It tells its commit index, but not its log.
   expect(factsOf(7)).toContain('The votes of the others are unknown.');
 });

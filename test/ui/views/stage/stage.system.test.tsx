@@ -26,9 +26,9 @@ const advanceBy = (ms: number) => screen.playTo(screen.playground.store.getState
 const texts = (selector: string) => [...screen.root.querySelectorAll(selector)].map(({ textContent }) => textContent);
 const badgeOf = (node: string): string => {
   const badge = screen.root.querySelector(`[data-node=${node}] .write-badge`);
-  return badge === null
-    ? ''
-    : [badge.getAttribute('data-state'), ...texts(`[data-node=${node}] .write-badge text`)].join(' ');
+  if (badge === null) return '';
+  const copies = badge.querySelector('.majority-mark')?.getAttribute('aria-label') ?? [];
+  return [badge.getAttribute('data-state'), badge.textContent, copies].flat().join(' ');
 };
 
 test('a node shows its name, its term, its role and its commit index', () => {
@@ -52,9 +52,9 @@ test('a write travels as a chip, lands, is counted by the leader, locks and goes
     }
     expect(seen.leader, `round ${round}`).toEqual([
       '',
-      'open x=5 0 of 3',
-      'open x=5 1 of 3',
-      'open x=5 2 of 3',
+      'open x=5 0 copies, needs 3',
+      'open x=5 1 copy, needs 3',
+      'open x=5 2 copies, needs 3',
       'locked x=5',
     ]);
     expect(seen.follower).toEqual(['', 'open x=5', 'locked x=5']);
@@ -85,13 +85,23 @@ test('a partition says which side can commit, and its old leader looks different
   expect(texts('[data-role=leader]:not([data-trouble]) .node-role')).toEqual(['Leader']);
   screen.control.set('x', '7', { node: leader }).catch(() => undefined);
   await advanceBy(200);
-  expect(badgeOf(leader)).toBe('open x=7 2 of 3');
+  expect(badgeOf(leader)).toBe('open x=7 2 copies, needs 3');
   await act(() => screen.control.kill(others[1] ?? ''));
   await screen.frame();
   expect(texts('.island')).toEqual(['Cannot commit2 of 5', 'Cannot commit2 of 5']);
   await act(() => screen.control.heal());
   await advanceBy(1_000);
   expect(texts('.island, .cut-line, [data-trouble]')).toEqual([]);
+});
+
+test('a candidate without a majority shows its votes and the number that it needs', async () => {
+  const [candidate = '', voter = ''] = others;
+  await act(() => screen.control.split([[candidate, voter]]));
+  await act(() => screen.control.act({ type: 'time-out-now', node: candidate }));
+  await advanceBy(70);
+  const mark = screen.root.querySelector(`[data-node=${candidate}] .vote-badge .majority-mark`);
+  expect(mark?.getAttribute('aria-label')).toBe('2 votes, needs 3');
+  expect(screen.text(`[data-node=${candidate}] desc`)).toContain('2 votes, needs 3');
 });
 
 test('a single cut link has a mark, and a link with another latency or loss has its number', async () => {
@@ -140,7 +150,7 @@ test('a crash, a won election and the commit of a write each make a wave, and go
 test('a second cut keeps the sides of the first one apart', async () => {
   await act(() => screen.control.split([['n1', 'n2']]));
   await screen.frame();
-  expect(cutOff(view().world, ['n2', 'n3'])).toEqual({ type: 'split', groups: [['n2'], ['n1'], ['n3'], ['n4', 'n5']] });
+  expect(cutOff(view().world, ['n2', 'n3'])).toEqual({ type: 'split', groups: [['n4', 'n5'], ['n1'], ['n3'], ['n2']] });
   expect(cutOff(view().world, ['n1', 'n2'])).toBeUndefined();
   await act(async () => screen.playground.actions.act({ type: 'split', groups: [['n1'], ['n2']] }));
   await screen.frame();

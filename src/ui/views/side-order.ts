@@ -1,0 +1,20 @@
+import type { NodeId } from '../../raft/types.ts';
+
+type Sides = readonly (readonly NodeId[])[];
+
+/**
+ * Sorts the sides of a partition from left to right, by the places of their nodes on the ring or by `xOf`. The islands and the
+ * groups of a split share this order, so that the mark "Split 3 | 2" matches the picture.
+ */
+export function orderSides(
+  nodes: readonly NodeId[],
+  sides: Sides,
+  xOf = (id: NodeId): number => Math.sin((2 * Math.PI * nodes.indexOf(id)) / nodes.length),
+): Sides {
+  const centerOf = (side: readonly NodeId[]): number => side.reduce((sum, id) => sum + xOf(id), 0) / side.length;
+  // The layout gets the sides by their first nodes, so that order decides between equals.
+  const firstOf = (side: readonly NodeId[]): number => nodes.findIndex((id) => side.includes(id));
+  return sides
+    .map((side) => nodes.filter((id) => side.includes(id)))
+    .sort((one, other) => centerOf(one) - centerOf(other) || firstOf(one) - firstOf(other));
+}

@@ -1,0 +1,65 @@
+import { listed } from '../../../base/text.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import type { Action, MessageChange } from '../../../timeline/run/action.ts';
+import { sidesOf } from '../../../timeline/run/links.ts';
+import type { View } from '../../../timeline/view/view.ts';
+import { itemOfKey } from '../actions/action-list.ts';
+import { limitOf, type Limits } from '../actions/cluster-actions.ts';
+import type { Target } from './geometry.ts';
+
+/** A button on the toolbar of a node, with the key of its action. */
+interface NodeButton {
+  readonly key: string;
+  readonly label: 'Kill' | 'Revive' | 'Isolate' | 'Reconnect' | 'Pause' | 'Resume';
+}
+
+export function listNodeButtons({ world }: Pick<View, 'world'>, node: NodeId): readonly NodeButton[] {
+  const status = world.machines[node]?.status;
+  const isAlone = world.nodes.length > 1 && sidesOf(world).some((side) => side.length === 1 && side[0] === node);
+  return [
+    { key: 'K', label: status === 'down' ? 'Revive' : 'Kill' },
+    isAlone ? { key: 'H', label: 'Reconnect' } : { key: 'I', label: 'Isolate' },
+    { key: 'P', label: status === 'paused' ? 'Resume' : 'Pause' },
+  ];
+}
+
+const messageChanges: readonly MessageChange[] = [
+  { type: 'drop' },
+  { type: 'delay', byMs: 1 },
+  { type: 'duplicate', byMs: 1 },
+];
+
+/** Says what a click on the target offers. It names only actions that are possible now, so it is undefined in a file. */
+export function describeClick(target: NonNullable<Target>, view: View, limits: Limits): string | undefined {
+  if (limits.file !== undefined) return undefined;
+  switch (target.type) {
+    case 'node': {
+      const buttons = listNodeButtons(view, target.node).filter(({ key }) => {
+        const item = itemOfKey(view, target.node, key, limits);
+        return item !== undefined && item.reason === undefined;
+      });
+      // The links of a node that is down make no difference until it runs again.
+      const isDown = view.world.machines[target.node]?.status === 'down';
+      return offer(
+        buttons.filter(({ label }) => !isDown || label === 'Revive').map(({ label }) => label.toLowerCase()),
+      );
+    }
+    case 'message': {
+      const found = view.messages.get(target.messageId);
+      if (found?.delivery !== 'sent') return undefined;
+      const { messageId, from, to } = found;
+      const actionOf = (change: MessageChange): Action => ({ type: 'change-message', messageId, from, to, change });
+      return offer(
+        messageChanges.filter((one) => limitOf(actionOf(one), limits) === undefined).map(({ type }) => type),
+      );
+    }
+    case 'region':
+      return 'Click for the actions on this region.';
+    default:
+      return undefined;
+  }
+}
+
+function offer(verbs: readonly string[]): string | undefined {
+  return verbs.length === 0 ? undefined : `Click to ${listed(verbs, 'or')} it.`;
+}

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { sidesOf } from '../../../../src/timeline/run/links.ts';
+import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
+import { changeWorld, initialWorld } from '../../../../src/timeline/run/world.ts';
+import { cutOff } from '../../../../src/ui/views/stage/cut-off.ts';
+import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
+
+const world = initialWorld(defaultRunConfig);
+
+test('the groups of a drawn cut have the order of its islands, whichever side was picked', () => {
+  for (let picks = 1; picks < 31; picks += 1) {
+    const split = cutOff(
+      world,
+      world.nodes.filter((_, place) => Math.floor(picks / 2 ** place) % 2 === 1),
+    );
+    if (split?.type !== 'split') throw new Error('The cut separates no nodes.');
+    const room = emptyRoom({ x: 0, y: 0, width: 900, height: 400 });
+    const { islands } = layOut(world.nodes, sidesOf(changeWorld(world, split, 0)), [], room);
+    expect(split.groups).toEqual(islands.map(({ nodes }) => nodes));
+  }
+});
