@@ -302,9 +302,10 @@ export function openDraft(view: View): Draft {
 export function closeDraft(draft: Draft): View {
   for (const node of Object.values(draft.nodes)) {
     if (!draft.owns.has(node)) continue;
-    // `asImmutable` closes the collection itself.
-    node.log.asImmutable();
-    node.store.asImmutable();
+    // For an empty collection `asImmutable` returns another one. The original stays mutable, and later events would change this view.
+    const closed = own(draft, node);
+    closed.log = node.log.asImmutable();
+    closed.store = node.store.asImmutable();
   }
   const { atUs, eventCount, world, nodes, leadership, committed, termHues, leaderChanges, interruptions, traffic } =
     draft;
