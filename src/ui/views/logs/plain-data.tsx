@@ -13,12 +13,12 @@ export function PlainData() {
   const { width } = useBoxSize(panel);
   const view = usePacedView();
   const [comparison] = useState(() => new StoreComparison());
-  const rows = comparison.of(view);
+  const rows = comparison.of(view, false);
   const scale = (useTypeScale() * (width < 480 ? 16 : 18)) / 14;
   return (
     <section ref={panel} className="panel state plain-data" aria-label="Data">
       {rows.keys.length === 0 ? (
-        <p className="state-summary">No node has any data yet.</p>
+        <p className="state-summary">No node has any data.</p>
       ) : (
         <StateGrid key={scale} view={view} rows={rows} scale={scale} />
       )}

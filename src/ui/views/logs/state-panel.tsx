@@ -15,7 +15,8 @@ export function StatePanel() {
   const scale = useTypeScale();
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['keys']);
   const [comparison] = useState(() => new StoreComparison());
-  const all = comparison.of(view);
+  const isPlaying = usePlayground(({ clock, playback }) => playback?.isPlaying ?? clock.playing);
+  const all = comparison.of(view, isPlaying);
   const [prefix, setPrefix] = useState('');
   const rows = useMemo(
     () => (prefix === '' ? all : { ...all, keys: all.keys.filter((key) => key.startsWith(prefix)) }),

@@ -1,6 +1,6 @@
 import type { Map as ImmutableMap } from 'immutable';
 import type { NodeId } from '../../../raft/types.ts';
-import { tellsLog, type View } from '../../../timeline/view/view.ts';
+import { type NodeView, tellsLog, type View } from '../../../timeline/view/view.ts';
 import { isRemoved } from '../../narration/node-status.ts';
 
 /** Why the keys of a node are not compared with the others. */
@@ -33,15 +33,8 @@ const byNumberInText = new Intl.Collator('en', { numeric: true });
  * Compares the stores of running nodes, as far as they are known. With the `previous` result, it sorts the keys only if they changed.
  */
 export function storeRows(view: View, previous?: StoreRows): StoreRows {
-  const running = view.world.nodes.flatMap((id) => {
-    const node = view.nodes[id];
-    return node === undefined || isSilent(view, id) ? [] : [node];
-  });
-  let reference = running[0];
-  for (const node of running) {
-    if (node.lastApplied > (reference?.lastApplied ?? 0)) reference = node;
-    else if (node.lastApplied === reference?.lastApplied && node.role === 'leader') reference = node;
-  }
+  const running = findCompared(view);
+  const reference = findReference(running);
   if (reference === undefined) return { keys: [], reference: undefined, differing: [] };
   const distinct = [...new Set(running.map(({ store }) => store))];
   const mine = reference.store;
@@ -54,6 +47,22 @@ export function storeRows(view: View, previous?: StoreRows): StoreRows {
       return keys === 0 ? [] : [{ node: id, keys }];
     }),
   };
+}
+
+function findCompared(view: View): readonly NodeView[] {
+  return view.world.nodes.flatMap((id) => {
+    const node = view.nodes[id];
+    return node === undefined || isSilent(view, id) ? [] : [node];
+  });
+}
+
+function findReference(nodes: readonly NodeView[]): NodeView | undefined {
+  let reference = nodes[0];
+  for (const node of nodes) {
+    if (node.lastApplied > (reference?.lastApplied ?? 0)) reference = node;
+    else if (node.lastApplied === reference?.lastApplied && node.role === 'leader') reference = node;
+  }
+  return reference;
 }
 
 function countDifferences(reference: Store, store: Store): number {
@@ -79,7 +88,7 @@ function keysOf(stores: readonly Store[], previous: readonly string[]): readonly
 const MANY_VALUES = 10_000;
 const COMPARE_EVERY_MS = 500;
 
-/** Compares the stores of one view after another, no more often than they change; large ones every half second. */
+/** Compares the stores of one view after another, no more often than they change; large ones every half second while time passes. */
 export class StoreComparison {
   readonly #wallMs: () => number;
   #rows: StoreRows | undefined;
@@ -90,16 +99,16 @@ export class StoreComparison {
     this.#wallMs = wallMs;
   }
 
-  of(view: View): StoreRows {
-    const parts = view.world.nodes.flatMap((id) => {
-      const node = view.nodes[id];
-      return [node?.store, node?.role, isSilent(view, id)];
-    });
+  /** `isPlaying`: another view follows soon, so that a comparison that is left out now is made then. */
+  of(view: View, isPlaying: boolean): StoreRows {
+    const nodes = findCompared(view);
+    const parts = [findReference(nodes)?.id, ...nodes.flatMap(({ id, store }) => [id, store])];
     const same = parts.length === this.#compared.length && parts.every((part, place) => part === this.#compared[place]);
     if (this.#rows !== undefined && same) return this.#rows;
-    const values = view.world.nodes.reduce((sum, id) => sum + (view.nodes[id]?.store.size ?? 0), 0);
+    const values = nodes.reduce((sum, { store }) => sum + store.size, 0);
     const nowMs = this.#wallMs();
-    if (this.#rows !== undefined && values > MANY_VALUES && nowMs - this.#atMs < COMPARE_EVERY_MS) return this.#rows;
+    const canWait = isPlaying && values > MANY_VALUES && nowMs - this.#atMs < COMPARE_EVERY_MS;
+    if (this.#rows !== undefined && canWait) return this.#rows;
     this.#rows = storeRows(view, this.#rows);
     this.#compared = parts;
     this.#atMs = nowMs;

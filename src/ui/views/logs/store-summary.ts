@@ -7,20 +7,32 @@ import { listed, pluralize } from '../../../base/text.ts';
 export function summarizeStores({ keys, reference, differing }: StoreRows, view: View): string {
   const absent = view.world.nodes.filter((id) => absenceOf(view, id) !== undefined);
   const untold = view.world.nodes.filter((id) => isSilent(view, id) && !absent.includes(id));
+  const paused = view.world.nodes.filter((id) => view.world.machines[id]?.status === 'paused' && !isSilent(view, id));
+  const say = (nodes: readonly NodeId[], state: string): string =>
+    nodes.length === 0 ? '' : ` ${nameNodes(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${state}.`;
   const also = [
-    ...(['down', 'removed'] as const).map((absence) => {
-      const nodes = absent.filter((id) => absenceOf(view, id) === absence);
-      return nodes.length === 0 ? '' : ` ${nameNodes(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${absence}.`;
-    }),
+    ...(['down', 'removed'] as const).map((absence) =>
+      say(
+        absent.filter((id) => absenceOf(view, id) === absence),
+        absence,
+      ),
+    ),
+    say(paused, 'paused'),
     untold.length === 0 ? '' : ` The keys of ${listed(untold)} are unknown.`,
   ].join('');
-  const running = view.world.nodes.length - absent.length - untold.length;
-  if (reference === undefined) return 'All nodes are down. Their keys return with them.';
+  const compared = view.world.nodes.length - absent.length - untold.length;
+  if (reference === undefined) {
+    const isAllDown = view.world.nodes.every((id) => view.world.machines[id]?.status === 'down');
+    return isAllDown ? 'All nodes are down. Their keys return with them.' : `No keys are known.${also}`;
+  }
   if (differing.length === 0) {
     if (keys.length === 0) return `${describeEmptiness(view)}${also}`;
-    return running === 1
+    // A paused node still has its keys, but it does not run.
+    const nodes =
+      paused.length === 0 ? 'running nodes' : compared < view.world.nodes.length ? 'remaining nodes' : 'nodes';
+    return compared === 1
       ? `${pluralize(keys.length, 'key')}.${also}`
-      : `${running === 2 ? 'Both' : `All ${running}`} running nodes agree on ${pluralize(keys.length, 'key')}.${also}`;
+      : `${compared === 2 ? 'Both' : `All ${compared}`} ${nodes} agree on ${pluralize(keys.length, 'key')}.${also}`;
   }
   const counts = [...new Set(differing.map(({ keys: count }) => count))].sort((one, other) => one - other);
   const clauses = counts.map((count, place) => {
@@ -42,7 +54,7 @@ function describeEmptiness(view: View): string {
   const isFirstWrite = view.committed.length === 0 && view.leadership.state === 'leader';
   return !isFirstWrite && awaitsLeader(view)
     ? 'The keys return when a new leader commits (§5.4.2). Until then no node knows how much of its log is committed.'
-    : 'No keys yet. Committed writes appear here.';
+    : 'No keys. Committed writes appear here.';
 }
 
 /** After a restart of all nodes, their logs have commands, but no node knows a commit index. */

@@ -6,7 +6,7 @@ import { drawForTest, leaderIn, removeFollower, texts, withKey } from '../../wit
 describe('the data', () => {
   test('an empty panel says what will appear and how', async () => {
     const screen = await drawForTest(<StatePanel />);
-    expect(screen.text('.state-summary')).toContain('No keys yet. Committed writes appear here.');
+    expect(screen.text('.state-summary')).toContain('No keys. Committed writes appear here.');
   });
 
   test('explains why it is empty after a restart of all nodes', async () => {
@@ -28,6 +28,23 @@ describe('the data', () => {
     for (const node of ['n1', 'n2', 'n3']) await drawn.control.kill(node);
     await drawn.frame();
     expect(drawn.text('.state-summary')).toMatch(/^Both running nodes agree/);
+  });
+
+  test('shows the write that follows the deletion of the last key', async () => {
+    const drawn = await withKey(<StatePanel />);
+    void drawn.control.delete('x');
+    await drawn.playTo(2_500);
+    expect(drawn.text('.state-summary')).toBe('No keys. Committed writes appear here.');
+    void drawn.control.set('a', '1');
+    await drawn.playTo(3_000);
+    expect(drawn.text('.state-summary')).toBe('All 5 running nodes agree on 1 key.');
+  });
+
+  test('does not count a paused node as running', async () => {
+    const drawn = await withKey(<StatePanel />);
+    await drawn.control.pauseNode('n2');
+    await drawn.frame();
+    expect(drawn.text('.state-summary')).toBe('All 5 nodes agree on 1 key. n2 is paused.');
   });
 
   test('shows only the keys that start with the text in the head of the column', async () => {

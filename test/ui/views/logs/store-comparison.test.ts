@@ -4,7 +4,7 @@ import { initialView } from '../../../../src/timeline/view/fold.ts';
 import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
 import type { View } from '../../../../src/timeline/view/view.ts';
 import { changeWorld } from '../../../../src/timeline/run/world.ts';
-import { storeRows } from '../../../../src/ui/views/logs/store-comparison.ts';
+import { StoreComparison, storeRows } from '../../../../src/ui/views/logs/store-comparison.ts';
 
 describe('storeRows', () => {
   const base = initialView(defaultRunConfig);
@@ -49,6 +49,25 @@ describe('storeRows', () => {
     if (n2 === undefined) throw new Error('There is no n2.');
     const rows = storeRows({ ...view, nodes: { ...nodes, n2: { ...n2, commitIndex: 9 } } });
     expect(rows).toEqual({ keys: ['a'], reference: 'n1', differing: [] });
+  });
+
+  test('compares with another node once that has applied more, although no store has changed', () => {
+    const view = viewWith([{}, { a: '1' }], [3, 2]);
+    const comparison = new StoreComparison();
+    expect(comparison.of(view, false).reference).toBe('n1');
+    const { n1 } = view.nodes;
+    if (n1 === undefined) throw new Error('There is no n1.');
+    const restarted = { ...view, nodes: { ...view.nodes, n1: { ...n1, lastApplied: 0 } } };
+    expect(comparison.of(restarted, false).reference).toBe('n2');
+  });
+
+  test('compares large stores less often only while time passes', () => {
+    const many = Object.fromEntries(Array.from({ length: 10_001 }, (_, key) => [key, '1']));
+    const comparison = new StoreComparison(() => 0);
+    comparison.of(viewWith([many], [1]), true);
+    const later = viewWith([{ ...many, last: '1' }], [2]);
+    expect(comparison.of(later, true).keys).toHaveLength(10_001);
+    expect(comparison.of(later, false).keys).toHaveLength(10_002);
   });
 
   test('returns the same list of keys until a key is added or removed', () => {
