@@ -5,8 +5,6 @@ interface InvariantDescription {
   readonly title: string;
   readonly section: string;
   readonly text: string;
-  /** The unit of its check count: "1 election", "12 elections". */
-  readonly counts: readonly [one: string, many: string];
 }
 
 /** All invariants, in the order in which they are checked. Sections are those of the Raft paper, or of the thesis if it says so. */
@@ -15,79 +13,66 @@ export const invariantCatalog = {
     title: 'Election Safety',
     section: '§5.2',
     text: 'At most one leader is elected in a term.',
-    counts: ['election', 'elections'],
   },
   'one-vote': {
     title: 'One vote per term',
     section: '§5.2',
     text: 'A node votes for at most one candidate in a term, even if it restarts in between.',
-    counts: ['vote', 'votes'],
   },
   'leader-append-only': {
     title: 'Leader Append-Only',
     section: '§5.3',
     text: 'A leader never overwrites or deletes entries in its log; it only appends new entries.',
-    counts: ['append', 'appends'],
   },
   'log-matching': {
     title: 'Log Matching',
     section: '§5.3',
     text: 'If two logs contain an entry with the same index and term, they are identical up to that entry.',
-    counts: ['entry', 'entries'],
   },
   'leader-completeness': {
     title: 'Leader Completeness',
     section: '§5.4',
     text: 'An entry that is committed in a term is in the logs of the leaders of all later terms.',
-    counts: ['election', 'elections'],
   },
   'session-exactly-once': {
     title: 'Commands apply exactly once',
     section: '§8, thesis §6.3',
     text: 'A command takes effect at one log index only, even if its client sends it several times.',
-    counts: ['command', 'commands'],
   },
   'state-machine-safety': {
     title: 'State Machine Safety',
     section: '§5.4.3',
     text: 'No two nodes commit or apply different entries at the same index, and an entry has the same effect on all nodes.',
-    counts: ['applied entry', 'applied entries'],
   },
   'snapshot-equals-log': {
     title: 'Snapshots match the log',
     section: '§7',
     text: 'A snapshot equals the state after applying the log up to its last entry. A node discards only entries that its snapshot covers.',
-    counts: ['snapshot', 'snapshots'],
   },
   monotonic: {
     title: 'Terms and commits never decrease',
     section: '§5.1, Figure 2',
     text: 'The term of a node never decreases. While a node runs, neither do commitIndex and lastApplied, and it applies only committed entries.',
-    counts: ['change', 'changes'],
   },
   'configuration-safety': {
     title: 'Quorums overlap',
     section: '§6, thesis §4.1',
     text: 'Each election and each commit has a quorum, and any two quorums in use share a node.',
-    counts: ['quorum', 'quorums'],
   },
   'lease-exclusivity': {
     title: 'Leases are exclusive',
     section: 'thesis §6.4.1',
     text: 'While a leader holds a lease, no leader of a later term commits. It answers lease reads only while the lease is valid. Clocks must drift less than the configured limit.',
-    counts: ['commit or read', 'commits and reads'],
   },
   'on-disk-first': {
     title: 'Persist before replying',
     section: '§5.1, Figure 2',
     text: 'A node sends a vote or an acknowledgement only after its disk holds the state that it promises, and the disk keeps it.',
-    counts: ['reply', 'replies'],
   },
   'no-halt': {
     title: 'No node halts',
     section: '§5',
     text: 'No node reaches a state that Raft rules out, such as two leaders in one term.',
-    counts: ['start', 'starts'],
   },
 } as const satisfies Readonly<Record<string, InvariantDescription>>;
 

@@ -48,9 +48,7 @@ describe('whitewater export', () => {
       expect(code, out).toBe(0);
     }
     const { out } = await run(['check', path]);
-    expect(out).toMatch(
-      /^No violation\. This is a run with [\d,]+ events\.\nChecked:\n {2}Election Safety: 1 election\n/,
-    );
+    expect(out).toMatch(/^No violation\. This is a run with [\d,]+ events\.\nChecked:\n {2}Election Safety: 1 check\n/);
   });
 
   it('says which node of another implementation is which', async () => {

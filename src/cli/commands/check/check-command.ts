@@ -337,10 +337,7 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
     return EXIT.no;
   }
   const counts = invariants.map((name) => [name, checker.checkCount(name)] as const).filter(([, count]) => count > 0);
-  const lines = counts.map(([name, count]) => {
-    const { title, counts: unit } = invariantCatalog[name];
-    return `  ${title}: ${pluralize(count, unit[0], unit[1])}\n`;
-  });
+  const lines = counts.map(([name, count]) => `  ${invariantCatalog[name].title}: ${pluralize(count, 'check')}\n`);
   const checked =
     lines.length === 0 ? 'None of its events is relevant to an invariant.\n' : `Checked:\n${lines.join('')}`;
   const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${checked}`;

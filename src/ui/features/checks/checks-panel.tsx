@@ -71,7 +71,7 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
           />
         )}
         {run.names.map((name) => {
-          const { title, section, text, counts } = invariantCatalog[name];
+          const { title, section, text } = invariantCatalog[name];
           const checkCount = run.checkCount(name);
           return (
             <CheckRow
@@ -80,7 +80,7 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
               section={section}
               text={text}
               result={violation?.invariant === name ? 'violated' : checkCount === 0 ? 'untested' : 'holds'}
-              count={checkCount === 0 ? '' : pluralize(checkCount, counts[0], counts[1])}
+              count={checkCount === 0 ? '' : pluralize(checkCount, 'check')}
             />
           );
         })}
@@ -100,7 +100,7 @@ interface CheckRowProps {
   readonly section: string;
   readonly text: string;
   readonly result: 'holds' | 'untested' | 'violated' | 'unknown';
-  /** The events that put the invariant to the test, in words. */
+  /** How often it was put to the test, in words. One vote or command is checked on several nodes and at several moments. */
   readonly count: string;
 }
 
