@@ -71,3 +71,14 @@ it('takes regions and a lease from the address, and keeps them for the tables of
   expect(fields).toMatchObject({ lab: 'regions', regions: 'continent', lease: '900' });
   expect(pageErrors).toEqual([]);
 });
+
+it('dims the results while the form has other settings', async () => {
+  const { page } = await openPlayground({ path: '?lab=size&nodes=3&latency=0.5&sync=0.2' });
+  const note = page.getByText('These results are for the earlier settings.');
+  await page.getByLabel('Disk sync (ms)').fill('5');
+  await note.waitFor();
+  expect(await page.locator('[inert] [aria-label=Results]').count()).toBe(1);
+  await page.getByRole('button', { name: 'Measure', exact: true }).click();
+  await note.waitFor({ state: 'detached' });
+  expect(await page.locator('[inert] [aria-label=Results]').count()).toBe(0);
+});

@@ -23,6 +23,8 @@ import './lab.css';
 /** Measures simulated clusters: elections, throughput and latency. */
 export function LabPage() {
   const session = useStore(labStore, (state) => state.session);
+  /** True while the form has other settings than those that were measured. */
+  const [isEdited, setEdited] = useState(false);
   useEffect(() => {
     // An experiment in the address starts at once, unless it is the present one. Without one, the lab opens with the first.
     const given = experimentIn(location.search);
@@ -43,10 +45,20 @@ export function LabPage() {
             label="Experiment"
             choices={experimentNames.map((value) => ({ value, label: experiments[value].title }))}
             value={session.name}
-            onChange={(name) => startExperiment(name, settingsFor(name, session))}
+            onChange={(name) => {
+              if (name !== session.name) setEdited(false);
+              startExperiment(name, settingsFor(name, session));
+            }}
           />
-          <LabForm key={session.name} session={session} />
-          <Outcome session={session} />
+          <LabForm key={session.name} session={session} isEdited={isEdited} setEdited={setEdited} />
+          <div className="lab-outcome">
+            <p className="lab-outdated" role="status">
+              {isEdited && 'These results are for the earlier settings. Press Measure.'}
+            </p>
+            <div inert={isEdited}>
+              <Outcome session={session} />
+            </div>
+          </div>
         </div>
       )}
     </Page>
@@ -76,10 +88,15 @@ function Outcome({ session }: { readonly session: LabSession }) {
   );
 }
 
-function LabForm({ session }: { readonly session: LabSession }) {
+interface LabFormProps {
+  readonly session: LabSession;
+  readonly isEdited: boolean;
+  readonly setEdited: (isEdited: boolean) => void;
+}
+
+function LabForm({ session, isEdited, setEdited }: LabFormProps) {
   const { name, settings, isRunning } = session;
   const [regions, setRegions] = useState(settings.regions);
-  const [isEdited, setEdited] = useState(false);
   // New settings replace a running measurement in one step.
   const offersStop = isRunning && !isEdited;
   const submit = (event: SyntheticEvent<HTMLFormElement>): void => {

@@ -12,8 +12,9 @@ import {
   type Summary,
   tableOf,
 } from '../../../lab/summary.ts';
-import { useActions, useControl } from '../../state/hooks.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
+import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { createInk } from '../../widgets/ink.ts';
@@ -30,7 +31,7 @@ const MIN_PLOT_WIDTH = 320;
 /** The plot and the table of an experiment. A run that a person chooses in them is replayed in Play. */
 export function Results({ session }: { readonly session: LabSession }) {
   const actions = useActions();
-  const control = useControl();
+  const store = usePlaygroundStore();
   const plot = useRef<HTMLDivElement>(null);
   const width = Math.max(MIN_PLOT_WIDTH, useBoxSize(plot).width);
   const { name, settings, cases, samples, isRunning } = session;
@@ -44,6 +45,10 @@ export function Results({ session }: { readonly session: LabSession }) {
     if (run === undefined) return;
     openPlace('play');
     actions.attempt(async () => {
+      // The run is one of our nodes, and Play may show a file or the nodes of a program.
+      const { opened, clock } = store.getState();
+      if ((opened ?? clock.file ?? clock.program) !== undefined) await returnToOwnCluster(store, actions);
+      const { control } = store.getState();
       await control.load(run);
       await control.play();
     });
