@@ -8,12 +8,16 @@ import { returnToOwnCluster } from '../state/runs/own-cluster.ts';
 /** Describes the page, or what is special about the cluster: it is from a link, a story, a file or a program, it is real, or it breaks rules. */
 export function Tagline() {
   const title = usePlayground(
-    ({ opened, clock: { file, real, program } }) =>
-      opened ?? (file ?? program)?.name ?? (real && `Real cluster at ${real.address.replace(/^wss?:\/\//, '')}`),
+    ({ opened, challenge, clock: { file, real, program } }) =>
+      // Alone, a title such as "No leader" would read as the state of the cluster.
+      (opened !== undefined && challenge !== undefined ? `Challenge: ${opened}` : opened) ??
+      (file ?? program)?.name ??
+      (real && `Real cluster at ${real.address.replace(/^wss?:\/\//, '')}`),
   );
   const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
-  // Learn shows other clusters than that of Play.
-  if (usePlace() === 'learn' || (title === undefined && sabotages.length === 0)) {
+  const place = usePlace();
+  // Learn, Build and Lab show other clusters than that of Play.
+  if ((place !== 'play' && place !== 'inspect') || (title === undefined && sabotages.length === 0)) {
     return <p className="header-tagline">A live Raft cluster. Try to break it.</p>;
   }
   return (

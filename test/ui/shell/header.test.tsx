@@ -40,11 +40,21 @@ test('the header names the run of a link and its broken rules, and leads back to
   expect(drawn.playground.store.getState().control).toBe(drawn.control);
 });
 
-test('the header does not name the cluster of Play above a story', async () => {
+test('the header does not name the cluster of Play above a story, Build or Lab', async () => {
   drawn = await drawScreen(<Header />);
   await act(() => drawn.playground.actions.clusters.showFile(createSimulatedCluster({ seed: 3 }), 'No leader'));
   await drawn.until(() => drawn.root.querySelector('.header-title'));
   onTestFinished(() => openPlace('play'));
-  await act(() => openPlace('learn'));
-  expect(drawn.text('.header-tagline')).toBe(SENTENCE);
+  for (const place of ['learn', 'build', 'lab'] as const) {
+    await act(() => openPlace(place));
+    expect(drawn.text('.header-tagline')).toBe(SENTENCE);
+  }
+});
+
+test('the header says that a title is that of a challenge', async () => {
+  drawn = await drawScreen(<Header />);
+  const { actions, store } = drawn.playground;
+  await act(() => actions.clusters.showFile(createSimulatedCluster({ seed: 3 }), 'No leader'));
+  await act(() => store.setState({ challenge: { yaml: '', labels: {}, undo: async () => undefined } }));
+  expect(drawn.text('.header-title')).toBe('Challenge: No leader');
 });
