@@ -43,8 +43,11 @@ describe('A dropped file', () => {
     const panel = page.getByRole('region', { name: 'Opened file' });
     await panel.getByText('This is a Whitewater timeline').waitFor();
     expect(await getEvents(page)).toHaveLength(timeline.length);
+    const changers = page.getByRole('button', { name: /^(Write|Cut|Faults|Add)$/ });
+    await expect.poll(() => changers.count()).toBe(0);
     await page.getByRole('button', { name: 'Back to my cluster' }).click();
     await panel.waitFor({ state: 'detached' });
+    await expect.poll(() => changers.count()).toBe(4);
     expect((await getRun(page)).seed).toBe(seed);
     expect((await getStatus(page)).clock.playing).toBe(true);
   });

@@ -31,19 +31,22 @@ function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly is
   const [isUnfolded, setUnfolded] = useState(false);
   const { answer, runLine } = useCommands((command) => setHelp(command.type === 'help' ? command : undefined));
   const isLoadRunning = usePlayground(({ view, clock }) => view.world.load !== undefined && clock.file === undefined);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const hasRequests = usePlayground(({ view }) => view.requests.size > 0);
   const hasHadLoad = usePlayground(({ liveTimeline }) =>
     liveTimeline.outline.actions.some(({ action }) => action.type === 'set-load'),
   );
+  const hasEverAsked = usePlayground(({ liveTimeline }) => liveTimeline.view.requests.size > 0) || hasHadLoad;
   const canUnfold = isUnfolded || hasRequests || hasHadLoad || (answer?.text.length ?? 0) > LONG_ANSWER;
   const isOpen = isFull || isUnfolded || help !== undefined;
   const listHint = hasRequests ? 'Click a request to see its moment.' : '';
   const hint = help === undefined ? listHint : 'Click an example to run it.';
+  if (isFile && !hasEverAsked) return null;
   return (
     <section className="client" data-size={isFull ? 'full' : isOpen ? 'open' : 'small'} aria-label="Write box">
-      <CommandInput runLine={runLine} />
+      {!isFile && <CommandInput runLine={runLine} />}
       <div className="latest">
-        <LatestLines answer={answer} hint={isOpen ? hint : undefined} />
+        <LatestLines answer={answer} hint={isOpen || (isFile && !hasRequests) ? hint : undefined} />
         {isLoadRunning && (
           <Button className="load-stop" aria-label="Stop the load" onClick={() => actions.act({ type: 'set-load' })}>
             Stop

@@ -18,16 +18,14 @@ export function StageTools() {
   const store = usePlaygroundStore();
   const actions = useActions();
   const isCutting = usePlayground(({ cutting }) => cutting !== undefined);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const [hasLegend, setLegend] = useState(false);
   useShown('legend', () => setLegend(true));
   const side = useMedia('(max-width: 740px)') ? 'top' : 'right';
   const toggleCut = (): void => {
     const { view, clock } = store.getState();
     // A network that is split can be split further.
-    const reason =
-      view.world.cuts.size === 0 || clock.file !== undefined
-        ? withLimits(clusterActions(view), clock)[0]?.reason
-        : undefined;
+    const reason = view.world.cuts.size === 0 ? withLimits(clusterActions(view), clock)[0]?.reason : undefined;
     if (reason !== undefined && !isCutting) actions.notify('info', reason);
     else store.setState({ cutting: isCutting ? undefined : [], selection: undefined });
   };
@@ -49,7 +47,13 @@ export function StageTools() {
     </DropdownMenu.Root>
   );
   return (
-    <div className="stage-tools floating" role="group" aria-label="Tools">
+    // An opened file cannot be changed. The box stays, because the legend opens beside it.
+    <div
+      className="stage-tools floating"
+      role="group"
+      aria-label="Tools"
+      style={isFile ? { visibility: 'hidden' } : undefined}
+    >
       <Tool
         icon={Scissors}
         label="Cut"
