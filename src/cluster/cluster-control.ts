@@ -55,7 +55,24 @@ export interface LoadOptions {
 /** The cluster could not do what was asked. `message` tells a person why. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
+  readonly #refused: Action | 'no-leader' | undefined;
+
+  constructor(message: string, options?: ErrorOptions & { readonly refused?: Action | 'no-leader' }) {
+    super(message, options);
+    this.#refused = options?.refused;
+  }
+
+  /** The action that is impossible in the present state, or `no-leader` for work that needs a leader. */
+  get refused(): Action | 'no-leader' | undefined {
+    return this.#refused;
+  }
 }
+
+/** What a notice is about, if that is not the whole run. `page` holds for all runs of the page, such as a lack of storage. */
+export type ClusterNoticeCause =
+  | { readonly type: 'page' }
+  | { readonly type: 'breakpoint'; readonly atUs: number }
+  | { readonly type: 'crash'; readonly node: NodeId; readonly atUs: number; readonly isDiskFull: boolean };
 
 export interface ClockStatus {
   readonly nowUs: number;
@@ -218,7 +235,12 @@ export type ClusterUpdate =
     }
   | { readonly type: 'clock'; readonly clock: ClockStatus }
   /** A message for the person, for example about a failed database. */
-  | { readonly type: 'notice'; readonly level: 'info' | 'problem'; readonly message: string };
+  | {
+      readonly type: 'notice';
+      readonly level: 'info' | 'problem';
+      readonly message: string;
+      readonly cause?: ClusterNoticeCause;
+    };
 
 /**
  * The interface to every cluster: of web workers, in the simulator, or of real machines. The screen, scripts and tests

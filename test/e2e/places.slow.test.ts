@@ -178,7 +178,7 @@ describe('The header', () => {
   });
 });
 
-it('Notices cover neither the write box, the caption nor the clock', async () => {
+it('Notices cover no part of Play and no button of the header', async () => {
   const { page } = await openPlayground();
   await stopClock(page);
   await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
@@ -188,7 +188,8 @@ it('Notices cover neither the write box, the caption nor the clock', async () =>
   }
   for (const size of windows) {
     await page.setViewportSize(size);
-    const covered = () => findOverlaps(page, '.notices', '.side-client, .caption, .clock-bar button');
+    const covered = () =>
+      findOverlaps(page, '.notices', '.stage-area, .side-client, .side-panels, .time, .header :is(a, .header-buttons)');
     await expect.poll(covered, { message: String(size.width) }).toEqual([]);
   }
 });

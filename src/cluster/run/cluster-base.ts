@@ -312,7 +312,7 @@ export abstract class ClusterBase {
     const view = this.catchUp();
     const leader = leaderOf(view);
     const node = leader === undefined ? undefined : view.nodes[leader];
-    if (node === undefined) throw new ClusterError(reasonIfNone);
+    if (node === undefined) throw new ClusterError(reasonIfNone, { refused: 'no-leader' });
     return node;
   }
 }
@@ -335,7 +335,7 @@ async function loadValidation(): Promise<typeof Validation> {
 export async function requirePossible(world: World, action: Action, view?: View): Promise<void> {
   const { validateAction } = await loadValidation();
   const availability = validateAction(world, action, view);
-  if (!availability.possible) throw new ClusterError(availability.reason);
+  if (!availability.possible) throw new ClusterError(availability.reason, { refused: action });
 }
 
 function forceOf({ force = false }: ForceOptions = {}): { readonly force?: true } {

@@ -9,6 +9,7 @@ import {
   type ClockStatus,
   type ClockTask,
   ClusterError,
+  type ClusterNoticeCause,
   type ClusterUpdate,
   type ShownProgram,
 } from '../cluster-control.ts';
@@ -90,7 +91,9 @@ export class RunLoop {
     this.#options = options;
     this.#emit = emit;
     this.clock = new FrameClock(options.playing);
-    this.#journal = new JournalWriter(options.journal, options.wallMs, (message) => this.notify('problem', message));
+    this.#journal = new JournalWriter(options.journal, options.wallMs, (message) =>
+      this.notify('problem', message, { type: 'page' }),
+    );
     this.session = this.#newSession(options.seed, options.config, options.recording);
   }
 
@@ -228,7 +231,7 @@ export class RunLoop {
     const { journal, openedAtMs, prepare, recording } = this.#options;
     try {
       const problem = prepare && (await prepare());
-      if (problem !== undefined) this.notify('problem', problem);
+      if (problem !== undefined) this.notify('problem', problem, { type: 'page' });
       const loaded = recording === undefined ? await journal?.load() : undefined;
       if (loaded?.problem !== undefined) this.notify('problem', loaded.problem);
       const saved = loaded?.saved;
@@ -350,9 +353,13 @@ export class RunLoop {
       journal: hasJournal ? this.#journal : undefined,
       wallMs: this.#options.wallMs,
       onShown: (events) => this.#emit({ type: 'events', events, clock: this.clockStatus }),
-      onFailure: (reason) => this.notify('problem', reason),
+      onFailure: (reason, cause) => this.notify('problem', reason, cause),
       breakpoints: () => (this.#canPauseJump ? this.breakpoints : []),
-      onBreak: (breakpoint) => this.notify('info', `Paused: ${describeBreakpoint(breakpoint)}.`),
+      onBreak: (breakpoint) =>
+        this.notify('info', `Paused: ${describeBreakpoint(breakpoint)}.`, {
+          type: 'breakpoint',
+          atUs: parts.engine.nowUs,
+        }),
     });
   }
 
@@ -364,7 +371,7 @@ export class RunLoop {
     this.#emit({ type: 'clock', clock: this.clockStatus });
   }
 
-  notify(level: 'info' | 'problem', message: string): void {
-    this.#emit({ type: 'notice', level, message });
+  notify(level: 'info' | 'problem', message: string, cause?: ClusterNoticeCause): void {
+    this.#emit({ type: 'notice', level, message, ...(cause && { cause }) });
   }
 }

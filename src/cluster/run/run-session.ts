@@ -4,6 +4,7 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { stepEnd } from '../../timeline/view/step.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
+import type { ClusterNoticeCause } from '../cluster-control.ts';
 import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
 import type { Engine, Progress } from './engine.ts';
 import type { JournalWriter, Recording, SavedRun } from './journal.ts';
@@ -34,7 +35,7 @@ export interface SessionOptions {
   readonly breakpoints: () => readonly Breakpoint[];
   readonly onBreak: (breakpoint: Breakpoint) => void;
   /** Takes the reason why the machine failed a node. */
-  readonly onFailure: (reason: string) => void;
+  readonly onFailure: (reason: string, cause: ClusterNoticeCause) => void;
 }
 
 /** A run in progress: lets its engine go on, writes its actions into the journal, and its events onto the timeline. */
@@ -177,9 +178,15 @@ export class RunSession {
   }
 
   #reportFailures({ performed }: Progress): readonly string[] {
-    const reasons = performed.flatMap(({ action }) => (action.type === 'crash' ? [action.reason] : []));
-    for (const reason of reasons) this.#options.onFailure(reason);
-    return reasons;
+    const crashes = performed.flatMap(({ atUs, action }) => (action.type === 'crash' ? [{ atUs, action }] : []));
+    for (const { atUs, action } of crashes) {
+      const { node, reason } = action;
+      // A node that is started on a damaged disk crashes before it writes.
+      const wasRunning = this.timeline.view.world.machines[node]?.status !== 'down';
+      const isDiskFull = wasRunning && this.engine.world.machines[node]?.writes === 'full';
+      this.#options.onFailure(reason, { type: 'crash', node, atUs, isDiskFull });
+    }
+    return crashes.map(({ action }) => action.reason);
   }
 }
 

@@ -2,14 +2,14 @@ import { Activity } from 'react';
 import { ChallengeEmphasis } from './challenge-emphasis.tsx';
 import { FilePicker, useFileDrop } from './file-input.tsx';
 import { Header } from './header.tsx';
-import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
+import { PlaygroundContext } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
-import { Notices } from '../views/notices.tsx';
+import { NoticeStrip } from './notice-strip.tsx';
 import { PaletteOpener } from './palette-opener.tsx';
 import { usePlace } from '../state/places.ts';
 import { PlayPlace } from './play-place.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
-import { diagramPanel, dialogs, InvariantWatcher, placePages } from './registry.ts';
+import { dialogs, InvariantWatcher, placePages } from './registry.ts';
 import { useShortcuts } from '../state/shortcuts.ts';
 import './app.css';
 
@@ -27,21 +27,19 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
   const drop = useFileDrop();
   const place = usePlace();
   const Page = place === 'play' ? undefined : placePages[place];
-  const isTimeMaximized = usePlayground(({ maximized }) => maximized === diagramPanel.id);
-  const isSideShown = place === 'play' && !isTimeMaximized;
   useShortcuts();
   return (
     <div className="app" {...drop.handlers}>
       <Header />
+      <NoticeStrip />
       <main>
         <Activity mode={place === 'play' ? 'visible' : 'hidden'}>
           <ChallengeEmphasis>
-            <PlayPlace playground={playground} hasNotices={isSideShown} />
+            <PlayPlace playground={playground} />
           </ChallengeEmphasis>
         </Activity>
         {Page && <Page showsLoadFailure />}
       </main>
-      {!isSideShown && <Notices />}
       <Announcer />
       <InvariantWatcher isNeeded />
       <PaletteOpener />

@@ -70,6 +70,7 @@ function Embed({ parts, onRestart }: { readonly parts: readonly FramePart[]; rea
   const { stage, panels, diagram } = layOutFrame(parts);
   return (
     <div className="embed">
+      <Notices />
       <main className="embed-parts">
         <h1 className="visually-hidden">A Raft cluster in Whitewater</h1>
         {(stage !== undefined || panels.length > 0) && (
@@ -92,7 +93,6 @@ function Embed({ parts, onRestart }: { readonly parts: readonly FramePart[]; rea
         {stage === undefined && <StateLine />}
         <PageLink />
       </footer>
-      <Notices />
     </div>
   );
 }

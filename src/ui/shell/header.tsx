@@ -6,6 +6,8 @@ import { lazyPart } from '../state/lazy-part.tsx';
 import { addressOf, openPlace, places, usePlace } from '../state/places.ts';
 import { usePresenting } from '../state/presenting.ts';
 import { commandKey } from '../state/shortcuts.ts';
+import { Notices } from '../views/notices.tsx';
+import { useNoticePlace } from './notice-place.ts';
 import { StopPresenting } from './stop-presenting.tsx';
 import { Tagline } from './tagline.tsx';
 import './header.css';
@@ -16,6 +18,7 @@ const MoreMenu = lazyPart('The menu', async () => (await import('./more-menu.tsx
 export function Header() {
   const actions = useActions();
   const isPresenting = usePresenting();
+  const noticePlace = useNoticePlace();
   return (
     <header className="header">
       <h1>
@@ -24,6 +27,7 @@ export function Header() {
       </h1>
       <PlaceLinks />
       <Tagline />
+      <Notices isShown={noticePlace === 'header'} />
       <div className="header-buttons">
         <Button
           look="quiet"

@@ -1,7 +1,6 @@
 import { useEffect, useMemo } from 'react';
 import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
-import { Notices } from '../views/notices.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
 import { ChallengeCard, ClockBar, diagramPanel, FileCard, ProgramCard, RealCard, WriteBox } from './registry.ts';
 import { Splitter } from './splitter.tsx';
@@ -10,14 +9,8 @@ import './play.css';
 
 const SideTabs = lazyPart('The panels', async () => (await import('./side-tabs.tsx')).SideTabs);
 
-interface PlayPlaceProps {
-  readonly playground: WiredPlayground;
-  /** False while the side column is hidden. The page then shows the notices itself. */
-  readonly hasNotices: boolean;
-}
-
 /** The stage, the write box and the logs beside it, and time below both. */
-export function PlayPlace({ playground, hasNotices }: PlayPlaceProps) {
+export function PlayPlace({ playground }: { readonly playground: WiredPlayground }) {
   const { store, panelStore } = playground;
   const panels = useMemo(() => ({ ...playground, drawnStore: panelStore }), [playground, panelStore]);
   const maximized = usePlayground(({ maximized: id }) =>
@@ -41,7 +34,6 @@ export function PlayPlace({ playground, hasNotices }: PlayPlaceProps) {
           </div>
           <div className="side-panels">
             <SideTabs showsLoadFailure />
-            {hasNotices && <Notices />}
           </div>
           <Splitter track="side" />
         </div>

@@ -22,11 +22,8 @@ import {
   type PlaygroundStore,
   type ScreenRequest,
 } from './store.ts';
-import { errorMessage } from '../../base/errors.ts';
+import { NoticeBoard } from './notices.ts';
 import type { FrameScheduler } from './frame-scheduler.ts';
-
-/** The most notices on the screen; the oldest make room. */
-const MAX_NOTICES = 4;
 
 /** The interval of redraws while the cluster catches up, in real milliseconds. A redraw takes longer than a step. */
 const PROGRESS_INTERVAL_MS = 200;
@@ -81,6 +78,7 @@ export function wirePlayground(
     notices: [],
   });
   const panels = createPanelStore(store);
+  const board = new NoticeBoard(store);
   const { show, onShow } = createRequests();
   const clusters = new ClusterConnection({
     present: real !== undefined ? { real } : opened === undefined ? { own: control } : { file: control },
@@ -91,7 +89,7 @@ export function wirePlayground(
       updates.publishNow({ control: next, opened: title });
     },
   });
-  const { playFrame, ...storeActions } = createActions(store, { clusters, show });
+  const { playFrame, ...storeActions } = createActions(store, board, { clusters, show });
   const actions: PlaygroundActions = {
     ...storeActions,
     clusters,
@@ -101,7 +99,7 @@ export function wirePlayground(
       show('client');
     },
   };
-  const updates = collectUpdates(store, actions.notify);
+  const updates = collectUpdates(store, board);
   const stopPublishing = scheduler.add('read', updates.publish);
   const stopPlaying = scheduler.add('read', playFrame);
   let unsubscribe = control.subscribe(updates.take);
@@ -146,7 +144,7 @@ function createRequests(): Pick<PlaygroundActions, 'show'> & Pick<PlaygroundCont
 }
 
 /** Collects the updates of the cluster between two frames. */
-function collectUpdates(store: PlaygroundStore, notify: PlaygroundActions['notify']) {
+function collectUpdates(store: PlaygroundStore, board: NoticeBoard) {
   let next: Partial<Playground> | undefined;
   let { revision } = store.getState();
   let publishedMs = -Infinity;
@@ -154,17 +152,21 @@ function collectUpdates(store: PlaygroundStore, notify: PlaygroundActions['notif
     const update = { ...store.getState(), ...next, ...changes, revision };
     next = undefined;
     store.setState(withView(update));
+    board.review();
   };
   return {
     publishNow,
     take: (update: ClusterUpdate): void => {
       if (update.type === 'notice') {
-        notify(update.level, update.message);
+        board.notify(update.level, update.message, undefined, update.cause);
         return;
       }
       next = { ...next, clock: update.clock };
       if (update.type === 'started') {
         const { seed, config, timeline } = update;
+        // The notices from before the first event are about the run that starts now.
+        const before = next.liveTimeline ?? store.getState().liveTimeline;
+        if (before !== timeline && before.length > 0) board.endRun();
         next = { ...next, seed, config, liveTimeline: timeline };
         next = { ...next, cursor: undefined, marked: undefined, replayedShare: undefined, selection: undefined };
       }
@@ -181,17 +183,11 @@ function collectUpdates(store: PlaygroundStore, notify: PlaygroundActions['notif
 
 function createActions(
   store: PlaygroundStore,
+  board: NoticeBoard,
   { clusters, show }: Pick<PlaygroundActions, 'clusters' | 'show'>,
 ): Omit<PlaygroundActions, 'clusters' | 'show' | 'draft'> & { readonly playFrame: (frameMs: number) => void } {
-  let lastNoticeId = 0;
-  const notify: PlaygroundActions['notify'] = (level, message, offer) => {
-    lastNoticeId += 1;
-    // A message that is repeated replaces its earlier notice.
-    const others = store.getState().notices.filter((notice) => notice.message !== message);
-    store.setState({ notices: [...others, { id: lastNoticeId, level, message, offer }].slice(-MAX_NOTICES) });
-  };
+  const { notify, fail, dismiss } = board;
   const attempt: PlaygroundActions['attempt'] = (work) => {
-    const fail = (error: unknown): void => notify('problem', errorMessage(error));
     try {
       work().catch(fail);
     } catch (error) {
@@ -220,7 +216,12 @@ function createActions(
       const { control, cursor, clock, config, shownUs, view } = store.getState();
       // It would wait, and then happen to a cluster that the person has not seen.
       if (clock.busy !== undefined) {
-        notify('info', `This was not done, because the cluster is ${clock.busy}. Try again when it is there.`);
+        notify(
+          'info',
+          `This was not done, because the cluster is ${clock.busy}. Try again when it is there.`,
+          undefined,
+          { type: 'busy' },
+        );
         return;
       }
       if (cursor !== undefined && isSimulated(clock)) {
@@ -250,6 +251,6 @@ function createActions(
       });
     },
     select: (selection) => store.setState({ selection }),
-    dismiss: (noticeId) => store.setState(({ notices }) => ({ notices: notices.filter(({ id }) => id !== noticeId) })),
+    dismiss,
   };
 }

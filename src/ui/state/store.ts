@@ -9,6 +9,7 @@ import type { Run, RunConfig } from '../../timeline/run/run.ts';
 import type { Timeline } from '../../timeline/timeline.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { isBusy } from './busy.ts';
+import type { Notice, NoticeCause } from './notices.ts';
 
 /** The node, link or message that a toolbar or a menu is open for. */
 type Selection =
@@ -16,14 +17,6 @@ type Selection =
   | { readonly type: 'link'; readonly link: DirectedLink }
   | { readonly type: 'message'; readonly messageId: string }
   | undefined;
-
-export interface Notice {
-  readonly id: number;
-  readonly level: 'info' | 'problem';
-  readonly message: string;
-  /** Something that the person can do about it. */
-  readonly offer?: { readonly label: string; readonly accept: () => void } | undefined;
-}
 
 /** How the past plays while the screen shows it. The cluster's own clock is in `clock`. */
 export interface Playback {
@@ -180,7 +173,8 @@ export interface PlaygroundActions {
   readonly select: (selection: Selection) => void;
   /** Puts a command into the client's command line, and opens the client. */
   readonly draft: (line: string) => void;
-  readonly notify: (level: Notice['level'], message: string, offer?: Notice['offer']) => void;
+  /** Shows a notice until its cause ends. By default that is the run shown. */
+  readonly notify: (level: Notice['level'], message: string, offer?: Notice['offer'], cause?: NoticeCause) => void;
   readonly dismiss: (noticeId: number) => void;
   /** Opens a part of the screen, and the place that has it. */
   readonly show: (request: ScreenRequest) => void;

@@ -1,56 +1,53 @@
 import { CircleAlert, Info, X } from 'lucide-react';
-import { useEffect, useRef } from 'react';
+import { useEffect } from 'react';
 import { Button, IconButton } from '../widgets/button.tsx';
 import { useActions, usePlayground } from '../state/hooks.ts';
-import type { Notice } from '../state/store.ts';
+import type { Notice } from '../state/notices.ts';
 import './notices.css';
 
-/** The time that an info notice stays, in real milliseconds. */
+/** The longest time that an info notice stays, in real milliseconds. */
 const INFO_MS = 8_000;
 
-/** Messages about what a person did. Problems stay until a person dismisses them. */
-export function Notices() {
+/** Messages about what a person did. They take room of their own, so that they cover nothing. */
+export function Notices({ isShown = true }: { readonly isShown?: boolean }) {
   const notices = usePlayground((playground) => playground.notices);
-  const list = useRef<HTMLDivElement>(null);
-  const newest = notices.at(-1);
-  useEffect(() => {
-    // The list scrolls if it has too little room.
-    if (newest !== undefined && list.current !== null) list.current.scrollTop = list.current.scrollHeight;
-  }, [newest]);
+  // Screen readers announce only the changes of a region that is there already.
   return (
-    <div ref={list} className="notices" role="status">
-      {notices.map((notice) => (
-        <NoticeLine key={notice.id} notice={notice} />
-      ))}
+    <div className="notices" role="status">
+      {isShown && notices.map((notice) => <NoticeLine key={notice.id} notice={notice} />)}
     </div>
   );
 }
 
-function NoticeLine({ notice: { id, level, message, offer } }: { readonly notice: Notice }) {
+function NoticeLine({ notice: { id, level, message, offer, cause } }: { readonly notice: Notice }) {
   const actions = useActions();
+  const isLasting = level === 'problem' || cause.type === 'additions';
   useEffect(() => {
-    if (level === 'problem') return undefined;
+    if (isLasting) return undefined;
     const timer = setTimeout(() => actions.dismiss(id), INFO_MS);
     return () => clearTimeout(timer);
-  }, [actions, id, level]);
+  }, [actions, id, isLasting]);
   const Icon = level === 'problem' ? CircleAlert : Info;
   return (
     <div className="notice" data-level={level}>
       <Icon size={18} aria-hidden="true" />
-      <div>
-        <p>{message}</p>
+      <p>
+        {message}
         {offer !== undefined && (
-          <Button
-            look="link"
-            onClick={() => {
-              offer.accept();
-              actions.dismiss(id);
-            }}
-          >
-            {offer.label}
-          </Button>
+          <>
+            {' '}
+            <Button
+              look="link"
+              onClick={() => {
+                offer.accept();
+                actions.dismiss(id);
+              }}
+            >
+              {offer.label}
+            </Button>
+          </>
         )}
-      </div>
+      </p>
       <IconButton icon={X} label="Dismiss" onClick={() => actions.dismiss(id)} />
     </div>
   );

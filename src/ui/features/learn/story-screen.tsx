@@ -47,8 +47,8 @@ export function StoryScreen({ yaml, bookmark, onMove, ...surroundings }: StorySc
   }
   return (
     <PlaygroundContext value={running.playground}>
-      <Steps session={running.session} {...surroundings} />
       <Notices />
+      <Steps session={running.session} {...surroundings} />
     </PlaygroundContext>
   );
 }

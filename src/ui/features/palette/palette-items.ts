@@ -26,6 +26,7 @@ import type {
   PlaygroundStore,
   ScreenRequest,
 } from '../../state/store.ts';
+import { addInTurn } from '../../views/actions/addition-queue.ts';
 import { addNodeItems, leaveJointAction, nodeActions } from '../../views/actions/action-list.ts';
 import { type ActionItem, clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
 import { chooseTheme, themeChoices } from '../../widgets/theme.ts';
@@ -261,10 +262,12 @@ function playbackItem(label: string, act: (playback: PlaybackActions) => void, r
 function commandItem(group: string, label: string, command: Command, reason?: string): PaletteItem {
   const run = ({ store, actions }: Page): void => {
     actions.rewind(undefined);
-    actions.attempt(async () => {
+    const perform = async (): Promise<void> => {
       const answer = await runOnPage(store.getState(), actions, command);
       if (['operation', 'undo', 'reset'].includes(command.type)) actions.notify('info', answer);
-    });
+    };
+    if (command.type === 'add-node') addInTurn(store, actions, perform);
+    else actions.attempt(perform);
   };
   return { label, group, run, reason };
 }

@@ -27,6 +27,7 @@ import {
   type Limits,
   withLimits,
 } from './cluster-actions.ts';
+import { mustWaitToAdd } from './addition-queue.ts';
 import { countOf } from '../../../base/text.ts';
 
 /** Lists all actions on a node, in the order of its menu. */
@@ -357,10 +358,11 @@ export function addNodeItems(view: View): readonly CommandItem[] {
   const started = validateAction(view.world, start);
   const one = (label: string, voter: boolean): CommandItem => {
     const change: MembershipChange = { type: voter ? 'add-voter' : 'add-learner', node };
-    const reason = started.possible
-      ? changeItem({ ...view, world: changeWorld(view.world, start, 0) }, label, change).reason
-      : started.reason;
-    return { label, command: { type: 'add-node', node: undefined, voter }, reason };
+    const command = { type: 'add-node', node: undefined, voter } as const;
+    if (!started.possible) return { label, command, reason: started.reason };
+    const { reason } = changeItem({ ...view, world: changeWorld(view.world, start, 0) }, label, change);
+    // The addition can wait in the queue.
+    return { label, command, reason: mustWaitToAdd(view) ? undefined : reason };
   };
   return [one('Add a node', true), one('Add a learner', false)];
 }

@@ -3,9 +3,10 @@ import { FIXED_CLUSTER, programLimitOf } from '../../../exam/browser/program-lim
 import { runCommand } from '../../../cluster/commands/run.ts';
 import { shownDelay } from '../../../timeline/describe/words.ts';
 import { isSameData, type Machine, nextNode, noDelay } from '../../../timeline/run/world.ts';
-import { useActions, useControl, usePlayground } from '../../state/hooks.ts';
+import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { addNodeItems, leaveJointAction } from './action-list.ts';
+import { addInTurn } from './addition-queue.ts';
 import { ActionMenu } from './action-menu.tsx';
 import { clusterActions, limitOf, withLimits } from './cluster-actions.ts';
 import { percent } from '../../../base/text.ts';
@@ -14,6 +15,7 @@ import { percent } from '../../../base/text.ts';
 export function MemberItems() {
   const actions = useActions();
   const control = useControl();
+  const store = usePlaygroundStore();
   const view = usePlayground((playground) => playground.view);
   const unsupported = usePlayground(({ clock }) => limitOf({ type: 'start-node', node: nextNode(view.world) }, clock));
   const fixed = usePlayground(({ clock }) => clock.program && FIXED_CLUSTER);
@@ -27,7 +29,7 @@ export function MemberItems() {
           isDisabled={(unsupported ?? reason) !== undefined}
           onSelect={() => {
             actions.rewind(undefined);
-            actions.attempt(() => runCommand(control, command));
+            addInTurn(store, actions, () => runCommand(control, command));
           }}
         />
       ))}

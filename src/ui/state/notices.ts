@@ -1,0 +1,178 @@
+import { listed } from '../../base/text.ts';
+import { ClusterError, type ClusterNoticeCause, loadChunk } from '../../cluster/cluster-control.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
+import type { View } from '../../timeline/view/view.ts';
+import type { Playground, PlaygroundStore } from './store.ts';
+
+/** The most notices on the screen; the oldest make room. */
+const MAX_NOTICES = 3;
+
+interface Crash {
+  readonly node: NodeId;
+  readonly atUs: number;
+  readonly reason: string;
+}
+
+/** What a notice is about. The notice ends with it. Every cause except `page` also ends when another run is shown. */
+export type NoticeCause =
+  | Exclude<ClusterNoticeCause, { readonly type: 'crash' }>
+  | { readonly type: 'run' }
+  /** Ends when the cluster takes actions again. */
+  | { readonly type: 'busy' }
+  /** Ends when a node leads. */
+  | { readonly type: 'no-leader' }
+  /** An impossible action. Ends when the action is possible, or impossible for another reason. */
+  | { readonly type: 'refusal'; readonly holdsIn: (view: View) => boolean }
+  /** Other work that failed. Ends with the next action, after that many. */
+  | { readonly type: 'failure'; readonly actionCount: number }
+  /** Nodes that crashed alike. Ends when all of them run again. */
+  | { readonly type: 'crashes'; readonly crashes: readonly Crash[]; readonly isDiskFull: boolean }
+  /** Nodes wait to be added. There is one such notice, which the queue ends. */
+  | { readonly type: 'additions' };
+
+export interface Notice {
+  readonly id: number;
+  readonly level: 'info' | 'problem';
+  readonly message: string;
+  /** Something that the person can do about it. */
+  readonly offer?: { readonly label: string; readonly accept: () => void } | undefined;
+  readonly cause: NoticeCause;
+}
+
+/** Keeps the notices of a playground: merges equal ones, and ends each with its cause. */
+export class NoticeBoard {
+  readonly #store: PlaygroundStore;
+  #lastId = 0;
+
+  constructor(store: PlaygroundStore) {
+    this.#store = store;
+  }
+
+  readonly notify = (
+    level: Notice['level'],
+    message: string,
+    offer?: Notice['offer'],
+    given: NoticeCause | ClusterNoticeCause = { type: 'run' },
+  ): void => {
+    const { notices } = this.#store.getState();
+    // A node that rejects its disk reports its crash, and the action that started it fails for the same reason.
+    if (given.type !== 'crash' && notices.some((one) => crashesOf(one).some(({ reason }) => reason === message)))
+      return;
+    const alike = notices.filter(({ cause }) =>
+      given.type === 'crash'
+        ? cause.type === 'crashes' && cause.isDiskFull && given.isDiskFull
+        : given.type === 'additions' && cause.type === 'additions',
+    );
+    const cause = given.type === 'crash' ? addCrash(alike.flatMap(crashesOf), given, message) : given;
+    const text = cause.type === 'crashes' ? describeCrashes(cause.crashes) : message;
+    const others = notices.filter((one) => one.message !== text && !alike.includes(one));
+    this.#lastId += 1;
+    this.#set([...others, { id: this.#lastId, level, message: text, offer, cause }].slice(-MAX_NOTICES));
+  };
+
+  /** Shows the message of an error for as long as it is true. */
+  readonly fail = (error: unknown): void => {
+    const message = errorMessage(error);
+    const { liveTimeline } = this.#store.getState();
+    const failure = { type: 'failure', actionCount: liveTimeline.outline.actions.length } as const;
+    const refused = error instanceof ClusterError ? error.refused : undefined;
+    this.notify('problem', message, undefined, refused === 'no-leader' ? { type: 'no-leader' } : failure);
+    if (typeof refused === 'object') void this.#tieToRefusal(this.#lastId, refused);
+  };
+
+  readonly dismiss = (noticeId: number): void => this.#keep(({ id }) => id !== noticeId);
+
+  /** Call it when another run replaces the one shown. */
+  endRun(): void {
+    this.#keep(({ cause }) => cause.type === 'page');
+  }
+
+  /** Call it when the cluster has changed. */
+  review(): void {
+    const playground = this.#store.getState();
+    if (playground.notices.length === 0) return;
+    this.#set(playground.notices.flatMap((notice) => reviewNotice(notice, playground) ?? []));
+  }
+
+  async #tieToRefusal(noticeId: number, action: Action): Promise<void> {
+    // The cluster has loaded the rules to refuse the action, so this cannot fail.
+    const { validateAction } = await loadChunk(import('../../timeline/input/validate-action.ts'));
+    const tie = (notice: Notice): Notice => {
+      const holdsIn = (view: View): boolean => {
+        const availability = validateAction(view.world, action, view);
+        return !availability.possible && availability.reason === notice.message;
+      };
+      // A change that adds a node was judged in a world in which that node runs.
+      const canTell = holdsIn(this.#store.getState().liveTimeline.view);
+      return canTell ? { ...notice, cause: { type: 'refusal', holdsIn } } : notice;
+    };
+    this.#set(this.#store.getState().notices.map((notice) => (notice.id === noticeId ? tie(notice) : notice)));
+  }
+
+  #keep(isKept: (notice: Notice) => boolean): void {
+    this.#set(this.#store.getState().notices.filter(isKept));
+  }
+
+  /** A new list makes all panels draw at once, so an equal one is left out. */
+  #set(notices: readonly Notice[]): void {
+    const before = this.#store.getState().notices;
+    if (notices.length === before.length && notices.every((notice, place) => notice === before[place])) return;
+    this.#store.setState({ notices });
+  }
+}
+
+/** Returns the notice as it holds now, or undefined if its cause has ended. */
+function reviewNotice(notice: Notice, { liveTimeline, clock }: Playground): Notice | undefined {
+  const { cause } = notice;
+  const { view } = liveTimeline;
+  const keepIf = (holds: boolean): Notice | undefined => (holds ? notice : undefined);
+  switch (cause.type) {
+    case 'breakpoint':
+      return keepIf(!clock.playing || clock.nowUs <= cause.atUs || clock.real !== undefined);
+    case 'busy':
+      return keepIf(clock.busy !== undefined);
+    case 'no-leader':
+      return keepIf(leaderOf(view) === undefined);
+    case 'refusal':
+      return keepIf(cause.holdsIn(view));
+    case 'failure': {
+      // Actions of a replay, and late reports of real nodes, are not what the person did next.
+      const isByPerson = clock.replay === undefined && clock.real === undefined;
+      return keepIf(!isByPerson || liveTimeline.outline.actions.length <= cause.actionCount);
+    }
+    case 'crashes': {
+      // The notice can come before the events of its crash.
+      const crashes = cause.crashes.filter(
+        ({ node, atUs }) => view.atUs < atUs || view.world.machines[node]?.failure !== undefined,
+      );
+      if (crashes.length === cause.crashes.length) return notice;
+      if (crashes.length === 0) return undefined;
+      return { ...notice, message: describeCrashes(crashes), cause: { ...cause, crashes } };
+    }
+    default:
+      return notice;
+  }
+}
+
+function crashesOf({ cause }: Notice): readonly Crash[] {
+  return cause.type === 'crashes' ? cause.crashes : [];
+}
+
+function addCrash(
+  earlier: readonly Crash[],
+  { node, atUs, isDiskFull }: Extract<ClusterNoticeCause, { readonly type: 'crash' }>,
+  reason: string,
+): NoticeCause {
+  const crashes = [...earlier.filter((crash) => crash.node !== node), { node, atUs, reason }];
+  return { type: 'crashes', crashes, isDiskFull };
+}
+
+/** Only crashes on full disks are merged, because only their reason is known to be the same. */
+function describeCrashes(crashes: readonly Crash[]): string {
+  if (crashes.length === 1) return crashes[0]?.reason ?? '';
+  const nodes = crashes.map(({ node }) => node).sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
+  return `${listed(nodes)} stopped, because their disks were full. Make room and start them again.`;
+}
