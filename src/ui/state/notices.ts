@@ -59,8 +59,9 @@ export class NoticeBoard {
   ): void => {
     const { notices } = this.#store.getState();
     // A node that rejects its disk reports its crash, and the action that started it fails for the same reason.
-    if (given.type !== 'crash' && notices.some((one) => crashesOf(one).some(({ reason }) => reason === message)))
+    if (given.type !== 'crash' && notices.some((one) => crashesOf(one).some(({ reason }) => reason === message))) {
       return;
+    }
     const alike = notices.filter(({ cause }) =>
       given.type === 'crash'
         ? cause.type === 'crashes' && cause.isDiskFull && given.isDiskFull

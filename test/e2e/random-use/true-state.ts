@@ -37,16 +37,16 @@ export function findFinalState(run: Run): TrueState {
 
 /** The state from `fromUs` to `toUs`. */
 export function findStateDuring(run: Run, fromUs: number, toUs: number): TrueState {
-  let state: Map<NodeId, TrueNode | undefined> | undefined;
+  const state = new Map<NodeId, TrueNode | undefined>();
   const afterStep = (simulator: Simulator): void => {
-    if (state === undefined) return;
+    if (state.size === 0) return;
     for (const [id, node] of readNodes(simulator)) {
       if (JSON.stringify(node) !== JSON.stringify(state.get(id))) state.set(id, undefined);
     }
   };
   const simulator = new Simulator({ ...run, afterStep });
   play(simulator, run, 0, fromUs);
-  state = readNodes(simulator);
+  for (const [id, node] of readNodes(simulator)) state.set(id, node);
   play(simulator, run, fromUs, toUs);
   return state;
 }
