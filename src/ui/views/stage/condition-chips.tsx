@@ -1,5 +1,6 @@
 import { X } from 'lucide-react';
 import type { ReactElement } from 'react';
+import { describeQuality } from '../../../timeline/describe/describe-action.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { limitOf } from '../actions/cluster-actions.ts';
@@ -22,7 +23,8 @@ export function ConditionChips({ conditions, canEnd }: ConditionChipsProps): Rea
   );
 }
 
-function Chip({ name, text, end, canEnd }: LinkCondition & { readonly canEnd: boolean }): ReactElement {
+function Chip({ name, present, isAdded, end, canEnd }: LinkCondition & { readonly canEnd: boolean }): ReactElement {
+  const text = `${describeQuality(present)}${isAdded ? ' added' : ''}`;
   const actions = useActions();
   const isPossible = usePlayground(({ clock }) => canEnd && limitOf(end, clock) === undefined);
   return (

@@ -1,4 +1,3 @@
-import { describeQuality } from '../../../timeline/describe/describe-action.ts';
 import type { Action, LinkQuality } from '../../../timeline/run/action.ts';
 import { changedQuality, notLate, replacedBy, sameQuality } from '../../../timeline/run/links.ts';
 import { defaultRunConfig, type RunConfig } from '../../../timeline/run/run.ts';
@@ -7,8 +6,10 @@ import { noDelay, type World } from '../../../timeline/run/world.ts';
 /** A property of all links that differs from the configuration of the run. */
 export interface LinkCondition {
   readonly name: keyof LinkQuality;
-  /** `100 % loss` */
-  readonly text: string;
+  /** Only that property, with its present value. */
+  readonly present: Partial<LinkQuality>;
+  /** True for a latency that adds to the distance between regions. */
+  readonly isAdded: boolean;
   /** The action that ends it, and changes nothing else. */
   readonly end: Action;
 }
@@ -29,8 +30,12 @@ export function listLinkConditions(
   return qualityNames.flatMap((name) => {
     const quality = { [name]: normal[name] };
     if (sameQuality(network, changedQuality(network, quality))) return [];
-    const text = describeQuality(replacedBy(network, quality));
     const isAdded = name === 'latency' && regions !== undefined;
-    return { name, text: isAdded ? `${text} added` : text, end: { type: 'set-links', links: undefined, quality } };
+    return {
+      name,
+      present: replacedBy(network, quality),
+      isAdded,
+      end: { type: 'set-links', links: undefined, quality },
+    };
   });
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { describeQuality } from '../../../../src/timeline/describe/describe-action.ts';
 import type { LinkQuality } from '../../../../src/timeline/run/action.ts';
 import { defaultRunConfig, type RunConfig } from '../../../../src/timeline/run/run.ts';
 import { changeWorld, initialWorld, type World } from '../../../../src/timeline/run/world.ts';
@@ -7,7 +8,7 @@ import { listLinkConditions } from '../../../../src/ui/views/stage/link-conditio
 const withQuality = (world: World, quality: Partial<LinkQuality>): World =>
   changeWorld(world, { type: 'set-links', links: undefined, quality }, 0);
 const textsOf = (world: World, config: RunConfig = defaultRunConfig): readonly string[] =>
-  listLinkConditions(world, config).map(({ text }) => text);
+  listLinkConditions(world, config).map(({ present }) => describeQuality(present));
 
 test('each changed property of all links has a chip, which ends that property alone', () => {
   const delay = { meanMs: 300, spreadMs: 0 };
@@ -22,8 +23,8 @@ test('each changed property of all links has a chip, which ends that property al
     '10 % reordering by 300 ms',
     '10 % replay after 300 ms',
   ]);
-  for (const { text, end } of listLinkConditions(world, defaultRunConfig)) {
-    expect(textsOf(changeWorld(world, end, 0))).toEqual(texts.filter((other) => other !== text));
+  for (const { present, end } of listLinkConditions(world, defaultRunConfig)) {
+    expect(textsOf(changeWorld(world, end, 0))).toEqual(texts.filter((other) => other !== describeQuality(present)));
   }
 });
 
@@ -33,5 +34,6 @@ test('the configuration of the run and the distances of regions are no condition
   const regions = { nodes: { n1: 'London' }, clients: 'London' };
   const placed = changeWorld(initialWorld(defaultRunConfig), { type: 'set-regions', regions }, 0);
   expect(textsOf(placed)).toEqual([]);
-  expect(textsOf(withQuality(placed, { latency: { meanMs: 9, spreadMs: 0 } }))).toEqual(['9 ms latency added']);
+  const slower = withQuality(placed, { latency: { meanMs: 9, spreadMs: 0 } });
+  expect(listLinkConditions(slower, defaultRunConfig)).toMatchObject([{ name: 'latency', isAdded: true }]);
 });
