@@ -1,3 +1,5 @@
+import { countOf } from '../../base/text.ts';
+import { MAX_TIMEOUT_MS } from '../../timeline/run/run-schema.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Delay, DirectedLink, Lateness, Timing } from '../../timeline/run/action.ts';
 import type { Command } from './command.ts';
@@ -24,6 +26,17 @@ export class CommandParseError extends Error {}
 
 export function usageError({ help }: Arguments, what: string): CommandParseError {
   return new CommandParseError(`${help.name} ${what}, for example ${help.example}.`);
+}
+
+/** Throws if the text is a number, but no whole number in that range. Any other text is left to the caller's usage error. */
+export function requireWholeWithin(text: string | undefined, what: string, least: number, most: number): void {
+  if (text === undefined || !/^-?[\d.,]*\d$/.test(text)) return;
+  if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return;
+  throw new CommandParseError(`${what} is a whole number from ${countOf(least)} to ${countOf(most)}.`);
+}
+
+export function requireIndex(text: string | undefined, least: 0 | 1, most = Number.MAX_SAFE_INTEGER): void {
+  requireWholeWithin(text, 'A log index', least, most);
 }
 
 /** Declares words that have no effect. They are no error, because scripts and saved lines can have them. */
@@ -91,6 +104,7 @@ export function findNode({ nodes, leader }: Arguments, text: string): NodeId {
 
 /** The name of a node that exists or can be added. */
 export function parseNewNode(given: Arguments, text: string): NodeId {
+  requireWholeWithin(text.replace(/^n/i, ''), 'The number of a node', 1, 999_999);
   const id = /^\d+$/.test(text) ? `n${Number(text)}` : text.toLowerCase();
   return /^n[1-9]\d{0,5}$/.test(id) ? id : findNode(given, text);
 }
@@ -204,9 +218,10 @@ export function parseDelay(given: Arguments, words: readonly Word[]): Delay {
 }
 
 function parseMilliseconds(given: Arguments, text: string): number {
-  const match = /^(\d+(?:\.\d+)?|\.\d+)(ms|s)?$/i.exec(text);
+  const match = /^(-?(?:\d+(?:\.\d+)?|\.\d+))(ms|s)?$/i.exec(text);
   if (match?.[1] === undefined) throw usageError(given, `needs milliseconds, not “${truncate(text)}”`);
   const amount = Number(match[1]) * (match[2]?.toLowerCase() === 's' ? 1000 : 1);
+  if (text.startsWith('-')) throw new CommandParseError('A duration is a number from 0 to 60,000 ms.');
   if (amount > 60_000) throw new CommandParseError('The maximum is 60,000 ms.');
   return amount;
 }
@@ -214,18 +229,22 @@ function parseMilliseconds(given: Arguments, text: string): number {
 /** Returns a probability, 0 to 1. */
 export function parsePercentage(given: Arguments, words: readonly Word[]): number {
   const joined = words.map(({ text }) => text).join('');
-  const match = /^(\d+(?:\.\d+)?|\.\d+)%?$/.exec(joined);
+  const match = /^(-?(?:\d+(?:\.\d+)?|\.\d+))%?$/.exec(joined);
   if (match?.[1] === undefined) throw usageError(given, 'needs a percentage');
   const percent = Number(match[1]);
-  if (percent > 100) throw new CommandParseError('A percentage is a number from 0 to 100.');
+  if (joined.startsWith('-') || percent > 100) throw new CommandParseError('A percentage is a number from 0 to 100.');
   return percent / 100;
 }
 
 /** `150-300 heartbeat 50 lease 400` or any part of it, in milliseconds. Undefined if it is something else. */
 export function parseTiming(words: readonly string[]): (Partial<Timing> & { readonly leaseMs?: number }) | undefined {
+  for (const number of words.flatMap((word) => word.split(/(?<=\d)-/))) {
+    // The check of the action or the configuration refuses 0, and names the same limits.
+    if (Number(number) !== 0) requireWholeWithin(number, 'A time in milliseconds', 1, MAX_TIMEOUT_MS);
+  }
   const text = words.join(' ');
   const [leaseWords = '', lease] = /(?:^| )lease (\d{1,6})(?= |$)/i.exec(text) ?? [];
-  const match = /^(?:(\d{1,5})(?:-(\d{1,5}))?)?(?: ?heartbeat (\d{1,5}))?$/i.exec(text.replace(leaseWords, '').trim());
+  const match = /^(?:(\d{1,6})(?:-(\d{1,6}))?)?(?: ?heartbeat (\d{1,6}))?$/i.exec(text.replace(leaseWords, '').trim());
   if (match === null || text.trim() === '') return undefined;
   const [, min, max = min, heartbeat] = match;
   return {
@@ -238,7 +257,7 @@ export function parseTiming(words: readonly string[]): (Partial<Timing> & { read
 /** Virtual time per real time, written `1/10` or `2x`. */
 export function parseSpeed(given: Arguments): number {
   const joined = given.words.map(({ text }) => text).join('');
-  const match = /^(\d+(?:\.\d+)?|\.\d+)(?:\/(\d+(?:\.\d+)?))?x?$/i.exec(joined);
+  const match = /^(-?(?:\d+(?:\.\d+)?|\.\d+))(?:\/(\d+(?:\.\d+)?))?x?$/i.exec(joined);
   if (match?.[1] === undefined) throw usageError(given, 'needs a number or a fraction');
   const times = Number(match[1]) / Number(match[2] ?? 1);
   if (!(times >= MIN_SPEED && times <= MAX_SPEED)) throw new CommandParseError('Speed is a number from 1/1000 to 20.');

@@ -67,9 +67,21 @@ export function findCommandOfLine(
   return record && { record, words: isAssignment ? line : line.slice(1) };
 }
 
+/** The names of all commands, and then their aliases. */
+export function listVerbs(): readonly string[] {
+  return [...commandRecords.map(({ name }) => name), ...commandRecords.flatMap(({ aliases = [] }) => aliases)];
+}
+
+/** Sorts the entries of a help text into their groups, in the order in which these first appear. */
+export function groupCommands<Entry extends { readonly group: string }>(
+  entries: readonly Entry[],
+): readonly (readonly [group: string, entries: readonly Entry[]])[] {
+  const groups = new Set(entries.map(({ group }) => group));
+  return [...groups].map((group) => [group, entries.filter((entry) => entry.group === group)]);
+}
+
 export function describeUnknownCommand(word: string): string {
-  const names = commandRecords.map(({ name }) => name);
-  const meant = closestWord(word, [...names, ...commandRecords.flatMap(({ aliases = [] }) => aliases)]);
+  const meant = closestWord(word, listVerbs());
   const hint = meant === undefined ? 'Type help to list the commands.' : `Did you mean ${meant}?`;
   return `Unknown command “${truncate(word)}”. ${hint}`;
 }

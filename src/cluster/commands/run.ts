@@ -1,3 +1,4 @@
+import { capitalize } from '../../base/text.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation, OperationResult } from '../../kv/command.ts';
 import { assertUnreachable } from '../../raft/types.ts';
@@ -11,7 +12,7 @@ import { isNoise } from '../../timeline/view/step.ts';
 import { describeChange } from '../../timeline/describe/describe-membership.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { quoteWord } from './arguments.ts';
-import { commandRecords } from './catalog.ts';
+import { commandRecords, groupCommands } from './catalog.ts';
 import type { Command } from './command.ts';
 import { nameOf } from './print.ts';
 import { printText } from './records/data.ts';
@@ -225,7 +226,11 @@ function describeResult(operation: Operation, result: OperationResult): string {
 
 function helpText(topic: string | undefined): string {
   if (topic === undefined) {
-    const lines = commandRecords.map(({ usage, summary }) => `${usage}: ${summary}`);
+    const lines = groupCommands(commandRecords).flatMap(([group, records]) => [
+      '',
+      capitalize(group),
+      ...records.map(({ usage, summary }) => `${usage}: ${summary}`),
+    ]);
     return ['Write a node as 3, n3 or leader. Quote text that contains spaces.', ...lines].join('\n');
   }
   const help = commandRecords.find(({ name }) => name === topic);

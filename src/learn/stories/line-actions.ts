@@ -1,3 +1,4 @@
+import { findMessageAction } from '../../cluster/commands/message-change.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { planCutsOfNewNodes } from '../../timeline/run/region-actions.ts';
 import type { Action } from '../../timeline/run/action.ts';
@@ -19,12 +20,8 @@ export function planActions(line: ScenarioLine, view: View, requestId: string): 
     return error === undefined ? [action] : { error };
   }
   if (line.type !== 'change-message') return [];
-  const { messageType, from, to, change } = line;
-  const message = view.messages.find(
-    (one) => one.from === from && one.to === to && one.delivery === 'sent' && one.message.type === messageType,
-  );
-  if (message === undefined) return { error: 'There is no such message in flight.' };
-  return [{ type: 'change-message', messageId: message.messageId, from, to, change }];
+  const action = findMessageAction(line, view);
+  return action === undefined ? { error: 'There is no such message in flight.' } : [action];
 }
 
 /** `follower` means the first running node that does not lead. */

@@ -2,13 +2,14 @@ import * as v from 'valibot';
 import { closestWord } from '../../base/closest-word.ts';
 import { countOf, oneLine } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Action, MessageChange } from '../../timeline/run/action.ts';
+import type { Action } from '../../timeline/run/action.ts';
 import { actionSchema, faultOf, MAX_CLIENTS } from '../../timeline/run/run-schema.ts';
 import { contentFault } from '../../timeline/input/validate-action.ts';
 import type { World } from '../../timeline/run/world.ts';
 import { isOn, splitWords } from '../../cluster/commands/arguments.ts';
 import { commandRecords, findCommand, findCommandOfLine } from '../../cluster/commands/catalog.ts';
 import type { Command } from '../../cluster/commands/command.ts';
+import { type MessageLine, parseMessageLine } from '../../cluster/commands/message-change.ts';
 import { parseCommandLine } from '../../cluster/commands/parse.ts';
 
 /** The longest `wait`, virtual milliseconds. The player keeps all events. */
@@ -30,13 +31,7 @@ export type ScenarioLine =
   | { readonly type: 'action'; readonly action: Action }
   | { readonly type: 'wait'; readonly ms: number }
   | { readonly type: 'until'; readonly condition: string }
-  | {
-      readonly type: 'change-message';
-      readonly messageType: string;
-      readonly from: NodeId;
-      readonly to: NodeId;
-      readonly change: MessageChange;
-    }
+  | ({ readonly type: 'change-message' } & MessageLine)
   | { readonly type: 'command'; readonly client: string; readonly command: string };
 
 /** Finds the kind of a line. The arguments of a command depend on the cluster, so `parseScenarioCommand` reads them. */
@@ -53,13 +48,8 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
       error: `wait needs a duration such as 100ms, up to ${countOf(MAX_WAIT_MS)} ms, but has “${oneLine(rest)}”.`,
     };
   }
-  const [, type, messageType = '', sender, receiver, by] =
-    /^(drop|delay|duplicate) ([a-z-]+) (\d+)>(\d+)(?: by (\d+))?$/.exec(line) ?? [];
-  if (type === 'drop' || (type !== undefined && by !== undefined)) {
-    const change: MessageChange =
-      type === 'drop' ? { type } : { type: type === 'delay' ? type : 'duplicate', byMs: Number(by) };
-    return { type: 'change-message', messageType, from: `n${sender}`, to: `n${receiver}`, change };
-  }
+  const messageLine = parseMessageLine(line);
+  if (typeof messageLine === 'object') return { type: 'change-message', ...messageLine };
   const [, client = 'c1', command = line] = /^(c\d+): (.*)$/.exec(line) ?? [];
   if (!/^c[1-9]/.test(client) || Number(client.slice(1)) > MAX_CLIENTS) {
     return { error: `There is no client ${client}: the clients are c1 to c${MAX_CLIENTS}.` };
@@ -67,7 +57,7 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
   const split = splitWords(command);
   if ('error' in split) return split;
   const [name = '', second] = split.words.map(({ text }) => text);
-  if (type === undefined && (second === '=' || findCommand(name) !== undefined)) {
+  if (messageLine === undefined && (second === '=' || findCommand(name) !== undefined)) {
     return { type: 'command', client, command };
   }
   if (['drop', 'delay', 'duplicate'].includes(word)) {

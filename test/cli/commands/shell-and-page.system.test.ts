@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { errorMessage } from '../../../src/base/errors.ts';
 import { openSession, type ShellSession } from '../../../src/cli/commands/shell/shell-session.ts';
 import { connect } from '../../../src/cli/connection.ts';
-import { EXIT } from '../../../src/cli/terminal.ts';
+import { EXIT, type Terminal } from '../../../src/cli/terminal.ts';
 import { splitWords } from '../../../src/cluster/commands/arguments.ts';
 import { commandRecords, findCommandOfLine } from '../../../src/cluster/commands/catalog.ts';
 import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
@@ -102,11 +102,15 @@ describe('the shell', () => {
   let cluster: StartedCluster;
   let client: HttpClient;
   let session: ShellSession;
+  let typed: ShellSession;
   let output = '';
 
-  async function run(line: string): Promise<{ readonly line: string; readonly code: number; readonly output: string }> {
+  async function run(
+    line: string,
+    shell = session,
+  ): Promise<{ readonly line: string; readonly code: number; readonly output: string }> {
     output = '';
-    const code = await session.run(line);
+    const code = await shell.run(line);
     return { line, code, output };
   }
 
@@ -116,13 +120,15 @@ describe('the shell', () => {
     const flags = { url: cluster.urls.join(',') };
     const print = (text: string): void => void (output += text);
     client = await connect(flags);
-    session = await openSession(client, flags, {
+    const terminal: Terminal = {
       out: print,
       note: print,
       dim: (text) => text,
       progress: () => undefined,
       readInput: () => Promise.resolve(new Uint8Array()),
-    });
+    };
+    session = await openSession(client, flags, terminal);
+    typed = await openSession(client, flags, terminal, true);
     await eventually('n1 leads', async () => {
       await run('transfer 1');
       return session.members().leader === 'n1' ? true : undefined;
@@ -131,6 +137,7 @@ describe('the shell', () => {
   afterAll(async () => {
     vi.unstubAllEnvs();
     await session.close();
+    await typed.close();
     client.close();
     await cluster.command.end();
   });
@@ -145,9 +152,18 @@ describe('the shell', () => {
   it.each([
     ['status on 2', 'Type “status” without further words.\n'],
     ['keys x on 2', 'Type “keys [PREFIX]” without further words.\n'],
+    ['greeting', 'Unknown command “greeting”. Type help to list the commands.\n'],
+    ['x=a b', 'A value with spaces needs quotes: x="a …".\n'],
     ['pause', 'This command works only in the playground, on a simulated cluster.\n'],
   ])('refuses “%s” in one sentence', async (line, sentence) => {
     expect(await run(line)).toEqual({ line, code: EXIT.invalid, output: sentence });
+  });
+
+  it('takes a value with spaces and a bare key at its prompt, and groups its help', async () => {
+    expect(await run('greeting = Hello there', typed)).toMatchObject({ code: EXIT.ok });
+    expect((await run('greeting', typed)).output).toBe('Hello there\n');
+    expect((await run('stauts', typed)).output).toContain('Did you mean status?');
+    expect((await run('help', typed)).output).toMatch(/^Data:\n.*\n\nNetwork:\n {2}isolate .*\n\nShell only:\n/s);
   });
 
   it('answers each line of the table', async () => {

@@ -292,7 +292,7 @@ describe('the command language', () => {
     ['remove 6', 'There is no node “6”: the nodes are n1 to n5.'],
     ['members', 'members needs nodes, for example members 1 2 6.'],
     ['members joint', 'members needs nodes, for example members 1 2 6.'],
-    ['members 1 0', 'There is no node “0”: the nodes are n1 to n5.'],
+    ['members 1 0', 'The number of a node is a whole number from 1 to 999,999.'],
     ['leave 2', 'leave takes no arguments, not “2”.'],
   ])('%s is refused with the reason', (line, expected) => {
     expect(error(line)).toBe(expected);
@@ -366,13 +366,10 @@ describe('the command language', () => {
       'get x not-before then',
       'get needs a log index or the word seen after “not-before”, for example get x via lease.',
     ],
-    [
-      'get x not-before 99999999999999999999',
-      'get needs a log index or the word seen after “not-before”, for example get x via lease.',
-    ],
+    ['get x not-before 99999999999999999999', 'A log index is a whole number from 0 to 9,007,199,254,740,991.'],
     ['loss 110%', 'A percentage is a number from 0 to 100.'],
     ['loss lots', 'loss needs a percentage, for example loss 10%.'],
-    ['latency -1', 'latency needs milliseconds, not “-1”, for example latency 40 10.'],
+    ['latency -1', 'A duration is a number from 0 to 60,000 ms.'],
     ['latency 10 40', 'The spread cannot be larger than the mean, because a delay cannot be negative.'],
     ['speed 0', 'Speed is a number from 1/1000 to 20.'],
     ['speed 1/0', 'Speed is a number from 1/1000 to 20.'],

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { parseWithNote } from '../../../cluster/commands/parse.ts';
+import { parseTypedLine } from '../../../cluster/commands/typed-line.ts';
 import type { Operation } from '../../../kv/command.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { type HttpClient, type HttpRequest, NoResponseError } from '../../../server/net/http-client.ts';
@@ -25,13 +26,15 @@ import type { RemoteClusterClient } from '../../remote-cluster-client.ts';
 import { EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
 import { keyPath, listKeys, readKey, writeKey } from '../kv-commands.ts';
 import { printStatus } from '../status-command.ts';
-import { helpRows, ownCommands } from './shell-help.ts';
+import { formatHelp, helpRows, ownCommands } from './shell-help.ts';
 
 interface ShellContext {
   readonly client: HttpClient;
   readonly flags: ConnectionFlags;
   readonly terminal: Terminal;
   readonly members: Members;
+  /** True if a person types the lines. A script gets no short forms. */
+  readonly isTyped: boolean;
   /** The highest log index in any answer so far, for `not-before seen`. */
   readonly seen: { index: number };
   /** Connects to every node. Rejects with a ClusterError. */
@@ -48,7 +51,9 @@ export async function runLine(text: string, context: ShellContext): Promise<numb
     }
     const [, prefix] = /^keys(?:\s+(\S+))?$/.exec(text) ?? [];
     if (prefix !== undefined || text === 'keys') return await listKeys(client, terminal, flags, prefix);
-    const parsed = parseWithNote(text, nodesOf(members), members.leader ?? undefined);
+    const parse = (line: string) => parseWithNote(line, nodesOf(members), members.leader ?? undefined);
+    const ownVerbs = [...ownCommands.map(({ name }) => name), 'quit'];
+    const parsed = context.isTyped ? parseTypedLine(text, parse, { ownVerbs }) : parse(text);
     if ('error' in parsed) throw new CommandError(describeMisusedOwnCommand(text) ?? parsed.error, EXIT.invalid);
     if (parsed.note !== undefined) terminal.note(`${parsed.note}\n`);
     return await runCommand(parsed.command, context);
@@ -99,8 +104,7 @@ async function runCommand(command: Command, context: ShellContext): Promise<numb
     }
     case 'help': {
       const rows = helpRows(command.topic);
-      const width = Math.max(...rows.map(({ usage }) => usage.length));
-      const text = rows.map(({ usage, summary }) => `  ${usage.padEnd(width)}  ${summary}\n`).join('');
+      const text = formatHelp(rows);
       printResult(terminal, flags, { commands: rows }, text === '' ? `${playgroundOnly}\n` : text);
       return EXIT.ok;
     }

@@ -15,6 +15,8 @@ ${listVerbs()}
 
 Only whitewater cluster can stop and start its nodes. The network commands need a cluster that runs with --faults.
 
+At the prompt, a key alone reads it, and the rest of the line after = is the value. A script needs get and quotes.
+
 Tab completes commands. The history is in $XDG_STATE_HOME/whitewater/shell-history (default: ~/.local/state). If the input is
 not a terminal, the shell stops at the first command that fails and returns its exit code.
 `;
@@ -33,7 +35,7 @@ const MAX_HISTORY_LINES = 1_000;
 
 async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Terminal): Promise<number> {
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
-  const session = await openSession(client, flags, terminal);
+  const session = await openSession(client, flags, terminal, isTerminal);
   const history = isTerminal ? await readHistory() : [];
   const lines = createInterface({
     input: process.stdin,

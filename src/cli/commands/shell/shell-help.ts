@@ -1,4 +1,5 @@
-import { commandRecords, findCommand } from '../../../cluster/commands/catalog.ts';
+import { capitalize } from '../../../base/text.ts';
+import { commandRecords, findCommand, groupCommands } from '../../../cluster/commands/catalog.ts';
 import { completeLine } from '../../../cluster/commands/complete.ts';
 import type { Members } from '../../connection.ts';
 
@@ -11,14 +12,18 @@ export const ownCommands = [
   { name: 'exit', usage: 'exit', summary: 'end the shell' },
 ] as const;
 
+const allCommands = [...shellRecords, ...ownCommands.map((command) => ({ ...command, group: 'shell only' }))];
+
 interface HelpRow {
   readonly usage: string;
   readonly summary: string;
+  /** Only in the list of all commands. */
+  readonly group?: string;
 }
 
 /** Help on all commands of the shell, or on one of them. Empty if the shell cannot run it. */
 export function helpRows(topic: string | undefined): readonly HelpRow[] {
-  if (topic === undefined) return [...shellRecords, ...ownCommands].map(({ usage, summary }) => ({ usage, summary }));
+  if (topic === undefined) return allCommands.map(({ usage, summary, group }) => ({ usage, summary, group }));
   const record = shellRecords.find(({ name }) => name === topic);
   if (record === undefined) return [];
   return [[record.usage, record.summary] as const, ...(record.options ?? [])].map(([usage, summary]) => ({
@@ -27,13 +32,23 @@ export function helpRows(topic: string | undefined): readonly HelpRow[] {
   }));
 }
 
+/** The rows in two columns, with a heading for each group. */
+export function formatHelp(rows: readonly HelpRow[]): string {
+  const width = Math.max(...rows.map(({ usage }) => usage.length));
+  const sections = groupCommands(rows.map((row) => ({ group: '', ...row }))).map(([group, members]) => {
+    const lines = members.map(({ usage, summary }) => `  ${usage.padEnd(width)}  ${summary}\n`).join('');
+    return group === '' ? lines : `${capitalize(group)}:\n${lines}`;
+  });
+  return sections.join('\n');
+}
+
 /** One indented line for each group of commands. */
 export function listVerbs(): string {
-  const all = [...shellRecords, ...ownCommands.map(({ name }) => ({ name, group: 'shell only' }))];
-  const groups = [...new Set(all.map(({ group }) => group))];
-  const width = Math.max(...groups.map(({ length }) => length));
-  const verbsOf = (group: string): string => all.flatMap((one) => (one.group === group ? [one.name] : [])).join(', ');
-  return groups.map((group) => `  ${group.padEnd(width)}  ${verbsOf(group)}`).join('\n');
+  const groups = groupCommands(allCommands);
+  const width = Math.max(...groups.map(([group]) => group.length));
+  return groups
+    .map(([group, members]) => `  ${group.padEnd(width)}  ${members.map(({ name }) => name).join(', ')}`)
+    .join('\n');
 }
 
 export function completeShellLine(line: string, { members, leader }: Members): string[] {

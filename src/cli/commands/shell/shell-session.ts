@@ -13,11 +13,12 @@ export interface ShellSession {
   readonly close: () => Promise<void>;
 }
 
-/** Rejects with a CommandError if no node answers. */
+/** `isTyped`: a person types the lines at a prompt. Rejects with a CommandError if no node answers. */
 export async function openSession(
   client: HttpClient,
   flags: ConnectionFlags,
   terminal: Terminal,
+  isTyped = false,
 ): Promise<ShellSession> {
   let members = await fetchMembers(client);
   let remote: Promise<RemoteClusterClient> | undefined;
@@ -41,7 +42,7 @@ export async function openSession(
     members: () => members,
     run: async (text) => {
       members = (await undefinedIfFailed(fetchMembers(client))) ?? members;
-      return runLine(text, { client, flags, terminal, members, seen, connectToAll });
+      return runLine(text, { client, flags, terminal, members, isTyped, seen, connectToAll });
     },
     close: async () => {
       await remote?.then((one) => one.close()).catch(() => undefined);

@@ -14,6 +14,7 @@ import {
   passOver,
   quoteWord,
   readModes,
+  requireIndex,
   truncate,
   usageError,
   type Word,
@@ -211,6 +212,7 @@ function parseNodeAfterOn(given: Arguments, word: Word | undefined): NodeId {
 function parseNotBefore(given: Arguments, word: Word | undefined): number | 'seen' {
   const text = word?.text.toLowerCase() ?? '';
   if (text === 'seen') return 'seen';
+  requireIndex(text, 0);
   const index = Number(text);
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(index)) {
     throw usageError(given, 'needs a log index or the word seen after “not-before”');

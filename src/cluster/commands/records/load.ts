@@ -1,10 +1,11 @@
-import { defaultLoad, type Load } from '../../../timeline/run/load.ts';
+import { defaultLoad, type Load, MAX_LOAD_CLIENTS } from '../../../timeline/run/load.ts';
 import {
   type Arguments,
   isWord,
   parseDuration,
   parsePercentage,
   parseReadMode,
+  requireWholeWithin,
   truncate,
   usageError,
 } from '../arguments.ts';
@@ -37,7 +38,10 @@ function parseLoad(given: Arguments): Command {
     else if (isWord('reads')(word)) load = { ...load, readShare: parsePercentage(given, words.splice(0, 1)) };
     else if (isWord('via')(word)) load = { ...load, reads: parseReadMode(given, words.shift()) };
     else if (/^\d+$/.test(word.text)) load = { ...load, clients: Number(word.text) };
-    else throw usageError(given, `does not know “${truncate(word.text)}”`);
+    else {
+      requireWholeWithin(word.text, 'The number of clients', 1, MAX_LOAD_CLIENTS);
+      throw usageError(given, `does not know “${truncate(word.text)}”`);
+    }
   }
   return actionCommand({ type: 'set-load', load });
 }

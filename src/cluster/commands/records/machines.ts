@@ -1,4 +1,5 @@
 import type { DiskDamage, DiskWrites } from '../../../timeline/run/action.ts';
+import { MAX_UNSYNCED } from '../../../timeline/run/run-schema.ts';
 import {
   type Arguments,
   findNode,
@@ -7,6 +8,8 @@ import {
   parseNodesAfterOn,
   parseNumber,
   parseTiming,
+  requireIndex,
+  requireWholeWithin,
   usageError,
   type Word,
 } from '../arguments.ts';
@@ -176,6 +179,7 @@ function parseDisk(given: Arguments): Command {
   if (writes !== undefined) return actionCommand({ type: 'set-disk', nodes, writes });
   if (word !== undefined && isWord('lies')(word)) {
     const unsynced = Number(more?.text ?? '5');
+    if (!Number.isInteger(unsynced)) requireWholeWithin(more?.text, 'The number of writes', 0, MAX_UNSYNCED);
     if (!Number.isInteger(unsynced) || before.length > 2) throw usageError(given, 'lies takes a number of writes');
     return actionCommand({ type: 'set-disk', nodes, unsynced });
   }
@@ -194,6 +198,7 @@ function parseDamage(given: Arguments, words: readonly Word[]): DiskDamage {
   if (what === 'entry' && first === undefined) return { type: 'flip-byte', record: 'entry' };
   if (what === 'entry' && isRange && first === last) return { type: 'flip-byte', record: 'entry', index: first };
   if (what === 'lost' && isRange) return { type: 'lose-entries', from: first, to: last };
+  for (const text of numbers) requireIndex(text, 1);
   throw usageError(given, 'needs a node and entry, entry INDEX, lost INDEX INDEX, state, snapshot, identity or torn');
 }
 

@@ -5,9 +5,17 @@ import { closestWord } from '../../../base/closest-word.ts';
 import { placeNodes, type Regions, tableOf } from '../../../timeline/regions/regions.ts';
 import { configForRegions, regionPresets } from '../../../timeline/run/region-presets.ts';
 import { leasesToSee, MAX_SEED, type RunConfig, sessionsToSee, snapshotsToSee } from '../../../timeline/run/run.ts';
-import { MAX_NODES } from '../../../timeline/run/run-schema.ts';
+import { MAX_BYTES_LIMIT, MAX_ENTRIES_LIMIT, MAX_NODES, MAX_TIMEOUT_MS } from '../../../timeline/run/run-schema.ts';
 import { isSameData, nodeIds } from '../../../timeline/run/world.ts';
-import { type Arguments, CommandParseError, parseTiming, quoteWord, truncate, usageError } from '../arguments.ts';
+import {
+  type Arguments,
+  CommandParseError,
+  parseTiming,
+  quoteWord,
+  requireWholeWithin,
+  truncate,
+  usageError,
+} from '../arguments.ts';
 import type { Command } from '../command.ts';
 import type { CommandRecord } from '../command-record.ts';
 import { type Choice, type Completion, offerRegions, offerWords, type Typing, without } from '../offers.ts';
@@ -51,12 +59,14 @@ const resetSwitches: Readonly<
 };
 
 /** Limits of replication that take a number. */
-const resetLimits: Readonly<Record<string, { readonly name: LimitName; readonly meaning: string } | undefined>> = {
-  window: { name: 'maxInflightMessages', meaning: 'maximum appends in flight to a follower' },
-  'window-bytes': { name: 'maxInflightBytes', meaning: 'maximum bytes in flight to a follower' },
-  'append-bytes': { name: 'maxBytesPerAppend', meaning: 'maximum bytes in one append' },
-  'uncommitted-bytes': { name: 'maxUncommittedBytes', meaning: 'maximum uncommitted bytes' },
-  'quota-bytes': { name: 'quotaBytes', meaning: 'maximum bytes in the store' },
+const resetLimits: Readonly<
+  Record<string, { readonly name: LimitName; readonly most: number; readonly meaning: string } | undefined>
+> = {
+  window: { name: 'maxInflightMessages', most: MAX_ENTRIES_LIMIT, meaning: 'maximum appends in flight to a follower' },
+  'window-bytes': { name: 'maxInflightBytes', most: MAX_BYTES_LIMIT, meaning: 'maximum bytes in flight to a follower' },
+  'append-bytes': { name: 'maxBytesPerAppend', most: MAX_BYTES_LIMIT, meaning: 'maximum bytes in one append' },
+  'uncommitted-bytes': { name: 'maxUncommittedBytes', most: MAX_BYTES_LIMIT, meaning: 'maximum uncommitted bytes' },
+  'quota-bytes': { name: 'quotaBytes', most: Number.MAX_SAFE_INTEGER, meaning: 'maximum bytes in the store' },
 };
 
 type LimitName =
@@ -64,6 +74,15 @@ type LimitName =
 
 /** All settings that take a number. */
 const resetNumbers: readonly string[] = ['nodes', 'seed', 'timeout', 'heartbeat', 'lease', ...Object.keys(resetLimits)];
+
+/** The range of a setting. The check of the configuration names it too, but gets only whole numbers of a usual length. */
+function rangeOf(name: string): readonly [least: number, most: number] | undefined {
+  if (name === 'nodes') return [1, MAX_NODES];
+  if (name === 'seed') return [0, MAX_SEED];
+  if (name === 'lease') return [1, MAX_TIMEOUT_MS];
+  const limit = Object.hasOwn(resetLimits, name) ? resetLimits[name] : undefined;
+  return limit && [1, limit.most];
+}
 
 /** `nodes 7 seed 42 timeout 150-300 heartbeat 50 forwarding` */
 function parseReset(given: Arguments): Command {
@@ -88,7 +107,11 @@ function parseReset(given: Arguments): Command {
       config = { ...config, sabotages: [...new Set([...(config.sabotages ?? []), parseSabotage(value)])] };
       continue;
     }
-    if (!resetNumbers.some((known) => known === name) || value === undefined || !/^\d{1,10}$/.test(value)) {
+    const range = rangeOf(name);
+    if (range !== undefined && !/^\d{1,10}$/.test(value ?? '')) {
+      requireWholeWithin(value, `The value of ${name}`, ...range);
+    }
+    if (!resetNumbers.some((known) => known === name) || value === undefined || !/^\d+$/.test(value)) {
       const known = `${resetNumbers.slice(0, -1).join(', ')} and ${resetNumbers.at(-1)}`;
       throw usageError(given, `accepts ${known} with a number, settings, and sabotages`);
     }

@@ -1,4 +1,4 @@
-import { type Arguments, quoteWord, usageError, withoutArguments } from '../arguments.ts';
+import { type Arguments, CommandParseError, quoteWord, usageError, withoutArguments } from '../arguments.ts';
 import type { Command } from '../command.ts';
 import { type CommandRecord, inPage } from '../command-record.ts';
 import { printType } from '../printed-words.ts';
@@ -74,6 +74,9 @@ function parseBranch(given: Arguments): Command {
   const [moment, more] = given.words;
   if (moment === undefined) return { type: 'branch', atUs: undefined };
   const match = /^(\d{1,9}(?:\.\d{1,6})?)s?$/i.exec(moment.text);
+  if (match === null && /^-?\d+(?:\.\d+)?s?$/i.test(moment.text)) {
+    throw new CommandParseError('A moment is a number of seconds from 0 to 999,999,999, with at most six decimals.');
+  }
   if (match === null || more !== undefined) throw usageError(given, 'takes a moment in seconds, such as 1.234');
   return { type: 'branch', atUs: Math.round(Number(match[1]) * 1_000_000) };
 }

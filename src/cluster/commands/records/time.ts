@@ -5,6 +5,7 @@ import {
   isWord,
   parseNodesAfterOn,
   parseSpeed,
+  requireIndex,
   usageError,
   withoutArguments,
 } from '../arguments.ts';
@@ -81,6 +82,7 @@ function parseBreak(given: Arguments): Command {
   }
   const event = breakEvents.get(kind?.text.toLowerCase() ?? '');
   const takesIndex = event === 'entries-appended' || event === 'commit-advanced';
+  if (takesIndex) requireIndex(index?.text, 1, 9_999_999_999);
   const isValid = index === undefined || (takesIndex && /^[1-9]\d{0,9}$/.test(index.text) && more === undefined);
   if (event === undefined || !isValid || nodes.length > 1) {
     throw usageError(given, 'needs leader, vote, entry or commit with an index, and at most one node');

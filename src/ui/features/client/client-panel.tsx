@@ -40,7 +40,8 @@ function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly is
   const canUnfold = isUnfolded || hasRequests || hasHadLoad || (answer?.text.length ?? 0) > LONG_ANSWER;
   const isOpen = isFull || isUnfolded || help !== undefined;
   const listHint = hasRequests ? 'Click a request to see its moment.' : '';
-  const hint = help === undefined ? listHint : 'Click an example to run it.';
+  const helpHint = help?.topic === undefined ? 'Open a group to see its commands.' : 'Click an example to run it.';
+  const hint = help === undefined ? listHint : helpHint;
   if (isFile && !hasEverAsked) return null;
   return (
     <section className="client" data-size={isFull ? 'full' : isOpen ? 'open' : 'small'} aria-label="Write box">

@@ -1,4 +1,8 @@
-import { commandRecords } from '../../../cluster/commands/catalog.ts';
+import { ChevronRight } from 'lucide-react';
+import { capitalize } from '../../../base/text.ts';
+import { commandRecords, groupCommands } from '../../../cluster/commands/catalog.ts';
+import type { CommandRecord } from '../../../cluster/commands/command-record.ts';
+import { messageLineHelp } from '../../../cluster/commands/message-change.ts';
 import { Button } from '../../widgets/button.tsx';
 
 interface CommandHelpProps {
@@ -7,32 +11,73 @@ interface CommandHelpProps {
   readonly runLine: (line: string) => void;
 }
 
-/** The commands, each with an example to run. */
+type HelpEntry = Pick<CommandRecord, 'name' | 'usage' | 'example' | 'summary' | 'options'>;
+
+const groups = groupCommands([
+  ...commandRecords,
+  ...messageLineHelp.map((entry) => ({ ...entry, group: 'one message' })),
+]);
+
+/** The commands in groups that unfold, each with an example to run. */
 export function CommandHelp({ topic, runLine }: CommandHelpProps) {
-  const listed = topic === undefined ? commandRecords : commandRecords.filter(({ name }) => name === topic);
+  const record = commandRecords.find(({ name }) => name === topic);
   return (
     <div className="command-help" role="region" aria-label="Commands">
-      <p className="note">Write a node as 3, n3 or leader. Quote text that contains spaces.</p>
-      <ul>
-        {listed.map(({ name, usage, example, summary }) => (
-          <li key={name}>
-            <code>{usage}</code>
-            <span className="note">
-              {`${summary}: `}
-              <Button look="link" onClick={() => runLine(example)} title={`Run ${example}`}>
-                {example}
-              </Button>
-            </span>
-          </li>
-        ))}
-        {topic !== undefined &&
-          listed[0]?.options?.map(([way, meaning]) => (
-            <li key={way}>
-              <code>{way}</code>
-              <span className="note">{meaning}</span>
-            </li>
-          ))}
-      </ul>
+      {record === undefined ? (
+        groups.map(([group, entries]) => (
+          <details key={group}>
+            <summary>
+              <ChevronRight size={16} aria-hidden="true" />
+              <strong>{capitalize(group)}</strong>
+              <span className="note one-line">{entries.map(({ name }) => name).join(', ')}</span>
+            </summary>
+            <Entries entries={entries} runLine={runLine} />
+          </details>
+        ))
+      ) : (
+        <Entries entries={listEntriesOf(record)} options={record.options} runLine={runLine} />
+      )}
+      <p className="note">
+        Write a node as 3, n3 or leader. A key alone reads it. After = the rest of the line is the value. Elsewhere,
+        quote text that contains spaces.
+      </p>
     </div>
+  );
+}
+
+/** `drop` and `duplicate` have a second form for one message. */
+function listEntriesOf(record: CommandRecord): readonly HelpEntry[] {
+  return [
+    record,
+    ...messageLineHelp.filter(({ name }) => name === record.name || record.aliases?.includes(name) === true),
+  ];
+}
+
+interface EntriesProps extends Pick<CommandHelpProps, 'runLine'> {
+  readonly entries: readonly HelpEntry[];
+  readonly options?: HelpEntry['options'];
+}
+
+function Entries({ entries, options = [], runLine }: EntriesProps) {
+  return (
+    <ul>
+      {entries.map(({ usage, example, summary }) => (
+        <li key={usage}>
+          <code>{usage}</code>
+          <span className="note">
+            {`${summary}: `}
+            <Button look="link" onClick={() => runLine(example)} title={`Run ${example}`}>
+              {example}
+            </Button>
+          </span>
+        </li>
+      ))}
+      {options.map(([way, meaning]) => (
+        <li key={way}>
+          <code>{way}</code>
+          <span className="note">{meaning}</span>
+        </li>
+      ))}
+    </ul>
   );
 }

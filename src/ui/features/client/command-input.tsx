@@ -1,6 +1,8 @@
 import { CornerDownLeft } from 'lucide-react';
 import { type KeyboardEvent, useEffect, useEffectEvent, useId, useRef } from 'react';
 import { findCommand } from '../../../cluster/commands/catalog.ts';
+import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
+import type { View } from '../../../timeline/view/view.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { Suggestion } from './suggestions.ts';
@@ -56,12 +58,12 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
         ref={input}
         type="text"
         role="combobox"
-        aria-label="Command line: key = value, or a command"
+        aria-label="Command line: key = value to write, a key to read, or a command"
         aria-expanded={suggestions.length > 0}
         aria-controls={list}
         aria-autocomplete="list"
         aria-activedescendant={chosen === undefined ? undefined : `${list}-${chosen}`}
-        placeholder="key = value, or a command"
+        placeholder="x = 5 to write, x to read"
         autoComplete="off"
         autoCapitalize="none"
         autoCorrect="off"
@@ -77,17 +79,21 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
         onBlur={editing.close}
       />
       <Button look="primary" onClick={submit}>
-        {isCommand(line) ? 'Run' : 'Write'}
+        {nameButton(line, store.getState().view)}
       </Button>
       <SuggestionList id={list} suggestions={suggestions} chosen={chosen} onTake={take} />
     </div>
   );
 }
 
-/** Returns true if the line starts with a command other than a write. A key can have the name of a command. */
-function isCommand(line: string): boolean {
+/** Names what the line will do. A key can have the name of a command. */
+function nameButton(line: string, view: View): 'Write' | 'Read' | 'Run' {
+  const parsed = parseBoxLine(line, view);
+  const command = 'command' in parsed ? parsed.command : undefined;
+  if (command?.type === 'operation' && command.operation.type === 'get') return 'Read';
+  if (command?.type === 'action') return 'Run';
   const [, word = '', equals] = /^\s*([^\s=]*)\s*(=)?/.exec(line) ?? [];
-  return equals === undefined && (findCommand(word)?.name ?? 'set') !== 'set';
+  return equals === undefined && (findCommand(word)?.name ?? 'set') !== 'set' ? 'Run' : 'Write';
 }
 
 /** Returns false if the browser should handle the key. */

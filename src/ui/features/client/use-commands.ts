@@ -1,9 +1,8 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 import type { Command } from '../../../cluster/commands/command.ts';
-import { parseCommandLine } from '../../../cluster/commands/parse.ts';
 import { nameOf } from '../../../cluster/commands/print.ts';
+import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
-import { leaderOf } from '../../../timeline/view/selectors.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
 import type { Playground } from '../../state/store.ts';
@@ -65,7 +64,7 @@ export function useCommands(onRun: (command: Command) => void): Commands {
 
   const runLine = (line: string): boolean => {
     const { view, liveTimeline } = store.getState();
-    const parsed = parseCommandLine(line, view.world.nodes, leaderOf(view), liveTimeline.view.world);
+    const parsed = parseBoxLine(line, view, liveTimeline.view.world);
     latest.current += 1;
     const mine = latest.current;
     setAnswer('error' in parsed ? { tone: 'problem', text: parsed.error } : undefined);

@@ -44,6 +44,23 @@ describe('the lines below the box', () => {
     expect(lines(drawn)[0]).toBe('get x returned 5.');
   });
 
+  test('show a sentence that was written without quotes, and read with its key alone', async () => {
+    const drawn = await withKey(<WriteBox />);
+    await enter(drawn, 'greeting = Hello there');
+    await drawn.playTo(3_000);
+    await enter(drawn, 'help');
+    const groups = [...drawn.root.querySelectorAll('.command-help summary strong')];
+    expect(groups.slice(0, 4).map(({ textContent }) => textContent)).toEqual([
+      'Data',
+      'Nodes',
+      'Membership',
+      'Network',
+    ]);
+    await enter(drawn, 'greeting');
+    await drawn.playTo(3_500);
+    expect(lines(drawn)[0]).toMatch(/^get greeting returned .?Hello there/);
+  });
+
   test('stop saying that the clock is paused when it plays', async () => {
     const drawn = await withKey(<WriteBox />);
     await enter(drawn, 'pause');
@@ -85,7 +102,7 @@ describe('the suggestions', () => {
     const drawn = await withKey(<WriteBox />);
     await drawn.click(field(drawn));
     for (const label of ['get x', 'via', 'stale', 'on', '2', 'not-before', 'seen']) await choose(drawn, label);
-    expect(drawn.text('.command-line > button')).toBe('Run');
+    expect(drawn.text('.command-line > button')).toBe('Read');
     await drawn.click(drawn.root.querySelector('.command-line > button'));
     const read = drawn.playground.store.getState().view.requests.last()?.operation;
     expect(read).toEqual({ type: 'get', key: 'x', mode: 'stale', node: 'n2', notBefore: 'seen' });

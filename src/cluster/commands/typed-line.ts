@@ -1,0 +1,83 @@
+import { closestWord } from '../../base/closest-word.ts';
+import { leaderOf } from '../../timeline/view/selectors.ts';
+import type { View } from '../../timeline/view/view.ts';
+import { isOn, quoteWord, splitWords, truncate, type Word } from './arguments.ts';
+import { findCommand, findCommandOfLine, listVerbs } from './catalog.ts';
+import { actionCommand } from './command.ts';
+import { describeMissingMessage, findMessageAction, messageLineHelp, parseMessageLine } from './message-change.ts';
+import { parseCommandLine, type ParsedLine } from './parse.ts';
+
+interface Prompt {
+  /** The verbs that only this prompt has. */
+  readonly ownVerbs: readonly string[];
+  /** Left out: the keys are unknown. */
+  readonly hasKey?: (key: string) => boolean;
+}
+
+/**
+ * Parses a line that a person has typed at a prompt, where `greeting = Hello there` writes the rest of the line and a bare `x`
+ * reads that key. Scripts and stories do not get these forms, because a typing error there must stop them. `parse` tries the line
+ * first, so a valid line keeps its meaning.
+ */
+export function parseTypedLine<Parsed extends ParsedLine>(
+  line: string,
+  parse: (line: string) => Parsed,
+  prompt: Prompt,
+): Parsed | { readonly error: string } {
+  const parsed = parse(line);
+  const split = splitWords(line);
+  if ('command' in parsed || 'error' in split) return parsed;
+  const [first, second] = split.words;
+  if (first === undefined) return parsed;
+  if (second !== undefined) {
+    const write = quoteRestOfLine(line, split.words);
+    return write === undefined ? parsed : parse(write);
+  }
+  const read = `get ${quoteWord(first.text)}`;
+  if (first.quoted) return parse(read);
+  const isKey = prompt.hasKey?.(first.text) === true;
+  const toRead = `To read the key, type ${truncate(read)}.`;
+  if (findCommand(first.text) !== undefined) {
+    return isKey && 'error' in parsed ? { error: `${parsed.error} ${toRead}` } : parsed;
+  }
+  const meant = isKey ? undefined : closestWord(first.text, [...listVerbs(), ...prompt.ownVerbs]);
+  if (meant === undefined) return parse(read);
+  return { error: `Unknown command “${truncate(first.text)}”. Did you mean ${meant}? ${toRead}` };
+}
+
+/** Returns an assignment with its value in quotes, or undefined for any other line. */
+function quoteRestOfLine(line: string, words: readonly Word[]): string | undefined {
+  const equals = words.findIndex(({ text, quoted }) => text === '=' && !quoted);
+  const isAssignment =
+    findCommandOfLine(words)?.words[1] === words[equals] && findCommandOfLine(words)?.record.name === 'set';
+  const rest = words.slice(equals + 1);
+  const [on, node] = rest.slice(-2);
+  // A word that can only mean a node stays one, so that `x=1 on 9` is still an error among five nodes.
+  const hasNode = on !== undefined && isOn(on) && /^(?:n?\d+|leader)$/i.test(node?.text ?? '');
+  const [start, more] = hasNode ? rest.slice(0, -2) : rest;
+  if (!isAssignment || start === undefined || more === undefined) return undefined;
+  const end = hasNode ? on.start : line.length;
+  return `${line.slice(0, start.start)}${quoteWord(line.slice(start.start, end).trimEnd())} ${line.slice(end)}`;
+}
+
+/** Parses a line of the write box, which also knows the keys and the messages in flight. */
+export function parseBoxLine(line: string, view: View, world = view.world): ParsedLine {
+  const parsed = parseTypedLine(line, (text) => parseCommandLine(text, view.world.nodes, leaderOf(view), world), {
+    ownVerbs: ['delay'],
+    hasKey: (key) => Object.values(view.nodes).some(({ store }) => store.has(key)),
+  });
+  return 'command' in parsed ? parsed : (parseChangeOfMessage(line.trim().toLowerCase(), view) ?? parsed);
+}
+
+/** Returns undefined if the line is not about one message. `drop` and `duplicate` also take a percentage. */
+function parseChangeOfMessage(line: string, view: View): ParsedLine | undefined {
+  const wanted = parseMessageLine(line);
+  if (typeof wanted === 'object') {
+    const action = findMessageAction(wanted, view);
+    return action === undefined ? { error: describeMissingMessage(wanted, view) } : { command: actionCommand(action) };
+  }
+  const [verb, next = ''] = line.split(/\s+/);
+  const help = messageLineHelp.find(({ name }) => name === verb);
+  if (help === undefined || next.startsWith('=') || (verb !== 'delay' && !/^[a-z]/.test(next))) return undefined;
+  return { error: `${help.name} needs the form ${help.usage}, for example ${help.example}.` };
+}
