@@ -39,7 +39,7 @@ function createLog(): string {
     simulator.advance(simulator.nowUs + 10_000);
     timeline.append(simulator.takeEvents());
   }
-  const excerpt = excerptOf(timeline, 1, { heartbeats: true });
+  const excerpt = excerptOf(timeline, 1, { heartbeats: true }, { origin: 'simulator' });
   const lines = [...writeShiviz(excerpt, rowsOf(excerpt))].join('').trimStart().split('\n');
   return lines.slice(0, 2 * EVENTS).join('\n');
 }

@@ -1,4 +1,6 @@
+import type { RecordedFailure } from '../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
+import { hasAllRequests, type Provenance } from '../timeline/export/provenance.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { type InvariantName, invariantNames, type Violation } from './invariants/invariant-catalog.ts';
@@ -18,16 +20,26 @@ const LIVE_LIMITS = { ...DEFAULT_SEARCH_LIMITS, maxConfigurations: 50_000 };
 
 type Checker = Pick<InvariantChecker, 'violation' | 'checkCount'> & { readonly see: (event: TimelineEvent) => unknown };
 
+interface CheckedProvenance extends Provenance {
+  readonly invariants?: readonly InvariantName[] | undefined;
+}
+
 /** Where a timeline comes from. A run of our own simulated nodes has none of the fields. */
 interface RunOrigin {
   /** Set for a real cluster. */
   readonly real?: object | undefined;
   /** Set for an opened file, with the invariants that its events allow to check. */
-  readonly file?:
-    | { readonly invariants?: readonly InvariantName[] | undefined; readonly isPartial?: boolean | undefined }
-    | undefined;
+  readonly file?: Partial<CheckedProvenance> | undefined;
   /** Set for the nodes of another program. */
   readonly program?: { readonly invariants: readonly InvariantName[] } | undefined;
+}
+
+/** The live checks and the exports of a timeline both start from this, so that a saved file gets the verdict of its run. */
+export function provenanceOf({ real, file, program }: RunOrigin): CheckedProvenance {
+  if (real !== undefined) return { origin: 'real', invariants: realInvariantNames };
+  if (program !== undefined) return { origin: 'program', invariants: program.invariants };
+  const { origin = 'simulator', invariants, isPartial, examFailure } = file ?? {};
+  return { origin, invariants, isPartial, examFailure };
 }
 
 export interface RunReport {
@@ -54,8 +66,9 @@ export class RunChecker {
   readonly #timeline: Timeline;
   readonly #config: RunConfig;
   readonly isReal: boolean;
-  readonly #file: RunOrigin['file'];
-  readonly #program: RunOrigin['program'];
+  /** Set for a file that ends with a failure of the exam, whether or not an invariant shows it. */
+  readonly examFailure: RecordedFailure | undefined;
+  readonly #provenance: CheckedProvenance;
   #from: number;
   #seen = 0;
   #invariants: Checker;
@@ -66,12 +79,12 @@ export class RunChecker {
   #judged = 0;
   #atUs = 0;
 
-  constructor(timeline: Timeline, config: RunConfig, { real, file, program }: RunOrigin = {}) {
+  constructor(timeline: Timeline, config: RunConfig, origin: RunOrigin = {}) {
     this.#timeline = timeline;
     this.#config = config;
-    this.isReal = real !== undefined;
-    this.#file = file;
-    this.#program = program;
+    this.#provenance = provenanceOf(origin);
+    this.isReal = this.#provenance.origin === 'real';
+    this.examFailure = this.#provenance.examFailure;
     this.#from = timeline.first;
     this.#invariants = this.#createInvariantChecker();
     this.#clients = this.#createClientChecker();
@@ -90,7 +103,7 @@ export class RunChecker {
   }
 
   get names(): readonly InvariantName[] {
-    return this.isReal ? realInvariantNames : ((this.#file ?? this.#program)?.invariants ?? invariantNames);
+    return this.#provenance.invariants ?? invariantNames;
   }
 
   /** Returns how often an invariant was put to the test. */
@@ -98,9 +111,8 @@ export class RunChecker {
     return this.#invariants.checkCount(name);
   }
 
-  /** False for a real cluster, because this page does not hear of all its clients, for a file that lacks events, and for a program, which answers no reads. */
   get judgesClients(): boolean {
-    return !this.isReal && this.#program === undefined && this.#file?.isPartial !== true;
+    return hasAllRequests(this.#provenance);
   }
 
   get isBehind(): boolean {
@@ -150,9 +162,9 @@ export class RunChecker {
   }
 
   #createInvariantChecker(): Checker {
-    if (this.isReal) return new RealInvariantChecker(this.#config, this.#from);
+    if (this.isReal) return new RealInvariantChecker(this.#config, this.#from, this.names);
     const { world } = this.#timeline.viewAfter(this.#from - 1);
-    const isPartial = this.#from > 0 || this.#file?.isPartial === true;
+    const isPartial = this.#from > 0 || this.#provenance.isPartial === true;
     const findEvent = (index: number): TimelineEvent | undefined => this.#timeline.at(index);
     return new InvariantChecker(this.#config, { dropped: this.#from, world, only: this.names, isPartial, findEvent });
   }

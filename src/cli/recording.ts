@@ -7,6 +7,7 @@ import type { NodeId } from '../raft/types.ts';
 import { playInParts } from '../sim/simulator.ts';
 import type { RecordedFailure } from '../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
+import type { Origin } from '../timeline/export/provenance.ts';
 import type { Run, RunConfig } from '../timeline/run/run.ts';
 import { durationOf } from '../base/text.ts';
 import type { Terminal } from './terminal.ts';
@@ -16,6 +17,7 @@ import { describeReadError } from '../server/system/system-errors.ts';
 export interface Recording {
   /** Continues "This is …". */
   readonly format: string;
+  readonly origin: Origin;
   readonly seed: number;
   readonly config: RunConfig;
   readonly names: Readonly<Record<NodeId, string>>;
@@ -34,6 +36,7 @@ export function recordingOf(read: Extract<ReadFile, { type: 'run' | 'trace' }>, 
   const { seed, config } = run;
   return {
     format: 'a run',
+    origin: 'simulator',
     seed,
     config,
     names: {},

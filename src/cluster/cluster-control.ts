@@ -14,6 +14,7 @@ import type {
 import type { Breakpoint } from '../timeline/analysis/breakpoint.ts';
 import type { RecordedFailure } from '../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
+import type { Origin } from '../timeline/export/provenance.ts';
 import type { Regions } from '../timeline/regions/regions.ts';
 import type { Load } from '../timeline/run/load.ts';
 import type { Membership } from '../timeline/view/membership.ts';
@@ -115,6 +116,7 @@ export interface OpenedFile {
   readonly name: string;
   /** Continues "This is …": `a ShiViz log`. */
   readonly format: string;
+  readonly origin: Origin;
   /** The names that the file gives to the nodes, if they are others. */
   readonly names: Readonly<Record<NodeId, string>>;
   /** The invariants that its events suffice to check. */

@@ -16,6 +16,7 @@ import type { RemoteCluster } from '../../src/cluster/remote/remote-cluster.ts';
 import { exportTimeline, formatNames } from '../../src/timeline/export/formats.ts';
 import type { Timeline } from '../../src/timeline/timeline.ts';
 import { eventually, eventuallyStatus } from '../support/eventually.ts';
+import { expectSameVerdictAfterFailover } from '../support/real-failover.ts';
 import { runWhitewater } from '../cli/run-whitewater.ts';
 import { attachTo } from './attach-to.ts';
 import { retryWhileEarly } from '../../src/etcd/member-actions.ts';
@@ -177,6 +178,12 @@ describe('A cluster of etcd on this machine', () => {
         .join('');
       expect(text, format).toContain(format === 'jepsen' ? 'exported' : format === 'knossos' ? ':f :write' : 'n1');
     }
+  });
+
+  it('gives its exports after a failover the verdict of the live page', async () => {
+    await expectSameVerdictAfterFailover(page, async (key, value) =>
+      clientsOf(cluster)[0]?.call('kv/put', { key: encode(key), value: encode(value) }),
+    );
   });
 
   it('cuts off a member, which then neither sends nor receives, and heals it', async () => {

@@ -19,12 +19,14 @@ interface Progress {
 /** Checks {@link realInvariantNames} on the events that the nodes of a real cluster report. */
 export class RealInvariantChecker {
   readonly #config: RunConfig;
+  readonly #only: readonly InvariantName[];
   readonly #progress = new Map<NodeId, Progress>();
   #checker: InvariantChecker;
   #index: number;
 
-  /** `first` is the timeline's index of the first event to come. */
-  constructor(config: RunConfig, first: number) {
+  /** `first` is the timeline's index of the first event to come. A file of chosen events has `only` some of the invariants. */
+  constructor(config: RunConfig, first: number, only: readonly InvariantName[] = realInvariantNames) {
+    this.#only = only;
     this.#config = config;
     this.#index = first;
     this.#checker = this.#createChecker();
@@ -46,7 +48,7 @@ export class RealInvariantChecker {
   }
 
   #createChecker(): InvariantChecker {
-    return new InvariantChecker(this.#config, { dropped: this.#index, only: realInvariantNames });
+    return new InvariantChecker(this.#config, { dropped: this.#index, only: this.#only });
   }
 
   #recordProgress({ actor, event }: TimelineEvent): void {

@@ -224,6 +224,8 @@ export class TrackedNode {
   };
   /** In order of sequence. A host has one write in flight at a time, but a core may request many. */
   #writes: TrackedWrite[] = [];
+  /** After a report, a write can end whose start no event has told. */
+  #canHaveUntoldWrite = false;
 
   constructor(id: NodeId) {
     this.id = id;
@@ -250,6 +252,8 @@ export class TrackedNode {
     this.stop();
     const { role, term, votedFor, configuration, snapshot, commitIndex, lastApplied } = report;
     const { base, entries, durableIndex, disk } = report;
+    this.diskId = report.diskId;
+    this.#canHaveUntoldWrite = true;
     this.log.reset(base);
     this.disk.log.reset(base);
     this.log.append(entries);
@@ -263,6 +267,7 @@ export class TrackedNode {
   stop(): void {
     this.role = undefined;
     this.#writes = [];
+    this.#canHaveUntoldWrite = false;
   }
 
   /** An installed snapshot replaces the log. Everything up to `base` is committed and applied. */
@@ -278,8 +283,11 @@ export class TrackedNode {
     this.#writes.push({ sequence, log });
   }
 
-  completeWrites({ sequence, term, votedFor }: Extract<RaftEvent, { readonly type: 'durable' }>): void {
+  completeWrites({ sequence, term, votedFor, durableIndex }: Extract<RaftEvent, { readonly type: 'durable' }>): void {
     Object.assign(this.disk, { term, votedFor });
+    if (this.#canHaveUntoldWrite && !this.#writes.some((write) => write.sequence <= sequence)) {
+      this.disk.log.resetUnknown(this.log.base, durableIndex);
+    }
     for (let [write] = this.#writes; write !== undefined && write.sequence <= sequence; [write] = this.#writes) {
       this.#writes.shift();
       this.disk.log.copyFrom(write.log);

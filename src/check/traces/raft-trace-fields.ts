@@ -70,6 +70,8 @@ const lineSchema = v.object(
     ),
     node: name,
     running: v.optional(yesOrNo),
+    unsaved: v.optional(yesOrNo),
+    diskId: v.optional(name),
     term: v.optional(whole),
     role: v.optional(v.picklist(roles, 'must be "follower", "candidate" or "leader"')),
     vote: v.optional(v.nullable(name)),

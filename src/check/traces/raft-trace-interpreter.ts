@@ -26,6 +26,7 @@ interface TracedNode {
    */
   base: number;
   commit: number;
+  diskId: string | undefined;
   writes: number;
   /** The last AppendEntries that it received from each node, to which it replies. */
   readonly appends: Map<NodeId, AppendEntries>;
@@ -83,6 +84,7 @@ export class TraceInterpreter {
     }
     return {
       format: 'a Raft trace',
+      origin: 'program',
       seed: 0,
       config: { ...defaultRunConfig, nodes: Math.max(1, ids.length) },
       events: this.#events,
@@ -139,7 +141,8 @@ export class TraceInterpreter {
     if (node.isRunning) this.#startOrStop(node, false, {});
     this.#act({ type: 'revive', node: node.id });
     // The node starts in the term that it had printed. A lower one then counts as a change, which the checks see.
-    const term = Math.max(node.term, line.term ?? 0);
+    const term = line.unsaved === true ? (line.term ?? node.term) : Math.max(node.term, line.term ?? 0);
+    node.diskId = line.diskId ?? node.diskId;
     const votedFor = line.vote === undefined ? node.vote : this.#idOf(line.vote);
     Object.assign(node, { isRunning: true, role: 'follower', term, vote: votedFor, commit: 0 });
     const last = node.log.at(-1);
@@ -151,6 +154,7 @@ export class TraceInterpreter {
       lastTerm: last?.term ?? 0,
       configuration: configurationOf([...this.#named.ids.values()]),
       deadlineUs: this.#nowUs,
+      ...(node.diskId !== undefined && { disk: node.diskId }),
     });
   }
 
@@ -226,6 +230,11 @@ export class TraceInterpreter {
     const leader = this.#leader?.id;
     const source = leader === node.id || node.role === 'leader' ? undefined : leader;
     const { log } = node;
+    const last = log[from - 2];
+    const hasOtherPast = previousTerm !== undefined && last !== undefined && last.term !== previousTerm;
+    if (previousTerm !== undefined && (hasOtherPast || from > log.length + 1)) {
+      this.#truncate(node, this.#countCommitted(node, from - 2), source);
+    }
     if (from > log.length + 1) {
       // A snapshot has brought the entries between.
       if (this.#committed.length < from - 1 && previousTerm !== undefined) {
@@ -240,12 +249,25 @@ export class TraceInterpreter {
     const next = entries.map((entry, position) => entryOf(entry, from + position));
     const changed = next.findIndex((entry) => !isSame(entry, log[entry.index - 1]));
     const kept = from - 1 + (changed === -1 ? next.length : changed);
-    if (kept < log.length) {
-      const range = { fromIndex: kept + 1, lastIndex: log.length };
-      this.#emit(node.id, { type: 'entries-truncated', ...range, by: source ?? node.id, rule: 'overwrite-conflict' });
-      log.length = kept;
-    }
+    this.#truncate(node, kept, source);
     this.#append(node, next.slice(kept + 1 - from), source);
+  }
+
+  /** How many of the node's first entries, `limit` at most, are committed ones. A snapshot replaces the others. */
+  #countCommitted({ log, base, commit }: TracedNode, limit: number): number {
+    let count = Math.max(base, commit);
+    for (const entry of this.#committed.slice(count, limit)) {
+      if (!isSame(entry, log[count])) break;
+      count += 1;
+    }
+    return count;
+  }
+
+  #truncate({ id, log }: TracedNode, kept: number, source: NodeId | undefined): void {
+    if (kept >= log.length) return;
+    const range = { fromIndex: kept + 1, lastIndex: log.length };
+    this.#emit(id, { type: 'entries-truncated', ...range, by: source ?? id, rule: 'overwrite-conflict' });
+    log.length = kept;
   }
 
   /** The log begins after a snapshot, whose entries no node has printed. */
@@ -318,6 +340,7 @@ export class TraceInterpreter {
       vote: undefined,
       base: 0,
       commit: 0,
+      diskId: undefined,
       writes: 0,
     } as const;
     const node: TracedNode = { id, ...empty, log: [], appends: new Map() };

@@ -88,6 +88,7 @@ function readShiviz(text: string): Trace {
   }
   return {
     format: 'a ShiViz log',
+    origin: 'program',
     seed: 0,
     config: { ...defaultRunConfig, nodes: nodes.length },
     events,

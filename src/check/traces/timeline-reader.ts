@@ -3,9 +3,11 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { eventSchema } from '../../timeline/events/event-schema.ts';
 import { anyText } from '../../timeline/events/message-schema.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
+import { type Origin, origins } from '../../timeline/export/provenance.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { configSchema, faultOf, moment, seed } from '../../timeline/run/run-schema.ts';
 import { type InvariantName, invariantNames } from '../invariants/invariant-catalog.ts';
+import { realInvariantNames } from '../invariants/real-invariant-checker.ts';
 import { countOf } from '../../base/text.ts';
 import { jsonFault } from '../../base/json-fault.ts';
 import { upgradeEvent } from '../../timeline/input/run-version-1.ts';
@@ -95,6 +97,8 @@ const headerSchema: v.GenericSchema<unknown, TimelineHeader> = v.object(
     config: configSchema,
     firstIndex: moment,
     dropped: moment,
+    origin: v.exactOptional(v.picklist(origins, 'must be "simulator", "real" or "program"')),
+    isPartial: v.exactOptional(v.boolean('must be true or false')),
     state: v.exactOptional(v.array(eventSchema, 'must be a list')),
     omits: v.exactOptional(v.picklist(['heartbeats', 'events'], 'must be "heartbeats" or "events"')),
     termHues: v.exactOptional(v.array(v.tuple([moment, hue]), 'must be a list')),
@@ -127,21 +131,33 @@ function readEvents(text: string): Trace {
     events.push(event);
   }
   if (header === undefined) throw new TraceError(1, ' is missing: this file is empty.');
-  const { seed: drawn, config, firstIndex, omits, state, termHues, invariants } = header;
+  const { seed: drawn, config, firstIndex, omits, state, termHues, origin = inferOrigin(header, events) } = header;
+  const invariants = origin === 'real' ? realInvariantNames : header.invariants;
   const examFailure = header.examFailure ?? readEarlierFailure(header.remark, events.at(-1));
   const content = examFailure === undefined ? header.remark : undefined;
   return {
     format: 'a Whitewater timeline',
+    origin,
     seed: drawn,
     config,
     events,
     names: {},
     invariants: invariantsWithout(omits).filter((name) => invariants?.includes(name) ?? true),
-    isPartial: firstIndex > 0 || omits === 'events',
+    isPartial: header.isPartial === true || firstIndex > 0 || omits === 'events',
     ...(termHues && { termHues }),
     ...(examFailure && { examFailure }),
     ...remarkOf(content, remark, describeMissing(firstIndex, state !== undefined, omits)),
   };
+}
+
+/**
+ * Earlier releases did not write the origin. Only programs had a list of invariants. A real cluster has no seed and no simulated
+ * latency, and its nodes begin with a report of their state.
+ */
+function inferOrigin({ seed: drawn, config, invariants }: TimelineHeader, events: readonly TimelineEvent[]): Origin {
+  if (invariants !== undefined) return 'program';
+  const isUnsimulated = drawn === 0 && config.network.latency.meanMs === 0 && config.disk.meanMs === 0;
+  return isUnsimulated && events.some(({ event }) => event.type === 'state-report') ? 'real' : 'simulator';
 }
 
 function versionOf(value: unknown): unknown {

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { RecordedFailure } from '../../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { Origin } from '../../timeline/export/provenance.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { InvariantName } from '../invariants/invariant-catalog.ts';
 import { MAX_NODES } from '../../timeline/run/run-schema.ts';
@@ -14,6 +15,7 @@ export interface Trace {
   readonly format: string;
   readonly seed: number;
   readonly config: RunConfig;
+  readonly origin: Origin;
   /** In timeline order. */
   readonly events: readonly TimelineEvent[];
   /** The names that the file gives to the nodes, if they are others. */

@@ -86,7 +86,7 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
     if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) break;
   }
   const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats, key };
-  const prepared = prepareExport(timeline, { format, seed: recording.seed, filter });
+  const prepared = prepareExport(timeline, { format, seed: recording.seed, provenance: recording, filter });
   if ('error' in prepared) return fail(prepared.error);
   if (prepared.remark !== undefined) terminal.note(`Note: ${prepared.remark}\n`);
   let events = 0;

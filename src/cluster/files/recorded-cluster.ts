@@ -114,7 +114,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
   }
 
   protected get clockStatus(): ClockStatus {
-    const { format, names, isPartial, remark, examFailure } = this.#trace;
+    const { format, origin, names, isPartial, remark, examFailure } = this.#trace;
     const invariants: readonly InvariantName[] = this.#trace.invariants;
     return {
       nowUs: this.#timeline.view.atUs,
@@ -126,6 +126,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
       file: {
         name: this.#name,
         format,
+        origin,
         names,
         invariants,
         isPartial,

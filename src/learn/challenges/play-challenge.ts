@@ -59,7 +59,7 @@ export function trySolution(challenge: Challenge, patienceUs: number = PATIENCE_
     if (found !== undefined) return fail('fails in the solution', [{ ...line, found }]);
   }
   const { win, moves, parts, broken } = awaitGoal(judge, player, challenge.goal, patienceUs);
-  if (win !== undefined) return { run: { ...player.outcome().run, untilUs: win.atUs + 1 }, moves, win };
+  if (win !== undefined) return { run: { ...player.run, untilUs: win.atUs + 1 }, moves, win };
   const missed = challenge.goal.flatMap(({ line, text }, at) =>
     parts[at]?.isMet === true && broken === undefined
       ? []
@@ -86,14 +86,13 @@ function playLine(player: ScenarioPlayer, line: TextLine, challenge: Challenge, 
 }
 
 function catchUp(judge: Judge, player: ScenarioPlayer): Verdict {
-  const { events, run } = player.outcome();
-  return judge.add(events.slice(judge.eventCount), run.untilUs);
+  return judge.add(player.eventsFrom(judge.eventCount), player.run.untilUs);
 }
 
 function awaitGoal(judge: Judge, player: ScenarioPlayer, goal: readonly GoalPart[], patienceUs: number): Verdict {
-  const endUs = goal.reduce((sum, { forUs }) => sum + forUs, player.outcome().run.untilUs + patienceUs);
+  const endUs = goal.reduce((sum, { forUs }) => sum + forUs, player.run.untilUs + patienceUs);
   let verdict = catchUp(judge, player);
-  while (verdict.win === undefined && verdict.broken === undefined && player.outcome().run.untilUs < endUs) {
+  while (verdict.win === undefined && verdict.broken === undefined && player.run.untilUs < endUs) {
     player.step('wait 50ms');
     verdict = catchUp(judge, player);
   }

@@ -16,7 +16,7 @@ import { listRunning } from './selectors.ts';
 export interface Moment {
   readonly view: View;
   /** The events in which `event "…"` looks for its words. */
-  readonly events: readonly TimelineEvent[];
+  readonly events: Iterable<TimelineEvent>;
   /** The leader that `another leader` must differ from. */
   readonly formerLeader: NodeId | undefined;
   /** The history up to this moment. It is slow to compute, and few conditions need it. */
@@ -190,11 +190,13 @@ function findIncident({ readHistory, since }: Moment, type: IncidentType): Findi
   return { isMet: true, found: incident.found, targets: incident.targets };
 }
 
-function findEvent(events: readonly TimelineEvent[], words: string): Finding {
+function findEvent(events: Iterable<TimelineEvent>, words: string): Finding {
   const wanted = plainQuotes(words);
-  return events.some((event) => plainQuotes(describe(event).text).includes(wanted))
-    ? confirm({ type: 'event', words }, words.match(/\bn\d+\b/g) ?? [])
-    : deny('no event has these words');
+  for (const event of events) {
+    if (!plainQuotes(describe(event).text).includes(wanted)) continue;
+    return confirm({ type: 'event', words }, words.match(/\bn\d+\b/g) ?? []);
+  }
+  return deny('no event has these words');
 }
 
 function plainQuotes(text: string): string {

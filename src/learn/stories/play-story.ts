@@ -45,7 +45,7 @@ export function tryStory(story: Story): PlayedStory | { readonly failures: reado
     }
     pausesUs.push(player.pause());
   }
-  return failures.length > 0 ? { failures } : { run: player.outcome().run, pausesUs };
+  return failures.length > 0 ? { failures } : { run: player.run, pausesUs };
 }
 
 /** As {@link tryStory}, but throws a {@link ClusterError} that lists the failures. */

@@ -12,7 +12,7 @@ import type { Command } from '../../cluster/commands/command.ts';
 import { type MessageLine, parseMessageLine } from '../../cluster/commands/message-change.ts';
 import { parseCommandLine } from '../../cluster/commands/parse.ts';
 
-/** The longest `wait`, virtual milliseconds. The player keeps all events. */
+/** The longest `wait`, virtual milliseconds. */
 export const MAX_WAIT_MS = 3_600_000;
 
 /**

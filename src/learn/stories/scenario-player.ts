@@ -1,4 +1,4 @@
-import { Simulator } from '../../sim/simulator.ts';
+import { playInParts, Simulator } from '../../sim/simulator.ts';
 import type { Action, TimedAction } from '../../timeline/run/action.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { fold, initialView } from '../../timeline/view/fold.ts';
@@ -17,6 +17,12 @@ import { parseScenarioLine } from './scenario-line.ts';
 /** How long an `until` may take, in virtual microseconds. */
 const TIMEOUT_US = 60_000_000;
 
+/** The player keeps at least this many of the last events, and at most twice as many. It finds earlier ones by a replay. */
+export const KEPT_EVENTS = 20_000;
+
+/** A `wait` passes in parts of this many virtual microseconds, so that its events are never all in memory. */
+const WAIT_PART_US = 1_000_000;
+
 interface ScenarioStart extends Pick<Run, 'seed' | 'config'> {
   /** The words for a write, by `key=value`. */
   readonly labels?: Readonly<Record<string, string>>;
@@ -33,7 +39,9 @@ export interface PlayedScenario {
 export class ScenarioPlayer {
   readonly #start: ScenarioStart;
   readonly #simulator: Simulator;
-  readonly #events: TimelineEvent[] = [];
+  /** The last events. */
+  #kept: TimelineEvent[] = [];
+  #eventCount = 0;
   readonly #actions: TimedAction[] = [];
   readonly #steps: { readonly line: string; readonly begins: number }[] = [];
   #view: View;
@@ -54,7 +62,7 @@ export class ScenarioPlayer {
   }
 
   step(line: string): void {
-    this.#steps.push({ line, begins: this.#events.length });
+    this.#steps.push({ line, begins: this.#eventCount });
     const parsed = parseScenarioLine(line);
     if ('error' in parsed) throw new Error(parsed.error);
     if (parsed.type === 'wait') this.#wait(parsed.ms);
@@ -78,30 +86,46 @@ export class ScenarioPlayer {
 
   /** Returns undefined if a condition is true now, and otherwise what is true instead. */
   findContradiction(text: string): string | undefined {
-    const { isMet, found } = this.#evaluate(requireCondition(text), this.#events);
+    const { isMet, found } = this.#evaluate(requireCondition(text), this.eventsFrom(0));
     return isMet ? undefined : found;
   }
 
   /** Ends a part of the run: later actions happen after this moment, virtual microseconds. */
   pause(): number {
     const atUs = this.#simulator.nowUs;
-    this.#startEvents ??= this.#events.length;
+    this.#startEvents ??= this.#eventCount;
     this.#simulator.advance(atUs + 1);
     this.#updateView();
     return atUs;
   }
 
-  outcome(): PlayedScenario {
+  /** The run so far. */
+  get run(): Run {
     const { seed, config } = this.#start;
     const actions = this.#actions;
-    return {
-      run: { format: 'whitewater-run', version: RUN_VERSION, seed, config, actions, untilUs: this.#simulator.nowUs },
-      events: this.#events,
-      steps: this.#steps,
-    };
+    return { format: 'whitewater-run', version: RUN_VERSION, seed, config, actions, untilUs: this.#simulator.nowUs };
   }
 
-  #evaluate(condition: Condition, events: readonly TimelineEvent[]): Finding {
+  /** The events so far, from this index on. */
+  *eventsFrom(index: number): Generator<TimelineEvent, void, void> {
+    const firstKept = this.#eventCount - this.#kept.length;
+    if (index >= firstKept) {
+      yield* this.#kept.slice(index - firstKept);
+      return;
+    }
+    let played = 0;
+    for (const part of playInParts(this.run)) {
+      yield* part.slice(Math.max(0, index - played));
+      played += part.length;
+    }
+  }
+
+  /** With all events in memory at once. */
+  outcome(): PlayedScenario {
+    return { run: this.run, events: [...this.eventsFrom(0)], steps: this.#steps };
+  }
+
+  #evaluate(condition: Condition, events: Iterable<TimelineEvent>): Finding {
     return evaluate(condition, {
       view: this.#view,
       events,
@@ -112,13 +136,16 @@ export class ScenarioPlayer {
   }
 
   #readHistory(): History {
-    for (const event of this.#events.slice(this.#history.view.eventCount)) this.#history.add(event);
+    for (const event of this.eventsFrom(this.#history.view.eventCount)) this.#history.add(event);
     return this.#history;
   }
 
   #wait(ms: number): void {
-    this.#simulator.advance(this.#simulator.nowUs + Math.round(ms * 1_000));
-    this.#updateView();
+    const endUs = this.#simulator.nowUs + Math.round(ms * 1_000);
+    do {
+      this.#simulator.advance(Math.min(endUs, this.#simulator.nowUs + WAIT_PART_US));
+      this.#updateView();
+    } while (this.#simulator.nowUs < endUs);
   }
 
   #until(condition: Condition): void {
@@ -147,7 +174,9 @@ export class ScenarioPlayer {
   /** Returns the new events. */
   #updateView(): readonly TimelineEvent[] {
     const events = this.#simulator.takeEvents();
-    for (const event of events) this.#events.push(event);
+    this.#eventCount += events.length;
+    for (const event of events) this.#kept.push(event);
+    if (this.#kept.length > 2 * KEPT_EVENTS) this.#kept = this.#kept.slice(-KEPT_EVENTS);
     this.#view = fold(this.#view, events);
     return events;
   }

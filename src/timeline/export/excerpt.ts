@@ -7,6 +7,7 @@ import { isNoise } from '../view/step.ts';
 import type { TermHues } from '../view/term-hues.ts';
 import type { Timeline } from '../timeline.ts';
 import type { View } from '../view/view.ts';
+import type { Provenance } from './provenance.ts';
 
 /** Selects the events to export. A field that is left out selects all. */
 export interface ExportFilter {
@@ -24,8 +25,7 @@ export interface ExportFilter {
 /** A stretch of a timeline to export. It does not change while the timeline grows. */
 export interface Excerpt {
   readonly seed: number;
-  /** The invariants that the events suffice to check. Left out: all. */
-  readonly invariants?: readonly string[] | undefined;
+  readonly provenance: Provenance;
   readonly config: RunConfig;
   /** All nodes of the run, in order. */
   readonly nodes: readonly NodeId[];
@@ -42,11 +42,12 @@ export interface Excerpt {
   readonly filter: ExportFilter;
 }
 
-export function excerptOf(timeline: Timeline, seed: number, filter: ExportFilter = {}): Excerpt {
+export function excerptOf(timeline: Timeline, seed: number, filter: ExportFilter, provenance: Provenance): Excerpt {
   const { fromUs = -Infinity, toUs = Infinity } = filter;
   const firstIndex = firstIndexFrom(timeline, fromUs);
   return {
     seed,
+    provenance,
     config: timeline.config,
     nodes: timeline.view.world.nodes,
     events: timeline.slice(firstIndex, timeline.indexAt(toUs) + 1),

@@ -15,6 +15,7 @@ import {
 import { writeHistory, writeRegisterHistory } from './history.ts';
 import { writeHtml } from './html.ts';
 import { writeNdjson } from './ndjson.ts';
+import type { Provenance } from './provenance.ts';
 import { writeRaftTrace } from './raft-trace.ts';
 import { chooseRegisterKey } from './register-key.ts';
 import type { ActorId, EventBody } from '../events/event.ts';
@@ -127,8 +128,8 @@ export function formatOf(name: FormatName): ExportFormat {
 interface ExportRequest {
   readonly format: FormatName;
   readonly seed: number;
-  /** The invariants that the events suffice to check. Left out: all. */
-  readonly invariants?: readonly string[] | undefined;
+  /** Left out: a whole run of the simulator. */
+  readonly provenance?: Provenance;
   readonly filter?: ExportFilter;
 }
 
@@ -142,10 +143,12 @@ interface ExportPiece {
 type PreparedExport =
   { readonly pieces: Generator<ExportPiece, void, void>; readonly remark?: string } | { readonly error: string };
 
+const LOST_FAILURE = 'Only the NDJSON timeline keeps the verdict of the exam. A check of this file can find nothing.';
+
 /** Chooses the events of an export. The timeline may grow while the pieces are written. */
 export function prepareExport(
   timeline: Timeline,
-  { format, seed, invariants, filter = {} }: ExportRequest,
+  { format, seed, provenance = { origin: 'simulator' }, filter = {} }: ExportRequest,
 ): PreparedExport {
   const { write, kinds, heartbeats = false, isHistory = false, hasOneKey = false } = formatOf(format);
   const { toUs } = filter;
@@ -155,8 +158,12 @@ export function prepareExport(
     isHistory
       ? { toUs, kinds: ['client'] }
       : { ...filter, kinds: filter.kinds ?? kinds, heartbeats: filter.heartbeats ?? heartbeats },
+    provenance,
   );
-  if (!hasOneKey) return { pieces: writePieces({ ...excerpt, invariants }, write) };
+  if (!hasOneKey) {
+    const losesFailure = provenance.examFailure !== undefined && format !== 'ndjson';
+    return { pieces: writePieces(excerpt, write), ...(losesFailure && { remark: LOST_FAILURE }) };
+  }
   const choice = chooseRegisterKey(excerpt.events, filter.key);
   if ('error' in choice) return choice;
   const { key, remark } = choice;

@@ -3,6 +3,13 @@ import type { Operation } from '../../kv/command.ts';
 import type { ActorId, TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Excerpt, Row } from './excerpt.ts';
+import { hasAllRequests } from './provenance.ts';
+
+/**
+ * A comment for programs, at the start of a history that can lack requests: the first ones, or those of the other clients of a real
+ * cluster. A value that no process wrote then proves nothing.
+ */
+export const PARTIAL_HISTORY = '; whitewater: partial history';
 
 interface Invocation {
   readonly process: number;
@@ -55,6 +62,7 @@ function* writeOperations(
 ): Generator<string, void, void> {
   const { config, dropped } = excerpt;
   const history = new HistoryWriter(config, notation);
+  if (dropped > 0 || !hasAllRequests(excerpt.provenance)) yield `${PARTIAL_HISTORY}\n`;
   if (dropped > 0) yield `; The first ${dropped} events are missing, so keys can hold values that no process wrote.\n`;
   for (const rows of pieces) {
     yield rows.map(({ event, isExported }) => (isExported ? history.lineOf(event) : '')).join('');

@@ -1,7 +1,8 @@
-import type { RecordedFailure } from '../describe/recorded-failure.ts';
+import { describeRecordedFailure, type RecordedFailure } from '../describe/recorded-failure.ts';
 import type { NodeStateReport, TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Excerpt, Row } from './excerpt.ts';
+import type { Origin } from './provenance.ts';
 import type { Action } from '../run/action.ts';
 import { linksOfKeys } from '../run/links.ts';
 import { isSameData, nodeIds } from '../run/world.ts';
@@ -19,6 +20,10 @@ export interface TimelineHeader {
   readonly firstIndex: number;
   /** How many events before the first one were dropped. */
   readonly dropped: number;
+  /** Files of earlier releases lack it. */
+  readonly origin?: Origin;
+  /** Set if the events come from a file that lacked some. */
+  readonly isPartial?: boolean;
   /** Events that tell the state before the first event. Left out if that is the beginning of the run. */
   readonly state?: readonly TimelineEvent[];
   /** The kind of events that are missing between the first and the last. */
@@ -35,7 +40,9 @@ export interface TimelineHeader {
 
 /** A header, then one event per line. */
 export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
-  const { seed, config, firstIndex, dropped, filter, before, events, termHues, invariants } = excerpt;
+  const { seed, config, firstIndex, dropped, filter, before, events, termHues } = excerpt;
+  const { origin, invariants, isPartial = false, examFailure } = excerpt.provenance;
+  const hasFailure = examFailure !== undefined && (events.at(-1)?.atUs ?? -1) >= examFailure.atUs;
   const omits = filter.actors !== undefined || filter.kinds !== undefined ? 'events' : 'heartbeats';
   const header: TimelineHeader = {
     format: 'whitewater-timeline',
@@ -44,7 +51,10 @@ export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>)
     config,
     firstIndex,
     dropped,
+    origin,
+    ...(isPartial && { isPartial }),
     ...(invariants && { invariants }),
+    ...(hasFailure && { remark: describeRecordedFailure(examFailure), examFailure }),
     ...(firstIndex > 0 && { state: openingEvents(before, config, events[0]?.atUs ?? before.atUs) }),
     ...((omits === 'events' || filter.heartbeats !== true) && { omits }),
     ...((omits === 'events' || firstIndex > 0) && { termHues: [...termHues.byTerm] }),

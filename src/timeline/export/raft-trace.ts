@@ -10,44 +10,116 @@ import { type Excerpt, isActorExported, type Row } from './excerpt.ts';
  * chosen nodes are written, whatever their kind, because a reader adds them up.
  */
 export function* writeRaftTrace(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
-  const nodes = new Set(excerpt.nodes.filter((node) => isActorExported(excerpt.filter, node)));
-  if (excerpt.firstIndex > 0) yield [...nodes].map((node) => openingLines(node, excerpt)).join('');
+  const { before, events, filter, firstIndex } = excerpt;
+  const chosen = excerpt.nodes.filter((node) => isActorExported(filter, node));
+  const nodes = new Map(chosen.map((node) => [node, new PrintedNode(node, excerpt)]));
+  const lineOf = (atUs: number, node: NodeId, changes: object): string =>
+    Object.keys(changes).length === 0 ? '' : `${JSON.stringify({ time: atUs / 1_000, node, ...changes })}\n`;
+  if (firstIndex > 0) {
+    const atUs = events[0]?.atUs ?? before.atUs;
+    yield [...nodes].flatMap(([id, node]) => node.open(before).map((changes) => lineOf(atUs, id, changes))).join('');
+  }
   for (const rows of pieces) {
     let piece = '';
     for (const row of rows) {
       const { atUs, actor, event } = row.event;
-      for (const node of actor === 'cluster' ? nodes : [actor]) {
-        if (!nodes.has(node)) continue;
-        const changes = { ...changeOf(node, row), ...(node === actor && messageOf(event, nodes, row.isExported)) };
-        if (Object.keys(changes).length > 0) {
-          piece += `${JSON.stringify({ time: atUs / 1_000, node, ...changes })}\n`;
-        }
-      }
+      if (actor === 'cluster') for (const [id, node] of nodes) piece += lineOf(atUs, id, node.stop(row));
+      const node = nodes.get(actor);
+      if (node === undefined) continue;
+      piece += lineOf(atUs, actor, { ...node.change(row), ...messageOf(event, nodes, row.isExported) });
     }
     yield piece;
   }
 }
 
-/** The state of the node before the first event. */
-function openingLines(node: NodeId, { before, events }: Excerpt): string {
-  const view = before.nodes[node];
-  if (view === undefined) return '';
-  const { term, votedFor, base, log, commitIndex } = view;
-  const line = { time: (events[0]?.atUs ?? before.atUs) / 1_000, node };
-  const state = {
-    ...line,
-    term,
-    role: roleOf(view),
-    ...(votedFor !== undefined && { vote: votedFor }),
-    log: {
-      from: base.index + 1,
-      ...(base.index > 0 && { previousTerm: base.term }),
-      entries: log.toArray().map(entryOf),
-    },
-    commit: Math.min(commitIndex, lastIndexOf(view)),
-  };
-  const lines = isRunning(before, node) ? [state] : [state, { ...line, running: false }];
-  return lines.map((one) => `${JSON.stringify(one)}\n`).join('');
+type PrintedState = Pick<NodeView, 'term' | 'votedFor' | 'commitIndex' | 'diskId'> & { readonly role: string };
+
+/**
+ * What a reader knows of a node from the lines so far. The next line is the difference to that, and not to the view before its
+ * event, because a stop changes the view too: the node loses all that is not on its disk.
+ */
+class PrintedNode {
+  readonly #id: NodeId;
+  readonly #excerpt: Excerpt;
+  #state: PrintedState | undefined;
+  #isStopped = false;
+
+  constructor(id: NodeId, excerpt: Excerpt) {
+    this.#id = id;
+    this.#excerpt = excerpt;
+  }
+
+  /** The lines with the state before the first event. */
+  open(view: View): readonly object[] {
+    const node = view.nodes[this.#id];
+    if (node === undefined) return [];
+    const state = { ...this.#print(node), log: wholeLog(node) };
+    this.#isStopped = !isRunning(view, this.#id);
+    return this.#isStopped ? [state, { running: false }] : [state];
+  }
+
+  stop({ before, after, index }: Row): object {
+    if (!isRunning(before, this.#id) || isRunning(after, this.#id) || this.#isOnlyUnreachable(index)) return {};
+    this.#isStopped = true;
+    return { running: false };
+  }
+
+  change({ event: { event }, after }: Row): object {
+    const node = after.nodes[this.#id];
+    if (node === undefined) return {};
+    if (event.type === 'started' || event.type === 'state-report') {
+      const hasGoneBack = node.term < (this.#state?.term ?? 0) || commitOf(node) < (this.#state?.commitIndex ?? 0);
+      const keepsLeading = node.role === 'leader' && this.#state?.role === 'leader' && node.term === this.#state.term;
+      const isRestart =
+        this.#isStopped || (hasGoneBack && !keepsLeading) || (event.type === 'started' && this.#state !== undefined);
+      if (isRestart) return this.#restart(node);
+      return { ...this.#print(node), ...(lastIndexOf(node) > 0 && { log: wholeLog(node) }) };
+    }
+    if (this.#isStopped || !isRunning(after, this.#id)) return {};
+    return {
+      ...this.#print(node),
+      ...(event.type === 'entries-appended' && event.entries.length > 0 && { log: logFrom(event.entries) }),
+      ...(event.type === 'entries-truncated' && { log: { from: event.fromIndex, entries: [] } }),
+      ...(event.type === 'snapshot-installed' && { log: wholeLog(node) }),
+    };
+  }
+
+  #restart(node: NodeView): object {
+    const { term = 0, diskId } = this.#state ?? {};
+    this.#state = undefined;
+    this.#isStopped = false;
+    return {
+      running: true,
+      ...(node.diskId !== diskId && { diskId: node.diskId ?? 'first' }),
+      ...(node.term < term && { unsaved: true }),
+      vote: null,
+      ...this.#print(node),
+      log: wholeLog(node),
+    };
+  }
+
+  /** The term, role, vote and commit index, where they differ from the printed ones. */
+  #print(node: NodeView): object {
+    const { term, votedFor, diskId } = node;
+    const [role, commitIndex, printed] = [roleOf(node), commitOf(node), this.#state];
+    this.#state = { term, votedFor, diskId, role, commitIndex: Math.max(commitIndex, printed?.commitIndex ?? 0) };
+    // A new term has no vote yet, so a vote for the same node is a new one.
+    const hasNewVote = votedFor !== undefined && (votedFor !== printed?.votedFor || term !== printed.term);
+    return {
+      ...(term !== printed?.term && { term }),
+      ...(role !== printed?.role && { role }),
+      ...(hasNewVote && { vote: votedFor }),
+      ...(commitIndex > (printed?.commitIndex ?? 0) && { commit: commitIndex }),
+    };
+  }
+
+  /** A page takes a real node for stopped while it cannot reach it. If that node still leads its term afterwards, it has not stopped. */
+  #isOnlyUnreachable(index: number): boolean {
+    const { events, firstIndex, provenance } = this.#excerpt;
+    if (provenance.origin !== 'real' || this.#state?.role !== 'leader') return false;
+    const next = events.slice(index - firstIndex).find(({ actor }) => actor === this.#id)?.event;
+    return next?.type === 'state-report' && next.report.role === 'leader' && next.report.term === this.#state.term;
+  }
 }
 
 /** The format has no role for a node that asks whether it could be elected. */
@@ -55,28 +127,17 @@ function roleOf({ role }: Pick<NodeView, 'role'>): string {
   return role === 'pre-candidate' ? 'follower' : role;
 }
 
-/** The changes of the event to the part of the node's state that the format has. */
-function changeOf(node: NodeId, { event: { event }, before, after }: Row): object | undefined {
-  const [one, other] = [before.nodes[node], after.nodes[node]];
-  if (other === undefined) return undefined;
-  if (isRunning(before, node) && !isRunning(after, node)) return { running: false };
-  const isStart = event.type === 'started';
-  // A new term has no vote yet, so a vote for the same node is a new one.
-  const isChanged = other.votedFor !== one?.votedFor || other.term !== one?.term;
-  const hasNewVote = isChanged && other.votedFor !== undefined;
-  return {
-    ...(isStart && (after.world.machines[node]?.incarnation ?? 1) > 1 && { running: true }),
-    ...(other.term !== one?.term && { term: other.term }),
-    ...((one === undefined || roleOf(other) !== roleOf(one)) && { role: roleOf(other) }),
-    ...(hasNewVote && { vote: other.votedFor }),
-    ...(event.type === 'entries-appended' && event.entries.length > 0 && { log: logFrom(event.entries) }),
-    ...(event.type === 'entries-truncated' && { log: { from: event.fromIndex, entries: [] } }),
-    ...(other.commitIndex > (one?.commitIndex ?? 0) && { commit: Math.min(other.commitIndex, lastIndexOf(other)) }),
-  };
+function commitOf(node: NodeView): number {
+  return Math.min(node.commitIndex, lastIndexOf(node));
 }
 
 function isRunning({ world }: View, node: NodeId): boolean {
   return world.machines[node] !== undefined && world.machines[node].status !== 'down';
+}
+
+function wholeLog({ base, log }: NodeView): object {
+  const entries = log.toArray().map(entryOf);
+  return { from: base.index + 1, ...(base.index > 0 && { previousTerm: base.term }), entries };
 }
 
 function logFrom(entries: readonly Entry[]): object {
@@ -90,7 +151,7 @@ function entryOf(entry: Entry): object {
   return { term: entry.term, command: operation === undefined ? entry.command : describeOperation(operation) };
 }
 
-function messageOf(event: EventBody, nodes: ReadonlySet<NodeId>, isExported: boolean): object | undefined {
+function messageOf(event: EventBody, nodes: ReadonlyMap<NodeId, unknown>, isExported: boolean): object | undefined {
   if (!isExported) return undefined;
   if (event.type === 'message-received') return nodes.has(event.from) ? { receive: event.messageId } : undefined;
   if (event.type !== 'message-sent' || !nodes.has(event.to)) return undefined;

@@ -24,6 +24,18 @@ describe('whitewater check of a challenge', () => {
     expect([code, JSON.parse(out)]).toMatchObject([0, { valid: true, moves: 1, par: 1 }]);
   });
 
+  it('warns if the solution needs more moves than the par', async () => {
+    const text = `${head}goal: n2 down\npar: 1\nsolution: [kill 1, kill 2]`;
+    const warning =
+      'The solution misses the par, so nothing shows that 1 move is enough. Shorten the solution, or set par to 2.';
+    const { code, out, note } = await check(text, '--json');
+    expect([code, JSON.parse(out), note]).toMatchObject([
+      0,
+      { moves: 2, par: 1, note: warning },
+      `Warning: ${warning}\n`,
+    ]);
+  });
+
   it('exits with 1 and what it found if the solution misses the goal', async () => {
     const { code, out } = await check(`${head}goal: n2 leads\nsolution: kill 2`, '--json');
     const failures = [{ line: 4, text: 'n2 leads', found: 'After the solution, n2 is down.' }];

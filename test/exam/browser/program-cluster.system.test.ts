@@ -110,7 +110,11 @@ describe('a cluster of a program', () => {
   it('exports its events with the invariants that they suffice to check', async () => {
     const { timeline, wait } = start(example, { ...exampleTraits, reportsLog: false });
     const { invariants } = (await wait(1)).clock.program ?? {};
-    const [header] = exportTimeline(timeline(), { format: 'ndjson', seed: 1, invariants });
+    const [header] = exportTimeline(timeline(), {
+      format: 'ndjson',
+      seed: 1,
+      provenance: { origin: 'program', invariants },
+    });
     expect(header?.text).toContain('"invariants":["election-safety"]');
   });
 

@@ -95,7 +95,15 @@ describe('Every export', () => {
 describe('The NDJSON export', () => {
   it('has a header and one line per event, and is read back as the same events', () => {
     const text = write('ndjson');
-    const header = { format: 'whitewater-timeline', version: 2, seed: 3, config, firstIndex: 0, dropped: 0 };
+    const header = {
+      format: 'whitewater-timeline',
+      version: 2,
+      origin: 'simulator',
+      seed: 3,
+      config,
+      firstIndex: 0,
+      dropped: 0,
+    };
     expect(JSON.parse(text.split('\n', 1)[0] ?? '')).toEqual(header);
     expect(text.split('\n')).toHaveLength(events.length + 2);
     expect(asJson(read(text).events)).toEqual(asJson(events));

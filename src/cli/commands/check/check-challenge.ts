@@ -20,6 +20,12 @@ export function checkChallenge(text: string, options: OutputOptions, terminal: T
   const { atUs, damage } = played.win;
   const { par = moves } = challenge;
   const summary = `The solution reaches the goal in ${pluralize(moves, 'move')} (par ${par}).\n${damage}\n`;
-  printResult(terminal, options, { valid: true, moves, par, atUs, damage }, summary);
+  const note = moves > par ? describeMissedPar(moves, par) : undefined;
+  if (note !== undefined) terminal.note(`Warning: ${note}\n`);
+  printResult(terminal, options, { valid: true, moves, par, atUs, damage, note }, summary);
   return EXIT.ok;
+}
+
+function describeMissedPar(moves: number, par: number): string {
+  return `The solution misses the par, so nothing shows that ${pluralize(par, 'move is', 'moves are')} enough. Shorten the solution, or set par to ${moves}.`;
 }

@@ -19,7 +19,7 @@ import {
 import { explain, type Explanation, guessInitialValue } from '../../../check/linearizability/explain.ts';
 import type { HistoryOperation } from '../../../check/linearizability/compiled-history.ts';
 import type { SearchLimits } from '../../../check/linearizability/search.ts';
-import type { ReadOptions } from '../../../check/traces/trace.ts';
+import { linesOf, type ReadOptions } from '../../../check/traces/trace.ts';
 import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
 import { checkChallenge } from './check-challenge.ts';
 import { checkStory } from './check-story.ts';
@@ -27,6 +27,9 @@ import { readInputFile, type Recording, recordingOf, timeUnitOption } from '../.
 import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
 import { invariantCatalog } from '../../../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../../check/invariants/invariant-checker.ts';
+import { RealInvariantChecker } from '../../../check/invariants/real-invariant-checker.ts';
+import { PARTIAL_HISTORY } from '../../../timeline/export/history.ts';
+import { hasAllRequests } from '../../../timeline/export/provenance.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import type { RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import { countOf, milliseconds, pluralize } from '../../../base/text.ts';
@@ -76,7 +79,7 @@ Output with --json, one line:
   {"linearizable":true}                                     of a history
   {"linearizable":false,"key":…,"culprit":…,"stretch":…}    the operation that fits nowhere, and the smallest part that is
                                                             not linearizable
-  {"linearizable":"unknown",…}                              the search reached --limit
+  {"linearizable":"unknown",…}                              the search reached --limit, or the history is partial
   {"valid":true,"steps":…,"checks":…}                       of a story
   {"valid":false,"violated":"story","failures":[…]}         each with its step, line, text and what was found
   {"valid":true,"moves":…,"par":…,"atUs":…,"damage":…}      of a challenge
@@ -88,7 +91,7 @@ Exit codes:
   0  linearizable, no violation, the story holds, or the solution reaches the goal
   1  not linearizable, a violation, a claim of the story fails, or the solution is missing or misses the goal
   2  invalid file or option
-  3  unknown, because the search of a key reached --limit`;
+  3  unknown, because the search of a key reached --limit, or because an exported history can lack requests`;
 
 /** `whitewater check FILE`: checks the invariants of a trace, or whether a history is linearizable. */
 export const addCheckCommand: AddCommand = (program, terminal, exit) => {
@@ -162,6 +165,7 @@ async function checkHistoryFile(file: string, text: string, flags: CheckFlags, t
       reportUnknown(verdict, flags, report);
       return EXIT.unknown;
     case 'not-linearizable':
+      if (isPartialHistory(text)) return reportPartialHistory(verdict.key, report);
       await reportViolation(file, history, verdict.key, flags, terminal, report);
       return EXIT.no;
   }
@@ -201,6 +205,19 @@ function reportUnknown({ key }: Extract<Verdict, { type: 'unknown' }>, flags: Ch
   const reason = `the search${where} reached its limit of ${flags.limit} configurations, or the memory limit for them`;
   const text = `Unknown: ${reason}. Try again with a higher --limit.\n`;
   report({ linearizable: 'unknown', key, reason }, text);
+}
+
+function isPartialHistory(text: string): boolean {
+  for (const { line } of linesOf(text)) if (line === PARTIAL_HISTORY) return true;
+  return false;
+}
+
+function reportPartialHistory(key: string, report: Report): number {
+  const where = key === '' ? '' : ` on key ${key}`;
+  const reason = `no order explains the requests${where}, but the file can lack earlier requests or those of other clients`;
+  const advice = `If it has all requests, delete its line "${PARTIAL_HISTORY}".`;
+  report({ linearizable: 'unknown', key, reason }, `Unknown: ${reason}. ${advice}\n`);
+  return EXIT.unknown;
 }
 
 async function reportViolation(
@@ -308,7 +325,10 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
   const { config, invariants, isPartial, names, format, remark, examFailure } = recording;
   const report = startReport(remark, options, terminal);
   if (examFailure !== undefined) return reportExamFailure(examFailure, report);
-  const checker = new InvariantChecker(config, { only: invariants, isPartial });
+  const checker =
+    recording.origin === 'real'
+      ? new RealInvariantChecker(config, 0, invariants)
+      : new InvariantChecker(config, { only: invariants, isPartial });
   const clients = new LinearizabilityChecker(
     undefined,
     (operation) => operation.type !== 'get' || (operation.mode ?? config.reads) !== 'stale',
@@ -317,7 +337,8 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
   for (const part of recording.events) {
     for (const event of part) {
       events += 1;
-      const violation = checker.see(event);
+      checker.see(event);
+      const { violation } = checker;
       if (violation !== undefined) {
         const { invariant, section, description } = violation;
         const { title } = invariantCatalog[invariant];
@@ -327,7 +348,7 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
         report(value, `Violated: ${title} (${section}).\n${said}\nThis is ${place}.\n`);
         return EXIT.no;
       }
-      if (!isPartial) clients.see(event);
+      if (hasAllRequests(recording)) clients.see(event);
     }
   }
   const verdict = clients.verdict();

@@ -42,6 +42,7 @@ export function pictureOf(subject: Pick<Subject, 'reportsLog'>, run: Run, play: 
     config,
     firstIndex: 0,
     dropped: 0,
+    origin: 'program',
     ...(examFailure && { remark: describeRecordedFailure(examFailure), examFailure }),
     invariants: invariantsOf(subject),
   };

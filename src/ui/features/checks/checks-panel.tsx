@@ -15,7 +15,7 @@ import type { RunChecker, RunReport } from '../../../check/run-checker.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
-import { ClientEvidence, ViolationEvidence } from './violation-evidence.tsx';
+import { ClientEvidence, ExamEvidence, ViolationEvidence } from './violation-evidence.tsx';
 import { countOf, pluralize, secondsOf } from '../../../base/text.ts';
 import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
 import './checks.css';
@@ -50,6 +50,7 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
   const { violation } = report;
   return (
     <>
+      {run.examFailure !== undefined && <ExamEvidence failure={run.examFailure} />}
       {violation !== undefined && <ViolationEvidence violation={violation} />}
       <ClientEvidence report={report} />
       <div className="checks-summary">

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { type EventRef, invariantCatalog, type Violation } from '../../../check/invariants/invariant-catalog.ts';
 import type { RunReport } from '../../../check/run-checker.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
+import type { RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { describeOnScreen, OWN_CLIENT } from '../../narration/event-words.ts';
@@ -29,6 +30,17 @@ export function ViolationEvidence({ violation }: { readonly violation: Violation
       </p>
       <p className="note">
         <ExplainedText text={`The rule (${section}): ${text}`} />
+      </p>
+    </Evidence>
+  );
+}
+
+/** The rule that the exam has found broken. It sees more than the events, so no invariant needs to show it. */
+export function ExamEvidence({ failure }: { readonly failure: RecordedFailure }) {
+  return (
+    <Evidence title="A rule of the exam" description={failure.what} events={[]}>
+      <p className="note">
+        <ExplainedText text={`The rule (${failure.source}): ${failure.requirement}`} />
       </p>
     </Evidence>
   );

@@ -1,4 +1,5 @@
-import { useEffect, useState } from 'react';
+import { useEffect, useEffectEvent, useState } from 'react';
+import { provenanceOf } from '../../../check/run-checker.ts';
 import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
 import { type FormatName, prepareExport } from '../../../timeline/export/formats.ts';
@@ -32,12 +33,13 @@ const SLICE_MS = 12;
 /** Writes the export in the background, so that its size is known and saving takes no time. */
 export function useExport({ timeline, seed, clock }: Playground, options: ExportOptions): Written {
   const [last, setLast] = useState<{ readonly options: ExportOptions; readonly written: Written }>();
-  const invariants = clock.program?.invariants;
+  // The clock changes at every frame, but the provenance changes only with the timeline.
+  const provenance = useEffectEvent(() => provenanceOf(clock));
   useEffect(() => {
     let isWanted = true;
     const publish = (written: Written): void => setLast({ options, written });
     const write = async (): Promise<void> => {
-      const prepared = prepareExport(timeline, { ...options, seed, invariants });
+      const prepared = prepareExport(timeline, { ...options, seed, provenance: provenance() });
       if ('error' in prepared) {
         publish({ ...nothing, problem: prepared.error });
         return;
@@ -63,6 +65,6 @@ export function useExport({ timeline, seed, clock }: Playground, options: Export
     return () => {
       isWanted = false;
     };
-  }, [timeline, seed, invariants, options]);
+  }, [timeline, seed, options]);
   return last?.options === options ? last.written : nothing;
 }

@@ -55,6 +55,11 @@ export class RunMonitor {
   }
 
   get hasViolation(): boolean {
+    return this.#hasFoundViolation || this.#run?.examFailure !== undefined;
+  }
+
+  /** A file with a failure of the exam opens at that failure, so only what the checks find has to interrupt. */
+  get #hasFoundViolation(): boolean {
     const report = this.#run?.report;
     return report !== undefined && (report.violation !== undefined || report.verdict.type === 'not-linearizable');
   }
@@ -103,7 +108,7 @@ export class RunMonitor {
 
   #reportViolation(): void {
     const control = this.#control;
-    if (control === undefined || this.#hasReported || !this.hasViolation) return;
+    if (control === undefined || this.#hasReported || !this.#hasFoundViolation) return;
     this.#hasReported = true;
     if (this.#options.isQuiet?.() === true) return;
     this.#toShow = this.#run?.report.violation?.events.at(-1)?.index;

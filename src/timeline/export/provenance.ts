@@ -1,0 +1,25 @@
+import type { RecordedFailure } from '../describe/recorded-failure.ts';
+
+/** Whose nodes wrote the events: ours in the simulator, those of a real cluster, or those of another author's program. */
+export const origins = ['simulator', 'real', 'program'] as const;
+
+export type Origin = (typeof origins)[number];
+
+/**
+ * What a checker must know about events besides the events. An export passes it on, because the same events can be a violation in
+ * the simulator, and only a difference of clocks on a real cluster.
+ */
+export interface Provenance {
+  readonly origin: Origin;
+  /** The invariants that the events suffice to check. Left out: all. */
+  readonly invariants?: readonly string[] | undefined;
+  /** Some state before the first event is unknown. */
+  readonly isPartial?: boolean | undefined;
+  /** Set if the events end with a failure of the exam. */
+  readonly examFailure?: RecordedFailure | undefined;
+}
+
+/** A page does not hear of all clients of a real cluster, and a program answers no reads. */
+export function hasAllRequests({ origin, isPartial = false }: Provenance): boolean {
+  return origin === 'simulator' && !isPartial;
+}
