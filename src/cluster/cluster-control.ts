@@ -93,6 +93,11 @@ export interface ClockStatus {
   readonly undoable?: Action | undefined;
   /** The moment to which undo goes back, if that action has no inverse. */
   readonly undoBackToUs?: number | undefined;
+  /** On a real cluster: the actions that undo performs. */
+  readonly inverse?: readonly Action[] | undefined;
+  /** The action that {@link ClusterControl.takeBack} would take back, and the one that {@link ClusterControl.redo} would restore. */
+  readonly lastAction?: Action | undefined;
+  readonly redoable?: Action | undefined;
   readonly breakpoints?: readonly Breakpoint[];
   /** Set for an opened file, which is read-only. Its time has stopped at its last event. */
   readonly file?: OpenedFile;
@@ -398,14 +403,42 @@ export interface ClusterControl {
   load(run: Run, options?: LoadOptions): Promise<void>;
   /** Ends the replay of a loaded run: its remaining actions are left out. */
   endReplay(): Promise<void>;
-  /** Undoes the last action that can be undone. Resolves to that action, or to undefined if there is none. */
+  /** Performs the inverse of the last action that can be undone. Resolves to that action, or to undefined if there is none. */
   undo(): Promise<Action | undefined>;
+  /**
+   * Goes back to the moment before the last action or request, as the Undo button does. Resolves to that action, or to undefined
+   * if there is none. Only a simulated cluster can go back.
+   */
+  takeBack(): Promise<Action | undefined>;
+  /** Returns to the moment at which an action was taken back, unless the run was changed since. Resolves to that action, or to undefined. */
+  redo(): Promise<Action | undefined>;
 
   /** Calls the listener with new events and changes of the clock. Returns a function that ends this. */
   subscribe(listener: (update: ClusterUpdate) => void): () => void;
   /** Stops the cluster, and closes its workers and databases. */
   dispose(): Promise<void>;
 }
+
+/** A cluster without the methods that act on it: its state, its clock, and its run as a whole. */
+export type RunControl = Pick<
+  ClusterControl,
+  | 'status'
+  | 'events'
+  | 'run'
+  | 'subscribe'
+  | 'dispose'
+  | 'play'
+  | 'pause'
+  | 'pauseAt'
+  | 'speed'
+  | 'step'
+  | 'advanceTo'
+  | 'setBreakpoints'
+  | 'reset'
+  | 'load'
+  | 'endReplay'
+  | 'takeBack'
+>;
 
 export const READ_ONLY = 'This is an opened file, which cannot be changed. Go back to your cluster first.';
 

@@ -7,7 +7,7 @@ import './widgets/controls.css';
 import './widgets/panel.css';
 import { startTransition, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
-import { type AttachedCluster, type ClusterControl, hasRun } from '../cluster/cluster-control.ts';
+import { type AttachedCluster, type ClusterControl, hasRun, type RunControl } from '../cluster/cluster-control.ts';
 import { REPORT_PAGE_MARK, WATCH_PAGE_MARK } from '../attach/served-page-mark.ts';
 import { isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
@@ -75,7 +75,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     // The clock of a cluster that still starts does not show what the person chose.
     if (clock.busy === undefined) remember('playing', String(clock.playing), 'sessionStorage');
   });
-  const publish = (shown: ClusterControl): unknown => Object.assign(globalThis, { whitewater: shown });
+  const publish = (shown: RunControl): unknown => Object.assign(globalThis, { whitewater: shown });
   publish(control);
   playground.store.subscribe((now, before) => {
     if (now.control === before.control) return;

@@ -38,7 +38,7 @@ it('a person kills the leader, finds that in the events, branches before it, com
   await page.getByRole('tab', { name: 'Runs' }).click();
   const runs = page.getByRole('region', { name: 'Saved runs' });
   await runs.getByText(`Kill ${leader}`, { exact: true }).waitFor();
-  await runs.getByText(`without “kill ${leader}”`, { exact: true }).waitFor();
+  await runs.getByText(new RegExp(`^Branch at [\\d.]+ s: without “kill ${leader}”$`)).waitFor();
   await runs.getByRole('button', { name: 'Compare' }).last().click();
   const comparison = page.getByRole('dialog', { name: 'Compare two runs' });
   await comparison.getByText(`only the first run has the action “kill ${leader}”`).waitFor();

@@ -95,7 +95,8 @@ describe('A reload of the page', () => {
     });
     await reloadPage(page);
     expect((await getStatus(page)).clock.undoable).toEqual({ type: 'isolate', node: 'n2' });
-    await page.locator('body').press('Control+z');
+    // The inverse action, the kill of n3, and the isolation.
+    for (let step = 0; step < 3; step += 1) await page.locator('body').press('Control+z');
     await expect.poll(async () => (await getStatus(page)).cuts).toEqual([]);
     expect(await page.evaluate(() => whitewater.undo())).toEqual({ type: 'kill', node: 'n1' });
     expect((await getStatus(page)).nodes.map(({ status: running }) => running)).toEqual(Array(5).fill('up'));

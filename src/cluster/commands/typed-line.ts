@@ -61,8 +61,8 @@ function quoteRestOfLine(line: string, words: readonly Word[]): string | undefin
 }
 
 /** Parses a line of the write box, which also knows the keys and the messages in flight. */
-export function parseBoxLine(line: string, view: View, world = view.world): ParsedLine {
-  const parsed = parseTypedLine(line, (text) => parseCommandLine(text, view.world.nodes, leaderOf(view), world), {
+export function parseBoxLine(line: string, view: View): ParsedLine {
+  const parsed = parseTypedLine(line, (text) => parseCommandLine(text, view.world.nodes, leaderOf(view), view.world), {
     ownVerbs: ['delay'],
     hasKey: (key) => Object.values(view.nodes).some(({ store }) => store.has(key)),
   });

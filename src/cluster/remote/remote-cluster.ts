@@ -275,6 +275,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       replay: undefined,
       busy: undefined,
       undoable: this.undoStack.top,
+      inverse: this.undoStack.inverse,
       breakpoints: view.breakpoints,
       real: {
         address: this.#options.address,

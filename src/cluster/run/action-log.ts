@@ -24,6 +24,8 @@ export class ActionLog {
   readonly seed: number;
   readonly config: RunConfig;
   readonly undo = new UndoStack(0);
+  /** Everything that a person did, also requests and inverse actions. Going back in time needs no inverse. */
+  readonly steps = new UndoStack(0);
   readonly requestIds = new RequestIds();
   readonly #actions: RecordedAction[] = [];
   #world: World;
@@ -45,6 +47,9 @@ export class ActionLog {
 
   add({ atUs, action }: TimedAction, mark?: ActionMark): void {
     const position = this.#actions.length;
+    // An inverse can have several actions.
+    const isSameUndo = mark?.undoes !== undefined && mark.undoes === this.#actions.at(-1)?.mark?.undoes;
+    if (!isByMachine(action) && !isSameUndo) this.steps.push({ atUs, action, inverse: [], position });
     this.#actions.push(mark === undefined ? { atUs, action } : { atUs, action, mark });
     if (action.type === 'request') this.requestIds.add(action.requestId);
     const before = this.#world;
@@ -108,6 +113,10 @@ export class UndoStack {
 
   get top(): Action | undefined {
     return this.#undoables.at(-1)?.action;
+  }
+
+  get inverse(): readonly Action[] | undefined {
+    return this.#undoables.at(-1)?.inverse;
   }
 
   /** The moment before the top action, if it has no inverse. */

@@ -69,6 +69,14 @@ export abstract class ClusterBase {
   /** Only simulated clusters replay runs. */
   async endReplay(): Promise<void> {}
 
+  async takeBack(): Promise<Action | undefined> {
+    throw new ClusterError('Only a simulated cluster can go back in time.');
+  }
+
+  async redo(): Promise<Action | undefined> {
+    return undefined;
+  }
+
   /** Throws if the nodes never do that. It precedes the search for the leader, so that its reason comes first. */
   protected requireSupportFor(_type: 'transfer' | 'change-membership'): void {}
 

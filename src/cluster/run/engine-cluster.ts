@@ -155,6 +155,33 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     if (checked.remark !== undefined) this.notify('info', checked.remark);
   }
 
+  override takeBack(): Promise<Action | undefined> {
+    return this.exclusive(async () => {
+      const { actionLog, engine, replay } = this.#session;
+      const step = actionLog.steps.pop();
+      if (step === undefined) return undefined;
+      const { action, position } = step;
+      const { nowUs } = engine;
+      const later = [...actionLog.slice(position), ...(replay?.laterActions ?? [])];
+      const untilUs = Math.max(nowUs, replay?.recording.untilUs ?? 0);
+      this.#loop.redoStack.push({ action, position, later, nowUs, untilUs });
+      await this.#rebuildBefore(step);
+      return action;
+    });
+  }
+
+  override redo(): Promise<Action | undefined> {
+    return this.exclusive(async () => {
+      const redoable = this.#loop.redoStack.pop();
+      if (redoable === undefined) return undefined;
+      const { action, position, later, nowUs, untilUs } = redoable;
+      const { actionLog } = this.#session;
+      const recording = { untilUs, actions: [...actionLog.slice(0, position), ...later] };
+      await this.#loop.rebuild(actionLog.seed, actionLog.config, recording, nowUs, 'going-to-moment');
+      return action;
+    });
+  }
+
   /** Saves the clock at once, because a page that is being closed cannot wait for anything. */
   saveClock(): void {
     // The journal can belong to another run by then.
@@ -204,6 +231,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       throw new ClusterError(`This run has reached its limit of ${countOf(MAX_ACTIONS)} actions: start a new cluster.`);
     }
     if (action.type === 'request') actionLog.requestIds.requireUnused(action.requestId);
+    this.#loop.redoStack.clear();
     const left = await session.endReplay();
     if (left > 0) {
       const actions = left === 1 ? '1 recorded action' : `${left} recorded actions`;
@@ -222,17 +250,21 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     return inverse;
   }
 
+  protected async goBackBefore(undoable: Undoable): Promise<void> {
+    this.#loop.redoStack.clear();
+    await this.#rebuildBefore(undoable);
+    this.notify('info', `Undo went back to ${secondsOf(undoable.atUs)} s, because the action has no inverse.`);
+  }
+
   /** Replays the run up to the moment before the action. */
-  protected async goBackBefore({ atUs, position }: Undoable): Promise<void> {
+  async #rebuildBefore({ atUs, position }: Undoable): Promise<void> {
     const { actionLog } = this.#session;
     const actions = actionLog.slice(0, position);
     // Earlier requests are replayed, so their callers still get an outcome.
     for (const { action } of actionLog.slice(position)) {
       if (action.type === 'request') this.requests.reject(action.requestId, 'Undo went back to before the request.');
     }
-    await this.#loop.replace(actionLog.seed, actionLog.config, { untilUs: atUs, actions }, 'going-back');
-    await this.#loop.goTo(atUs, 'going-back');
-    this.notify('info', `Undo went back to ${secondsOf(atUs)} s, because the action has no inverse.`);
+    await this.#loop.rebuild(actionLog.seed, actionLog.config, { untilUs: atUs, actions }, atUs, 'going-back');
   }
 
   protected get world(): World {
@@ -268,8 +300,10 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     try {
       await this.exclusive(async () => {
         this.requests.abandon(REPLACED);
-        await loop.replace(seed ?? this.#session.actionLog.seed, config, recording);
-        if (atUs !== undefined) await loop.goTo(atUs, 'going-to-moment');
+        loop.redoStack.clear();
+        const runSeed = seed ?? this.#session.actionLog.seed;
+        if (recording === undefined || atUs === undefined) await loop.replace(runSeed, config, recording);
+        else await loop.rebuild(runSeed, config, recording, atUs, 'going-to-moment');
       });
     } finally {
       loop.pendingReplacements -= 1;

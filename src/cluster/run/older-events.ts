@@ -1,4 +1,4 @@
-import type { ClusterControl } from '../cluster-control.ts';
+import type { RunControl } from '../cluster-control.ts';
 import { replayInSlices } from './simulated-engine.ts';
 import { Simulator } from '../../sim/simulator.ts';
 import type { Run } from '../../timeline/run/run.ts';
@@ -9,7 +9,7 @@ import { countOf } from '../../base/text.ts';
 const EVENTS_AHEAD = 50_000;
 
 interface Request {
-  readonly control: ClusterControl;
+  readonly control: RunControl;
   readonly liveTimeline: Timeline;
   readonly wanted: Moment;
   /** The result of the last request for this run, which can go on. */

@@ -17,6 +17,7 @@ import { ActionLog } from './action-log.ts';
 import { FrameClock, type FrameSource } from './clock.ts';
 import { type Engine, type FastForward, type RestoredRun, type SubstituteRun, yieldToEventLoop } from './engine.ts';
 import { JournalWriter, type Recording, type RunJournal, type SavedRun } from './journal.ts';
+import { RedoStack } from './redo-stack.ts';
 import { Replay, RunSession, type SessionParts } from './run-session.ts';
 import { errorMessage } from '../../base/errors.ts';
 
@@ -68,6 +69,7 @@ export interface RunLoopOptions {
  */
 export class RunLoop {
   readonly clock: FrameClock;
+  readonly redoStack = new RedoStack();
   session: RunSession;
   /** The number of callers that want another run, so that it is not worth restoring the saved one. */
   pendingReplacements = 0;
@@ -111,6 +113,8 @@ export class RunLoop {
       progress: this.#progress,
       undoable: actionLog.undo.top,
       undoBackToUs: actionLog.undo.backToUs,
+      lastAction: actionLog.steps.top,
+      redoable: this.redoStack.top,
       breakpoints: this.breakpoints,
       ...(this.#options.program && { program: this.#options.program }),
     };
@@ -154,8 +158,14 @@ export class RunLoop {
     return share >= 1;
   }
 
+  /** Replaces the run with a recorded one, and goes to a moment of it. */
+  async rebuild(seed: number, config: RunConfig, recording: Recording, atUs: number, task: ClockTask): Promise<void> {
+    await this.replace(seed, config, recording, task);
+    await this.#goTo(atUs, task);
+  }
+
   /** Plays until a moment of a recorded run, without breakpoints. Pausing does not stop it anywhere else. */
-  async goTo(untilUs: number, task: ClockTask): Promise<void> {
+  async #goTo(untilUs: number, task: ClockTask): Promise<void> {
     this.#canPauseJump = false;
     try {
       await this.jumpTo(untilUs, task);
@@ -278,7 +288,7 @@ export class RunLoop {
   ): Promise<void> {
     await this.replace(seed, config, recording, task);
     this.#deleteDatabasesOf(saved.cluster, nodesOfRun(saved.run));
-    await this.goTo(atUs, task);
+    await this.#goTo(atUs, task);
     this.notify('info', remark);
   }
 

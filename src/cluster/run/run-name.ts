@@ -1,5 +1,4 @@
-import { describeAction } from '../../timeline/describe/describe-action.ts';
-import { describeOperation } from '../../timeline/describe/describe-message.ts';
+import { nameAction } from '../../timeline/describe/name-action.ts';
 import { describeDifferentSettings } from '../../timeline/describe/describe-settings.ts';
 import { checkRun } from '../../timeline/input/run-file.ts';
 import type { Run } from '../../timeline/run/run.ts';
@@ -22,13 +21,12 @@ export function nameRun({ seed, config, actions }: Run): string {
   const own = actions.filter(isOwn);
   const { nodes, sabotages = [] } = config;
   if (own.length === 0) return [pluralize(nodes, 'node'), `seed ${seed}`, ...sabotages].join(', ');
-  const text = own.slice(0, MAX_NAMED_ACTIONS).map(nameAction).join(', ');
+  const text = own
+    .slice(0, MAX_NAMED_ACTIONS)
+    .map(({ action }) => nameAction(action))
+    .join(', ');
   // Without their number, because the run can go on under this name.
   return capitalize(own.length > MAX_NAMED_ACTIONS ? `${text} and more` : text);
-}
-
-function nameAction({ action }: TimedAction): string {
-  return action.type === 'request' ? describeOperation(action.operation) : describeAction(action);
 }
 
 /** True if a person has done something in the run, so that its seed alone does not give it again. */
@@ -70,9 +68,9 @@ function describeDifferences(run: Run, other: Run): readonly string[] {
   const [own, others] = [run.actions.filter(isOwn), other.actions.filter(isOwn)];
   const place = own.findIndex(({ action }, at) => !isSameData(action, others[at]?.action));
   const different = own[place];
-  if (different !== undefined) return [...settings, nameAction(different)];
+  if (different !== undefined) return [...settings, nameAction(different.action)];
   const moved = own.find(({ atUs }, at) => atUs !== others[at]?.atUs);
-  return moved === undefined ? settings : [...settings, `${nameAction(moved)} at ${secondsOf(moved.atUs)} s`];
+  return moved === undefined ? settings : [...settings, `${nameAction(moved.action)} at ${secondsOf(moved.atUs)} s`];
 }
 
 function shorten(text: string, length: number): string {

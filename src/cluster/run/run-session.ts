@@ -212,6 +212,10 @@ export class Replay {
     return this.recording.actions.length - this.#next;
   }
 
+  get laterActions(): readonly RecordedAction[] {
+    return this.recording.actions.slice(this.#next);
+  }
+
   /** The moment of the next action, or Infinity. */
   get nextUs(): number {
     return this.recording.actions[this.#next]?.atUs ?? Infinity;

@@ -68,13 +68,14 @@ export class ProgramCluster extends EngineCluster {
     await this.replaceRun(seed, config, { untilUs, actions: [...earlier, ...last] }, untilUs);
   }
 
-  /** Goes back to a point of its timeline, and continues from there in place of the present run. */
-  async branch(timeline: Timeline, point: BranchPoint): Promise<void> {
+  /** Goes back to a point of its timeline, and continues from there in place of the present run. Resolves to that moment. */
+  async branch(timeline: Timeline, point: BranchPoint): Promise<number> {
     if (typeof point.change === 'object') requireSupported(point.change);
     const branch = branchFrom(await super.run(), timeline, point);
     if ('error' in branch) throw new ClusterError(branch.error);
     const { seed, config, untilUs, actions } = branch.run;
     await this.replaceRun(seed, config, { untilUs, actions }, branch.fromUs);
+    return branch.fromUs;
   }
 
   /** Everything that saves or links a run asks for it here. It would replay with our own nodes. */

@@ -4,6 +4,7 @@ import type { Run } from '../run/run.ts';
 import type { Steps } from '../view/step.ts';
 import { describeAction } from '../describe/describe-action.ts';
 import { nameMessage } from '../describe/describe-message.ts';
+import { nameAction } from '../describe/name-action.ts';
 import { describe } from '../describe/describe.ts';
 import { isSameData } from '../run/world.ts';
 import { countOf } from '../../base/text.ts';
@@ -98,17 +99,24 @@ export function isBeginningOf(run: Run, longer: Run): boolean {
   return common?.actions === run.actions.length && common.untilUs === run.untilUs;
 }
 
-/** Names a branch by what is different in it: `after n3’s vote was lost`. */
-export function nameBranch(events: Steps, { index, change }: BranchPoint): string {
-  const event = events.at(index);
-  const at = seconds(event?.atUs ?? 0);
-  if (change === undefined) return `from ${at}`;
+/**
+ * Names a branch that begins at `fromUs` by what is different in it: `Branch at 0.201 s: n3’s vote was lost`. The name stands
+ * alone, because it is also the title of a link. `purpose` is the action with which a person continues the branch.
+ */
+export function nameBranch(events: Steps, point: BranchPoint, fromUs: number, purpose?: Action): string {
+  const difference = nameDifference(events, point.index, point.change ?? purpose);
+  return `Branch at ${seconds(fromUs)}${difference === undefined ? '' : `: ${difference}`}`;
+}
+
+function nameDifference(events: Steps, index: number, change: BranchPoint['change']): string | undefined {
+  if (change === undefined) return undefined;
   if (change === 'leave-out') {
-    return event?.event.type === 'action' ? `without “${describeAction(event.event.action)}”` : `from ${at}`;
+    const event = events.at(index)?.event;
+    return event?.type === 'action' ? `without “${nameAction(event.action)}”` : undefined;
   }
-  if (change.type !== 'change-message') return `with “${describeAction(change)}” at ${at}`;
+  if (change.type !== 'change-message') return nameAction(change);
   const message = sentMessage(events, index, change.messageId);
-  return `after ${message === undefined ? 'a message' : messageOf(change.from, message)} ${fateOf(change.change)}`;
+  return `${message === undefined ? 'a message' : messageOf(change.from, message)} ${fateOf(change.change)}`;
 }
 
 /** The index of the first event in `from` to `to` that two timelines do not share; undefined if they share all. */

@@ -7,7 +7,7 @@ import { describeRegions } from './describe-regions.ts';
 import { CLIENTS } from '../run/links.ts';
 import type { View } from '../view/view.ts';
 import { entryRange, listedLinks, listedNodes, shownDelay, shownDrift } from './words.ts';
-import { countOf, listed, percent, pluralize, secondsOf } from '../../base/text.ts';
+import { countOf, listed, percent, pluralize } from '../../base/text.ts';
 
 type ActionByType = { readonly [One in Action as One['type']]: One };
 
@@ -247,9 +247,4 @@ export function describeDamage(node: NodeId, damage: DiskDamage): string {
 function nameRecord({ record, index }: Extract<DiskDamage, { readonly type: 'flip-byte' }>): string {
   if (record === 'entry') return index === undefined ? 'the last entry' : `entry ${index}`;
   return record === 'state' ? 'the term and vote' : `the ${record}`;
-}
-
-/** Names what undo does. `backToUs` is set if it goes back in time, which also discards everything after the action. */
-export function describeUndo(action: Action, backToUs: number | undefined): string {
-  return `${describeAction(action)}${backToUs === undefined ? '' : ` (back to ${secondsOf(backToUs)} s)`}`;
 }

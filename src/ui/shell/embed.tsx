@@ -46,7 +46,7 @@ export async function startEmbed(root: Root): Promise<void> {
     ...(config && { config }),
     ...(run && { recording: run }),
   });
-  const playground = wirePlayground(control, createFrameScheduler());
+  const playground = wirePlayground(control, createFrameScheduler(), { savesRuns: false });
   Object.assign(globalThis, { whitewater: control });
   if (config?.regions !== undefined) playground.actions.attempt(() => control.speed(findWatchableSpeed(config)));
   const restart = (): void =>
@@ -63,7 +63,7 @@ export async function startEmbed(root: Root): Promise<void> {
   );
   if (linked === undefined) return;
   if ('error' in linked) playground.actions.notify('problem', linked.error);
-  else playground.actions.attempt(() => showLinked(playground, linked));
+  else playground.actions.attempt(() => playground.actions.outOfSight(() => showLinked(playground, linked)));
 }
 
 function Embed({ parts, onRestart }: { readonly parts: readonly FramePart[]; readonly onRestart: () => void }) {

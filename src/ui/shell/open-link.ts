@@ -1,6 +1,6 @@
 import { errorMessage } from '../../base/errors.ts';
 import { type ClusterControl, ClusterError } from '../../cluster/cluster-control.ts';
-import { decodeLink, STORY_PREFIX } from '../../cluster/run/run-link.ts';
+import { decodeLink, type LinkedRun, STORY_PREFIX } from '../../cluster/run/run-link.ts';
 import { createWorkerCluster } from '../../cluster/workers/worker-cluster.ts';
 import { placeInAddress } from '../state/places.ts';
 import { InvariantWatcher, loadChallengeOpener, loadStoryOpener } from './registry.ts';
@@ -38,15 +38,16 @@ export async function openLink(page: WiredPlayground | StartPage): Promise<void>
   history.replaceState(history.state, '', location.pathname + location.search);
   if ('error' in linked) throw new ClusterError(linked.error);
   const title = linked.name ?? UNNAMED;
-  let playground: WiredPlayground;
-  if (typeof page === 'function') {
-    playground = page(createWorkerCluster(linked.run), title);
-    remember('link', title, 'sessionStorage');
-  } else {
-    playground = page;
-    await showBeside(page, linked.run, title);
-  }
-  remember('link-run', hash, 'sessionStorage');
+  const playground = typeof page === 'function' ? page(createWorkerCluster(linked.run), title) : page;
+  await playground.actions.outOfSight(async () => {
+    if (typeof page === 'function') remember('link', title, 'sessionStorage');
+    else await showBeside(page, linked.run, title);
+    remember('link-run', hash, 'sessionStorage');
+    await playLinked(playground, linked);
+  });
+}
+
+async function playLinked(playground: WiredPlayground, linked: LinkedRun): Promise<void> {
   const { store, actions } = playground;
   // Only a cluster that has started has a slot, to which the saved run belongs.
   await store.getState().control.status();

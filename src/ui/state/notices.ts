@@ -20,8 +20,6 @@ interface Crash {
 export type NoticeCause =
   | Exclude<ClusterNoticeCause, { readonly type: 'crash' }>
   | { readonly type: 'run' }
-  /** Ends when the cluster takes actions again. */
-  | { readonly type: 'busy' }
   /** Ends when a node leads. */
   | { readonly type: 'no-leader' }
   /** An impossible action. Ends when the action is possible, or impossible for another reason. */
@@ -133,8 +131,6 @@ function reviewNotice(notice: Notice, { liveTimeline, clock }: Playground): Noti
   switch (cause.type) {
     case 'breakpoint':
       return keepIf(!clock.playing || clock.nowUs <= cause.atUs || clock.real !== undefined);
-    case 'busy':
-      return keepIf(clock.busy !== undefined);
     case 'no-leader':
       return keepIf(leaderOf(view) === undefined);
     case 'refusal':

@@ -3,6 +3,7 @@ import { MAX_FRAME_MS } from '../../cluster/run/clock.ts';
 import { findMoment, type Moment, type Timeline } from '../../timeline/timeline.ts';
 import { stepEnd, stepStart } from '../../timeline/view/step.ts';
 import type { FoundMoment, OlderEvents } from '../../cluster/run/older-events.ts';
+import type { InputQueue } from './input-queue.ts';
 import { findJump } from './jumps.ts';
 import type { Playback, PlaybackActions, Playground, PlaygroundActions, PlaygroundStore } from './store.ts';
 
@@ -176,6 +177,29 @@ export function createPlayback(
       if (playback?.isPlaying !== true || replayedShare !== undefined || elapsedMs <= 0) return;
       playTo(shownUs + Math.max(1, Math.round(elapsedMs * 1_000 * playback.speed)), playback);
     },
+  };
+}
+
+/** Lets the controls of the clock wait while a run is rebuilt, because they are meant for the result. */
+export function queuePlayback(
+  { rewind, playback, playFrame }: PlaybackControl,
+  queue: InputQueue,
+  attempt: PlaygroundActions['attempt'],
+): PlaybackControl {
+  const inTurn = (input: () => void): void => attempt(() => queue.take(async () => input()));
+  return {
+    rewind: (cursor) => queue.move(() => rewind(cursor)),
+    playback: {
+      play: () => inTurn(playback.play),
+      pause: () => inTurn(playback.pause),
+      step: (direction) => inTurn(() => playback.step(direction)),
+      setSpeed: (speed) => inTurn(() => playback.setSpeed(speed)),
+      jump: (kind, direction) => inTurn(() => playback.jump(kind, direction)),
+      goTo: (atUs) => queue.move(() => playback.goTo(atUs)),
+      watch: (stretch) => queue.move(() => playback.watch(stretch)),
+      stopReplay: playback.stopReplay,
+    },
+    playFrame: (frameMs) => (queue.isHeld ? undefined : playFrame(frameMs)),
   };
 }
 

@@ -1,18 +1,22 @@
 import {
   type AttachedCluster,
   type ClockStatus,
+  type ClockTask,
   type ClusterControl,
   type ClusterUpdate,
   isSimulated,
   loadChunk,
 } from '../../cluster/cluster-control.ts';
+import type { Action } from '../../timeline/run/action.ts';
 import { defaultRunConfig } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { changeWorld } from '../../timeline/run/world.ts';
+import { createChangeGate, type GateOptions, RealPastError } from './change-gate.ts';
 import { ClusterConnection } from './cluster-connection.ts';
 import type { PlaygroundContextValue } from './hooks.ts';
+import { InputQueue } from './input-queue.ts';
 import { adaptToPlace, openPlaceOf } from './places.ts';
-import { createPlayback, withView } from './playback.ts';
+import { createPlayback, queuePlayback, withView } from './playback.ts';
 import type { SavedRuns } from './runs/saved-runs.ts';
 import {
   createPanelStore,
@@ -27,6 +31,8 @@ import type { FrameScheduler } from './frame-scheduler.ts';
 
 /** The interval of redraws while the cluster catches up, in real milliseconds. A redraw takes longer than a step. */
 const PROGRESS_INTERVAL_MS = 200;
+
+const rebuildingTasks: ReadonlySet<ClockTask | undefined> = new Set(['restoring', 'going-to-moment', 'going-back']);
 
 const initialClock: ClockStatus = {
   nowUs: 0,
@@ -49,13 +55,15 @@ interface PlaygroundOptions {
   /** Its title, if it is a run beside the page's own cluster. */
   readonly opened?: string | undefined;
   readonly createOwn?: () => ClusterControl;
+  /** False if a branch replaces the run before it without saving that. */
+  readonly savesRuns?: boolean;
 }
 
 /** Connects a cluster to a store. Collects updates until the next animation frame, so that the screen is drawn once. */
 export function wirePlayground(
   control: ClusterControl,
   scheduler: FrameScheduler,
-  { real, opened, createOwn }: PlaygroundOptions = {},
+  { real, opened, createOwn, savesRuns = true }: PlaygroundOptions = {},
 ): WiredPlayground {
   const timeline = new Timeline(defaultRunConfig);
   const store = createPlaygroundStore({
@@ -80,16 +88,29 @@ export function wirePlayground(
   const panels = createPanelStore(store);
   const board = new NoticeBoard(store);
   const { show, onShow } = createRequests();
+  const queue = new InputQueue(() => updates.publishNow());
+  let shown = control;
   const clusters = new ClusterConnection({
     present: real !== undefined ? { real } : opened === undefined ? { own: control } : { file: control },
     createOwn,
     show: (next, title) => {
+      // Input that waits for the former cluster must not continue half way through the switch.
+      const release = queue.hold();
       unsubscribe();
+      shown = next;
       unsubscribe = next.subscribe(updates.take);
-      updates.publishNow({ control: next, opened: title });
+      updates.switchTo({ control: next, opened: title });
+      release();
+      if (queue.isHeld) updates.publishEmpty();
     },
   });
-  const { playFrame, ...storeActions } = createActions(store, board, { clusters, show });
+  const { playFrame, ...storeActions } = createActions(store, board, {
+    clusters,
+    show,
+    queue,
+    savesRuns,
+    cluster: () => shown,
+  });
   const actions: PlaygroundActions = {
     ...storeActions,
     clusters,
@@ -99,7 +120,7 @@ export function wirePlayground(
       show('client');
     },
   };
-  const updates = collectUpdates(store, board);
+  const updates = collectUpdates(store, queue, board);
   const stopPublishing = scheduler.add('read', updates.publish);
   const stopPlaying = scheduler.add('read', playFrame);
   let unsubscribe = control.subscribe(updates.take);
@@ -143,19 +164,28 @@ function createRequests(): Pick<PlaygroundActions, 'show'> & Pick<PlaygroundCont
   };
 }
 
-/** Collects the updates of the cluster between two frames. */
-function collectUpdates(store: PlaygroundStore, board: NoticeBoard) {
+/** Collects the updates of the cluster between two frames, and all updates while a run is rebuilt. */
+function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: NoticeBoard) {
   let next: Partial<Playground> | undefined;
   let { revision } = store.getState();
   let publishedMs = -Infinity;
-  const publishNow = (changes?: Pick<Playground, 'control' | 'opened'>): void => {
-    const update = { ...store.getState(), ...next, ...changes, revision };
+  let release: (() => void) | undefined;
+  const publishNow = (): void => {
+    const update = { ...store.getState(), ...next, revision };
     next = undefined;
     store.setState(withView(update));
     board.review();
   };
   return {
     publishNow,
+    switchTo(cluster: Pick<Playground, 'control' | 'opened'>): void {
+      next = { ...next, ...cluster };
+    },
+    /** Shows another cluster without its timeline, which is about to be replayed. */
+    publishEmpty(): void {
+      const { config } = { ...store.getState(), ...next };
+      store.setState(withView({ ...store.getState(), ...next, liveTimeline: new Timeline(config), revision }));
+    },
     take: (update: ClusterUpdate): void => {
       if (update.type === 'notice') {
         board.notify(update.level, update.message, undefined, update.cause);
@@ -171,12 +201,23 @@ function collectUpdates(store: PlaygroundStore, board: NoticeBoard) {
         next = { ...next, cursor: undefined, marked: undefined, replayedShare: undefined, selection: undefined };
       }
       if (update.type === 'started' || (update.type === 'events' && update.events.length > 0)) revision += 1;
+      // Also when a script has asked for it.
+      if (rebuildingTasks.has(update.clock.task)) release ??= queue.hold();
+      else if (release !== undefined) {
+        const end = release;
+        release = undefined;
+        end();
+      }
     },
     publish: (frameMs: number): void => {
       if (next === undefined) return;
       if (next.clock?.progress !== undefined && frameMs - publishedMs < PROGRESS_INTERVAL_MS) return;
       publishedMs = frameMs;
-      publishNow();
+      if (!queue.isHeld) return publishNow();
+      const { clock } = store.getState();
+      const { busy, task, progress } = next.clock ?? clock;
+      if (busy === clock.busy && progress === clock.progress) return;
+      store.setState({ clock: { ...clock, busy, task, progress } });
     },
   };
 }
@@ -184,26 +225,36 @@ function collectUpdates(store: PlaygroundStore, board: NoticeBoard) {
 function createActions(
   store: PlaygroundStore,
   board: NoticeBoard,
-  { clusters, show }: Pick<PlaygroundActions, 'clusters' | 'show'>,
+  { clusters, show, ...options }: Pick<PlaygroundActions, 'clusters' | 'show'> & Omit<GateOptions, 'store' | 'actions'>,
 ): Omit<PlaygroundActions, 'clusters' | 'show' | 'draft'> & { readonly playFrame: (frameMs: number) => void } {
   const { notify, fail, dismiss } = board;
   const attempt: PlaygroundActions['attempt'] = (work) => {
     try {
-      work().catch(fail);
+      work().catch((error: unknown) => error instanceof RealPastError || fail(error));
     } catch (error) {
       fail(error);
     }
   };
-  const { rewind, playback, playFrame } = createPlayback(store, { attempt, notify });
+  const { queue } = options;
+  const { rewind, playback, playFrame } = queuePlayback(createPlayback(store, { attempt, notify }), queue, attempt);
+  const gate = createChangeGate({ ...options, store, actions: { notify, rewind, clusters, show } });
   const loadSavedRuns = async (): Promise<SavedRuns> => {
     const { savedRunsOf } = await loadChunk(import('./runs/saved-runs.ts'));
     return savedRunsOf(store, { notify, clusters, show });
   };
-  const branch: PlaygroundActions['branch'] = (point) =>
-    attempt(async () => {
-      if (store.getState().clock.program === undefined) return (await loadSavedRuns()).branch(point);
-      return (await loadChunk(import('./runs/program.ts'))).branchProgram(store, { notify }, point);
-    });
+  const branch: PlaygroundActions['branch'] = (point) => attempt(() => gate.branch(point));
+  const perform = async (control: ClusterControl, action: Action): Promise<void> => {
+    const { clock, config, shownUs, view } = store.getState();
+    await control.act(action);
+    if (action.type !== 'split') {
+      const { timingWarningAfter } = await loadChunk(import('../../timeline/analysis/timing-warnings.ts'));
+      const warning = clock.program === undefined ? timingWarningAfter(view, config, action) : undefined;
+      if (warning !== undefined) notify('info', warning);
+      return;
+    }
+    const { cuts } = changeWorld(view.world, action, shownUs);
+    if ([...view.world.cuts].some((link) => !cuts.has(link))) notify('info', 'The split replaces the earlier cuts.');
+  };
   return {
     playFrame,
     notify,
@@ -212,44 +263,20 @@ function createActions(
     playback,
     branch,
     replaceRun: async (work, recorded) => (await loadSavedRuns()).replace(work, recorded),
+    change: gate.change,
+    outOfSight: (work) => queue.during(work),
+    whenShown: (work) => queue.take(work),
     act(action) {
-      const { control, cursor, clock, config, shownUs, view } = store.getState();
-      // It would wait, and then happen to a cluster that the person has not seen.
-      if (clock.busy !== undefined) {
-        notify(
-          'info',
-          `This was not done, because the cluster is ${clock.busy}. Try again when it is there.`,
-          undefined,
-          { type: 'busy' },
-        );
-        return;
-      }
-      if (cursor !== undefined && isSimulated(clock)) {
+      const { cursor, clock, shownUs } = store.getState();
+      // The fate of a message is decided when it is sent, so that branch begins earlier.
+      if (action.type === 'change-message' && cursor !== undefined && isSimulated(clock)) {
         branch({ index: cursor, atUs: shownUs, change: action });
         return;
       }
-      rewind(undefined);
-      attempt(async () => {
-        await control.act(action);
-        if (action.type !== 'split') {
-          const { timingWarningAfter } = await loadChunk(import('../../timeline/analysis/timing-warnings.ts'));
-          const warning = clock.program === undefined ? timingWarningAfter(view, config, action) : undefined;
-          if (warning !== undefined) notify('info', warning);
-          return;
-        }
-        const { cuts } = changeWorld(view.world, action, shownUs);
-        if ([...view.world.cuts].some((link) => !cuts.has(link))) {
-          notify('info', 'The split replaces the earlier cuts.');
-        }
-      });
+      attempt(() => gate.change({ type: 'action', action }, (control) => perform(control, action)));
     },
-    undo() {
-      attempt(async () => {
-        const { challenge, control } = store.getState();
-        const undone = await (challenge ?? control).undo();
-        if (undone === undefined) notify('info', 'There is nothing to undo.');
-      });
-    },
+    undo: () => attempt(gate.undo),
+    redo: () => attempt(gate.redo),
     select: (selection) => store.setState({ selection }),
     dismiss,
   };

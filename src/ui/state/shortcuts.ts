@@ -3,18 +3,25 @@ import { useActions } from './hooks.ts';
 import { placeInAddress } from './places.ts';
 import type { JumpKind } from './store.ts';
 
-/** Undoes with Ctrl-Z or Cmd-Z, and lists the keys with a question mark, except in a text field. */
+function historyKeyOf({ ctrlKey, metaKey, shiftKey, altKey, key }: KeyboardEvent): 'undo' | 'redo' | undefined {
+  // AltGr counts as Ctrl and Alt, and Cmd-Y opens the browser's history.
+  if (altKey) return undefined;
+  if (key.toLowerCase() === 'z' && (ctrlKey || metaKey)) return shiftKey ? 'redo' : 'undo';
+  return key.toLowerCase() === 'y' && ctrlKey && !shiftKey ? 'redo' : undefined;
+}
+
+/** Undoes with Ctrl/Cmd-Z, redoes with Shift or Ctrl-Y, and lists the keys with a question mark, except in a text field. */
 export function useShortcuts(): void {
   const actions = useActions();
   useEffect(() => {
     const listen = (event: KeyboardEvent): void => {
-      const isUndo = (event.ctrlKey || event.metaKey) && !event.shiftKey && event.key.toLowerCase() === 'z';
-      if (!isUndo && event.key !== '?') return;
+      const historyKey = historyKeyOf(event);
+      if (historyKey === undefined && event.key !== '?') return;
       if (event.target instanceof Element && event.target.closest(TYPING) !== null) return;
       event.preventDefault();
-      if (!isUndo) actions.show('help');
+      if (historyKey === undefined) actions.show('help');
       // Elsewhere the person would not see what is undone.
-      else if (placeInAddress() === 'play') actions.undo();
+      else if (placeInAddress() === 'play') actions[historyKey]();
     };
     addEventListener('keydown', listen);
     return () => removeEventListener('keydown', listen);
@@ -80,5 +87,5 @@ export function useClockKeys(togglePlaying: () => void): void {
 
 /** Returns a shortcut as this system writes it: `⌘K` or `Ctrl K`. */
 export function commandKey(letter: string): string {
-  return /Mac|iPhone|iPad/.test(navigator.userAgent) ? `⌘${letter}` : `Ctrl ${letter}`;
+  return /Mac|iPhone|iPad/.test(navigator.userAgent) ? `⌘${letter.replace('Shift ', '⇧')}` : `Ctrl ${letter}`;
 }

@@ -1,6 +1,7 @@
 import type { TimeUnit } from '../../check/traces/trace.ts';
 import { createStore } from 'zustand/vanilla';
-import type { ClockStatus, ClusterControl, ClusterSwitcher } from '../../cluster/cluster-control.ts';
+import type { ClockStatus, ClusterControl, ClusterSwitcher, RunControl } from '../../cluster/cluster-control.ts';
+import type { Command } from '../../cluster/commands/command.ts';
 import type { Target } from '../../learn/stories/picture.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action, DirectedLink } from '../../timeline/run/action.ts';
@@ -44,7 +45,8 @@ export interface ShownChallenge {
  * `view` is the fold up to the moment shown: the live end, or just after the event at `cursor`.
  */
 export interface Playground {
-  readonly control: ClusterControl;
+  /** It cannot act on the cluster, so that no action misses {@link PlaygroundActions.change}. */
+  readonly control: RunControl;
   /** The title of a run that is shown beside the page's own cluster. */
   readonly opened?: string | undefined;
   readonly challenge?: ShownChallenge | undefined;
@@ -152,9 +154,20 @@ function isOnlyLater(next: Playground, shown: Playground): boolean {
 export interface PlaygroundActions {
   /** Switches to another cluster. Unlike all else here it rejects, so that the caller can show the reason. */
   readonly clusters: ClusterSwitcher;
-  /** Performs an action at the moment shown. In the past of a simulated cluster it is the first action of a branch. */
+  /**
+   * The only way to act on the cluster: does the work of a command at the moment shown. In the past of a simulated cluster a
+   * branch starts first, and a real cluster offers to return to the present. Rejects as the work does.
+   */
+  readonly change: <Result>(command: Command, work: (control: ClusterControl) => Promise<Result>) => Promise<Result>;
+  /** A {@link change} with one action. */
   readonly act: (action: Action) => void;
+  /** Goes back to the moment before the last action. On a real cluster it performs the inverse action. */
   readonly undo: () => void;
+  readonly redo: () => void;
+  /** Does work that rebuilds a run. The picture stays meanwhile, and input waits. Rejects as the work does. */
+  readonly outOfSight: <Result>(work: () => Promise<Result>) => Promise<Result>;
+  /** Starts the work when no run is being rebuilt, after the input that waits. */
+  readonly whenShown: <Result>(work: () => Promise<Result>) => Promise<Result>;
   /** Begins a new run that is the same as the present one up to that point. The present run is saved, unless it is that of a program. */
   readonly branch: (point: BranchPoint) => void;
   /**

@@ -53,7 +53,7 @@ it('says in one sentence how a branch with a lost vote differs from its parent',
     index,
     change: { type: 'change-message', messageId, from: vote.actor, to, change: { type: 'drop' } },
   };
-  expect(nameBranch(events, point)).toBe(`after ${vote.actor}’s vote was lost`);
+  expect(nameBranch(events, point, 201_000)).toBe(`Branch at 0.201 s: ${vote.actor}’s vote was lost`);
   const seconds = ((vote.atUs + 1) / 1e6).toFixed(3);
   expect(compare(point)).toBe(
     `From ${seconds} s on they differ: ${to} received ${vote.actor}’s vote in the first run; it was lost in the second.`,
@@ -62,7 +62,7 @@ it('says in one sentence how a branch with a lost vote differs from its parent',
 
 it('names an action that only one of two runs has', () => {
   const index = find(({ event }) => event.type === 'action');
-  expect(nameBranch(events, { index, change: 'leave-out' })).toBe('without “kill n2”');
+  expect(nameBranch(events, { index, change: 'leave-out' }, 2_628_000)).toBe('Branch at 2.628 s: without “kill n2”');
   expect(compare({ index, change: 'leave-out' })).toBe(
     'From 0.800 s on they differ: only the first run has the action “kill n2”.',
   );

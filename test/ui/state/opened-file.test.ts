@@ -65,9 +65,9 @@ describe('An opened file', () => {
   });
 
   it('refuses every change with a reason', async () => {
-    const { open, store } = await start();
+    const { open, actions } = await start();
     await open('my-lab.ndjson', trace);
-    const { control } = store.getState();
+    const control = await actions.change({ type: 'undo' }, async (shown) => shown);
     const changes = [
       control.kill('n1'),
       control.set('x', '1'),

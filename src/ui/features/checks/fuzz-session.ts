@@ -1,6 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import { errorMessage } from '../../../base/errors.ts';
-import type { ClusterControl } from '../../../cluster/cluster-control.ts';
+import type { RunControl } from '../../../cluster/cluster-control.ts';
 import {
   type Counterexample,
   fuzzInWorker,
@@ -58,7 +58,7 @@ export function stopFuzzing(): void {
 
 /** Replays the reduced run, and pauses just after the event that shows the failure. */
 export async function replayCounterexample(
-  control: ClusterControl,
+  control: RunControl,
   actions: PlaygroundActions,
   { shrunk: { run, failure } }: Counterexample,
 ): Promise<void> {

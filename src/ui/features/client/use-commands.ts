@@ -48,11 +48,11 @@ export function useCommands(onRun: (command: Command) => void): Commands {
         const index = command.atUs === undefined ? cursor : timeline.indexAt(command.atUs);
         return actions.branch({ index: index ?? timeline.length - 1 });
       }
-      // A command acts on the present cluster, so the screen returns to it.
-      if (command.type !== 'pause' && command.type !== 'speed') actions.rewind(undefined);
+      // These let the present cluster go on, so the screen returns to it.
+      if (command.type === 'play' || command.type === 'step') actions.rewind(undefined);
       else if (store.getState().cursor !== undefined) {
         if (command.type === 'speed') actions.playback.setSpeed(command.timesRealTime);
-        else actions.playback.pause();
+        else if (command.type === 'pause') actions.playback.pause();
       }
       runOnPage(store.getState(), actions, command).then(
         (text) => say({ tone: 'info', text, command }),
@@ -63,8 +63,8 @@ export function useCommands(onRun: (command: Command) => void): Commands {
   );
 
   const runLine = (line: string): boolean => {
-    const { view, liveTimeline } = store.getState();
-    const parsed = parseBoxLine(line, view, liveTimeline.view.world);
+    const { view } = store.getState();
+    const parsed = parseBoxLine(line, view);
     latest.current += 1;
     const mine = latest.current;
     setAnswer('error' in parsed ? { tone: 'problem', text: parsed.error } : undefined);

@@ -1,27 +1,36 @@
-import { Undo2 } from 'lucide-react';
-import { describeUndo } from '../../../timeline/describe/describe-action.ts';
+import { Redo2, Undo2 } from 'lucide-react';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { commandKey } from '../../state/shortcuts.ts';
-import { Button } from '../../widgets/button.tsx';
+import { describeRedo, describeUndo } from '../../state/undo-labels.ts';
+import { Button, IconButton } from '../../widgets/button.tsx';
 
-/** Undoes the last action, and names it. Absent while there is nothing to undo. */
+/** Undo, which names its action, and Redo. Each is absent while it has nothing to do. */
 export function UndoButton() {
   const actions = useActions();
-  const name = usePlayground(({ clock, challenge }) =>
-    challenge === undefined
-      ? clock.undoable && describeUndo(clock.undoable, clock.undoBackToUs)
-      : challenge.lastMove && 'move',
-  );
-  if (name === undefined) return null;
+  const undo = usePlayground(describeUndo);
+  const redo = usePlayground(describeRedo);
   return (
-    <Button
-      look="quiet"
-      className="undo"
-      icon={Undo2}
-      title={`Undo ${name} (${commandKey('Z')})`}
-      onClick={actions.undo}
-    >
-      <span className="one-line clock-word">{`Undo ${name}`}</span>
-    </Button>
+    <>
+      {undo !== undefined && (
+        <Button
+          look="quiet"
+          className="undo"
+          icon={Undo2}
+          title={`${undo} (${commandKey('Z')})`}
+          onClick={actions.undo}
+        >
+          <span className="one-line clock-word">{undo}</span>
+        </Button>
+      )}
+      {redo !== undefined && (
+        <IconButton
+          className="redo"
+          icon={Redo2}
+          label={redo}
+          title={`${redo} (${commandKey('Shift Z')})`}
+          onClick={actions.redo}
+        />
+      )}
+    </>
   );
 }

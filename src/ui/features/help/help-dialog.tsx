@@ -22,6 +22,7 @@ const pageKeys: readonly (readonly [key: string, effect: string])[] = [
   ['Shift', 'With these letters: show the previous one'],
   [commandKey('K'), 'Find an action by name'],
   [commandKey('Z'), 'Undo'],
+  [commandKey('Shift Z'), 'Redo; also with Ctrl Y'],
   ['Esc', 'Close a menu, or return to live from the event list'],
   ['Arrow keys', 'Move between nodes, entries, keys or events'],
   ['Enter', 'Show the actions on the focused node'],

@@ -63,15 +63,17 @@ export function Invitation({ scene }: { readonly scene: Scene }) {
   const [step, node] = offered.split(' ') as [Step, string];
   const { title, hint, Icon } = texts[step];
   const accept = (): void => {
-    const { control, view, clock } = store.getState();
+    const { view, clock } = store.getState();
     if (step === 'learn') {
       setDone(steps);
       openPlace('learn');
       return;
     }
-    if (step === 'write') actions.attempt(() => control.set('x', '5'));
-    else actions.act(step === 'split' ? { type: 'split', groups: halves(view) } : { type: step, node });
-    if (!clock.playing) actions.attempt(() => control.play());
+    if (step === 'write') {
+      const operation = { type: 'set', key: 'x', value: '5' } as const;
+      actions.attempt(() => actions.change({ type: 'operation', operation }, (cluster) => cluster.set('x', '5')));
+    } else actions.act(step === 'split' ? { type: 'split', groups: halves(view) } : { type: step, node });
+    if (!clock.playing) actions.playback.play();
   };
   const place = scene.places.get(node);
   const line = step === 'split' ? lineAcross(scene, halves(store.getState().view)[0] ?? []) : undefined;

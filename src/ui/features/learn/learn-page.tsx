@@ -84,10 +84,12 @@ function PageStory({ chapterId, hasCluster = true, ending, ...screen }: PageStor
     const story = parseStory(screen.yaml);
     const { run } = playStory(story);
     openPlace('play');
-    const control = await showBeside({ store, actions }, run, story.title);
-    await control.advanceTo(run.untilUs / 1_000);
-    await control.endReplay();
-    await control.play();
+    await actions.outOfSight(async () => {
+      const control = await showBeside({ store, actions }, run, story.title);
+      await control.advanceTo(run.untilUs / 1_000);
+      await control.endReplay();
+      await control.play();
+    });
   };
   return (
     <>

@@ -60,7 +60,7 @@ function playFile(yaml: string): PlayedFile | { readonly error: string } {
 function startStory({ story, played }: PlayedFile, bookmark: Bookmark): RunningStory {
   const { seed, config } = story;
   const control = createSimulatedCluster({ seed, config, recording: played.run, frames: pageFrames, playing: false });
-  const playground = wirePlayground(control, createFrameScheduler());
+  const playground = wirePlayground(control, createFrameScheduler(), { savesRuns: false });
   const report = (error: unknown): void => playground.actions.notify('problem', errorMessage(error));
   return { playground, session: new StorySession({ story, played }, control, bookmark, report) };
 }

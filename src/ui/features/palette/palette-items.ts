@@ -9,7 +9,6 @@ import {
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { parseCommandLine } from '../../../cluster/commands/parse.ts';
-import { describeUndo } from '../../../timeline/describe/describe-action.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
@@ -30,6 +29,7 @@ import { addInTurn } from '../../views/actions/addition-queue.ts';
 import { addNodeItems, leaveJointAction, nodeActions } from '../../views/actions/action-list.ts';
 import { type ActionItem, clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
 import { chooseTheme, themeChoices } from '../../widgets/theme.ts';
+import { describeRedo, describeUndo } from '../../state/undo-labels.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
 import { listRegionCommands } from './region-commands.ts';
 
@@ -112,11 +112,12 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
 ];
 
 /** Lists every action by name, the most frequent first. */
-export function paletteItems({ view, clock, cursor, timeline, playback, opened }: Playground): readonly PaletteItem[] {
-  const { real, file, program, undoable } = clock;
+export function paletteItems(playground: Playground): readonly PaletteItem[] {
+  const { view, clock, cursor, timeline, playback, opened } = playground;
+  const { real, file, program } = clock;
   const noLoad = program && ONLY_WRITES;
   const noRun = program ? NO_PROGRAM_RUN : (real ?? file) && 'Only simulated clusters can be played again.';
-  const undo = undoable === undefined ? 'Undo' : `Undo: ${describeUndo(undoable, clock.undoBackToUs)}`;
+  const [undo, redo] = [describeUndo(playground), describeRedo(playground)];
   return [
     (playback?.isPlaying ?? clock.playing)
       ? playbackItem('Pause', ({ pause }) => pause())
@@ -142,7 +143,19 @@ export function paletteItems({ view, clock, cursor, timeline, playback, opened }
       },
       reason: cursor === undefined ? 'First choose an earlier moment.' : undefined,
     },
-    commandItem('Run', undo, { type: 'undo' }, undoable === undefined ? 'There is nothing to undo.' : undefined),
+    {
+      // A person searches for the word, which the button of a real cluster lacks.
+      label: undo === undefined ? 'Undo' : real === undefined ? undo : `Undo: ${undo}`,
+      group: 'Run',
+      run: ({ actions }) => actions.undo(),
+      reason: undo === undefined ? 'There is nothing to undo.' : undefined,
+    },
+    {
+      label: redo ?? 'Redo',
+      group: 'Run',
+      run: ({ actions }) => actions.redo(),
+      reason: redo === undefined ? 'There is nothing to redo.' : undefined,
+    },
     ...withLimits(clusterActions(view), clock).map((item) => actionItem('Network', item.label, item)),
     view.world.load === undefined
       ? commandItem(
@@ -261,7 +274,7 @@ function playbackItem(label: string, act: (playback: PlaybackActions) => void, r
 
 function commandItem(group: string, label: string, command: Command, reason?: string): PaletteItem {
   const run = ({ store, actions }: Page): void => {
-    actions.rewind(undefined);
+    if (command.type === 'play' || command.type === 'step') actions.rewind(undefined);
     const perform = async (): Promise<void> => {
       const answer = await runOnPage(store.getState(), actions, command);
       if (['operation', 'undo', 'reset'].includes(command.type)) actions.notify('info', answer);

@@ -2,7 +2,7 @@ import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { errorMessage } from '../../../base/errors.ts';
 import { byteCount, pluralize } from '../../../base/text.ts';
-import { type ClusterControl, hasRun, loadChunk } from '../../../cluster/cluster-control.ts';
+import { type RunControl, hasRun, loadChunk } from '../../../cluster/cluster-control.ts';
 import { download } from '../../widgets/download.ts';
 import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
@@ -13,7 +13,7 @@ interface Recording {
   readonly size: string;
 }
 
-async function record(control: ClusterControl): Promise<Recording> {
+async function record(control: RunControl): Promise<Recording> {
   const run = await control.run();
   const { recordStory } = await loadChunk(import('../../../learn/stories/record-story.ts'));
   const { yaml, steps } = await recordStory(run);

@@ -1,4 +1,4 @@
-import { type ClusterControl, ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
+import { type RunControl, ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
 import type { TimeUnit } from '../../../check/traces/trace.ts';
 import { formatRun } from '../../../timeline/input/run-file.ts';
 import { download } from '../../widgets/download.ts';
@@ -48,7 +48,7 @@ export async function openSample(store: PlaygroundStore, path: string, actions: 
 }
 
 /** Saves the run as a file that {@link openFile} replays. Resolves to the name of the file. */
-export async function saveRun(control: ClusterControl): Promise<string> {
+export async function saveRun(control: RunControl): Promise<string> {
   const run = await control.run();
   const name = `whitewater-${run.seed}.run.json`;
   download(name, 'application/json', [formatRun(run)]);

@@ -12,16 +12,23 @@ import type { PlaygroundContextValue } from '../hooks.ts';
 
 type SavingActions = Parameters<typeof savedRunsOf>[1];
 
-/** Plays the run that the page has just opened to the moment of the link, or from its start if the link has none. */
+/** This panel lists the runs in the sender's browser, so the reader of a link gets the logs in its place. */
+const OWN_PANEL = 'runs';
+
+function isFirst(id: string, place: number, ids: readonly string[]): boolean {
+  return ids.indexOf(id) === place;
+}
+
+/** Plays the run that the page has just opened to the moment of the link, or from its start if the link has none. Call it out of sight. */
 export async function showLinked(
   { store, actions }: Pick<PlaygroundContextValue, 'store' | 'actions'>,
   { run, remark, moment, panels, maximized, stage }: LinkedRun,
 ): Promise<void> {
   const { control } = store.getState();
   store.setState({
-    maximized,
+    maximized: maximized === OWN_PANEL ? undefined : maximized,
     stageChoice: stage && { view: stage, placement: placementOf(run.config) },
-    ...(panels !== undefined && { panels }),
+    ...(panels !== undefined && { panels: panels.map((id) => (id === OWN_PANEL ? 'logs' : id)).filter(isFirst) }),
   });
   if (remark !== undefined) actions.notify('info', remark);
   if (moment === undefined) {
@@ -41,7 +48,6 @@ export async function showLinked(
   const timeline = presentRunOf(control)?.timeline;
   if (timeline === undefined || moment.atUs >= run.untilUs) return;
   const cursor = timeline.indexAt(moment.atUs) - (moment.back ?? 0);
-  await waitFor(store, (now) => !isShown() || now.liveTimeline === timeline);
   if (!isShown()) return;
   if (cursor < timeline.first) actions.playback.goTo(moment.atUs);
   else if (cursor < timeline.length - 1) actions.rewind(cursor);

@@ -1,11 +1,10 @@
 import { type PlayedProgram, ProgramCluster } from '../../../exam/browser/program-cluster.ts';
 import { pageFrames } from '../../../cluster/run/clock.ts';
-import { type BranchPoint, nameBranch } from '../../../timeline/analysis/branch.ts';
+import type { BranchPoint } from '../../../timeline/analysis/branch.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import { openPlace } from '../places.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { leaveLink } from './links.ts';
-import { presentRunOf } from './saved-runs.ts';
 
 interface PlayProgramOptions extends PlayedProgram {
   /** A run of the exam, and the moment at which the person takes over. The clock stays paused there. */
@@ -31,16 +30,9 @@ export async function playProgram(
   }
 }
 
-/** Continues the shown program from an earlier point. Its runs are not saved, so the branch replaces the present one. */
-export async function branchProgram(
-  store: PlaygroundStore,
-  { notify }: Pick<PlaygroundActions, 'notify'>,
-  point: BranchPoint,
-): Promise<void> {
+/** Replaces the run of the shown program with a branch, because its runs are not saved. Resolves to the moment of the branch. */
+export function branchProgram(store: PlaygroundStore, point: BranchPoint): Promise<number> {
   const { control, timeline } = store.getState();
-  // After a second click the first branch is there already.
-  if (!(control instanceof ProgramCluster) || presentRunOf(control)?.timeline !== timeline) return;
-  await control.branch(timeline, point);
-  await control.play();
-  notify('info', `New branch: ${nameBranch(timeline, point)}. It replaces the run before it.`);
+  if (!(control instanceof ProgramCluster)) throw new Error('The page shows no program.');
+  return control.branch(timeline, point);
 }

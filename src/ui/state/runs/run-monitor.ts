@@ -1,5 +1,6 @@
 import { RunChecker } from '../../../check/run-checker.ts';
-import type { ClusterControl, ClusterUpdate } from '../../../cluster/cluster-control.ts';
+import type { RunControl, ClusterUpdate } from '../../../cluster/cluster-control.ts';
+import { isSameData } from '../../../timeline/run/world.ts';
 import type { PlaygroundActions } from '../store.ts';
 import type { FrameScheduler } from '../frame-scheduler.ts';
 
@@ -10,7 +11,7 @@ const INTERVAL_MS = 250;
 
 interface RunMonitorOptions {
   /** The cluster shown first; see {@link RunMonitor.watch}. */
-  readonly control: ClusterControl;
+  readonly control: RunControl;
   readonly actions: Pick<PlaygroundActions, 'attempt' | 'show' | 'rewind'>;
   readonly scheduler: FrameScheduler;
   readonly wallMs: () => number;
@@ -25,12 +26,14 @@ interface RunMonitorOptions {
 export class RunMonitor {
   readonly #options: RunMonitorOptions;
   readonly #listeners = new Set<() => void>();
-  #control: ClusterControl | undefined;
+  #control: RunControl | undefined;
   #unsubscribe: () => void = () => undefined;
   #run: RunChecker | undefined;
   #hasReported = false;
   /** The index of the violating event, until the clock has stopped. */
   #toShow: number | undefined;
+  /** The violation that was reported last. A branch or an undo replays it, and must not stop there again. */
+  #reported: unknown;
   #isPlaying = false;
   #publishedMs = -Infinity;
   #revision = 0;
@@ -42,7 +45,7 @@ export class RunMonitor {
   }
 
   /** Switches to another cluster: a page can attach to a real one, and return to its own. */
-  watch(control: ClusterControl): void {
+  watch(control: RunControl): void {
     if (control === this.#control) return;
     this.#unsubscribe();
     this.#control = control;
@@ -78,6 +81,7 @@ export class RunMonitor {
     if (update.type === 'started') {
       this.#run = new RunChecker(update.timeline, update.config, update.clock);
       this.#hasReported = false;
+      if (update.clock.task === undefined) this.#reported = undefined;
       this.#toShow = undefined;
       this.#publish();
     } else if (update.type === 'events') {
@@ -110,7 +114,10 @@ export class RunMonitor {
     const control = this.#control;
     if (control === undefined || this.#hasReported || !this.#hasFoundViolation) return;
     this.#hasReported = true;
-    if (this.#options.isQuiet?.() === true) return;
+    const { violation, culprit } = this.#run?.report ?? {};
+    const isKnown = isSameData(violation ?? culprit, this.#reported) && this.#reported !== undefined;
+    this.#reported = violation ?? culprit;
+    if (isKnown || this.#options.isQuiet?.() === true) return;
     this.#toShow = this.#run?.report.violation?.events.at(-1)?.index;
     const { actions } = this.#options;
     actions.attempt(() => control.pause());

@@ -1,5 +1,4 @@
-import { type ClusterControl, ClusterError, type ClusterUpdate, hasRun } from '../../../cluster/cluster-control.ts';
-import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
+import { ClusterError, type ClusterUpdate, hasRun, type RunControl } from '../../../cluster/cluster-control.ts';
 import { type ListedRun, openRunList, requireRun, type RunList } from '../../../cluster/run/run-list.ts';
 import { hasOwnActions } from '../../../cluster/run/run-name.ts';
 import { type SlotKind, slotsOfPage } from '../../../cluster/workers/node-database.ts';
@@ -11,6 +10,7 @@ import {
   isBeginningOf,
   nameBranch,
 } from '../../../timeline/analysis/branch.ts';
+import type { Action } from '../../../timeline/run/action.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
@@ -19,8 +19,8 @@ import { recall, remember } from '../../widgets/memory.ts';
 /** The title of a run without a name that the page shows beside its own cluster. */
 export const UNNAMED = 'Another run';
 
-/** The number of events that are compared before the page can draw again. */
-const EVENTS_PER_SLICE = 2_000;
+/** The number of events before a branch that are compared with its parent. An earlier difference changes these, too. */
+const COMPARED_EVENTS = 2_000;
 
 type UsedActions = Pick<PlaygroundActions, 'notify' | 'clusters' | 'show'>;
 
@@ -95,19 +95,16 @@ export class SavedRuns {
     });
   }
 
-  /** Begins a run that is the same as the present one up to that point, and lets it go on from there. */
-  branch(point: BranchPoint): Promise<void> {
+  /** Begins a run that is the same as the present one up to that point. `purpose` is the action that follows. */
+  branch(point: BranchPoint, purpose?: Action): Promise<void> {
     const { timeline } = this.#options.store.getState();
-    const live = presentRunOf(this.#control)?.timeline;
     return this.#exclusive(async () => {
-      // After a second click the first branch is there already.
-      if (presentRunOf(this.#control)?.timeline !== live) return;
       const run = await this.#control.run();
       const branch = branchFrom(run, timeline, point);
       if ('error' in branch) throw new ClusterError(branch.error);
       const parent = await this.list.save(run, this.#present.id, this.#title);
       this.#present.id = parent;
-      const name = nameBranch(timeline, point);
+      const name = nameBranch(timeline, point, branch.fromUs, purpose);
       const id = await this.list.add(branch.run, { name, parent: { id: parent, untilUs: branch.fromUs } });
       try {
         await this.#control.load(branch.run, { atMs: branch.fromUs / 1_000 });
@@ -116,12 +113,11 @@ export class SavedRuns {
         throw error;
       }
       this.#present.id = id;
-      await this.#control.play();
-      this.#options.actions.notify('info', `New branch: ${name}. The run before it is saved.`, {
+      this.#options.actions.notify('info', `${name}. The run before it is saved.`, {
         label: 'Show runs',
         accept: () => this.#options.actions.show('runs'),
       });
-      await this.#compareStart(timeline, branch.lastCommon);
+      this.#compareStart(timeline, branch.lastCommon);
     });
   }
 
@@ -148,7 +144,7 @@ export class SavedRuns {
     return opened !== undefined || clock.file !== undefined || clock.program !== undefined;
   }
 
-  get #control(): ClusterControl {
+  get #control(): RunControl {
     return this.#options.store.getState().control;
   }
 
@@ -164,19 +160,14 @@ export class SavedRuns {
   }
 
   /** The nodes of the branch must have done the same as those of its parent, event for event. */
-  async #compareStart(parent: Timeline, lastCommon: number): Promise<void> {
+  #compareStart(parent: Timeline, lastCommon: number): void {
     const branch = presentRunOf(this.#control)?.timeline;
     if (branch === undefined) return;
-    for (let from = parent.first; from <= lastCommon; from += EVENTS_PER_SLICE) {
-      const to = Math.min(lastCommon + 1, from + EVENTS_PER_SLICE);
-      const different = firstDifference(parent, branch, Math.max(from, branch.first), to);
-      if (different !== undefined) {
-        const how = describeDifference(parent, branch, different);
-        this.#options.actions.notify('problem', `The branch did not begin as its parent did, which is a bug. ${how}`);
-        return;
-      }
-      await yieldToEventLoop();
-    }
+    const from = Math.max(parent.first, branch.first, lastCommon + 1 - COMPARED_EVENTS);
+    const different = firstDifference(parent, branch, from, lastCommon + 1);
+    if (different === undefined) return;
+    const how = describeDifference(parent, branch, different);
+    this.#options.actions.notify('problem', `The branch did not begin as its parent did, which is a bug. ${how}`);
   }
 
   #exclusive<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -210,7 +201,7 @@ export function savedRunsOf(store: PlaygroundStore, actions: UsedActions): Saved
 }
 
 /** Asks the cluster itself for its present run, because the store follows it only with the next frame. */
-export function presentRunOf(control: ClusterControl): StartedUpdate | undefined {
+export function presentRunOf(control: RunControl): StartedUpdate | undefined {
   const updates: StartedUpdate[] = [];
   // A new listener is told at once what there is.
   control.subscribe((update) => {

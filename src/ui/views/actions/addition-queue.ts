@@ -24,7 +24,7 @@ export function mustWaitToAdd(view: View): boolean {
   return refusal !== undefined && passingRefusals.has(refusal.reason) && refusal.missing === undefined;
 }
 
-type Actions = Pick<PlaygroundActions, 'attempt' | 'notify' | 'dismiss'>;
+type Actions = Pick<PlaygroundActions, 'attempt' | 'notify' | 'dismiss' | 'whenShown'>;
 
 const queues = new WeakMap<PlaygroundStore, AdditionQueue>();
 
@@ -32,7 +32,7 @@ const queues = new WeakMap<PlaygroundStore, AdditionQueue>();
 export function addInTurn(store: PlaygroundStore, actions: Actions, add: () => Promise<unknown>): void {
   const queue = queues.get(store) ?? new AdditionQueue(store, actions);
   queues.set(store, queue);
-  queue.push(add);
+  actions.attempt(() => actions.whenShown(async () => queue.push(add)));
 }
 
 class AdditionQueue {
@@ -52,7 +52,10 @@ class AdditionQueue {
   }
 
   push(add: () => Promise<unknown>): void {
-    if (this.#waiting.length >= MAX_WAITING) this.#actions.notify('info', `At most ${MAX_WAITING} nodes can wait.`);
+    // In the past the addition starts a branch, so the present cluster is no reason to wait.
+    if (this.#store.getState().cursor !== undefined && !this.#isAdding) this.#start(add);
+    else if (this.#waiting.length >= MAX_WAITING)
+      this.#actions.notify('info', `At most ${MAX_WAITING} nodes can wait.`);
     else if (this.#waiting.length > 0 || this.#isAdding || mustWaitToAdd(this.#view)) {
       this.#setWaiting([...this.#waiting, add]);
     } else this.#start(add);

@@ -3,7 +3,7 @@ import { FIXED_CLUSTER, programLimitOf } from '../../../exam/browser/program-lim
 import { runCommand } from '../../../cluster/commands/run.ts';
 import { shownDelay } from '../../../timeline/describe/words.ts';
 import { isSameData, type Machine, nextNode, noDelay } from '../../../timeline/run/world.ts';
-import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { addNodeItems, leaveJointAction } from './action-list.ts';
 import { addInTurn } from './addition-queue.ts';
@@ -14,7 +14,6 @@ import { percent } from '../../../base/text.ts';
 /** The menu items that change which nodes there are. */
 export function MemberItems() {
   const actions = useActions();
-  const control = useControl();
   const store = usePlaygroundStore();
   const view = usePlayground((playground) => playground.view);
   const unsupported = usePlayground(({ clock }) => limitOf({ type: 'start-node', node: nextNode(view.world) }, clock));
@@ -28,8 +27,7 @@ export function MemberItems() {
           note={unsupported ?? reason}
           isDisabled={(unsupported ?? reason) !== undefined}
           onSelect={() => {
-            actions.rewind(undefined);
-            addInTurn(store, actions, () => runCommand(control, command));
+            addInTurn(store, actions, () => actions.change(command, (control) => runCommand(control, command)));
           }}
         />
       ))}

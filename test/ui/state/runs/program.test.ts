@@ -5,7 +5,6 @@ import { paletteItems } from '../../../../src/ui/features/palette/palette-items.
 import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.ts';
 import { wirePlayground } from '../../../../src/ui/state/playground.ts';
 import { returnToOwnCluster } from '../../../../src/ui/state/runs/own-cluster.ts';
-import { branchProgram } from '../../../../src/ui/state/runs/program.ts';
 import { SavedRuns } from '../../../../src/ui/state/runs/saved-runs.ts';
 import { captionOf } from '../../../../src/ui/narration/caption.ts';
 import { example } from '../../../exam/subjects.ts';
@@ -36,9 +35,10 @@ async function open() {
 it('the run of a program branches, but is never saved, and the own cluster stays as it was', async () => {
   const { own, program, store, actions, shown } = await open();
   const { list } = memoryRuns();
-  const index = shown().timeline.indexAt(300_000);
-  await branchProgram(store, actions, { index, change: { type: 'kill', node: 'n1' } });
-  const { nodes, clock } = await program.status();
+  shown();
+  actions.playback.goTo(300_000);
+  actions.act({ type: 'kill', node: 'n1' });
+  const { nodes, clock } = await actions.whenShown(() => program.status());
   expect([nodes[0]?.status, clock.nowUs <= 300_001]).toEqual(['down', true]);
   await new SavedRuns({ store, list, actions, present: { id: undefined } }).savePresent();
   expect((await list.read()).runs).toEqual([]);

@@ -47,10 +47,11 @@ it('a lost vote is one click: the branch begins when the vote was sent, and the 
   expect(after.at(-1)?.event).toMatchObject({ type: 'action', action: { type: 'change-message' } });
   const { runs } = await list.read();
   const [branch, parent] = runs;
+  const name = `Branch at ${((branch?.parent?.untilUs ?? 0) / 1e6).toFixed(3)} s: ${voter}’s vote was lost`;
   expect(runs).toHaveLength(2);
   expect(parent).toMatchObject({ name: '5 nodes, seed 77', run: { untilUs: 800_000, actions: [] } });
-  expect(branch).toMatchObject({ name: `after ${voter}’s vote was lost`, parent: { id: parent?.id } });
-  expect(notices).toEqual([`New branch: after ${voter}’s vote was lost. The run before it is saved.`]);
+  expect(branch).toMatchObject({ name, parent: { id: parent?.id } });
+  expect(notices).toEqual([`${name}. The run before it is saved.`]);
 
   if (parent === undefined) return;
   await saved.open(parent);

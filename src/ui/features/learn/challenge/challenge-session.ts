@@ -1,8 +1,9 @@
 import { createStore } from 'zustand/vanilla';
 import type { Challenge } from '../../../../learn/challenges/challenge.ts';
 import { Judge, type Verdict, type Win } from '../../../../learn/challenges/judge.ts';
-import type { ClusterControl, ClusterUpdate } from '../../../../cluster/cluster-control.ts';
+import type { RunControl, ClusterUpdate } from '../../../../cluster/cluster-control.ts';
 import { isBeginningOf } from '../../../../timeline/analysis/branch.ts';
+import { isByMachine } from '../../../../timeline/run/action.ts';
 import type { Run } from '../../../../timeline/run/run.ts';
 import type { Timeline } from '../../../../timeline/timeline.ts';
 import type { PlaygroundContextValue } from '../../../state/hooks.ts';
@@ -38,7 +39,7 @@ export class ChallengeSession {
   readonly task: Task;
   origin: Origin;
   readonly #page: ChallengePage;
-  readonly #control: ClusterControl;
+  readonly #control: RunControl;
   readonly #unsubscribes: readonly (() => void)[];
   #judge: Judge;
   #timeline: Timeline | undefined;
@@ -134,16 +135,12 @@ export class ChallengeSession {
   /** Goes back to just before the last move, because its inverse would be one more move. */
   async #undo(): ReturnType<ShownChallenge['undo']> {
     const run = await this.#control.run();
-    const last = this.#movesOf(run).at(-1);
-    if (last === undefined) return undefined;
+    if (this.#movesOf(run).every(({ action }) => isByMachine(action))) return undefined;
     const wasWon = this.#shownWin !== undefined;
     this.#shownWin = undefined;
-    await this.#control.load(
-      { ...run, actions: run.actions.slice(0, -1), untilUs: last.atUs },
-      { atMs: last.atUs / 1_000 },
-    );
+    const move = await this.#control.takeBack();
     if (wasWon && this.verdict.win === undefined) await this.#control.play();
-    return last.action;
+    return move;
   }
 
   #movesOf({ actions }: Run): Run['actions'] {

@@ -79,7 +79,7 @@ async function playFromStart(page: ChallengePage, task: Task, run: Run, origin: 
 }
 
 async function beginSession(page: ChallengePage, task: Task, atUs: number, origin: Origin): Promise<ChallengeSession> {
-  const arrived = page.store.getState().control.advanceTo(atUs / 1_000);
+  const arrived = page.actions.outOfSight(() => page.store.getState().control.advanceTo(atUs / 1_000));
   const session = new ChallengeSession(page, task, origin);
   addEventListener('pagehide', keepForReload);
   await arrived;

@@ -1,0 +1,105 @@
+import { type ClusterControl, ClusterError, isSimulated, loadChunk } from '../../cluster/cluster-control.ts';
+import type { Command } from '../../cluster/commands/command.ts';
+import type { InputQueue } from './input-queue.ts';
+import type { PlaygroundActions, PlaygroundStore } from './store.ts';
+
+const REAL_PAST = 'This was not done, because the past of a real cluster cannot be changed.';
+
+export interface GateOptions {
+  readonly store: PlaygroundStore;
+  readonly queue: InputQueue;
+  /** The cluster shown, with the methods that the store does not offer. */
+  readonly cluster: () => ClusterControl;
+  readonly actions: Pick<PlaygroundActions, 'notify' | 'rewind' | 'clusters' | 'show'>;
+  /** False for a playground that stores nothing, such as an embedded one. */
+  readonly savesRuns: boolean;
+}
+
+type Gate = Pick<PlaygroundActions, 'change'> & {
+  readonly branch: (point: Parameters<PlaygroundActions['branch']>[0]) => Promise<void>;
+  readonly undo: () => Promise<void>;
+  readonly redo: () => Promise<void>;
+};
+
+/** Commands that leave the run as it is, or replace all of it. A new command counts as a change until it is listed here. */
+const otherCommands: ReadonlySet<Command['type']> = new Set([
+  'play',
+  'pause',
+  'step',
+  'break',
+  'speed',
+  'branch',
+  'runs',
+  'reset',
+  'attach',
+  'detach',
+  'fuzz',
+  'help',
+] as const);
+
+function changesCluster({ type }: Command): boolean {
+  return !otherCommands.has(type);
+}
+
+/** The error of a change in the past of a real cluster. A notice has told the person already. */
+export class RealPastError extends ClusterError {}
+
+/**
+ * Every change that a person makes on the screen passes here. It waits while a run is rebuilt, and happens at the moment shown.
+ * Scripts call the cluster itself and always change the present, so that looking at the past does not disturb them.
+ */
+export function createChangeGate({ store, queue, cluster, actions, savesRuns }: GateOptions): Gate {
+  const page = { store, actions, savesRuns };
+  const loadBranches = () => loadChunk(import('./runs/branches.ts'));
+  /** The picture stays until the cluster has arrived. */
+  const travel = <Result>(work: () => Promise<Result>): Promise<Result> => queue.take(() => queue.during(work));
+  const gate: Gate = {
+    change: (command, work) =>
+      queue.take(async () => {
+        const shown = store.getState();
+        const { cursor, clock } = shown;
+        const control = cluster();
+        if (!changesCluster(command)) return work(control);
+        if (cursor !== undefined && clock.real !== undefined) {
+          actions.notify('info', REAL_PAST, {
+            label: 'Return to the present',
+            accept: () => actions.rewind(undefined),
+          });
+          throw new RealPastError(REAL_PAST);
+        }
+        if (cursor === undefined || !isSimulated(clock)) return work(control);
+        // In an object, because the picture must not wait for the outcome of a request.
+        const { result } = await queue.during(async () => {
+          await (await loadBranches()).branchFor(page, { ...shown, cursor }, command);
+          const started = { result: work(control) };
+          // The caller gets the error.
+          started.result.catch(() => undefined);
+          // The change comes first, so that it happens at the moment in the name of the branch.
+          await control.status();
+          await control.play();
+          return started;
+        });
+        return result;
+      }),
+    branch(point) {
+      const { timeline } = store.getState();
+      return travel(async () => {
+        // After a second click the first branch is there already, and the point is not one of its own.
+        if (store.getState().timeline !== timeline) return;
+        await (await loadBranches()).startBranch(page, point);
+        await cluster().play();
+      });
+    },
+    async undo() {
+      const undone = await (isSimulated(store.getState().clock)
+        ? travel(() => store.getState().challenge?.undo() ?? cluster().takeBack())
+        : gate.change({ type: 'undo' }, (control) => control.undo()));
+      if (undone === undefined) actions.notify('info', 'There is nothing to undo.');
+    },
+    redo: () =>
+      travel(async () => {
+        if ((await cluster().redo()) === undefined) actions.notify('info', 'There is nothing to redo.');
+      }),
+  };
+  return gate;
+}
