@@ -23,7 +23,7 @@ steps:
       until entries 2 on n1
       wait 8ms
     check: [entries 2 on n1, entries 1 on n2 n3, entry 2 on n1 is ann=5]
-  - say: The payment is entry 2 in the leader's log, and copies are on their way. Each follower will store its copy and confirm it, which fills a dot above n1. But the copy for n3 will be slow.
+  - say: The payment is entry 2 in the leader's log, and copies are on their way. Each follower will store its copy and confirm it. But the copy for n3 will be slow.
     point: [entry 2 on n1, append-entries]
     ask:
       question: When can n1 tell you that the payment is safe?

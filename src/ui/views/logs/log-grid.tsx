@@ -126,7 +126,7 @@ export function LogGrid({ height, showsProgress, isPlain = false }: LogGridProps
           <p>
             {entries === 0
               ? 'Entries appear here when a leader appends them.'
-              : 'The small number is the term. Filled entries are committed. The bar is the commit index.'}
+              : 'Small number: term. Filled: committed. Bar: commit index.'}
           </p>
         )}
       </div>

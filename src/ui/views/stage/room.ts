@@ -32,8 +32,9 @@ export function roomOf(
   shape = stageShapeOf(width, height),
   hasChips = false,
 ): Room {
-  const floor = height - CAPTION_HEIGHT[shape] - (hasTools && shape === 'narrow' ? TOOL_ROW_HEIGHT : 0);
-  const bottom = floor - (hasChips ? CHIP_ROW_HEIGHT : 0);
+  const hasToolRow = hasTools && shape === 'narrow';
+  const floor = height - CAPTION_HEIGHT[shape] - (hasToolRow ? TOOL_ROW_HEIGHT : 0);
+  const bottom = floor - (hasChips && !hasToolRow ? CHIP_ROW_HEIGHT : 0);
   if (shape === 'narrow') {
     const box = { x: 4, y: 68, width: width - 8, height: bottom - 72 };
     return { box, covered: [], clear: { ...box, x: 8, width: width - 16 }, client: { x: width - 32, y: 26 } };
