@@ -107,8 +107,8 @@ export class Simulator {
   advance(untilUs: number): void {
     this.#momentStart = this.#events.length;
     for (let place = this.#goToNext(untilUs); place !== -1; place = this.#goToNext(untilUs)) {
-      if (this.#actors[place]?.advanceOne(this.#nowUs) !== undefined)
-        throw new Error('The simulator needs synchronous disks.');
+      const waiting = this.#actors[place]?.advanceOne(this.#nowUs);
+      if (waiting !== undefined) throw new Error('The simulator needs synchronous disks.');
       this.#endStep(place);
     }
   }

@@ -125,7 +125,7 @@ function PictureClock({
   // A run of the exam can be much shorter than the second that a diagram begins with.
   useEffect(() => {
     const endUs = Math.max(100_000, store.getState().liveTimeline.view.atUs);
-    timeWindow.setState({ fromUs: 0, toUs: endUs * 1.016, follows: true });
+    timeWindow.setState({ fromUs: 0, toUs: endUs * 1.016, follows: true, isDefault: false });
   }, [store, timeWindow]);
   const place = steps.filter(({ atUs }) => atUs <= shownUs).length;
   const words = steps[place - 1]?.text;

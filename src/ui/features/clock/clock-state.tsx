@@ -4,7 +4,7 @@ import { useStore } from 'zustand';
 import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
-import { isZoomed, wholeRun } from '../../views/diagram/time-window.ts';
+import { defaultWindow, isPartial, RECENT_US, wholeRun } from '../../views/diagram/time-window.ts';
 import { Button } from '../../widgets/button.tsx';
 import { statePhrase } from './clock-phrase.ts';
 import { capitalize } from '../../../base/text.ts';
@@ -68,18 +68,22 @@ export function ContinueButton() {
   );
 }
 
+/** Changes between the whole run and its last seconds. Absent while the diagram shows all of a short run. */
 function WholeRunButton() {
   const store = usePlaygroundStore();
   const { timeWindow } = useRunDiagram();
-  if (!useStore(timeWindow, isZoomed)) return null;
+  const isPart = useStore(timeWindow, isPartial);
+  const isLong = useStore(timeWindow, ({ toUs }) => toUs > RECENT_US);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  if (!isPart && (!isLong || isFile)) return null;
+  const change = (): void => {
+    const { nowUs } = store.getState().clock;
+    const recent = defaultWindow(nowUs);
+    timeWindow.setState(isPart && isPartial(recent) ? wholeRun(nowUs) : recent);
+  };
   return (
-    <Button
-      look="quiet"
-      className="clock-whole-run"
-      icon={Scan}
-      onClick={() => timeWindow.setState(wholeRun(store.getState().clock.nowUs))}
-    >
-      Zoom to fit
+    <Button look="quiet" className="clock-whole-run" icon={Scan} onClick={change}>
+      {isPart ? 'Zoom to fit' : 'Last seconds'}
     </Button>
   );
 }

@@ -8,9 +8,11 @@ import { momentsOf, type NumberedSteps } from './draw-numbered.ts';
 import { drawOverview, OVERVIEW_PX } from './draw-overview.ts';
 import { drawDiagram } from './draw.ts';
 import { EventTables } from './event-tables.ts';
+import type { Label } from './labels.ts';
+import type { Mark } from './marks.ts';
 import { type Lanes, layOutLanes, TALL_PX } from './lanes.ts';
 import { forgetWidths, type Palette, readPalette, scaleOf, Targets } from './pen.ts';
-import { followEnd, isZoomed, type TimeWindow, type TimeWindowStore } from './time-window.ts';
+import { followEnd, isPartial, isZoomed, type TimeWindow, type TimeWindowStore } from './time-window.ts';
 import { listenToGestures } from './zoom-gestures.ts';
 
 /** The state of a canvas besides the run. Moments are virtual microseconds. */
@@ -57,6 +59,8 @@ const CALM_INTERVAL_MS = 100;
 const LOADED_INTERVAL_MS = 400;
 /** How long the window takes to make room for the run. */
 const GLIDE_MS = 280;
+/** A glide draws in every frame, so a window that moves on more often than this jumps. */
+const GLIDE_INTERVAL_MS = 4_000;
 
 const wallMs = (): number => performance.now();
 
@@ -77,6 +81,9 @@ export class DiagramCanvas {
   #state: DiagramState | undefined;
   #palette: Palette | undefined;
   #drawn: Drawn | undefined;
+  #labels: readonly Label[] = [];
+  /** When the window last made room for the run. */
+  #followedMs = -Infinity;
   #glide: { readonly from: TimeWindow; readonly to: TimeWindow; readonly startMs: number } | undefined;
   readonly #places = new Map<HTMLElement, number>();
 
@@ -138,6 +145,11 @@ export class DiagramCanvas {
     return this.#targets.find(x, y, reachPx);
   }
 
+  /** The marks that share a label with the mark of that event, itself included. Undefined if it has its own label, or none. */
+  findMerged(index: number): readonly Mark[] | undefined {
+    return this.#labels.find(({ marks }) => marks.length > 1 && marks.some((mark) => mark.index === index))?.marks;
+  }
+
   /** How long the request took that was submitted with that event. */
   describeRequest(submitted: number): string | undefined {
     return this.#detail?.describeRequest(submitted);
@@ -160,13 +172,12 @@ export class DiagramCanvas {
     if (state === undefined || state.width === 0 || state.height === 0) return;
     const { endUs } = this;
     const shownUs = this.#heldUs ?? state.shownUs();
-    const window = this.#follow(endUs, state.isRunning, frameMs);
     const { whole } = this.#summary;
-    const { leaders, actions, violations } = whole.outline;
-    const milestones = leaders.length + actions.length + violations.length;
+    const intervalMs = isBusy(whole.view) ? LOADED_INTERVAL_MS : CALM_INTERVAL_MS;
+    const window = this.#follow(endUs, state.isRunning, shownUs, frameMs, intervalMs);
+    const milestones = countMilestones(whole);
     const drawn = this.#drawn;
     const hasMoved = drawn !== undefined && drawn.endUs !== endUs;
-    const intervalMs = isBusy(whole.view) ? LOADED_INTERVAL_MS : CALM_INTERVAL_MS;
     const isDue =
       drawn?.window !== window ||
       drawn.milestones !== milestones ||
@@ -181,12 +192,25 @@ export class DiagramCanvas {
   }
 
   /** Makes room for the run if the window follows it. Returns the window to draw, which may be on its way there. */
-  #follow(endUs: number, isRunning: boolean, frameMs: number): TimeWindow {
+  #follow(
+    endUs: number,
+    isRunning: boolean,
+    shownUs: number | undefined,
+    frameMs: number,
+    intervalMs: number,
+  ): TimeWindow {
     const window = this.#window.getState();
-    const next = this.#heldUs === undefined ? followEnd(window, endUs, isRunning) : window;
+    const wanted = this.#heldUs === undefined ? followEnd(window, endUs, isRunning) : window;
+    const sinceMs = frameMs - this.#followedMs;
+    const slides = wanted.fromUs > window.fromUs;
+    // A fast run would move the window in every frame. A playhead in the past stays in sight.
+    const waits = slides && ((isRunning && sinceMs < intervalMs) || (shownUs ?? Infinity) < wanted.fromUs);
+    const next = waits ? window : wanted;
     if (next !== window) {
       this.#window.setState(next, true);
-      const isCalm = !isBusy(this.#summary.whole.view) && endUs <= window.toUs;
+      this.#followedMs = frameMs;
+      const isCalm =
+        !isBusy(this.#summary.whole.view) && endUs <= window.toUs && (!slides || sinceMs >= GLIDE_INTERVAL_MS);
       const canGlide = isCalm && !matchMedia('(prefers-reduced-motion: reduce)').matches;
       this.#glide = canGlide ? { from: this.#drawn?.window ?? window, to: next, startMs: frameMs } : undefined;
     }
@@ -219,6 +243,7 @@ export class DiagramCanvas {
     setStyle(box, '--lanes-top', `${lanes.top}px`);
     setStyle(box, '--lanes-bottom', `${height - lanes.bottom}px`);
     box.toggleAttribute('data-ahead', isAhead);
+    box.toggleAttribute('data-partial', isPartial(window));
     box.toggleAttribute('data-zoomed', isZoomed(window));
     box.toggleAttribute('data-detailed', !tables.isSummary);
     const context = contextOf(canvas, width, height);
@@ -228,8 +253,8 @@ export class DiagramCanvas {
     const isFaint = trace !== undefined || found !== undefined;
     const x = scaleOf(window, lanes);
     const pen = { context, tables, window, lanes, palette, targets: this.#targets, endUs, x, isFaint, isAhead };
-    drawDiagram(pen, { shownUs: undefined, trace, found, numbered });
-    const strip = isZoomed(window) ? contextOf(overview, width, OVERVIEW_PX) : undefined;
+    this.#labels = drawDiagram(pen, { shownUs: undefined, trace, found, numbered });
+    const strip = isPartial(window) ? contextOf(overview, width, OVERVIEW_PX) : undefined;
     if (strip !== undefined) drawOverview({ ...pen, context: strip });
   }
 
@@ -249,6 +274,11 @@ export class DiagramCanvas {
     element.style.transform = `translateX(${x}px)`;
     element.toggleAttribute('data-outside', inside !== share);
   }
+}
+
+/** Changes with each election, action and violation. */
+export function countMilestones({ outline: { leaders, actions, violations } }: Timeline): number {
+  return leaders.length + actions.length + violations.length;
 }
 
 function setStyle({ style }: HTMLElement, name: string, value: string): void {

@@ -4,6 +4,8 @@ import { type RefObject, useEffect, useRef } from 'react';
 import type { EventTrace } from '../../../timeline/analysis/causes.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { DiagramSearch, type Search } from './diagram-search.tsx';
+import type { Mark } from './marks.ts';
+import { MergedMarks } from './merged-marks.tsx';
 import { SelectedEvent } from './selected-event.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './diagram-card.css';
@@ -11,8 +13,10 @@ import './diagram-card.css';
 interface DiagramCardProps {
   readonly panel: RefObject<HTMLElement | null>;
   readonly trace: EventTrace | undefined;
+  /** The marks that share a label with the selected event. */
+  readonly merged: readonly Mark[] | undefined;
   readonly search: Search | undefined;
-  readonly onSelect: (index: number) => void;
+  readonly onSelect: (index: number, merged?: readonly Mark[]) => void;
   readonly onClose: () => void;
 }
 
@@ -20,7 +24,7 @@ interface DiagramCardProps {
 const DOCKED_PX = 340;
 
 /** The search and the selected event. It floats above the clock, or stands beside the lanes, and so never hides them. */
-export function DiagramCard({ panel, trace, search, onSelect, onClose }: DiagramCardProps) {
+export function DiagramCard({ panel, trace, merged, search, onSelect, onClose }: DiagramCardProps) {
   const { height } = useBoxSize(panel);
   const card = useRef<HTMLDivElement>(null);
   // In a frame there is nothing above the diagram.
@@ -47,6 +51,9 @@ export function DiagramCard({ panel, trace, search, onSelect, onClose }: Diagram
       <IconButton className="diagram-card-close" icon={X} label="Close" onClick={close} />
       {search && <DiagramSearch {...search} onSelect={onSelect} />}
       {trace && <SelectedEvent trace={trace} onSelect={onSelect} />}
+      {trace && merged && (
+        <MergedMarks marks={merged} selected={trace.index} onSelect={(index) => onSelect(index, merged)} />
+      )}
     </>
   );
   if (isDocked) {

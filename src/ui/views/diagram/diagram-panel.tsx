@@ -10,11 +10,19 @@ import { eventBreakpoints } from '../events/event-list.tsx';
 import { useEventIndex } from '../events/use-event-index.ts';
 import { Diagram } from './diagram.tsx';
 import type { NumberedSteps } from './draw-numbered.ts';
+import type { Mark } from './marks.ts';
 import { useRunDiagram } from './run-diagram.ts';
 import { reveal } from './time-window.ts';
 import './diagram-panel.css';
 
 const DiagramCard = lazyPart('The card of the event', async () => (await import('./diagram-card.tsx')).DiagramCard);
+
+/** The selected event, and the marks that shared its label. */
+interface Choice {
+  readonly index: number;
+  readonly whole: Timeline;
+  readonly merged: readonly Mark[] | undefined;
+}
 
 /** The diagram of the run on the screen. Its playhead sets the moment that the whole screen shows. */
 export function DiagramPanel({ numbered }: { readonly numbered?: NumberedSteps }) {
@@ -29,7 +37,7 @@ export function DiagramPanel({ numbered }: { readonly numbered?: NumberedSteps }
   const { timeWindow, search } = useRunDiagram();
   const isSearching = useStore(search, ({ isOpen }) => isOpen);
   const panel = useRef<HTMLElement>(null);
-  const [chosen, setChosen] = useState<{ readonly index: number; readonly whole: Timeline }>();
+  const [chosen, setChosen] = useState<Choice>();
   /** The event that the menu is for. */
   const pointed = useRef<number>(undefined);
   const [filter, setFilter] = useState(everything);
@@ -50,8 +58,8 @@ export function DiagramPanel({ numbered }: { readonly numbered?: NumberedSteps }
     () => (selected === undefined ? undefined : traceEvent(timeline, selected)),
     [timeline, selected],
   );
-  const select = (index: number | undefined): void => {
-    setChosen(index === undefined ? undefined : { index, whole });
+  const select = (index: number | undefined, merged?: readonly Mark[]): void => {
+    setChosen(index === undefined ? undefined : { index, whole, merged });
     if (index !== undefined) actions.rewind(index);
   };
   const goTo = (atUs: number, isDragged: boolean): void => {
@@ -102,6 +110,7 @@ export function DiagramPanel({ numbered }: { readonly numbered?: NumberedSteps }
           isNeeded
           panel={panel}
           trace={trace}
+          merged={chosen?.merged}
           search={isSearching ? { filter, setFilter, found } : undefined}
           onSelect={select}
           onClose={close}

@@ -1,15 +1,16 @@
-import { type KeyboardEvent, type MouseEvent, type PointerEvent, useEffect, useRef, useState } from 'react';
+import { type KeyboardEvent, type MouseEvent, type PointerEvent, useEffect, useRef } from 'react';
 import type { EventTrace } from '../../../timeline/analysis/causes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { useScheduler } from '../../state/hooks.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import type { EventIndex } from '../events/event-index.ts';
-import { summarizeWindow } from './describe-window.ts';
 import { DiagramCanvas } from './diagram-canvas.ts';
 import type { NumberedSteps } from './draw-numbered.ts';
 import { panWindow, type TimeWindow, type TimeWindowStore, wholeRun, zoomAround } from './time-window.ts';
 import { REACH_PX, usePointing } from './use-pointing.tsx';
 import { useScrubbing } from './use-scrubbing.ts';
+import type { Mark } from './marks.ts';
+import { WindowSummary } from './window-summary.tsx';
 import { isPanning } from './zoom-gestures.ts';
 import { secondsOf } from '../../../base/text.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
@@ -39,8 +40,11 @@ interface DiagramProps {
   /** The events that a search found. Left out: there is no search. */
   readonly found?: EventIndex | undefined;
   readonly numbered?: NumberedSteps | undefined;
-  /** Called with the index of the event that a person chose; undefined if a click beside all marks ends the choice. */
-  readonly onSelect: (index: number | undefined) => void;
+  /**
+   * Called with the index of the event that a person chose; undefined if a click beside all marks ends the choice. `merged` are
+   * the marks that share its label.
+   */
+  readonly onSelect: (index: number | undefined, merged?: readonly Mark[]) => void;
   /** Called before a menu opens, with the index of the event under the pointer. */
   readonly onMenu?: (index: number | undefined) => void;
   /** Called when a person moves the playhead. `isDragged` is true while the pointer still holds it. */
@@ -64,7 +68,7 @@ export function Diagram(props: DiagramProps) {
   const onClick = ({ nativeEvent: { offsetX, offsetY } }: MouseEvent): void => {
     if (scrubbing.wasDragged() || drawing.current === undefined) return;
     const index = drawing.current.find(offsetX, offsetY, reachPx.current);
-    if (index !== undefined || trace !== undefined) onSelect(index);
+    if (index !== undefined || trace !== undefined) onSelect(index, drawing.current.findMerged(index ?? -1));
     else onMoment(drawing.current.momentAt(offsetX), false);
   };
   const moveCompared = ({ clientX, buttons }: PointerEvent): void => {
@@ -119,7 +123,7 @@ export function Diagram(props: DiagramProps) {
             aria-valuenow={Math.min(100, Math.round((100 * (shownUs ?? endUs)) / endUs))}
             aria-valuetext={shownUs === undefined ? 'live' : `${secondsOf(shownUs)} virtual seconds`}
             title="Drag to go back in time"
-            onKeyDown={(event) => pressKey(event, props, drawing.current?.endUs ?? 0)}
+            onKeyDown={(event) => pressKey(event, props, drawing.current)}
             onPointerDown={(event) => scrubbing.start(event, true)}
             onPointerMove={scrubbing.move}
             onLostPointerCapture={scrubbing.end}
@@ -218,16 +222,18 @@ const strides: Readonly<Record<string, number | undefined>> = {
   End: Infinity,
 };
 
-function pressKey(event: KeyboardEvent, props: DiagramProps, endUs: number): void {
+function pressKey(event: KeyboardEvent, props: DiagramProps, drawing: DiagramCanvas | undefined): void {
   const { timeline, timeWindow, readShownUs = () => props.shownUs, onSelect, onMoment, onStep } = props;
   const { key, ctrlKey, metaKey, altKey } = event;
   if (ctrlKey || metaKey || altKey) return;
   const shown = timeWindow.getState();
+  const endUs = drawing?.endUs ?? 0;
   const atUs = readShownUs() ?? endUs;
   const next = windowAfterKey(event, shown, atUs, endUs);
   const stride = strides[key];
+  const select = (index: number): void => onSelect(index, drawing?.findMerged(index));
   if (next !== undefined) timeWindow.setState(next);
-  else if (key === 'Enter') onSelect(props.cursor ?? timeline.indexAt(atUs));
+  else if (key === 'Enter') select(props.cursor ?? timeline.indexAt(atUs));
   else if (onStep !== undefined && (key === 'ArrowUp' || key === 'ArrowDown')) onStep(key === 'ArrowUp' ? 1 : -1);
   else if (stride === undefined) return;
   else {
@@ -249,35 +255,4 @@ function windowAfterKey(
   if (key === '0') return wholeRun(endUs);
   if (!shiftKey || (key !== 'ArrowLeft' && key !== 'ArrowRight')) return undefined;
   return panWindow(shown, (key === 'ArrowLeft' ? -lengthUs : lengthUs) / 5, endUs);
-}
-
-interface WindowSummaryProps {
-  readonly timeline: Timeline;
-  readonly timeWindow: TimeWindowStore;
-}
-
-const SUMMARY_DELAY_MS = 600;
-
-/** Describes the window to screen readers once it has stopped moving. It does not interrupt them while it follows the run. */
-function WindowSummary({ timeline, timeWindow }: WindowSummaryProps) {
-  const [summary, setSummary] = useState({ text: '', isQuiet: true });
-  useEffect(() => {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const unsubscribe = timeWindow.subscribe((shown, before) => {
-      clearTimeout(timer);
-      const isQuiet = shown.follows && before.follows;
-      const update = (): void =>
-        setSummary({ text: summarizeWindow(timeline.outline, shown, timeline.view.atUs), isQuiet });
-      timer = setTimeout(update, SUMMARY_DELAY_MS);
-    });
-    return () => {
-      unsubscribe();
-      clearTimeout(timer);
-    };
-  }, [timeline, timeWindow]);
-  return (
-    <p className="visually-hidden" role="status" aria-live={summary.isQuiet ? 'off' : 'polite'}>
-      {summary.text}
-    </p>
-  );
 }

@@ -1,27 +1,30 @@
 import { outagesIn } from '../../../timeline/view/view.ts';
-import { heightOfLine, isFault, type Label, visibleMarks } from './labels.ts';
+import { fontOf, heightOfLine, type Label, placeNames, SPACE_PX } from './labels.ts';
+import { isBroken, kindOfMark } from './marks.ts';
 import type { Pen } from './pen.ts';
 
 /** Between nearer lines the lanes could not be seen. */
 const LINE_GAP_PX = 32;
 const SHORT_LINE_PX = 6;
 
-/** A line through the lanes for each action. In a crowd most lines are short. */
+/** A line through the lanes for each action, and a short one for each write. In a crowd most lines are short. */
 export function drawActions(pen: Pen, labels: readonly Label[]): void {
-  const { context, lanes, palette, tables, targets, x } = pen;
-  const lines = new Map(labels.map(({ index, line }) => [index, line]));
-  let longX = -Infinity;
-  for (const { atUs, index, action } of visibleMarks(pen, tables.whole.outline.actions)) {
-    const place = Math.round(x(atUs));
-    const line = lines.get(index);
-    const isLong = line !== undefined || place >= longX + LINE_GAP_PX;
-    if (isLong) longX = place;
-    const top = line === undefined ? lanes.top - SHORT_LINE_PX : heightOfLine(pen, line) - 6;
-    const bottom = isLong ? lanes.bottom : lanes.top;
-    context.fillStyle = isFault(action) ? palette.broken : palette.inkSoft;
-    context.globalAlpha = isLong ? 0.3 : 0.7;
-    context.fillRect(place, top, 1, bottom - top);
-    targets.add(index, place, top, place, bottom);
+  const { context, lanes, palette, targets, x } = pen;
+  const top = lanes.top - SHORT_LINE_PX;
+  let [longX, lastX] = [-Infinity, -Infinity];
+  for (const { marks, subject } of labels) {
+    for (const mark of marks) {
+      const place = Math.round(x(mark.atUs));
+      if (mark !== subject && place < lastX + 2) continue;
+      lastX = place;
+      const isLong = kindOfMark(mark) === 'action' && (mark === subject || place >= longX + LINE_GAP_PX);
+      if (isLong) longX = place;
+      const bottom = isLong ? lanes.bottom : lanes.top;
+      context.fillStyle = isBroken(mark) ? palette.broken : palette.inkSoft;
+      context.globalAlpha = isLong ? 0.3 : 0.7;
+      context.fillRect(place, top, 1, bottom - top);
+      targets.add(mark.index, place, top, place, bottom);
+    }
   }
   context.globalAlpha = 1;
 }
@@ -51,18 +54,26 @@ export function drawViolations({ context, lanes, palette, tables, targets, windo
 
 export function drawLabels(pen: Pen, labels: readonly Label[]): void {
   const { context, lanes, palette, targets, x } = pen;
-  for (const { atUs, index, line, color, isBold, text, textWidth, remark, fromX, toX } of labels) {
-    const y = heightOfLine(pen, line);
-    context.font = isBold ? palette.boldFont : palette.font;
-    context.fillStyle = color;
+  const y = heightOfLine(pen, 0);
+  for (const { marks, subject, text, textWidth, remark, fromX, width, endX } of labels) {
+    const firstX = x(marks[0]?.atUs ?? 0);
+    context.font = fontOf(pen, subject);
+    context.fillStyle = marks.some(isBroken) ? palette.broken : palette.ink;
     context.fillText(text, fromX, y);
     context.globalAlpha = 0.3;
-    context.fillRect(Math.round(x(atUs)), y - 6, 1, lanes.top - y + 4);
+    context.fillRect(Math.round(firstX), y - 6, 1, lanes.top - SHORT_LINE_PX - y + 6);
+    // A bracket leads to the last mark, if the words do not reach it.
+    const bracketX = Math.max(firstX, fromX + width + SPACE_PX);
+    if (endX > bracketX + 1) {
+      context.fillRect(bracketX, Math.round(y), Math.round(endX) - bracketX, 1);
+      context.fillRect(Math.round(endX), Math.round(y), 1, lanes.top - SHORT_LINE_PX - y);
+    }
     context.globalAlpha = 1;
     context.font = palette.font;
     context.fillStyle = palette.inkSoft;
-    // SVG drops a space at the start of a text.
-    if (remark !== '') context.fillText(remark.trimStart(), fromX + textWidth + 4, y);
-    targets.add(index, fromX, y, toX, y);
+    if (remark !== '') context.fillText(remark, fromX + textWidth + SPACE_PX, y);
+    targets.add(subject.index, fromX, y, endX, y);
   }
+  if (lanes.labelLines < 2) return;
+  for (const { text, fromX } of placeNames(pen, labels)) context.fillText(text, fromX, heightOfLine(pen, 1));
 }

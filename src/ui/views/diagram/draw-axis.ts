@@ -2,19 +2,15 @@ import { type Pen, widthOf } from './pen.ts';
 
 const TICK_PX = 150;
 const MIN_TICKS = 4;
-const MINUTE_US = 60_000_000;
 /** The least distance between two labels. */
 const GAP_PX = 12;
 
 /** Round moments below the lanes. */
 export function drawAxis(pen: Pen): void {
-  const { context, lanes, palette, window, x } = pen;
+  const { context, lanes, palette, x } = pen;
   if (x.domain().length > 2) return drawUnevenAxis(pen);
   const { left, right, width, bottom } = lanes;
-  // Round numbers of seconds are no round numbers of minutes.
-  const unitUs = window.toUs - window.fromUs > 10 * MINUTE_US ? MINUTE_US : 1;
-  const inUnits = x.copy().domain([window.fromUs / unitUs, window.toUs / unitUs]);
-  const ticks = inUnits.ticks(Math.max(MIN_TICKS, (right - left) / TICK_PX)).map((value) => value * unitUs);
+  const ticks = x.ticks(Math.max(MIN_TICKS, (right - left) / TICK_PX));
   const stepUs = (ticks[1] ?? 0) - (ticks[0] ?? 0);
   const texts = ticks.map((us) => formatMoment(us, stepUs));
   const widest = Math.max(...texts.map((text) => widthOf(context, text)));
@@ -46,12 +42,9 @@ function drawUnevenAxis({ context, lanes, palette, x }: Pen): void {
   }
 }
 
-/** Formats a moment with the decimals that a step needs: `1.2 s`, `12:03 min`, `25 min`. */
+/** Formats a moment in seconds, as the clock does, with the decimals that a step needs: `1.2 s`, `300 s`. */
 export function formatMoment(us: number, stepUs: number): string {
-  if (stepUs >= MINUTE_US) return `${Math.round(us / MINUTE_US)} min`;
   const decimals = Math.max(0, Math.min(6, Math.ceil(6 - Math.log10(Math.max(1, stepUs)) - 1e-9)));
-  const minutes = Math.floor(us / MINUTE_US);
-  const seconds = (us / 1_000_000 - minutes * 60).toFixed(decimals);
-  if (minutes > 0) return `${minutes}:${seconds.padStart(decimals === 0 ? 2 : decimals + 3, '0')} min`;
+  const seconds = (us / 1_000_000).toFixed(decimals);
   return `${decimals === 1 || us === 0 ? Number(seconds) : seconds} s`;
 }

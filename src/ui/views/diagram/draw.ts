@@ -9,7 +9,7 @@ import { drawMessages, fillDots } from './draw-messages.ts';
 import { drawNumbered, type NumberedSteps } from './draw-numbered.ts';
 import { drawRequests } from './draw-requests.ts';
 import { drawKeyMessages } from './draw-summary.ts';
-import { placeLabels } from './labels.ts';
+import { type Label, placeLabels } from './labels.ts';
 import { type Pen, widthOf } from './pen.ts';
 
 /** The marks above the events of the run. */
@@ -24,8 +24,8 @@ interface DiagramMarks {
   readonly numbered?: NumberedSteps | undefined;
 }
 
-/** Draws the whole diagram, from the back to the front. The tables decide whether it is a summary. */
-export function drawDiagram(pen: Pen, { shownUs, trace, found, numbered }: DiagramMarks): void {
+/** Draws the whole diagram, from the back to the front. The tables decide whether it is a summary. Returns its labels. */
+export function drawDiagram(pen: Pen, { shownUs, trace, found, numbered }: DiagramMarks): readonly Label[] {
   const { context, lanes, palette, tables, targets } = pen;
   targets.clear();
   context.clearRect(0, 0, lanes.width, lanes.height);
@@ -65,6 +65,7 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found, numbered }: Diagr
   context.restore();
   drawLabels(pen, labels);
   if (numbered !== undefined) drawNumbered(pen, numbered);
+  return labels;
 }
 
 function drawLaneNames({ context, lanes, palette }: Pen): void {

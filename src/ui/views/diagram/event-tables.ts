@@ -1,3 +1,4 @@
+import type { Operation } from '../../../kv/command.ts';
 import type { ActorId, AnyMessage, EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
 import { describeOperation } from '../../../timeline/describe/describe-message.ts';
 import { isLoadClient } from '../../../timeline/run/load.ts';
@@ -39,11 +40,11 @@ const SLICE_EVENTS = 1_024;
 
 const MAX_SLOTS = 3;
 
-/** The most writes that a summary names. */
-const MAX_WRITES = 64;
+/** The most writes that have a mark. Beyond it the older half is forgotten. */
+const MAX_WRITES = 8_192;
 
 /** A write of a person. `index` is the action that made it, if there is one. */
-interface Write extends OutlineMark {
+export interface WriteMark extends OutlineMark {
   readonly text: string;
 }
 
@@ -68,8 +69,8 @@ export class EventTables {
   readonly requests = new Table(['submittedUs', 'endedUs', 'submitted', 'ended', 'client', 'outcome', 'slot']);
   /** Sorted by `atUs`. */
   readonly marks = new Table(['atUs', 'index', 'node', 'kind']);
-  /** The last writes, in a summary. */
-  readonly writes: Write[] = [];
+  /** The writes of clients that are not part of a load. */
+  readonly writes: WriteMark[] = [];
   /** Nodes and clients by their number. */
   readonly actors: ActorId[] = [];
   /** The longest time that a message took to arrive. */
@@ -115,6 +116,7 @@ export class EventTables {
       const events = timeline.slice(this.#next, end);
       if (this.#next % SLICE_EVENTS === 0) this.#slices.add({ index: this.#next, atUs: events[0]?.atUs ?? 0 });
       for (const event of events) {
+        if (event.event.type === 'request-submitted') this.#noteWrite(event, event.event.operation, this.#next);
         if (!this.isSummary || this.#sumUp(event, this.#next)) this.#take(event, this.#next);
         this.#next += 1;
       }
@@ -161,7 +163,16 @@ export class EventTables {
     }
   }
 
-  /** Notes the writes and the load. Returns true if the event also belongs into the tables of a summary. */
+  #noteWrite({ atUs, actor }: TimelineEvent, operation: Operation, index: number): void {
+    if (operation.type === 'get' || isLoadClient(actor)) return;
+    const text = operation.type === 'set' ? `${operation.key}=${operation.value}` : describeOperation(operation);
+    const before = this.timeline.at(index - 1)?.event;
+    const isAction = before?.type === 'action' && before.action.type === 'request';
+    this.writes.push({ atUs, index: isAction ? index - 1 : index, text });
+    if (this.writes.length > MAX_WRITES) this.writes.splice(0, MAX_WRITES / 2);
+  }
+
+  /** Notes the load. Returns true if the event also belongs into the tables of a summary. */
   #sumUp({ atUs, actor, event }: TimelineEvent, index: number): boolean {
     switch (event.type) {
       case 'message-sent':
@@ -171,15 +182,6 @@ export class EventTables {
       case 'action':
         if (event.action.type === 'set-load') this.#isLoaded = event.action.load !== undefined;
         return true;
-      case 'request-submitted': {
-        const { operation } = event;
-        if (operation.type === 'get' || isLoadClient(actor)) return false;
-        const text = operation.type === 'set' ? `${operation.key}=${operation.value}` : describeOperation(operation);
-        const isAction = this.timeline.at(index - 1)?.event.type === 'action';
-        this.writes.push({ atUs, index: isAction ? index - 1 : index, text });
-        if (this.writes.length > MAX_WRITES) this.writes.shift();
-        return false;
-      }
       default:
         return event.type === 'started' || event.type === 'entries-truncated';
     }

@@ -1,143 +1,176 @@
-import type { Action } from '../../../timeline/run/action.ts';
-import { describeAction } from '../../../timeline/describe/describe-action.ts';
-import { firstWhere, type OutlineMark } from '../../../timeline/view/outline.ts';
+import { firstWhere } from '../../../timeline/view/outline.ts';
 import { LABEL_LINE_PX } from './lanes.ts';
+import { kindOfMark, type Mark, marksIn, nameMark, nameMarks } from './marks.ts';
 import { type Pen, widthOf } from './pen.ts';
-import { capitalize, durationOf } from '../../../base/text.ts';
+import { durationOf } from '../../../base/text.ts';
 
-/** Actions that break something. */
-const faults: ReadonlySet<Action['type']> = new Set([
-  'kill',
-  'crash',
-  'restart',
-  'pause',
-  'cut',
-  'isolate',
-  'split',
-  'clog',
-  'flap',
-  'damage-disk',
-  'empty-disk',
-  'power-failure',
-]);
-
-/** Something that can get a label above the lanes. */
-interface Subject extends OutlineMark {
-  readonly color: string;
-  readonly isBold: boolean;
-  /** Called only if there may be room, because a long run has thousands of actions. */
-  readonly name: () => string;
-}
-
-/** A label with its place. `remark` follows `text` in a quiet colour. */
-export interface Label extends Subject {
-  readonly line: number;
+/** The words of a label. `remark` follows `text` in a quiet colour. */
+interface Wording {
+  /** The mark that `text` names, or the first of them. */
+  readonly subject: Mark;
   readonly text: string;
   readonly textWidth: number;
-  remark: string;
-  fromX: number;
-  toX: number;
+  readonly remark: string;
+  readonly width: number;
+}
+
+/** A label above the lanes, for one mark or for several that are too close for a label each. */
+export interface Label extends Wording {
+  /** In order. The label stands beside the first one. */
+  readonly marks: readonly Mark[];
+  readonly fromX: number;
+  /** The room that the words and the marks take together. */
+  readonly startX: number;
+  readonly endX: number;
 }
 
 /** Between a label and its moment, and between two labels. */
 const INDENT_PX = 6;
 const GAP_PX = 8;
-const MAX_LETTERS = 32;
-/** With more writes in sight, single ones get no label. */
-const MAX_NAMED_WRITES = 24;
+/** The cross of a node that has stopped ends this far right of its moment. */
+const SIGN_PX = 16;
+/** Between a text and its remark. */
+export const SPACE_PX = 4;
+const MAX_NAME_PX = 220;
+/** The name of a write beside an action is cut at this width. */
+const MAX_REMARK_PX = 90;
+/** A name that is cut shorter says too little. */
+const MIN_NAME_PX = 80;
+const MAX_ROW_PX = 120;
+/** The most names on the upper line. */
+const MAX_LISTED = 12;
 
-export function isFault({ type }: Action): boolean {
-  return faults.has(type);
-}
-
-/** The marks that the window shows, at least two pixels apart. */
-export function visibleMarks<Mark extends OutlineMark>({ window, x }: Pen, marks: readonly Mark[]): readonly Mark[] {
-  const shown: Mark[] = [];
-  let lastX = -Infinity;
-  const first = firstWhere(marks.length, (place) => (marks[place]?.atUs ?? 0) >= window.fromUs);
-  for (let place = first; place < marks.length; place += 1) {
-    const mark = marks[place];
-    if (mark === undefined || mark.atUs > window.toUs) break;
-    // Actions at the same moment are common, because the clock is often paused.
-    if (x(mark.atUs) < lastX + 2 && mark.atUs !== shown.at(-1)?.atUs) continue;
-    lastX = x(mark.atUs);
-    shown.push(mark);
-  }
-  return shown;
-}
-
-/** Places as many labels as fit without overlaps: violations first, then faults, other actions and writes. */
+/**
+ * Gives every mark of the window a label, from left to right. No label reaches over a mark that it does not stand for, because it
+ * would seem to name that one. So a label without room takes in the next marks, and counts them.
+ */
 export function placeLabels(pen: Pen): readonly Label[] {
-  const { palette, tables } = pen;
-  const { outline } = tables.whole;
+  const { tables, window, lanes, x } = pen;
+  // A lane of the clients shows the writes itself.
+  const marks = marksIn(tables, window, lanes.clients.length === 0);
+  const placeOf = (position: number): number => x(marks[position]?.atUs ?? Infinity);
   const labels: Label[] = [];
-  const placeAll = (subjects: readonly Subject[]): void => {
-    for (const subject of subjects) {
-      const label = place(pen, subject, labels);
-      if (label !== undefined) labels.push(label);
-    }
-  };
-  const violations = [...outline.violations].sort((one, other) => one.atUs - other.atUs);
-  const broken = { color: palette.broken, isBold: true };
-  placeAll(visibleMarks(pen, violations).map((mark) => ({ ...mark, ...broken, name: () => 'Violation' })));
-  const actions = visibleMarks(pen, outline.actions).map((mark) => ({ ...mark, name: () => nameOf(mark.action) }));
-  placeAll(actions.filter(({ action }) => isFault(action)).map((mark) => ({ ...mark, ...broken })));
-  const others = actions.filter(({ action }) => !isFault(action));
-  placeAll(others.map((mark) => ({ ...mark, color: palette.ink, isBold: true })));
-  for (const label of labels) addOutage(pen, label, labels);
-  const writes = visibleMarks(pen, tables.writes);
-  if (writes.length <= MAX_NAMED_WRITES) {
-    placeAll(writes.map((mark) => ({ ...mark, color: palette.ink, isBold: false, name: () => mark.text })));
+  let [first, end] = [0, 1];
+  while (end <= marks.length) {
+    const isLast = end === marks.length;
+    const room = { fromX: freeAfter(labels.at(-1)), toX: isLast ? lanes.width : placeOf(end) - 2 };
+    // A row of close marks is divided once its label has room, or else it would have one label for any length.
+    const isApart = isLast || placeOf(end) >= Math.min(placeOf(end - 1) + SIGN_PX, placeOf(first) + MAX_ROW_PX);
+    const label = isApart ? place(pen, marks.slice(first, end), room) : undefined;
+    if (label !== undefined) {
+      labels.push(label);
+      [first, end] = [end, end + 1];
+    } else if (!isLast) {
+      // A crowd is taken in with large steps, because a long run has thousands of marks.
+      const nearX = placeOf(first) + 3 * GAP_PX;
+      const beyond = firstWhere(marks.length, (position) => placeOf(position) > nearX);
+      end = Math.min(marks.length, Math.max(end + Math.ceil((end - first) / 8), beyond));
+    } else if (labels.length > 0) first -= labels.pop()?.marks.length ?? 0;
+    else break;
+  }
+  for (const [position, label] of labels.entries()) {
+    labels[position] = withOutage(pen, label, roomAt(pen, labels, position));
   }
   return labels;
 }
 
-function nameOf(action: Action): string {
-  if (action.type === 'split' && action.groups.flat().length > 0) {
-    return `Split ${action.groups.map(({ length }) => length).join(' | ')}`;
-  }
-  if (action.type === 'heal' && action.links === undefined) return 'Heal';
-  if (action.type === 'set-load') return action.load === undefined ? 'Stop the load' : 'Start a load';
-  return capitalize(describeAction(action));
+interface Room {
+  readonly fromX: number;
+  readonly toX: number;
 }
 
-function isFree(labels: readonly Label[], line: number, fromX: number, toX: number): boolean {
-  return labels.every((other) => other.line !== line || other.toX + GAP_PX <= fromX || toX + GAP_PX <= other.fromX);
+function freeAfter(label: Label | undefined): number {
+  return label === undefined ? 0 : label.endX + SIGN_PX;
 }
 
-/** A label is right of its moment, or left of it at the border. */
-function place({ context, lanes, palette, x }: Pen, subject: Subject, labels: readonly Label[]): Label | undefined {
-  const atX = x(subject.atUs);
-  for (let line = 0; line < lanes.labelLines; line += 1) {
-    if (labels.some((other) => other.line === line && other.fromX < atX && atX < other.toX)) continue;
-    const name = subject.name();
-    const text = name.length > MAX_LETTERS ? `${name.slice(0, MAX_LETTERS - 1).trimEnd()}…` : name;
-    context.font = subject.isBold ? palette.boldFont : palette.font;
-    const textWidth = widthOf(context, text);
-    const fromX = atX + INDENT_PX + textWidth <= lanes.width ? atX + INDENT_PX : atX - INDENT_PX - textWidth;
-    const toX = fromX + textWidth;
-    if (fromX >= 0 && isFree(labels, line, fromX, toX)) {
-      return { ...subject, line, text, textWidth, remark: '', fromX, toX };
-    }
-  }
-  return undefined;
+function roomAt({ lanes }: Pen, labels: readonly Label[], position: number): Room {
+  const after = labels[position + 1];
+  return { fromX: freeAfter(labels[position - 1]), toX: after === undefined ? lanes.width : after.startX - GAP_PX };
 }
 
-/** Says for how long no write could commit, as the red rule and the caption do, if the leader was lost at the label. */
-function addOutage({ context, lanes, palette, tables, x }: Pen, label: Label, labels: readonly Label[]): void {
-  const change = tables.whole.view.leaderChanges.find(({ leaderlessUs }) => leaderlessUs === label.atUs);
-  if (change?.committedUs === undefined || change.lostUs === 0) return;
-  const lasted = durationOf(change.committedUs - change.lostUs);
-  const others = labels.filter((other) => other !== label);
-  const isLeft = label.toX < x(label.atUs);
+/** A label is right of its first mark, or else left of it. Only if neither has room, a single name is cut. */
+function place(pen: Pen, marks: readonly Mark[], room: Room): Label | undefined {
+  const [firstX, lastX] = [pen.x(marks[0]?.atUs ?? 0), pen.x(marks.at(-1)?.atUs ?? 0)];
+  const [rightPx, leftPx] = [room.toX - firstX - INDENT_PX, firstX - INDENT_PX - room.fromX];
+  const roomPx = Math.max(rightPx, leftPx);
+  const wording = wordMarks(pen, marks, marks.length === 1 && roomPx >= MIN_NAME_PX ? roomPx : MAX_NAME_PX);
+  if (wording === undefined || wording.width > roomPx) return undefined;
+  const fromX = wording.width <= rightPx ? firstX + INDENT_PX : firstX - INDENT_PX - wording.width;
+  return { marks, fromX, startX: Math.min(fromX, firstX), endX: Math.max(fromX + wording.width, lastX), ...wording };
+}
+
+function wordMarks(pen: Pen, marks: readonly Mark[], namePx: number): Wording | undefined {
+  const { context, palette } = pen;
+  const [main, ...others] = nameMarks(marks);
+  if (main === undefined) return undefined;
+  context.font = fontOf(pen, main.first);
+  const text = shorten(pen, main.name, Math.min(namePx, others.length === 0 ? MAX_NAME_PX : MAX_NAME_PX / 2));
+  const textWidth = widthOf(context, text);
   context.font = palette.font;
-  for (const remark of [` · ${lasted} without writes`, ` · ${lasted}`]) {
-    const width = widthOf(context, remark);
-    const [fromX, toX] = isLeft ? [label.fromX - width, label.toX] : [label.fromX, label.toX + width];
-    if (fromX < 0 || toX > lanes.width || !isFree(others, label.line, fromX, toX)) continue;
-    Object.assign(label, { remark, fromX, toX });
-    return;
+  const remark = others.map(({ name }) => `+ ${shorten(pen, name, MAX_REMARK_PX)}`).join(' ');
+  const width = textWidth + (remark === '' ? 0 : SPACE_PX + widthOf(context, remark));
+  return { subject: main.first, text, textWidth, remark, width };
+}
+
+export function fontOf({ palette }: Pen, subject: Mark): string {
+  return kindOfMark(subject) === 'write' ? palette.font : palette.boldFont;
+}
+
+/** No label has room for more. */
+const MAX_LETTERS = 160;
+
+/** Cuts a text to a width. It cuts between words if it can, because a part of `n12` or `400` names something else. */
+function shorten({ context }: Pen, whole: string, widthPx: number): string {
+  const text = whole.slice(0, MAX_LETTERS);
+  if (text === whole && widthOf(context, text) <= widthPx) return text;
+  const letters = firstWhere(text.length, (count) => widthOf(context, `${text.slice(0, count + 1)}…`) > widthPx);
+  const space = text.lastIndexOf(' ', letters);
+  return `${text.slice(0, space > 0 ? space : letters)}…`;
+}
+
+/** Says for how long no write could commit, as the red rule and the caption do, if one leader was lost at the label. */
+function withOutage({ context, palette, tables }: Pen, label: Label, room: Room): Label {
+  const { marks } = label;
+  const [firstUs = 0, lastUs = 0] = [marks[0]?.atUs, marks.at(-1)?.atUs];
+  const changes = tables.whole.view.leaderChanges.filter(
+    ({ leaderlessUs }) => leaderlessUs >= firstUs && leaderlessUs <= lastUs,
+  );
+  const [change] = changes;
+  if (changes.length > 1 || change?.committedUs === undefined || change.lostUs === 0) return label;
+  if (!marks.some((mark) => mark.atUs === change.leaderlessUs && kindOfMark(mark) !== 'write')) return label;
+  const lasted = durationOf(change.committedUs - change.lostUs);
+  const isLeft = label.fromX === label.startX;
+  context.font = palette.font;
+  for (const outage of [`· ${lasted} without writes`, `· ${lasted}`]) {
+    const remark = `${label.remark} ${outage}`.trimStart();
+    const width = label.textWidth + SPACE_PX + widthOf(context, remark);
+    const fromX = isLeft ? label.fromX + label.width - width : label.fromX;
+    if (isLeft ? fromX < room.fromX : fromX + width > room.toX) continue;
+    const [startX, endX] = [Math.min(fromX, label.startX), Math.max(fromX + width, label.endX)];
+    return { ...label, remark, width, fromX, startX, endX };
   }
+  return label;
+}
+
+/** For a second line of labels: the names behind each count. A picture has no pointer that could ask for them. */
+export function placeNames(
+  pen: Pen,
+  labels: readonly Label[],
+): readonly { readonly text: string; readonly fromX: number }[] {
+  const { context, lanes, palette } = pen;
+  const counted = labels.filter(({ marks }) => nameMarks(marks).length < marks.length);
+  context.font = palette.font;
+  let freeX = 0;
+  return counted.map((label, position) => {
+    const names = label.marks.slice(0, MAX_LISTED).map(nameMark).join(', ');
+    const list = label.marks.length > MAX_LISTED ? `${names}, …` : names;
+    const toX = (counted[position + 1]?.fromX ?? lanes.width + GAP_PX) - GAP_PX;
+    const isLast = position === counted.length - 1;
+    const fromX = isLast ? Math.max(freeX, Math.min(label.fromX, toX - widthOf(context, list))) : label.fromX;
+    const text = shorten(pen, list, toX - fromX + 0.5);
+    freeX = fromX + widthOf(context, text) + GAP_PX;
+    return { text, fromX };
+  });
 }
 
 /** The middle of a line of labels. The first line is nearest to the lanes. */

@@ -3,7 +3,7 @@ import { hueOf, TERM_HUES, type TermHues } from '../../../timeline/view/term-hue
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { EventTables } from './event-tables.ts';
 import type { Lanes } from './lanes.ts';
-import { isZoomed, type TimeWindow } from './time-window.ts';
+import { isPartial, type TimeWindow } from './time-window.ts';
 
 /** The colours of the page for a canvas, which knows no CSS variables. */
 export interface Palette {
@@ -70,7 +70,7 @@ const STRETCH_SHARE = 1 / 200;
 
 export function scaleOf(window: TimeWindow, { left, right, moments }: Lanes): ScaleLinear<number, number> {
   const { fromUs, toUs } = window;
-  if (moments === undefined || isZoomed(window)) return scaleLinear([fromUs, toUs], [left, right]);
+  if (moments === undefined || isPartial(window)) return scaleLinear([fromUs, toUs], [left, right]);
   const domain = [...new Set([fromUs, ...moments.filter((atUs) => atUs < toUs), toUs])];
   let sum = 0;
   const rooms = domain.map(

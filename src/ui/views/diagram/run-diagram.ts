@@ -1,7 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { usePlayground } from '../../state/hooks.ts';
-import { createTimeWindow, type TimeWindowStore, wholeRun } from './time-window.ts';
+import { createTimeWindow, defaultWindow, type TimeWindowStore, wholeRun } from './time-window.ts';
 
 /** How the diagram shows a run. The diagram and the tools of the clock share it. */
 interface RunDiagram {
@@ -11,11 +11,12 @@ interface RunDiagram {
 
 const diagrams = new WeakMap<Timeline, RunDiagram>();
 
-/** The state of the diagram of the run on the screen. Another run starts with its own. */
+/** The state of the diagram of the run on the screen. Another run starts with its own. A file starts as a whole. */
 export function useRunDiagram(): RunDiagram {
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const known = diagrams.get(timeline) ?? {
-    timeWindow: createTimeWindow(wholeRun(timeline.view.atUs)),
+    timeWindow: createTimeWindow((isFile ? wholeRun : defaultWindow)(timeline.view.atUs)),
     search: createStore(() => ({ isOpen: false })),
   };
   diagrams.set(timeline, known);

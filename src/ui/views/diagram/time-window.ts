@@ -5,6 +5,8 @@ export interface TimeWindow {
   readonly fromUs: number;
   readonly toUs: number;
   readonly follows: boolean;
+  /** No person has chosen its length. It grows with the run up to {@link RECENT_US}, and then shows the recent past. */
+  readonly isDefault?: boolean;
 }
 
 /** Diagrams with the same store show the same stretch. */
@@ -22,26 +24,47 @@ const AHEAD = 0.2;
 const FIRST_WINDOW_US = 1_000_000;
 /** The length of the window that {@link latest} returns. */
 const LATEST_US = 3_000_000;
+/** The longest default window. An election is still wide enough to be seen in it. */
+export const RECENT_US = 10_000_000;
 
 export function createTimeWindow(window: Partial<TimeWindow> = {}): TimeWindowStore {
   return createStore<TimeWindow>()(() => ({ fromUs: 0, toUs: FIRST_WINDOW_US, follows: true, ...window }));
 }
 
 /** Keeps the stretch within the run. It stops following when it no longer shows the end. */
-export function limitWindow({ fromUs, toUs }: Omit<TimeWindow, 'follows'>, endUs: number): TimeWindow {
+export function limitWindow(
+  { fromUs, toUs, isDefault = false }: Omit<TimeWindow, 'follows'>,
+  endUs: number,
+): TimeWindow {
   const lengthUs = Math.max(MIN_WINDOW_US, Math.min(toUs - fromUs, Math.max(endUs / (1 - AHEAD), FIRST_WINDOW_US)));
   // Rounding must not move the whole run away from its start.
   const lastUs = Math.max(Math.floor(endUs - lengthUs * (1 - AHEAD)), 0);
   const startUs = Math.max(Math.min(fromUs, lastUs), 0);
-  return { fromUs: startUs, toUs: startUs + lengthUs, follows: startUs + lengthUs >= endUs };
+  const follows = startUs + lengthUs >= endUs;
+  // A person who zooms out to the whole of a short run is back at the default.
+  const isShortRun = startUs === 0 && follows && lengthUs <= RECENT_US;
+  return { fromUs: startUs, toUs: startUs + lengthUs, follows, isDefault: isDefault || isShortRun };
 }
 
 export function wholeRun(endUs: number): TimeWindow {
-  return { fromUs: 0, toUs: Math.max(endUs / (1 - MARGIN), FIRST_WINDOW_US), follows: true };
+  return { fromUs: 0, toUs: Math.max(endUs / (1 - MARGIN), FIRST_WINDOW_US), follows: true, isDefault: false };
 }
 
-export function isZoomed({ fromUs, follows }: TimeWindow): boolean {
+/** The whole of a short run, and the last seconds of a longer one. */
+export function defaultWindow(endUs: number, isRunning = false): TimeWindow {
+  const whole = wholeRun(endUs);
+  if (!isRunning && whole.toUs <= RECENT_US) return { ...whole, isDefault: true };
+  return limitWindow({ fromUs: endUs, toUs: endUs + RECENT_US, isDefault: true }, endUs);
+}
+
+/** True if it leaves out a part of the run. */
+export function isPartial({ fromUs, follows }: TimeWindow): boolean {
   return fromUs > 0 || !follows;
+}
+
+/** True if a person has zoomed in. */
+export function isZoomed(window: TimeWindow): boolean {
+  return window.isDefault !== true && isPartial(window);
 }
 
 /** A stretch that shows all these moments, with a little room around them. */
@@ -59,8 +82,8 @@ export function zoomWindow({ fromUs, toUs }: TimeWindow, factor: number, aroundU
   return limitWindow({ fromUs: startUs, toUs: startUs + lengthUs }, endUs);
 }
 
-export function panWindow({ fromUs, toUs }: TimeWindow, byUs: number, endUs: number): TimeWindow {
-  return limitWindow({ fromUs: fromUs + byUs, toUs: toUs + byUs }, endUs);
+export function panWindow({ fromUs, toUs, isDefault = false }: TimeWindow, byUs: number, endUs: number): TimeWindow {
+  return limitWindow({ fromUs: fromUs + byUs, toUs: toUs + byUs, isDefault }, endUs);
 }
 
 /** The last seconds of the run. */
@@ -69,12 +92,13 @@ export function latest(endUs: number): TimeWindow {
 }
 
 /**
- * Makes room when the run reaches the border of a window that follows it. A window that begins at the start of the run grows. Any
- * other window keeps its length and moves on. A run whose clock stands still gets the whole width.
+ * Makes room when the run reaches the border of a window that follows it. A window that begins at the start of the run grows, a
+ * default one only up to its limit. Any other window keeps its length and moves on. A run whose clock stands still gets the whole width.
  */
 export function followEnd(window: TimeWindow, endUs: number, isRunning: boolean): TimeWindow {
   const { fromUs, toUs, follows } = window;
   if (!follows || endUs <= toUs - (toUs - fromUs) * MARGIN + 1) return window;
+  if (window.isDefault === true) return defaultWindow(endUs, isRunning);
   if (fromUs > 0) return panWindow(window, endUs, endUs);
   return isRunning ? limitWindow({ fromUs, toUs: Infinity }, endUs) : wholeRun(endUs);
 }

@@ -7,6 +7,7 @@ import { explainEvent } from '../events/explain-event.tsx';
 import { LeaderChangeCost } from '../events/leader-change.tsx';
 import { describePlace } from './describe-window.ts';
 import type { DiagramCanvas } from './diagram-canvas.ts';
+import { MergedMarksTip } from './merged-marks.tsx';
 import { capitalize, countOf, secondsOf } from '../../../base/text.ts';
 
 /** How near to a mark the mouse must be. */
@@ -37,7 +38,7 @@ export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObj
       const content =
         index === undefined
           ? explainPlace(whole, canvas, x, y)
-          : explainMark({ timeline, whole, canvas, isFile }, index, x);
+          : explainMark({ timeline, whole, canvas, isFile }, index, x, y);
       if (content === undefined) return;
       // Above the lanes, unless they are so tall that the tip would be far from the pointer.
       const top = y < 160 ? clientY - y : clientY - 4;
@@ -55,7 +56,11 @@ interface Pointed {
 }
 
 /** The outline also knows the actions and violations whose events are dropped. */
-function explainMark({ timeline, whole: { outline }, canvas, isFile }: Pointed, index: number, x: number): ReactNode {
+function explainMark(pointed: Pointed, index: number, x: number, y: number): ReactNode {
+  const { timeline, whole, canvas, isFile } = pointed;
+  const { outline } = whole;
+  const merged = canvas.findMerged(index);
+  if (merged !== undefined && y < (canvas.lanes?.top ?? 0)) return <MergedMarksTip marks={merged} />;
   const event = explainEvent(timeline, index, isFile);
   const violation = outline.violations.find((mark) => mark.index === index);
   const request = canvas.describeRequest(index);

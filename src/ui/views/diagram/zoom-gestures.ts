@@ -1,7 +1,7 @@
 import { select } from 'd3-selection';
 import { type D3ZoomEvent, zoom, zoomIdentity } from 'd3-zoom';
 import type { Lanes } from './lanes.ts';
-import { isZoomed, limitWindow, panWindow, type TimeWindowStore } from './time-window.ts';
+import { isPartial, isZoomed, limitWindow, panWindow, type TimeWindowStore } from './time-window.ts';
 
 interface Zoomable {
   readonly lanes: Lanes | undefined;
@@ -26,7 +26,7 @@ export function listenToGestures(canvas: HTMLCanvasElement, window: TimeWindowSt
   const isGesture = (event: MouseEvent | TouchEvent): boolean => {
     // A wheel that cannot zoom out any further scrolls the page.
     if (event instanceof WheelEvent) {
-      return !isSideways(event) && (event.deltaY < 0 || event.ctrlKey || isZoomed(window.getState()));
+      return !isSideways(event) && (event.deltaY < 0 || event.ctrlKey || isPartial(window.getState()));
     }
     if (event.type === 'dblclick' || ('touches' in event && event.touches.length > 1)) return true;
     const { clientY } = 'touches' in event ? (event.touches[0] ?? { clientY: 0 }) : event;

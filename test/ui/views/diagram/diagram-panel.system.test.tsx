@@ -50,6 +50,35 @@ describe('The playhead', () => {
     expect(screen.root.querySelector('.diagram-selected')).toBeNull();
   });
 
+  it('lists the actions that share a label with the selected one, and selects each of them', async () => {
+    await act(async () => {
+      await screen.control.act({ type: 'kill', node: 'n4' });
+      await screen.control.act({ type: 'revive', node: 'n4' });
+      await screen.control.act({ type: 'kill', node: 'n5' });
+    });
+    await screen.playTo(2_010);
+    await act(async () => screen.playground.actions.rewind(shown().timeline.outline.actions[0]?.index));
+    await screen.frame();
+    await screen.press(slider(), 'Enter');
+    await screen.until(() => screen.text('.diagram-merged'));
+    const rows = () => [...screen.root.querySelectorAll('.diagram-merged button')];
+    expect(rows().map((row) => row.textContent)).toEqual(['2.000 sKill n4', '2.000 sRevive n4', '2.000 sKill n5']);
+    await screen.click(rows()[2] ?? null);
+    expect(shown().cursor).toBe(shown().timeline.outline.actions[2]?.index);
+    expect(rows().map((row) => row.getAttribute('aria-current'))).toEqual(['false', 'false', 'true']);
+  });
+
+  it('has a text for screen readers that follows actions, and ends with its cluster', async () => {
+    const summary = (): string => screen.text('.diagram > [role="status"]') ?? '';
+    await act(async () => screen.control.act({ type: 'kill', node: 'n4' }));
+    await screen.frame();
+    await screen.until(() => (summary().includes('Kill n4') ? true : undefined));
+    await act(async () => screen.control.reset({ nodes: 3 }));
+    await screen.frame();
+    expect(summary()).not.toContain('Kill n4');
+    expect(await screen.until(() => summary() || undefined)).toMatch(/^From 0.000 s to 0.000 s. No leader./);
+  });
+
   it('has a tip that says that there is no leader yet, before an election ends', async () => {
     const electedUs = shown().view.leaderChanges[0]?.electedUs ?? 0;
     await act(async () => screen.playground.actions.playback.goTo(electedUs));

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Simulator } from '../../../../src/sim/simulator.ts';
 import { defaultRunConfig } from '../../../../src/timeline/run/run.ts';
+import type { Action } from '../../../../src/timeline/run/action.ts';
+import { below, createRandom } from '../../../../src/raft/random.ts';
 import type { TimelineEvent } from '../../../../src/timeline/events/event.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
 import { detailOf } from '../../../../src/ui/views/diagram/draw-messages.ts';
@@ -10,11 +12,15 @@ import { summarizeWindow } from '../../../../src/ui/views/diagram/describe-windo
 import { layOutLanes } from '../../../../src/ui/views/diagram/lanes.ts';
 import { type Palette, scaleOf, Targets } from '../../../../src/ui/views/diagram/pen.ts';
 import {
+  defaultWindow,
   followEnd,
+  isPartial,
+  isZoomed,
   latest,
   limitWindow,
   MIN_WINDOW_US,
   panWindow,
+  reveal,
   wholeRun,
   zoomWindow,
 } from '../../../../src/ui/views/diagram/time-window.ts';
@@ -155,12 +161,22 @@ interface Written {
   readonly y: number;
 }
 
+interface DrawOptions {
+  readonly width?: number;
+  readonly height?: number;
+  readonly isSummary?: boolean;
+}
+
 /** Draws the events up to `untilUs` without a screen. Returns the texts, and where the marks are. */
-function draw(events: readonly TimelineEvent[], untilUs: number, { width = 1_000, isSummary = false } = {}) {
+function draw(
+  events: readonly TimelineEvent[],
+  untilUs: number,
+  { width = 1_000, isSummary = false, height = isSummary ? 150 : 600 }: DrawOptions = {},
+) {
   const timeline = new Timeline(defaultRunConfig);
   timeline.append(events);
   const tables = readAll(timeline, isSummary ? 'summary' : 'all');
-  const lanes = layOutLanes(tables, width, isSummary ? 150 : 600);
+  const lanes = layOutLanes(tables, width, height);
   const window = wholeRun(untilUs);
   const written: Written[] = [];
   const methods: Record<string | symbol, unknown> = {
@@ -174,9 +190,11 @@ function draw(events: readonly TimelineEvent[], untilUs: number, { width = 1_000
   const palette = { terms: [] } as unknown as Palette;
   const [targets, x] = [new Targets(), scaleOf(window, lanes)];
   const pen = { context, tables, window, lanes, palette, targets, endUs: untilUs, x, isFaint: false };
-  drawDiagram(pen, { shownUs: undefined, trace: undefined, found: undefined });
+  const placed = drawDiagram(pen, { shownUs: undefined, trace: undefined, found: undefined });
   return {
     lanes,
+    x,
+    placed,
     labels: written.filter(({ y }) => y < lanes.top),
     ticks: written.filter(({ y }) => y > lanes.bottom),
     find: (atUs: number, y: number, reach: number) => targets.find(x(atUs), y, reach),
@@ -256,6 +274,88 @@ describe('The summary', () => {
   });
 });
 
+describe('Marks that are close together', () => {
+  const write = (key: string): Action => {
+    return { type: 'request', client: 'c1', requestId: key, operation: { type: 'set', key, value: '5' } };
+  };
+  const latency = (meanMs: number): Action => {
+    return { type: 'set-links', links: undefined, quality: { latency: { meanMs, spreadMs: 0 } } };
+  };
+  const play = (actions: readonly (readonly [atMs: number, action: Action])[]): readonly TimelineEvent[] => {
+    const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+    for (const [atMs, action] of actions) {
+      simulator.advance(atMs * 1_000);
+      simulator.act(action);
+    }
+    return simulator.takeEvents();
+  };
+  const textsOf = (events: readonly TimelineEvent[], options: DrawOptions = { isSummary: true }): readonly string[] =>
+    draw(events, 2_000_000, options).labels.map(({ text }) => text);
+  const threeActions = (atMs: number) =>
+    play([
+      [atMs, { type: 'kill', node: 'n4' }],
+      [atMs, { type: 'revive', node: 'n4' }],
+      [atMs, { type: 'kill', node: 'n5' }],
+    ]);
+
+  it.each([1_000, 2_000])('are counted in one label, at %i ms', (atMs) => {
+    expect(textsOf(threeActions(atMs))).toEqual(['3 actions']);
+  });
+
+  it('are named on the second line of a tall diagram, which a picture is', () => {
+    expect(textsOf(threeActions(2_000), {})).toEqual(['3 actions', 'Kill n4, Revive n4, Kill n5']);
+  });
+
+  it('keep a write that follows a fault, also in a low diagram that is zoomed in', () => {
+    const after = (ms: number) =>
+      play([
+        [1_000, { type: 'kill', node: 'n1' }],
+        [1_000 + ms, write('x')],
+      ]);
+    expect(textsOf(after(0))).toEqual(['Kill n1', '+ x=5']);
+    expect(textsOf(after(50))).toEqual(['Kill n1', 'x=5']);
+    expect(textsOf(after(50), { height: 120 })).toEqual(['Kill n1', 'x=5']);
+  });
+
+  it('do not hide a later setting behind the long name of an earlier one', () => {
+    const events = play([
+      [100, latency(18)],
+      [300, latency(400)],
+    ]);
+    expect(textsOf(events)).toEqual([expect.stringContaining('…'), expect.stringContaining('400')]);
+  });
+
+  it.each([320, 1_300])('are never dropped, and no label reaches over another mark, at %i pixels', (width) => {
+    for (let seed = 1; seed <= 40; seed += 1) {
+      const random = createRandom(seed, 'marks');
+      const moments = Array.from({ length: 2 * seed }, () => 20 * below(random, 101)).sort((one, other) => one - other);
+      const actions = moments.map((atMs, place) => {
+        const choices = [write(`k${place}`), latency(place + 1), { type: 'restart', node: 'n2' } as const];
+        return [atMs, choices[below(random, choices.length)] ?? write('x')] as const;
+      });
+      const { placed, labels, x } = draw(play(actions), 2_000_000, { width, isSummary: true });
+      const marks = placed.flatMap((label) => label.marks);
+      expect(
+        marks.map(({ atUs }) => atUs / 1_000),
+        `seed ${seed}`,
+      ).toEqual(moments);
+      expectApart([{ text: '', fromX: 0, y: 0 }, ...labels, { text: '', fromX: width, y: 0 }]);
+      for (const { marks: own, fromX, width: labelPx } of placed) {
+        const covered = marks.filter(({ atUs }) => x(atUs) >= fromX && x(atUs) <= fromX + labelPx);
+        expect(own, `seed ${seed}`).toEqual(expect.arrayContaining(covered));
+      }
+    }
+  });
+});
+
+describe('The axis', () => {
+  it.each([306_961_000, 3_600_000_000])('counts seconds, as the clock does, up to %i microseconds', (untilUs) => {
+    const { ticks } = draw([], untilUs, { isSummary: true });
+    expect(ticks.length).toBeGreaterThan(3);
+    for (const { text } of ticks) expect(text).toMatch(/^\d+ s$/);
+  });
+});
+
 describe('The drawing', () => {
   it('of an hour with hundreds of faults leaves the lanes visible, and each fault can be pointed at', () => {
     const hourUs = 3_600_000_000;
@@ -314,15 +414,39 @@ describe('The window of time', () => {
     expect(panWindow(live, 9_000_000, 5_000_000)).toEqual(live);
   });
 
-  it('gives a running cluster at least three quarters of the width, and seldom changes', () => {
-    let shown = wholeRun(0);
+  it('of the whole run gives a running cluster at least three quarters of the width, and seldom changes', () => {
+    let shown = wholeRun(12_000_000);
     const windows = new Set([shown]);
-    for (let endUs = 1_000_000; endUs <= 60_000_000; endUs += 16_000) {
+    for (let endUs = 12_000_000; endUs <= 60_000_000; endUs += 16_000) {
       shown = followEnd(shown, endUs, true);
       windows.add(shown);
       expect([shown.fromUs, endUs / shown.toUs > 0.75, endUs < shown.toUs]).toEqual([0, true, true]);
     }
     expect(windows.size).toBeLessThan(25);
+  });
+
+  it('shows a short run as a whole, and then its last seconds, without the detail of a zoom', () => {
+    let shown = defaultWindow(0);
+    for (let endUs = 1_000_000; endUs <= 306_000_000; endUs += 100_000) {
+      shown = followEnd(shown, endUs, true);
+      const pastUs = endUs - shown.fromUs;
+      expect([pastUs >= Math.min(endUs, 8_000_000), pastUs < 10_000_000, isZoomed(shown)]).toEqual([true, true, false]);
+    }
+    expect(isPartial(shown)).toBe(true);
+    expect(followEnd(defaultWindow(0), 306_000_000, false)).toMatchObject({ fromUs: 298_000_000, follows: true });
+  });
+
+  it('keeps its default length on the way to the past and back', () => {
+    const endUs = 306_000_000;
+    const past = reveal(defaultWindow(endUs), 100_000_000, endUs);
+    expect([past.fromUs, past.follows, isZoomed(past)]).toEqual([95_000_000, false, false]);
+    expect(reveal(past, endUs, endUs)).toEqual(defaultWindow(endUs));
+  });
+
+  it('returns to the default if a person zooms out to the whole of a short run', () => {
+    const zoomed = zoomWindow(defaultWindow(4_000_000), 0.1, 2_000_000, 4_000_000);
+    expect(isZoomed(zoomed)).toBe(true);
+    expect(followEnd(zoomWindow(zoomed, 100, 2_000_000, 4_000_000), 60_000_000, true).fromUs).toBe(52_000_000);
   });
 
   it('has a summary in words', () => {

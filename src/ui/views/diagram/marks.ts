@@ -1,0 +1,80 @@
+import type { Action } from '../../../timeline/run/action.ts';
+import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { type ActionMark, firstWhere, type OutlineMark, type ViolationMark } from '../../../timeline/view/outline.ts';
+import type { EventTables, WriteMark } from './event-tables.ts';
+import type { TimeWindow } from './time-window.ts';
+import { capitalize, pluralize } from '../../../base/text.ts';
+
+/** Something that has a label above the lanes. */
+export type Mark = ViolationMark | ActionMark | WriteMark;
+
+/** Actions that break something. */
+const faults: ReadonlySet<Action['type']> = new Set([
+  'kill',
+  'crash',
+  'restart',
+  'pause',
+  'cut',
+  'isolate',
+  'split',
+  'clog',
+  'flap',
+  'damage-disk',
+  'empty-disk',
+  'power-failure',
+]);
+
+/** In the order in which a label names them. */
+const kinds = ['violation', 'action', 'write'] as const;
+
+export function kindOfMark(mark: Mark): (typeof kinds)[number] {
+  if ('action' in mark) return 'action';
+  return 'description' in mark ? 'violation' : 'write';
+}
+
+/** True for a fault and for a violation. */
+export function isBroken(mark: Mark): boolean {
+  return 'action' in mark ? faults.has(mark.action.type) : 'description' in mark;
+}
+
+/** All marks of the window, in the order of their events. */
+export function marksIn(tables: EventTables, window: TimeWindow, hasWrites: boolean): readonly Mark[] {
+  const { violations, actions } = tables.whole.outline;
+  const found = violations.filter(({ atUs }) => atUs >= window.fromUs && atUs <= window.toUs);
+  const marks = [...found, ...within(actions, window), ...(hasWrites ? within(tables.writes, window) : [])];
+  return marks.sort((one, other) => one.atUs - other.atUs || one.index - other.index);
+}
+
+function within<Found extends OutlineMark>(marks: readonly Found[], { fromUs, toUs }: TimeWindow): readonly Found[] {
+  const first = firstWhere(marks.length, (place) => (marks[place]?.atUs ?? 0) >= fromUs);
+  const end = firstWhere(marks.length, (place) => (marks[place]?.atUs ?? 0) > toUs);
+  return marks.slice(first, end);
+}
+
+/** Names marks kind by kind, with the first mark of each kind: `3 actions`, or `Kill n5` and `2 writes`. */
+export function nameMarks(marks: readonly Mark[]): readonly { readonly name: string; readonly first: Mark }[] {
+  return kinds.flatMap((kind) => {
+    const same = marks.filter((mark) => kindOfMark(mark) === kind);
+    const [first] = same;
+    if (first === undefined) return [];
+    return [{ name: same.length === 1 ? nameMark(first) : pluralize(same.length, kind), first }];
+  });
+}
+
+/** The short name on a label. */
+export function nameMark(mark: Mark): string {
+  if (!('action' in mark)) return 'text' in mark ? mark.text : 'Violation';
+  const { action } = mark;
+  if (action.type === 'split' && action.groups.flat().length > 0) {
+    return `Split ${action.groups.map(({ length }) => length).join(' | ')}`;
+  }
+  if (action.type === 'heal' && action.links === undefined) return 'Heal';
+  if (action.type === 'set-load') return action.load === undefined ? 'Stop the load' : 'Start a load';
+  return capitalize(describeAction(action));
+}
+
+/** The full name in a list of marks. */
+export function describeMark(mark: Mark): string {
+  if ('action' in mark) return capitalize(describeAction(mark.action));
+  return 'text' in mark ? `Write: ${mark.text}` : `Violation: ${mark.description}`;
+}

@@ -1,0 +1,54 @@
+import { Button } from '../../widgets/button.tsx';
+import { describeMark, kindOfMark, type Mark, nameMarks } from './marks.ts';
+import { countOf, listed, secondsOf } from '../../../base/text.ts';
+
+const MAX_LISTED = 8;
+
+function Rest({ marks }: { readonly marks: readonly Mark[] }) {
+  if (marks.length <= MAX_LISTED) return null;
+  return <span className="note">{`And ${countOf(marks.length - MAX_LISTED)} more. Zoom in to see them.`}</span>;
+}
+
+/** The marks that share a label, as the content of a tip. */
+export function MergedMarksTip({ marks }: { readonly marks: readonly Mark[] }) {
+  return (
+    <>
+      <strong>{listed(nameMarks(marks).map(({ name }) => name))}</strong>
+      {marks.slice(0, MAX_LISTED).map((mark) => (
+        <span key={keyOf(mark)}>{`${secondsOf(mark.atUs)} s: ${describeMark(mark)}`}</span>
+      ))}
+      <Rest marks={marks} />
+    </>
+  );
+}
+
+interface MergedMarksProps {
+  readonly marks: readonly Mark[];
+  /** The index of the selected event. */
+  readonly selected: number;
+  readonly onSelect: (index: number) => void;
+}
+
+/** The marks that share a label with the selected event. Each one selects its event. */
+export function MergedMarks({ marks, selected, onSelect }: MergedMarksProps) {
+  return (
+    <div className="diagram-merged">
+      <ol className="diagram-causes" aria-label="Marks with the same label">
+        {marks.slice(0, MAX_LISTED).map((mark) => (
+          <li key={keyOf(mark)}>
+            <Button look="quiet" aria-current={mark.index === selected} onClick={() => onSelect(mark.index)}>
+              <span className="note">{`${secondsOf(mark.atUs)} s`}</span>
+              <span>{describeMark(mark)}</span>
+            </Button>
+          </li>
+        ))}
+      </ol>
+      <Rest marks={marks} />
+    </div>
+  );
+}
+
+/** A violation can have the event of another mark. */
+function keyOf(mark: Mark): string {
+  return `${kindOfMark(mark)} ${mark.index}`;
+}
