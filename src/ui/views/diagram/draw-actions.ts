@@ -61,7 +61,8 @@ export function drawLabels(pen: Pen, labels: readonly Label[]): void {
     context.fillStyle = marks.some(isBroken) ? palette.broken : palette.ink;
     context.fillText(text, fromX, y);
     context.globalAlpha = 0.3;
-    context.fillRect(Math.round(firstX), y - 6, 1, lanes.top - SHORT_LINE_PX - y + 6);
+    const isBeside = firstX < fromX || firstX > fromX + width;
+    if (isBeside) context.fillRect(Math.round(firstX), y - 6, 1, lanes.top - SHORT_LINE_PX - y + 6);
     // A bracket leads to the last mark, if the words do not reach it.
     const bracketX = Math.max(firstX, fromX + width + SPACE_PX);
     if (endX > bracketX + 1) {

@@ -16,7 +16,7 @@ interface Wording {
 
 /** A label above the lanes, for one mark or for several that are too close for a label each. */
 export interface Label extends Wording {
-  /** In order. The label stands beside the first one. */
+  /** In the order of their events. */
   readonly marks: readonly Mark[];
   readonly fromX: number;
   /** The room that the words and the marks take together. */
@@ -88,14 +88,16 @@ function roomAt({ lanes }: Pen, labels: readonly Label[], position: number): Roo
   return { fromX: freeAfter(labels[position - 1]), toX: after === undefined ? lanes.width : after.startX - GAP_PX };
 }
 
-/** A label is right of its first mark, or else left of it. Only if neither has room, a single name is cut. */
+/** A label is right of its first mark, or else left of it. If neither has room, a single name is cut, and a count stands above its marks. */
 function place(pen: Pen, marks: readonly Mark[], room: Room): Label | undefined {
   const [firstX, lastX] = [pen.x(marks[0]?.atUs ?? 0), pen.x(marks.at(-1)?.atUs ?? 0)];
   const [rightPx, leftPx] = [room.toX - firstX - INDENT_PX, firstX - INDENT_PX - room.fromX];
   const roomPx = Math.max(rightPx, leftPx);
   const wording = wordMarks(pen, marks, marks.length === 1 && roomPx >= MIN_NAME_PX ? roomPx : MAX_NAME_PX);
-  if (wording === undefined || wording.width > roomPx) return undefined;
-  const fromX = wording.width <= rightPx ? firstX + INDENT_PX : firstX - INDENT_PX - wording.width;
+  if (wording === undefined) return undefined;
+  const besideX = wording.width <= rightPx ? firstX + INDENT_PX : firstX - INDENT_PX - wording.width;
+  const fromX = wording.width <= roomPx ? besideX : room.toX - INDENT_PX - wording.width;
+  if (wording.width > roomPx && (marks.length === 1 || fromX < room.fromX)) return undefined;
   return { marks, fromX, startX: Math.min(fromX, firstX), endX: Math.max(fromX + wording.width, lastX), ...wording };
 }
 
@@ -141,7 +143,8 @@ function withOutage({ context, palette, tables }: Pen, label: Label, room: Room)
   const lasted = durationOf(change.committedUs - change.lostUs);
   const isLeft = label.fromX === label.startX;
   context.font = palette.font;
-  for (const outage of [`· ${lasted} without writes`, `· ${lasted}`]) {
+  // After the name of a write, a bare time would read as the latency of that write.
+  for (const outage of [`· ${lasted} without writes`, ...(label.remark === '' ? [`· ${lasted}`] : [])]) {
     const remark = `${label.remark} ${outage}`.trimStart();
     const width = label.textWidth + SPACE_PX + widthOf(context, remark);
     const fromX = isLeft ? label.fromX + label.width - width : label.fromX;

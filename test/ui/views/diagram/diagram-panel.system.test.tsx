@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DiagramPanel } from '../../../../src/ui/views/diagram/diagram-panel.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
@@ -51,6 +51,10 @@ describe('The playhead', () => {
   });
 
   it('lists the actions that share a label with the selected one, and selects each of them', async () => {
+    // A canvas of happy-dom cannot draw, and labels are placed while it draws.
+    const context = new Proxy({}, { get: () => () => ({ width: 50 }), set: () => true });
+    const canvas = vi.spyOn(HTMLCanvasElement.prototype, 'getContext').mockReturnValue(context as never);
+    onTestFinished(() => canvas.mockRestore());
     await act(async () => {
       await screen.control.act({ type: 'kill', node: 'n4' });
       await screen.control.act({ type: 'revive', node: 'n4' });
