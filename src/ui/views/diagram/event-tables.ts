@@ -117,7 +117,7 @@ export class EventTables {
       if (this.#next % SLICE_EVENTS === 0) this.#slices.add({ index: this.#next, atUs: events[0]?.atUs ?? 0 });
       for (const event of events) {
         if (event.event.type === 'request-submitted') this.#noteWrite(event, event.event.operation, this.#next);
-        if (!this.isSummary || this.#sumUp(event, this.#next)) this.#take(event, this.#next);
+        if (!this.isSummary || this.#sumUp(event)) this.#take(event, this.#next);
         this.#next += 1;
       }
       this.#endLost(events.at(-1)?.atUs ?? 0);
@@ -173,7 +173,7 @@ export class EventTables {
   }
 
   /** Notes the load. Returns true if the event also belongs into the tables of a summary. */
-  #sumUp({ atUs, actor, event }: TimelineEvent, index: number): boolean {
+  #sumUp({ atUs, actor, event }: TimelineEvent): boolean {
     switch (event.type) {
       case 'message-sent':
         return this.#isKeyMessage(actor, event, atUs);
