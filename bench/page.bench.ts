@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Browser, CDPSession, Page } from 'playwright-core';
+import { measureBranch } from './page-branch.ts';
 import { measureBusyClusters } from './page-busy.ts';
 import { measureLogScrolling } from './page-logs.ts';
 import { encodeLink } from '../src/cluster/run/run-link.ts';
@@ -25,6 +26,7 @@ export function run(report: Report): Promise<void> {
     play: measurePlay,
     logs: measureLogScrolling,
     busy: measureBusyClusters,
+    branch: measureBranch,
   };
   const wanted = process.env['PAGE_CASES']?.split(',');
   return withBuiltSite(async (browser, url) => {

@@ -51,6 +51,8 @@ export interface ChangeMembersOptions extends ForceOptions {
 
 export interface LoadOptions {
   readonly atMs?: number;
+  /** With `atMs`: resolves as soon as the cluster takes actions. A simulator may stand in for the nodes until their workers are there. */
+  readonly isEager?: boolean;
 }
 
 /** The cluster could not do what was asked. `message` tells a person why. */

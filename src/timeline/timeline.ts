@@ -76,6 +76,8 @@ export class Timeline {
   #view: View;
   #length = 0;
   #revision = 0;
+  /** The number of first events that a fork has from its parent, and how many of them have been appended again. */
+  #inherited = { count: 0, appended: 0 };
   /** The last result of `viewAfter`, because users step from one event to the next. */
   #recent: { readonly index: number; readonly view: View } | undefined;
 
@@ -116,7 +118,29 @@ export class Timeline {
     return this.#view;
   }
 
-  append(events: readonly TimelineEvent[]): void {
+  /**
+   * Returns the timeline of a run that has the same events before that moment. It shares their parts, because folding and packing
+   * them takes twice as long as simulating them. Append all events of that run, from its start, before you read it.
+   */
+  fork(config: RunConfig, sharedUntilUs: number): Timeline {
+    const fork = new Timeline(config, { maxEvents: this.maxEvents });
+    const shared = this.#blocks.filter(({ beforeUs }) => beforeUs < sharedUntilUs);
+    while (shared.length > 0 && shared.at(-1)?.before === undefined) shared.pop();
+    const open = shared.pop();
+    const [oldest, ...others] = shared.map((block) => ({ ...block }));
+    if (open?.before === undefined || oldest === undefined) return fork;
+    // A replay would keep more events than this timeline still has of that part.
+    if (this.first > 0 && open.first - this.first < this.maxEvents / 2) return fork;
+    const { first, beforeUs, before } = open;
+    fork.#blocks = [oldest, ...others, { first, beforeUs, before, events: [] }];
+    fork.#view = before;
+    fork.#length = first;
+    fork.#inherited.count = first;
+    return fork;
+  }
+
+  append(given: readonly TimelineEvent[]): void {
+    const events = this.#inherited.appended < this.#inherited.count ? this.#skipInherited(given) : given;
     if (events.length === 0) return;
     for (let position = 0; position < events.length;) {
       const block = this.#openBlock();
@@ -177,6 +201,17 @@ export class Timeline {
     const block = blocks[Math.max(0, later - 1)] ?? blocks[0];
     const events = eventsOf(block);
     return block.first + firstWhere(events.length, (place) => (events[place]?.atUs ?? 0) > atUs) - 1;
+  }
+
+  /** The outline is not shared, because it changes in place. Returns the events that the parent did not have. */
+  #skipInherited(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+    const inherited = this.#inherited;
+    const known = events.slice(0, inherited.count - inherited.appended);
+    for (const event of known) {
+      this.outline.add(event, inherited.appended);
+      inherited.appended += 1;
+    }
+    return events.slice(known.length);
   }
 
   #openBlock(): Block {

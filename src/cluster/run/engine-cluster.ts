@@ -19,10 +19,13 @@ import {
 import type { RequestIds, Undoable, UndoStack } from './action-log.ts';
 import { CLOSED, ClusterBase, describeRefusal, requirePossible } from './cluster-base.ts';
 import type { Recording } from './journal.ts';
-import { RunLoop, type RunLoopOptions } from './run-loop.ts';
+import { type Rebuild, RunLoop, type RunLoopOptions } from './run-loop.ts';
 import type { RunSession } from './run-session.ts';
 import { countOf, secondsOf } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
+
+/** How long a simulator stands in for the nodes before their workers begin to replay the run, in real milliseconds. */
+const HAND_OVER_AFTER_MS = 250;
 
 const REPLACED = 'The cluster was replaced before the request ended.';
 
@@ -38,10 +41,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     super();
     this.#loop = new RunLoop(options, (update) => {
       this.emit(update);
-      if (update.type !== 'events') return;
-      for (const { event } of update.events) {
-        if (event.type === 'request-ended') this.requests.end(event.requestId, event.outcome);
-      }
+      if (update.type === 'events') this.#endRequests(update.events);
     });
   }
 
@@ -145,13 +145,13 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     await this.replaceRun(seed, completed.config);
   }
 
-  async load(given: Run, { atMs }: LoadOptions = {}): Promise<void> {
+  async load(given: Run, { atMs, isEager }: LoadOptions = {}): Promise<void> {
     const atUs = atMs === undefined ? undefined : momentOf(atMs);
     const { checkRun } = await import('../../timeline/input/run-file.ts');
     const checked = checkRun(given);
     if ('error' in checked) throw new ClusterError(checked.error);
     const { seed, config, untilUs, actions } = checked.run;
-    await this.replaceRun(seed, config, { untilUs, actions }, atUs);
+    await this.replaceRun(seed, config, { untilUs, actions }, atUs, isEager === true);
     if (checked.remark !== undefined) this.notify('info', checked.remark);
   }
 
@@ -165,7 +165,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       const later = [...actionLog.slice(position), ...(replay?.laterActions ?? [])];
       const untilUs = Math.max(nowUs, replay?.recording.untilUs ?? 0);
       this.#loop.redoStack.push({ action, position, later, nowUs, untilUs });
-      await this.#rebuildBefore(step);
+      await this.#rebuildBefore(step, true);
       return action;
     });
   }
@@ -177,7 +177,8 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       const { action, position, later, nowUs, untilUs } = redoable;
       const { actionLog } = this.#session;
       const recording = { untilUs, actions: [...actionLog.slice(0, position), ...later] };
-      await this.#loop.rebuild(actionLog.seed, actionLog.config, recording, nowUs, 'going-to-moment');
+      const { seed, config } = actionLog;
+      await this.#rebuild({ seed, config, recording, atUs: nowUs, task: 'going-to-moment' }, true);
       return action;
     });
   }
@@ -193,7 +194,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     this.#loop.isClosed = true;
     await this.#enqueue(async () => {
       this.close();
-      await this.#session.engine.dispose();
+      await this.#loop.dispose();
     });
   }
 
@@ -252,19 +253,42 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
 
   protected async goBackBefore(undoable: Undoable): Promise<void> {
     this.#loop.redoStack.clear();
-    await this.#rebuildBefore(undoable);
+    await this.#rebuildBefore(undoable, false);
     this.notify('info', `Undo went back to ${secondsOf(undoable.atUs)} s, because the action has no inverse.`);
   }
 
   /** Replays the run up to the moment before the action. */
-  async #rebuildBefore({ atUs, position }: Undoable): Promise<void> {
+  async #rebuildBefore({ atUs, position }: Undoable, isEager: boolean): Promise<void> {
     const { actionLog } = this.#session;
     const actions = actionLog.slice(0, position);
     // Earlier requests are replayed, so their callers still get an outcome.
     for (const { action } of actionLog.slice(position)) {
       if (action.type === 'request') this.requests.reject(action.requestId, 'Undo went back to before the request.');
     }
-    await this.#loop.rebuild(actionLog.seed, actionLog.config, { untilUs: atUs, actions }, atUs, 'going-back');
+    const { seed, config } = actionLog;
+    await this.#rebuild({ seed, config, recording: { untilUs: atUs, actions }, atUs, task: 'going-back' }, isEager);
+  }
+
+  async #rebuild(rebuild: Rebuild, isEager: boolean): Promise<void> {
+    const loop = this.#loop;
+    if (!isEager) return loop.rebuild(rebuild);
+    await loop.rebuildEagerly(rebuild, (events) => this.#endRequests(events));
+    const handOver = async (): Promise<void> => {
+      // The workers would take the cores from the first picture and the first action.
+      await new Promise((resolve) => {
+        setTimeout(resolve, HAND_OVER_AFTER_MS);
+      });
+      if (await loop.prepareNodes()) await this.exclusive(() => loop.startNodes());
+    };
+    // `exclusive` has reported the error.
+    handOver().catch(() => undefined);
+    return undefined;
+  }
+
+  #endRequests(events: readonly TimelineEvent[]): void {
+    for (const { event } of events) {
+      if (event.type === 'request-ended') this.requests.end(event.requestId, event.outcome);
+    }
   }
 
   protected get world(): World {
@@ -293,6 +317,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     config: RunConfig,
     recording?: Recording,
     atUs?: number,
+    isEager = false,
   ): Promise<void> {
     const loop = this.#loop;
     loop.stopJump();
@@ -303,7 +328,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
         loop.redoStack.clear();
         const runSeed = seed ?? this.#session.actionLog.seed;
         if (recording === undefined || atUs === undefined) await loop.replace(runSeed, config, recording);
-        else await loop.rebuild(runSeed, config, recording, atUs, 'going-to-moment');
+        else await this.#rebuild({ seed: runSeed, config, recording, atUs, task: 'going-to-moment' }, isEager);
       });
     } finally {
       loop.pendingReplacements -= 1;

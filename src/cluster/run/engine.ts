@@ -46,6 +46,8 @@ export interface FastForward {
   readonly engine: Engine;
   /** Lets the other simulators catch up with {@link engine}. `actions` are all actions of the run so far. */
   follow(actions: readonly TimedAction[]): void;
+  /** Resolves when they have caught up with the last call of {@link follow}, or have failed. */
+  caughtUp(): Promise<void>;
   /** Gives the simulated state to real nodes, on new databases under that cluster name. Call it last. */
   startNodes(cluster: string): Promise<Engine>;
   /** Ends a jump whose nodes are not started. */

@@ -42,6 +42,9 @@ export interface RunJournal {
   reached(nowUs: number): void;
 }
 
+/** What a run in progress needs of the journal. */
+export type SessionJournal = Pick<JournalWriter, 'begin' | 'write' | 'forgetRecording' | 'noteClock' | 'saveClock'>;
+
 /** How often the clock is saved, in real milliseconds. */
 const SAVE_CLOCK_EVERY_MS = 500;
 

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
-import { commonPart, isBeginningOf } from '../../timeline/analysis/branch.ts';
+import { isBeginningOf } from '../../timeline/analysis/branch.ts';
+import { commonPart } from '../../timeline/run/common-part.ts';
 import { checkRun } from '../../timeline/input/run-file.ts';
 import type { Run } from '../../timeline/run/run.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';

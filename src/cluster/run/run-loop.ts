@@ -1,4 +1,5 @@
 import type { NodeId } from '../../raft/types.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { Timeline } from '../../timeline/timeline.ts';
 import { type Breakpoint, describeBreakpoint } from '../../timeline/analysis/breakpoint.ts';
@@ -14,9 +15,18 @@ import {
   type ShownProgram,
 } from '../cluster-control.ts';
 import { ActionLog } from './action-log.ts';
+import { commonPart } from '../../timeline/run/common-part.ts';
 import { FrameClock, type FrameSource } from './clock.ts';
 import { type Engine, type FastForward, type RestoredRun, type SubstituteRun, yieldToEventLoop } from './engine.ts';
-import { JournalWriter, type Recording, type RunJournal, type SavedRun } from './journal.ts';
+import { InterimJournal } from './interim-journal.ts';
+import {
+  JournalWriter,
+  type Recording,
+  type RunJournal,
+  type RunStart,
+  type SavedRun,
+  type SessionJournal,
+} from './journal.ts';
 import { RedoStack } from './redo-stack.ts';
 import { Replay, RunSession, type SessionParts } from './run-session.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -24,6 +34,8 @@ import { errorMessage } from '../../base/errors.ts';
 /** How long other work waits at most for a frame, and for a stretch of a jump ahead, in real milliseconds. */
 const FRAME_WALL_MS = 12;
 const JUMP_WALL_MS = 100;
+/** The same while the picture stands still. */
+const HIDDEN_WALL_MS = 40;
 
 const taskPhrases: Readonly<Record<ClockTask, string>> = {
   starting: 'starting a new cluster',
@@ -32,6 +44,15 @@ const taskPhrases: Readonly<Record<ClockTask, string>> = {
   'going-to-moment': 'going to that moment',
   'going-back': 'going back',
 };
+
+/** A recorded run that replaces the present one, and the moment to go to. */
+export interface Rebuild {
+  readonly seed: number;
+  readonly config: RunConfig;
+  readonly recording: Recording;
+  readonly atUs: number;
+  readonly task: ClockTask;
+}
 
 export interface RunLoopOptions {
   readonly seed: number;
@@ -54,6 +75,8 @@ export interface RunLoopOptions {
     untilUs: number,
     onProgress: (share: number) => void,
   ) => Promise<FastForward | undefined>;
+  /** Prepares simulators for a replay from its start to `untilUs`. Resolves to undefined if they are slower or impossible. */
+  readonly simulate?: (actionLog: ActionLog, replay: Replay, untilUs: number) => Promise<FastForward | undefined>;
   /** Restores a cluster after its page was closed. Left out if the engine stores nothing. */
   readonly restore?: (saved: SavedRun, onProgress: (share: number) => void) => Promise<RestoredRun | SubstituteRun>;
   /** Set if the nodes of the engines run a person's program. */
@@ -85,6 +108,8 @@ export class RunLoop {
   #task: ClockTask | undefined;
   #busy: string | undefined;
   #progress: BusyProgress | undefined;
+  /** Set while the simulator in the page stands in for the nodes. */
+  #standIn: FastForward | undefined;
   #isJumpStopped = false;
   /** False while neither a pause nor a breakpoint may stop the jump. */
   #canPauseJump = true;
@@ -159,9 +184,75 @@ export class RunLoop {
   }
 
   /** Replaces the run with a recorded one, and goes to a moment of it. */
-  async rebuild(seed: number, config: RunConfig, recording: Recording, atUs: number, task: ClockTask): Promise<void> {
+  async rebuild({ seed, config, recording, atUs, task }: Rebuild): Promise<void> {
     await this.replace(seed, config, recording, task);
     await this.#goTo(atUs, task);
+  }
+
+  /**
+   * Like {@link rebuild}, but a long run is replayed only by the simulator in the page, and only its new events are folded. That
+   * simulator then stands in for the nodes until {@link startNodes}. Subscribers get the finished timeline, and `onEvents` the replay.
+   */
+  async rebuildEagerly(rebuild: Rebuild, onEvents: (events: readonly TimelineEvent[]) => void): Promise<void> {
+    const { seed, config, recording, atUs, task } = rebuild;
+    this.setBusy(task);
+    const actionLog = new ActionLog(seed, config);
+    const replay = new Replay(recording);
+    const standIn = await this.#options.simulate?.(actionLog, replay, atUs);
+    if (standIn === undefined) return this.rebuild(rebuild);
+    const old = this.session;
+    await this.dispose();
+    const common = commonPart(old.run, { seed, config, actions: recording.actions, untilUs: atUs });
+    const timeline = old.timeline.fork(config, common?.untilUs ?? 0);
+    const parts = { cluster: this.#options.nameCluster(), engine: standIn.engine, actionLog, timeline, replay };
+    const { wallMs } = this.#options;
+    const silent = { onFailure: ignore, onBreak: ignore, breakpoints: () => [] };
+    const hidden = new RunSession(parts, { ...silent, journal: undefined, wallMs, onShown: onEvents });
+    await hidden.begin();
+    this.#isJumpStopped = false;
+    this.#canPauseJump = false;
+    do {
+      await hidden.runTo(atUs, wallMs() + HIDDEN_WALL_MS);
+      this.setBusy(task, { share: hidden.engine.nowUs / Math.max(1, atUs), canStop: false });
+      await yieldToEventLoop();
+    } while (hidden.engine.nowUs < atUs && !this.isClosed && !this.#isJumpStopped);
+    this.#canPauseJump = true;
+    const journal = new InterimJournal(this.#journal, () => describeAsRecording(session));
+    const session = this.#createSession(hidden.parts, journal);
+    // A closed cluster has no journal any more.
+    if (this.isClosed) return undefined;
+    await session.writeDown();
+    this.#deleteDatabases(old);
+    this.#standIn = standIn;
+    return this.#become(session);
+  }
+
+  /** Lets the workers replay the run while a simulator stands in for them. Resolves when {@link startNodes} will be quick. */
+  async prepareNodes(): Promise<boolean> {
+    const standIn = this.#standIn;
+    standIn?.follow(this.session.actionLog.slice(0));
+    await standIn?.caughtUp();
+    return standIn !== undefined && standIn === this.#standIn;
+  }
+
+  /** Hands the run over from the simulator that stands in, if one does. */
+  async startNodes(): Promise<void> {
+    const standIn = this.#standIn;
+    if (standIn === undefined) return;
+    this.#standIn = undefined;
+    const { parts } = this.session;
+    standIn.follow(parts.actionLog.slice(0));
+    // New names, because a page that is closed meanwhile replays the run on empty databases.
+    const cluster = this.#options.nameCluster();
+    this.session = this.#createSession({ ...parts, cluster, engine: await standIn.startNodes(cluster) });
+    await this.session.begin();
+  }
+
+  /** Ends the nodes, and the workers that prepare to take over. */
+  async dispose(): Promise<void> {
+    this.#standIn?.dispose();
+    this.#standIn = undefined;
+    await this.session.engine.dispose();
   }
 
   /** Plays until a moment of a recorded run, without breakpoints. Pausing does not stop it anywhere else. */
@@ -177,6 +268,7 @@ export class RunLoop {
   /** Plays as fast as possible until that moment or a breakpoint: in simulators if they are faster, otherwise on the nodes. */
   async jumpTo(untilUs: number, task: ClockTask): Promise<void> {
     this.#isJumpStopped = false;
+    if (this.#standIn !== undefined) await this.startNodes();
     const { session } = this;
     session.show();
     const fastForward = await this.#options.fastForward?.(session, untilUs, (share) => {
@@ -195,7 +287,7 @@ export class RunLoop {
    */
   async #fastForward(fastForward: FastForward, untilUs: number, task: ClockTask): Promise<void> {
     const before = this.session;
-    this.session = this.#createSession({ ...before.parts, engine: fastForward.engine }, false);
+    this.session = this.#createSession({ ...before.parts, engine: fastForward.engine }, 'none');
     await this.#playUntil(untilUs, task, FRAME_WALL_MS, async () => {
       fastForward.follow(this.session.actionLog.slice(0));
       await yieldToEventLoop();
@@ -321,7 +413,7 @@ export class RunLoop {
   async replace(seed: number, config: RunConfig, recording?: Recording, task?: ClockTask): Promise<void> {
     this.setBusy(task ?? 'starting');
     const old = this.session;
-    await old.engine.dispose();
+    await this.dispose();
     this.#become(this.#newSession(seed, config, recording), task);
     await this.session.begin();
     this.#deleteDatabases(old);
@@ -358,9 +450,9 @@ export class RunLoop {
     });
   }
 
-  #createSession(parts: SessionParts, hasJournal = true): RunSession {
+  #createSession(parts: SessionParts, journal: SessionJournal | 'none' = this.#journal): RunSession {
     return new RunSession(parts, {
-      journal: hasJournal ? this.#journal : undefined,
+      journal: journal === 'none' ? undefined : journal,
       wallMs: this.#options.wallMs,
       onShown: (events) => this.#emit({ type: 'events', events, clock: this.clockStatus }),
       onFailure: (reason, cause) => this.notify('problem', reason, cause),
@@ -384,4 +476,13 @@ export class RunLoop {
   notify(level: 'info' | 'problem', message: string, cause?: ClusterNoticeCause): void {
     this.#emit({ type: 'notice', level, message, ...(cause && { cause }) });
   }
+}
+
+function ignore(): void {}
+
+/** The run of a session as one that starts anew and replays everything. */
+function describeAsRecording({ parts: { cluster, actionLog, engine, replay } }: RunSession): RunStart {
+  const actions = [...actionLog.slice(0), ...(replay?.laterActions ?? [])];
+  const untilUs = Math.max(engine.nowUs, replay?.recording.untilUs ?? 0);
+  return { cluster, run: { ...actionLog.run(0), actions: [] }, recording: { untilUs, actions } };
 }

@@ -7,7 +7,7 @@ import type { Timeline } from '../../timeline/timeline.ts';
 import type { ClusterNoticeCause } from '../cluster-control.ts';
 import type { ActionLog, ActionMark, RecordedAction } from './action-log.ts';
 import type { Engine, Progress } from './engine.ts';
-import type { JournalWriter, Recording, SavedRun } from './journal.ts';
+import type { Recording, SavedRun, SessionJournal } from './journal.ts';
 
 /** How far the engine advances before the session looks at the real clock, in virtual microseconds. */
 const STRETCH_US = 24_000;
@@ -22,11 +22,13 @@ export interface SessionParts {
   readonly actionLog: ActionLog;
   readonly timeline: Timeline;
   readonly replay: Replay | undefined;
+  /** Set if the run may be in the middle of a moment. */
+  readonly playhead?: Playhead;
 }
 
 export interface SessionOptions {
   /** Undefined during a fast-forward. */
-  readonly journal: JournalWriter | undefined;
+  readonly journal: SessionJournal | undefined;
   /** The real clock, in milliseconds. */
   readonly wallMs: () => number;
   /** Takes the events that were added to the timeline. */
@@ -49,19 +51,19 @@ export class RunSession {
   readonly #playhead: Playhead;
   #replay: Replay | undefined;
 
-  constructor({ cluster, engine, actionLog, timeline, replay }: SessionParts, options: SessionOptions) {
+  constructor({ cluster, engine, actionLog, timeline, replay, playhead }: SessionParts, options: SessionOptions) {
     this.engine = engine;
     this.actionLog = actionLog;
     this.timeline = timeline;
     this.#cluster = cluster;
     this.#options = options;
-    this.#playhead = new Playhead(timeline);
+    this.#playhead = playhead ?? new Playhead(timeline);
     this.#replay = replay;
   }
 
   get parts(): SessionParts {
     const { engine, actionLog, timeline } = this;
-    return { cluster: this.#cluster, engine, actionLog, timeline, replay: this.#replay };
+    return { cluster: this.#cluster, engine, actionLog, timeline, replay: this.#replay, playhead: this.#playhead };
   }
 
   get replay(): Replay | undefined {
@@ -79,8 +81,9 @@ export class RunSession {
     const recording = this.#replay?.recording;
     await this.#options.journal?.begin({ cluster: this.#cluster, run: this.run, recording, actions });
     this.saveClock();
+    const isStepping = this.#playhead.isBehind;
     this.#reportFailures(this.#take(await this.engine.start()));
-    this.show();
+    if (!isStepping) this.show();
     await this.writeDown();
   }
 

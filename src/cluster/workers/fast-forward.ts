@@ -72,6 +72,15 @@ export class WorkerFastForward implements FastForward {
     return fastForward;
   }
 
+  /** Starts at the beginning of a run. The workers start with the first call of {@link follow}, so that the page has a core to itself. */
+  static create(run: SimulationOptions, options: FastForwardOptions): WorkerFastForward {
+    return new WorkerFastForward(run, options);
+  }
+
+  async caughtUp(): Promise<void> {
+    await Promise.allSettled([...this.#workers.values()].map((worker) => worker.caughtUp()));
+  }
+
   follow(actions: readonly TimedAction[]): void {
     for (const node of this.#simulator.world.nodes) this.#workerOf(node).follow(actions, this.engine.nowUs);
   }
@@ -160,6 +169,10 @@ class SimulatingWorker {
       this.terminate();
       throw error;
     }
+  }
+
+  async caughtUp(): Promise<void> {
+    await this.#catchingUp;
   }
 
   terminate(): void {

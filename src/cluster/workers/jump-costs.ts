@@ -1,4 +1,5 @@
 import { loadRate } from '../../timeline/run/load.ts';
+import type { Engine } from '../run/engine.ts';
 import type { RunSession } from '../run/run-session.ts';
 
 /**
@@ -15,7 +16,11 @@ const NEW_WORKERS_MS = 1_000;
 
 /** True if simulators reach `untilUs` sooner than the nodes, although they replay the run from its beginning. */
 export function shouldFastForward(
-  { engine, actionLog, replay }: Pick<RunSession, 'engine' | 'actionLog' | 'replay'>,
+  {
+    engine,
+    actionLog,
+    replay,
+  }: Pick<RunSession, 'actionLog' | 'replay'> & { readonly engine: Pick<Engine, 'nowUs' | 'world'> },
   untilUs: number,
 ): boolean {
   const size = engine.world.nodes.length / MEASURED_NODES;

@@ -1,15 +1,17 @@
 import type { Recovered } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { newClusterConfig, type Run } from '../../timeline/run/run.ts';
-import { nodesOfRun } from '../../timeline/run/world.ts';
+import { initialWorld, nodesOfRun } from '../../timeline/run/world.ts';
 import { createRandomId } from '../browser/random-id.ts';
 import { type ClusterControl, loadChunk } from '../cluster-control.ts';
 import { pageFrames } from '../run/clock.ts';
 import { EngineCluster } from '../run/engine-cluster.ts';
 import type { FastForward, RestoredRun, SubstituteRun } from '../run/engine.ts';
 import type { SavedRun } from '../run/journal.ts';
-import type { RunSession } from '../run/run-session.ts';
+import type { ActionLog } from '../run/action-log.ts';
+import type { Replay, RunSession } from '../run/run-session.ts';
 import { BrowserJournal } from './browser-journal.ts';
+import type { FastForwardOptions } from './fast-forward.ts';
 import { claimCluster, copyName, databaseName, readDatabase } from './node-database.ts';
 import { PageStorage } from './page-storage.ts';
 import { type Resume, type SimulatedStart, WorkerEngine } from './worker-engine.ts';
@@ -44,6 +46,7 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
       return new WorkerEngine({ seed, config, cluster: name, createWorker });
     },
     fastForward,
+    simulate,
     restore,
     journal: new BrowserJournal(slot),
     nameCluster: createRandomId,
@@ -75,12 +78,24 @@ async function fastForward(
   onProgress: (share: number) => void,
 ): Promise<FastForward | undefined> {
   if (!shouldFastForward(session, untilUs)) return undefined;
-  const { seed, config } = session.actionLog;
   // If the simulator cannot be loaded, the nodes compute the jump themselves.
   const chunk = await import('./fast-forward.ts').catch(() => undefined);
+  return chunk?.WorkerFastForward.start(session, fastForwardOptions(session.actionLog), onProgress);
+}
+
+async function simulate(actionLog: ActionLog, replay: Replay, untilUs: number): Promise<FastForward | undefined> {
+  const { seed, config } = actionLog;
+  if (!shouldFastForward({ engine: { nowUs: 0, world: initialWorld(config) }, actionLog, replay }, untilUs)) {
+    return undefined;
+  }
+  const chunk = await import('./fast-forward.ts').catch(() => undefined);
+  return chunk?.WorkerFastForward.create({ seed, config }, fastForwardOptions(actionLog));
+}
+
+function fastForwardOptions({ seed, config }: ActionLog): FastForwardOptions {
   const createEngine = (cluster: string, simulated: SimulatedStart): WorkerEngine =>
     new WorkerEngine({ seed, config, cluster, createWorker, simulated });
-  return chunk?.WorkerFastForward.start(session, { createWorker, createEngine, claimCluster }, onProgress);
+  return { createWorker, createEngine, claimCluster };
 }
 
 async function restore(saved: SavedRun, onProgress: (share: number) => void): Promise<RestoredRun | SubstituteRun> {

@@ -1,5 +1,6 @@
 import type { Action, MessageChange, TimedAction } from '../run/action.ts';
 import type { ActorId, AnyMessage, TimelineEvent } from '../events/event.ts';
+import { commonPart } from '../run/common-part.ts';
 import type { Run } from '../run/run.ts';
 import type { Steps } from '../view/step.ts';
 import { describeAction } from '../describe/describe-action.ts';
@@ -82,15 +83,6 @@ function countActions(events: Steps, index: number): number {
     if (event.event.type === 'action') count += 1;
   }
   return count;
-}
-
-/** The common part of two runs: their first actions, and the time that they share. Undefined if they differ from the start. */
-export function commonPart(one: Run, other: Run): { readonly actions: number; readonly untilUs: number } | undefined {
-  if (one.seed !== other.seed || !isSameData(one.config, other.config)) return undefined;
-  let actions = 0;
-  while (actions < one.actions.length && isSameData(one.actions[actions], other.actions[actions])) actions += 1;
-  const nextUs = [one, other].map((run) => Math.min(run.untilUs, run.actions[actions]?.atUs ?? Infinity));
-  return { actions, untilUs: Math.min(...nextUs) };
 }
 
 /** True if `longer` starts with everything in `run`. */

@@ -1,7 +1,8 @@
 import { useEffect, useState } from 'react';
 import { type ListedRun, requireRun } from '../../../cluster/run/run-list.ts';
 import { playRunAround } from '../../../cluster/run/simulated-engine.ts';
-import { commonPart, describeDifference, firstDifference } from '../../../timeline/analysis/branch.ts';
+import { describeDifference, firstDifference } from '../../../timeline/analysis/branch.ts';
+import { commonPart } from '../../../timeline/run/common-part.ts';
 import { describeDifferentSettings } from '../../../timeline/describe/describe-settings.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';

@@ -3,7 +3,7 @@ import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts
 import { placementOf } from '../stage-view.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 import { hasOwnActions } from '../../../cluster/run/run-name.ts';
-import { commonPart } from '../../../timeline/analysis/branch.ts';
+import { commonPart } from '../../../timeline/run/common-part.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import { presentRunOf, savedRunsOf } from './saved-runs.ts';
 import type { ClusterControl } from '../../../cluster/cluster-control.ts';

@@ -107,7 +107,7 @@ export class SavedRuns {
       const name = nameBranch(timeline, point, branch.fromUs, purpose);
       const id = await this.list.add(branch.run, { name, parent: { id: parent, untilUs: branch.fromUs } });
       try {
-        await this.#control.load(branch.run, { atMs: branch.fromUs / 1_000 });
+        await this.#control.load(branch.run, { atMs: branch.fromUs / 1_000, isEager: true });
       } catch (error) {
         await this.list.delete(id);
         throw error;
