@@ -211,12 +211,15 @@ export class RunLoop {
     await hidden.begin();
     this.#isJumpStopped = false;
     this.#canPauseJump = false;
-    do {
-      await hidden.runTo(atUs, wallMs() + HIDDEN_WALL_MS);
-      this.setBusy(task, { share: hidden.engine.nowUs / Math.max(1, atUs), canStop: false });
-      await yieldToEventLoop();
-    } while (hidden.engine.nowUs < atUs && !this.isClosed && !this.#isJumpStopped);
-    this.#canPauseJump = true;
+    try {
+      do {
+        await hidden.runTo(atUs, wallMs() + HIDDEN_WALL_MS);
+        this.setBusy(task, { share: hidden.engine.nowUs / Math.max(1, atUs), canStop: false });
+        await yieldToEventLoop();
+      } while (hidden.engine.nowUs < atUs && !this.isClosed && !this.#isJumpStopped);
+    } finally {
+      this.#canPauseJump = true;
+    }
     const journal = new InterimJournal(this.#journal, () => describeAsRecording(session));
     const session = this.#createSession(hidden.parts, journal);
     // A closed cluster has no journal any more.
