@@ -148,6 +148,7 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
   },
   'became-pre-candidate': (node, { term, forTerm }, draft) => {
     colorTerms(draft, [forTerm], term);
+    if (term > node.term) node.votedFor = undefined;
     node.term = term;
     node.role = 'pre-candidate';
     node.votes = { [node.id]: true };
@@ -162,6 +163,8 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
     node.progress = nothing;
   },
   'became-follower': (node, { term, leader }) => {
+    // A member of etcd enters a term without the event `term-advanced`.
+    if (term > node.term) node.votedFor = undefined;
     node.term = term;
     node.role = 'follower';
     node.leader = leader;
@@ -172,6 +175,7 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
   },
   'became-leader': (node, { term, lastIndex, peers }) => {
     const start = initialProgress(lastIndex);
+    if (term > node.term) node.votedFor = node.id;
     node.term = term;
     node.role = 'leader';
     node.leader = node.id;
