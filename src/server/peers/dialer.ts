@@ -11,6 +11,7 @@ import {
   DUPLICATE,
   openingHeaders,
   OTHER_CLUSTER,
+  OTHER_SECRET,
   OUTDATED,
   PEER_PATH,
   type PeerIdentity,
@@ -51,8 +52,22 @@ export interface DialerOptions {
   readonly onOutdated: () => void;
   /** The peer has proved that it is one, and refuses this process because another one runs as its node. */
   readonly onDuplicate: () => void;
-  /** Not called if the peer refuses because the nodes have another connection. `isForeign`: it belongs to another cluster. */
-  readonly onFailed: (message: string, address: string, isForeign: boolean) => void;
+  /** Not called if the peer refuses because the nodes have another connection. */
+  readonly onFailed: (failure: DialFailure) => void;
+}
+
+interface Refusal {
+  readonly status?: number | undefined;
+  readonly hasOtherSecret?: boolean;
+}
+
+export interface DialFailure {
+  readonly message: string;
+  readonly address: string;
+  /** The peer belongs to another cluster. */
+  readonly isForeign: boolean;
+  /** The two nodes have no common peer secret. */
+  readonly hasOtherSecret: boolean;
 }
 
 /** Dials one peer until it is stopped. Tries its addresses in turn, with exponential backoff after each round. */
@@ -145,11 +160,16 @@ export class Dialer {
     this.#precedenceUntilMs = challenge === undefined ? performance.now() + NEW_ATTEMPT_MS : Infinity;
     let peer: ReturnType<typeof checkAcceptor> | undefined;
     let stream: Socket | undefined;
-    const fail = (message: string | undefined, status?: number, maxBackoffMs?: number): void => {
+    const fail = (
+      message: string | undefined,
+      { status, hasOtherSecret = false }: Refusal = {},
+      maxBackoffMs?: number,
+    ): void => {
       if (this.#socket !== socket) return;
       this.#socket = undefined;
       socket.terminate();
-      if (message !== undefined) this.#options.onFailed(message, address, status === OTHER_CLUSTER);
+      if (message !== undefined)
+        this.#options.onFailed({ message, address, isForeign: status === OTHER_CLUSTER, hasOtherSecret });
       this.#tryNext(maxBackoffMs);
     };
     socket.on('upgrade', (response) => {
@@ -173,7 +193,10 @@ export class Dialer {
       response.on('close', () => {
         const { statusCode: status } = response;
         const isCurrent = this.#socket === socket;
-        fail(`${target} refuses ${self.id} (${status}): ${text.slice(0, MAX_REFUSAL_LENGTH).trim()}`, status);
+        fail(`${target} refuses ${self.id} (${status}): ${text.slice(0, MAX_REFUSAL_LENGTH).trim()}`, {
+          status,
+          hasOtherSecret: response.headers[OTHER_SECRET] !== undefined,
+        });
         if (!isCurrent) return;
         const refuser = checkAcceptor(response.headers, self, secret, headers);
         if ('status' in refuser || refuser.id !== target) return;
@@ -182,14 +205,14 @@ export class Dialer {
       });
     });
     socket.on('error', ({ message }) => {
-      fail(`${self.id} cannot connect to ${target} at ${address}: ${message}.`, undefined, MAX_UNREACHABLE_BACKOFF_MS);
+      fail(`${self.id} cannot connect to ${target} at ${address}: ${message}.`, {}, MAX_UNREACHABLE_BACKOFF_MS);
     });
     socket.once('open', () => {
       if (this.#socket !== socket) return socket.terminate();
       if (peer === undefined || stream === undefined) {
         return fail(`${address} accepted the connection without saying which node it is.`);
       }
-      if ('status' in peer) return fail(peer.message, peer.status);
+      if ('status' in peer) return fail(peer.message, peer);
       if (peer.id !== target) return fail(`The node at ${address} is ${peer.id}, not ${target}.`);
       this.#socket = undefined;
       // The addresses may have changed meanwhile.

@@ -51,6 +51,8 @@ export interface Rejection {
   readonly isOutdated?: true;
   /** Another process runs with a copy of the peer's disk. */
   readonly isDuplicate?: true;
+  /** The two nodes have no common peer secret. */
+  readonly hasOtherSecret?: true;
 }
 
 const PREFIX = 'whitewater-';
@@ -66,6 +68,8 @@ const TARGET = 'whitewater-target';
 const INCARNATION = 'whitewater-incarnation';
 const ADDRESSES = 'whitewater-addresses';
 export const CHALLENGE = 'whitewater-challenge';
+/** Tells a node that it is refused because of its peer secret. */
+export const OTHER_SECRET = 'whitewater-other-secret';
 export const CONNECTED = 'whitewater-connected';
 /** Tells a node that it has an older copy of its disk. */
 export const OUTDATED = 'whitewater-outdated';
@@ -200,13 +204,21 @@ export function checkDialer(
     const { [PROOF]: proof } = headers;
     if (proof === undefined) {
       const message = `${self.id} requires proof of the peer secret.`;
-      return { status: 401, message, challenge: challenges.create() };
+      return { status: 401, message, hasOtherSecret: true, challenge: challenges.create() };
     }
     if (!isProof(proof, proofOf(secret, ['dial'], headers)) || !challenges.take(headers[CHALLENGE])) {
-      return { status: 401, message: `The other node has another peer secret than ${self.id}. Set the same on both.` };
+      return {
+        status: 401,
+        message: `The other node has another peer secret than ${self.id}. Set the same on both.`,
+        hasOtherSecret: true,
+      };
     }
   } else if (headers[NODE] === undefined) {
-    return { status: 401, message: `${self.id} has no peer secret, but the other node has one. Set the same on both.` };
+    return {
+      status: 401,
+      message: `${self.id} has no peer secret, but the other node has one. Set the same on both.`,
+      hasOtherSecret: true,
+    };
   }
   const peer = readIdentity(headers, self);
   if ('status' in peer) return peer;
@@ -235,15 +247,11 @@ export function checkAcceptor(
       return {
         status: 401,
         message: `The other node does not know the peer secret of ${self.id}. Set the same on both.`,
+        hasOtherSecret: true,
       };
     }
   }
   return readIdentity(headers, self);
-}
-
-/** Returns true if a handshake has failed with that message because the two nodes have no common secret. */
-export function isAboutSecret(message: string): boolean {
-  return message.includes('peer secret');
 }
 
 function wrongVersion(self: PeerIdentity, { [PROTOCOL]: version }: IncomingHttpHeaders): Rejection {

@@ -6,7 +6,7 @@ import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { DiskId, NodeId } from '../../raft/types.ts';
 import { numberOf } from '../../timeline/run/world.ts';
 import { respondAndClose } from '../net/problem.ts';
-import { checkAlternativeNames, Dialer, type PeerTls } from './dialer.ts';
+import { checkAlternativeNames, Dialer, type PeerTls, type DialFailure } from './dialer.ts';
 import { DelayedSends, type FaultLayer } from './fault-layer.ts';
 import { type Admission, encodeFrame, type Frame, type PeerAddressBook } from './frame.ts';
 import {
@@ -18,7 +18,7 @@ import {
   DUPLICATE,
   DUPLICATE_CLOSE_CODE,
   hasVerifiedCertificate,
-  isAboutSecret,
+  OTHER_SECRET,
   OUTDATED,
   OUTDATED_CLOSE_CODE,
   type PeerIdentity,
@@ -115,7 +115,7 @@ export class Transport {
   readonly #delayedSends = new DelayedSends();
   readonly #refusals: RefusalLog;
   /** The last message logged for each address that cannot be dialled, so that it is logged once. */
-  readonly #loggedFailures = new Map<NodeId, Map<string, string>>();
+  readonly #loggedFailures = new Map<NodeId, Map<string, DialFailure>>();
   readonly #loggedObjections = new Map<NodeId, string>();
   #isClosed = false;
   /** When this node last knew a leader, or started. */
@@ -224,7 +224,10 @@ export class Transport {
   status(): readonly LinkStatus[] {
     return Array.from(this.#links.values(), (link) => {
       const failures = [...(this.#loggedFailures.get(link.id)?.values() ?? [])];
-      return { ...link.status(), ...(failures.some(isAboutSecret) && { hasOtherSecret: true }) };
+      return {
+        ...link.status(),
+        ...(failures.some(({ hasOtherSecret }) => hasOtherSecret) && { hasOtherSecret: true }),
+      };
     });
   }
 
@@ -252,7 +255,7 @@ export class Transport {
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const peer = this.#checkRequest(request, socket);
     if ('status' in peer) {
-      const { status, message, challenge, isConnected, isOutdated, isDuplicate } = peer;
+      const { status, message, challenge, isConnected, isOutdated, isDuplicate, hasOtherSecret } = peer;
       // A challenge is the normal start of a handshake, and two nodes often dial at the same time.
       if ((challenge ?? isConnected ?? isOutdated ?? isDuplicate) === undefined) {
         this.#refusals.add(status, message);
@@ -260,6 +263,7 @@ export class Transport {
       const { self, secret } = this.#options;
       const headers = {
         ...(challenge && { [CHALLENGE]: challenge }),
+        ...(hasOtherSecret && { [OTHER_SECRET]: 'yes' }),
         ...(isConnected && { [CONNECTED]: 'yes' }),
         ...(isOutdated && acceptHeaders(self(), secret, request.headers, { [OUTDATED]: 'yes' })),
         ...(isDuplicate && acceptHeaders(self(), secret, request.headers, { [DUPLICATE]: 'yes' })),
@@ -337,8 +341,9 @@ export class Transport {
       onOpen: (socket, peer, stream) => this.#connect(socket, { peer, dialer: own, stream }),
       onOutdated,
       onDuplicate: () => this.#options.onDuplicate(id),
-      onFailed: (message, address, isForeign) => {
-        this.#logDialFailure(id, message, address);
+      onFailed: (failure) => {
+        const { address, isForeign } = failure;
+        this.#logDialFailure(id, failure);
         if (isForeign || address === dialer.addresses.at(-1)) this.#endContact(id, isForeign);
       },
     });
@@ -574,10 +579,11 @@ export class Transport {
     this.#options.logger[isNew ? 'error' : 'debug']({ peer }, `Refused a peer connection: ${objection}`);
   }
 
-  #logDialFailure(id: NodeId, message: string, address: string): void {
-    const logged = this.#loggedFailures.get(id) ?? new Map<string, string>();
-    const isNew = logged.get(address) !== message;
-    this.#loggedFailures.set(id, logged.set(address, message));
+  #logDialFailure(id: NodeId, failure: DialFailure): void {
+    const { message, address } = failure;
+    const logged = this.#loggedFailures.get(id) ?? new Map<string, DialFailure>();
+    const isNew = logged.get(address)?.message !== message;
+    this.#loggedFailures.set(id, logged.set(address, failure));
     this.#options.logger[isNew ? 'warn' : 'debug']({ peer: id }, message);
   }
 }
