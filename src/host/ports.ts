@@ -42,13 +42,25 @@ export interface NodeStorage {
   close(): void | Promise<void>;
 }
 
-/** A disk operation failed. `message` is one sentence that says what failed and where. */
+/** A disk operation failed. `message` is the problem, followed by the advice. */
 export class StorageError extends Error {
   override readonly name = 'StorageError';
   readonly reason: 'corrupt' | 'foreign' | 'full' | 'blocked' | 'failed';
-  constructor(reason: StorageError['reason'], message: string, options?: { readonly cause: unknown }) {
-    super(message, options);
+  /** What failed and where. */
+  readonly problem: string;
+  /** What that means for a node that needs this disk, and what to do. */
+  readonly advice: string | undefined;
+
+  constructor(
+    reason: StorageError['reason'],
+    problem: string,
+    options: { readonly cause?: unknown; readonly advice?: string | undefined } = {},
+  ) {
+    const { advice, ...rest } = options;
+    super(advice === undefined ? problem : `${problem} ${advice}`, rest);
     this.reason = reason;
+    this.problem = problem;
+    this.advice = advice;
   }
 }
 

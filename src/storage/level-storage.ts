@@ -23,7 +23,7 @@ import {
 } from './codec.ts';
 import { damageOperations, type RecordOperation } from './damage.ts';
 import { Recovery } from './recover.ts';
-import { corruptMessage, type DiskTask, toStorageError } from './storage-failure.ts';
+import { corruptError, type DiskTask, toStorageError } from './storage-failure.ts';
 
 export interface WriteOptions {
   /** No write before deletes one of the keys, so this one may overtake the others. */
@@ -130,7 +130,7 @@ export class LevelStorage implements NodeStorage {
     if (recovery.isEmpty) {
       const { node } = this.#identity;
       if (hasStarted) {
-        throw new StorageError('corrupt', corruptMessage(node, `it is empty, but ${node} has run before`));
+        throw corruptError(node, `it is empty, but ${node} has run before`);
       }
       await this.#commit(() => [
         { type: 'put', key: IDENTITY_KEY, value: encodeIdentity(this.#identity) },

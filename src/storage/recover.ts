@@ -18,7 +18,7 @@ import {
   type SnapshotPart,
   type SnapshotRecord,
 } from './codec.ts';
-import { corruptMessage } from './storage-failure.ts';
+import { corruptError } from './storage-failure.ts';
 
 /** Restores the state of a node from the records of its disk; see {@link Recovery}. */
 export function recover(owner: Identity, records: Iterable<readonly [key: string, record: Uint8Array]>): Recovered {
@@ -191,8 +191,8 @@ export class Recovery {
     if (decoded.type === 'damaged') throw this.#corrupt(`${name} ${decoded.problem}`);
     const { node } = this.#owner;
     const problem = `${name} has format ${decoded.version}, which this version does not read`;
-    const message = `${node}'s disk was written by another version of Whitewater: ${problem}. Start ${node} with that version.`;
-    throw new StorageError('foreign', message);
+    const message = `${node}'s disk was written by another version of Whitewater: ${problem}.`;
+    throw new StorageError('foreign', message, { advice: `Start ${node} with that version.` });
   }
 
   #missing(first: number, last: number): StorageError {
@@ -202,7 +202,7 @@ export class Recovery {
   }
 
   #corrupt(problem: string): StorageError {
-    return new StorageError('corrupt', corruptMessage(this.#owner.node, problem));
+    return corruptError(this.#owner.node, problem);
   }
 }
 
@@ -212,5 +212,5 @@ export function foreignError(owner: Identity, found: Identity): StorageError {
     found.cluster === owner.cluster
       ? `${owner.node}'s disk belongs to ${found.node}`
       : `${owner.node}'s disk belongs to ${found.node} of cluster ${JSON.stringify(found.cluster)}, not to cluster ${JSON.stringify(owner.cluster)}`;
-  return new StorageError('foreign', `${belongs}. Give each node its own disk.`);
+  return new StorageError('foreign', `${belongs}.`, { advice: 'Give each node its own disk.' });
 }

@@ -33,25 +33,25 @@ export function toStorageError(node: NodeId, task: DiskTask, error: unknown): St
   }
   if (has(BLOCKED)) {
     const problem = `another process or tab uses it, or access is denied (${reason})`;
-    return new StorageError(
-      'blocked',
-      `${node}'s disk is unavailable: ${problem}. Free it, and start ${node} again.`,
-      options,
-    );
+    return new StorageError('blocked', `${node}'s disk is unavailable: ${problem}.`, {
+      ...options,
+      advice: `Free it, and start ${node} again.`,
+    });
   }
   if (has(CORRUPT) || messages.some((text) => CUT_TABLE.test(text))) {
-    return new StorageError('corrupt', corruptMessage(node, `it cannot be read (${reason})`), options);
+    return corruptError(node, `it cannot be read (${reason})`, options);
   }
   if (has(FOREIGN)) {
-    const message = `${node}'s disk was written by a newer version of Whitewater. Update Whitewater, and start ${node} again.`;
-    return new StorageError('foreign', message, options);
+    const message = `${node}'s disk was written by a newer version of Whitewater.`;
+    return new StorageError('foreign', message, { ...options, advice: `Update Whitewater, and start ${node} again.` });
   }
   return new StorageError('failed', `${node}'s disk could not ${task}: ${reason}.`, options);
 }
 
-/** The message for a corrupt disk. `problem` is a clause without a full stop. */
-export function corruptMessage(node: NodeId, problem: string): string {
-  return `${node}'s disk is corrupt: ${problem}. ${node} stays down, because it may have forgotten a vote or an entry. Replace it with a new node, or start a new cluster.`;
+/** The error for a corrupt disk. `problem` is a clause without a full stop. */
+export function corruptError(node: NodeId, problem: string, options: ErrorOptions = {}): StorageError {
+  const advice = `${node} stays down, because it may have forgotten a vote or an entry. Replace it with a new node, or start a new cluster.`;
+  return new StorageError('corrupt', `${node}'s disk is corrupt: ${problem}.`, { ...options, advice });
 }
 
 interface Cause {

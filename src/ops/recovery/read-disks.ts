@@ -1,6 +1,6 @@
 import { constants, copyFile, mkdir, readdir, realpath, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import type { Recovered } from '../../host/ports.ts';
+import { type Recovered, StorageError } from '../../host/ports.ts';
 import { readSnapshot } from '../../kv/store-snapshot.ts';
 import { configurationOf, type Snapshot } from '../../raft/types.ts';
 import type { Identity } from '../../storage/codec.ts';
@@ -142,7 +142,8 @@ async function loadDisk(path: string, owner: Identity): Promise<LoadedDisk> {
     return { recovered: disk.recovered, damage: undefined };
   } catch (refusal) {
     if (isOutOfSpace(refusal)) throw refusal;
-    const damage = firstSentence(errorMessage(refusal));
+    // The advice is for a node that cannot start.
+    const damage = refusal instanceof StorageError ? refusal.problem : errorMessage(refusal);
     try {
       return { recovered: recoverIntactPart(owner, await readRecords(join(path, DATABASE))), damage };
     } catch (error) {
@@ -150,11 +151,6 @@ async function loadDisk(path: string, owner: Identity): Promise<LoadedDisk> {
       return { recovered: undefined, damage };
     }
   }
-}
-
-/** Drops the rest of the message, which is advice for a node that cannot start. */
-function firstSentence(message: string): string {
-  return message.replace(/(?<=\.) .*$/s, '');
 }
 
 async function copyDisk(from: string, to: string): Promise<void> {

@@ -10,14 +10,14 @@ import {
 import type { Snapshot } from '../../raft/types.ts';
 import type { Identity } from '../../storage/codec.ts';
 import { LevelStorage, type WriteOptions } from '../../storage/level-storage.ts';
-import { toStorageError } from '../../storage/storage-failure.ts';
+import { corruptError, toStorageError } from '../../storage/storage-failure.ts';
 import type { ClassicLevel } from 'classic-level';
 import { JournaledDatabase } from './journaled-database.ts';
 import { loadLevel } from './load-level.ts';
 import { describeLockHolder, findLockHolder, lockFolder } from '../system/locks.ts';
 import { restrictToUser } from '../system/permissions.ts';
 import { syncFolder } from '../system/durable-writes.ts';
-import { checkFolder, corruptError, DATABASE, MARKER, renameEarlierMarker } from './node-folder.ts';
+import { checkFolder, DATABASE, MARKER, renameEarlierMarker } from './node-folder.ts';
 import { PreOpenBackup, replaceDatabase } from './pre-open-backup.ts';
 import { DurabilityMarker } from './durability-marker.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -74,10 +74,9 @@ export class NodeDisk implements NodeStorage {
       await checkFolder(folder, node);
       unlock = await lockFolder(folder);
       if (unlock === undefined) {
-        throw new StorageError(
-          'blocked',
-          `${node}'s disk is in use by this process or another one. Stop that node first.`,
-        );
+        throw new StorageError('blocked', `${node}'s disk is in use by this process or another one.`, {
+          advice: 'Stop that node first.',
+        });
       }
       await restrictToUser(folder);
       const backup = await PreOpenBackup.create(folder);
@@ -97,10 +96,15 @@ export class NodeDisk implements NodeStorage {
       }
     } catch (error) {
       unlock?.();
-      const { reason, message } = toStorageError(node, 'open', error);
+      const { reason, problem, advice } = toStorageError(node, 'open', error);
       const holder = reason === 'blocked' ? await findLockHolder(join(folder, DATABASE, 'LOCK')) : undefined;
-      const description = holder === undefined ? message : describeLockHolder(`${node}'s disk`, holder);
-      throw new StorageError(reason, `${description} Its folder is ${folder}.`, { cause: error });
+      const place = `Its folder is ${folder}.`;
+      throw holder === undefined
+        ? new StorageError(reason, problem, {
+            cause: error,
+            advice: advice === undefined ? place : `${advice} ${place}`,
+          })
+        : new StorageError(reason, describeLockHolder(`${node}'s disk`, holder), { cause: error, advice: place });
     }
   }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { StorageError } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { makeFolder } from '../system/durable-writes.ts';
-import { corruptMessage } from '../../storage/storage-failure.ts';
+import { corruptError } from '../../storage/storage-failure.ts';
 
 /** The names in a node's folder. */
 export const DATABASE = 'disk';
@@ -42,8 +42,8 @@ export async function checkFolder(folder: string, node: NodeId): Promise<void> {
   const hasDatabase = entries.some(({ name }) => name === DATABASE);
   // A new file system has `lost+found`.
   if (entries.some(({ name }) => name !== 'lost+found') && !hasDatabase && !hasMarker) {
-    const description = `${node}'s folder contains files of another program. Choose an empty or a new folder.`;
-    throw new StorageError('foreign', description);
+    const description = `${node}'s folder contains files of another program.`;
+    throw new StorageError('foreign', description, { advice: 'Choose an empty or a new folder.' });
   }
   const files = hasDatabase ? await readdir(join(folder, DATABASE), { withFileTypes: true }) : [];
   const subfolder = files.find((entry) => !entry.isFile());
@@ -72,8 +72,4 @@ async function checkDatabase(
   }
   if (records.length === 0 && ![...names].some((name) => MANIFEST.test(name))) return;
   throw corruptError(node, 'the file CURRENT of its database is missing');
-}
-
-export function corruptError(node: NodeId, problem: string): StorageError {
-  return new StorageError('corrupt', corruptMessage(node, problem));
 }
