@@ -1,12 +1,10 @@
 import { expose, type Remote, wrap } from 'comlink';
-import { deleteBrowserStorage, openBrowserStorage } from '../src/storage/browser-storage.ts';
+import { openBrowserStorage } from '../src/storage/browser-storage.ts';
 import { NodeWorkerService } from './node-worker-service.ts';
-import { StorageError } from '../src/host/ports.ts';
+import { toStorageError } from '../src/storage/storage-failure.ts';
 import { LevelStorage } from '../src/storage/level-storage.ts';
 import { connectToPageDisk, type PageDisks, type UsePageDisks } from './page-disks.ts';
-
-/** How long the browser may take to open a database, in real milliseconds. */
-const OPEN_TIMEOUT_MS = 5_000;
+import { awaitStorage, type StorageDelay, type StorageIsDelayed } from './slow-storage.ts';
 
 /** Replaces IndexedDB if the browser blocks that. */
 let pageDisks: Remote<PageDisks> | undefined;
@@ -18,21 +16,22 @@ addEventListener(
   { once: true },
 );
 
-/**
- * Opens a node's database. While another page upgrades or deletes it, IndexedDB would wait for ever. So this rejects
- * after {@link OPEN_TIMEOUT_MS} with a {@link StorageError}.
- */
+function tellPage(storageDelay: StorageDelay): void {
+  postMessage({ storageDelay } satisfies StorageIsDelayed);
+}
+
+/** IndexedDB has no event for an open that waits behind another page's upgrade or deletion, so that counts as slow too. */
 function openStorage(databaseName: string, cluster: string, node: string): Promise<LevelStorage> {
   if (pageDisks !== undefined) return LevelStorage.open(connectToPageDisk(pageDisks, databaseName), { cluster, node });
-  const opening = openBrowserStorage(databaseName, { cluster, node });
+  return awaitStorage(() => openBrowserStorage(databaseName, { cluster, node }), tellPage);
+}
+
+function deleteStorage(databaseName: string, onBlocked: () => void): Promise<void> {
   return new Promise((resolve, reject) => {
-    const timeout = setTimeout(() => {
-      const message = `${node}'s database is blocked by another tab. Close that tab, then revive ${node}.`;
-      reject(new StorageError('blocked', message));
-      // If it opens later, close it, so that the next attempt finds it free.
-      opening.then((storage) => storage.close()).catch(() => undefined);
-    }, OPEN_TIMEOUT_MS);
-    opening.then(resolve, reject).finally(() => clearTimeout(timeout));
+    const request = indexedDB.deleteDatabase(databaseName);
+    request.onsuccess = () => resolve();
+    request.onerror = () => reject(toStorageError(databaseName, 'delete', request.error));
+    request.onblocked = onBlocked;
   });
 }
 
@@ -48,7 +47,8 @@ expose(
         fill: (disk) => storage.fill(disk.records({ cluster, node: id })),
       };
     },
-    deleteDatabase: (name) => pageDisks?.delete(name) ?? deleteBrowserStorage(name),
+    deleteDatabase: (name) =>
+      pageDisks?.delete(name) ?? awaitStorage((onBlocked) => deleteStorage(name, onBlocked), tellPage),
     copyDatabase: async ({ from, to, cluster, id }) => {
       const target = await openStorage(to, cluster, id);
       await target.copyFrom(await openStorage(from, cluster, id));

@@ -1,7 +1,6 @@
 import { BrowserLevel } from 'browser-level';
 import type { Identity } from './codec.ts';
 import { LevelStorage } from './level-storage.ts';
-import { toStorageError } from './storage-failure.ts';
 
 /** The used part of IndexedDB's types. This folder compiles without the types of a browser. */
 interface Connection {
@@ -58,13 +57,4 @@ class BatchingBrowserLevel extends BrowserLevel<string, Uint8Array> {
 export function openBrowserStorage(databaseName: string, identity: Identity): Promise<LevelStorage> {
   const database = new BatchingBrowserLevel(databaseName, { prefix: '', valueEncoding: 'view' });
   return LevelStorage.open(database, identity);
-}
-
-/** Deletes an IndexedDB database if it exists. Waits until no page has it open. */
-export async function deleteBrowserStorage(databaseName: string): Promise<void> {
-  try {
-    await BrowserLevel.destroy(databaseName, '');
-  } catch (error) {
-    throw toStorageError(databaseName, 'delete', error);
-  }
 }

@@ -199,18 +199,19 @@ describe("A node's database in the browser", () => {
     },
   );
 
-  it('delays no other node if another page blocks it', async () => {
+  it('is waited for if it opens slowly, and the page says so', async () => {
     const { leader } = await getStatus(page);
     const target = leader === 'n2' ? 'n3' : 'n2';
     await page.evaluate((node) => whitewater.kill(node), target);
     await page.evaluate(
       (name) =>
         new Promise<void>((resolve, reject) => {
-          // This upgrade never finishes, so the next request to open the database has to wait.
+          // This upgrade goes on until the page speaks of slow storage. The next request to open the database waits for it.
           const opening = indexedDB.open(name, 99);
           opening.onerror = () => reject(opening.error ?? new Error('not opened'));
           opening.onupgradeneeded = () => {
             const keepAlive = (): void => {
+              if (document.body.textContent.includes('storage is slow')) return opening.transaction?.abort();
               const store = opening.transaction?.objectStore([...opening.result.objectStoreNames][0] ?? '');
               const reading = store?.count();
               if (reading !== undefined) reading.onsuccess = keepAlive;
@@ -221,13 +222,12 @@ describe("A node's database in the browser", () => {
         }),
       await findDatabase(page, target),
     );
-    const description = await errorOf(page.evaluate((node) => whitewater.revive(node), target));
-    expect(description).toMatch(new RegExp(`${target}.*blocked`));
+    await page.evaluate((node) => whitewater.revive(node), target);
     const result = page.evaluate(() => whitewater.append('x', '6'));
     await playUntil(
       page,
-      ({ nodes }) => nodes.filter((node) => node.store['x'] === '56').length === 4,
-      'four nodes store the new value',
+      ({ nodes }) => nodes.filter((node) => node.store['x'] === '56').length === 5,
+      'all nodes store the new value',
     );
     expect(await result).toMatchObject({ type: 'committed' });
   });

@@ -1,5 +1,5 @@
 import { BrowserLevel } from 'browser-level';
-import { deleteBrowserStorage, openBrowserStorage } from '../../src/storage/browser-storage.ts';
+import { openBrowserStorage } from '../../src/storage/browser-storage.ts';
 import type { StorageUnderTest } from './acceptance.ts';
 import { rawRecords } from './raw-records.ts';
 
@@ -12,13 +12,13 @@ export const indexedDbStorage: StorageUnderTest = {
   create: async () => {
     made += 1;
     const databaseName = `storage-acceptance-${made}`;
-    await deleteBrowserStorage(databaseName);
+    await BrowserLevel.destroy(databaseName, '');
     return {
       open: (identity) => openBrowserStorage(databaseName, identity),
       records: rawRecords(
         () => new BrowserLevel<string, Uint8Array>(databaseName, { prefix: '', valueEncoding: 'view' }),
       ),
-      dispose: () => deleteBrowserStorage(databaseName),
+      dispose: () => BrowserLevel.destroy(databaseName, ''),
     };
   },
 };

@@ -183,6 +183,11 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     });
   }
 
+  /** Says why the cluster waits for something outside of it. */
+  reportDelay(message: string): void {
+    this.notify('info', message);
+  }
+
   /** Saves the clock at once, because a page that is being closed cannot wait for anything. */
   saveClock(): void {
     // The journal can belong to another run by then.

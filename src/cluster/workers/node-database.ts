@@ -1,4 +1,5 @@
 import type { OpenResult } from '../../../workers/protocol.ts';
+import { STORAGE_LIMIT_MS } from '../../../workers/slow-storage.ts';
 import type { Recovered } from '../../host/ports.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../../timeline/run/action.ts';
@@ -8,6 +9,9 @@ import { ClusterError } from '../cluster-control.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import { promisifyRequest } from 'idb-keyval';
 import { errorMessage } from '../../base/errors.ts';
+
+/** A call uses up to two databases. The worker gives up first, because it knows the reason. Real seconds. */
+const DATABASE_TIMEOUT_S = (2.5 * STORAGE_LIMIT_MS) / 1_000;
 
 export function databaseName(cluster: string, node: NodeId): string {
   return `whitewater/${cluster}/${node}`;
@@ -26,7 +30,7 @@ export function openDatabase(
   hasBegun: boolean,
 ): Promise<OpenResult> {
   const options = { id: handle.id, databaseName: databaseName(cluster, owner), cluster, hasBegun };
-  return handle.ask<OpenResult>((control) => control.open(options));
+  return handle.ask<OpenResult>((control) => control.open(options), DATABASE_TIMEOUT_S);
 }
 
 /**
@@ -95,7 +99,7 @@ export async function performOnDatabase(
   try {
     if (action.type === 'empty-disk') {
       const options = { id: owner, databaseName: disk, cluster, hasBegun: false };
-      const result = await handle.ask<OpenResult>((control) => control.empty(options));
+      const result = await handle.ask<OpenResult>((control) => control.empty(options), DATABASE_TIMEOUT_S);
       return result.type === 'failed' ? result.message : undefined;
     }
     await handle.ask((control) => {
@@ -103,7 +107,7 @@ export async function performOnDatabase(
       if (action.type === 'copy-disk') return control.copy({ ...options, from: disk, to: copy });
       if (action.type === 'restore-copy') return control.copy({ ...options, from: copy, to: disk });
       return control.damage({ ...options, databaseName: disk, hasBegun: true, damage: action.damage });
-    });
+    }, DATABASE_TIMEOUT_S);
     return undefined;
   } catch (error) {
     return errorMessage(error);

@@ -1,10 +1,20 @@
 import { expose } from 'comlink';
 import { PageDisks, type UsePageDisks } from '../../../workers/page-disks.ts';
+import { SLOW_STORAGE_MS, type StorageDelay, type StorageIsDelayed } from '../../../workers/slow-storage.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { ClusterError } from '../cluster-control.ts';
 import { deleteDatabase, type SlotKind, takeSlot } from './node-database.ts';
 
 const BLOCKED = 'This browser blocks storage, so a reload loses your cluster and your saved runs.';
+
+const delays: Readonly<Record<StorageDelay, string>> = {
+  slow: 'The browser’s storage is slow. The cluster goes on as soon as it answers.',
+  blocked: 'Another tab has a node’s database open. The cluster goes on as soon as you close that tab.',
+};
+
+interface Waiting {
+  reportDelay(message: string): void;
+}
 
 /** Decides where the simulated clusters of this page are stored: in IndexedDB, or in memory if the browser does not allow that. */
 export class PageStorage {
@@ -12,6 +22,14 @@ export class PageStorage {
   #decided: Promise<string | undefined> | undefined;
   #disks: PageDisks | undefined;
   #isProblemTaken = false;
+  /** Weak, so that a closed cluster is freed. */
+  #clusters: readonly WeakRef<Waiting>[] = [];
+  #toldMs = -Infinity;
+
+  /** Tells that cluster when a worker waits long for its database. */
+  reportDelaysTo(cluster: Waiting): void {
+    this.#clusters = [...this.#clusters.filter((one) => one.deref() !== undefined), new WeakRef(cluster)];
+  }
 
   /** Resolves to the slot of a journal, or to undefined if the page stores nothing. The first call starts the decision. */
   async takeSlot(kind: SlotKind): Promise<string | undefined> {
@@ -29,6 +47,12 @@ export class PageStorage {
 
   /** Tells a new worker where its database is. Call it after the decision, and before any other message to the worker. */
   connect(worker: Worker): void {
+    worker.addEventListener('message', ({ data }: MessageEvent<Partial<StorageIsDelayed>>) => {
+      // The workers of a cluster wait at the same time.
+      if (data.storageDelay === undefined || performance.now() < this.#toldMs + SLOW_STORAGE_MS) return;
+      this.#toldMs = performance.now();
+      for (const cluster of this.#clusters) cluster.deref()?.reportDelay(delays[data.storageDelay]);
+    });
     if (this.#disks === undefined) return;
     const { port1, port2 } = new MessageChannel();
     expose(this.#disks, port1);

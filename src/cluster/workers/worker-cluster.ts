@@ -55,6 +55,7 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
       await Promise.all(databases.map((database) => storage.deleteDatabase(database)));
     },
   });
+  storage.reportDelaysTo(cluster);
   addEventListener('pagehide', () => cluster.saveClock());
   // Orphans that cannot be deleted now are deleted by a later page.
   setTimeout(() => void deleteOrphans().catch(() => undefined), DELETE_ORPHANS_AFTER_MS);
