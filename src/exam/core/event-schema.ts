@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { checkRun } from '../../timeline/input/run-file.ts';
 import type { ExamEvent, Outcome } from './exam.ts';
 import { mappingSchema } from './program/dialect.ts';
+import { slips } from './rules/clues.ts';
 import { type ExamRuleId, examRules } from './rules/exam-rules.ts';
 
 // The exam can run beside the code that it examines, so its events are parsed like any input from outside.
@@ -24,6 +25,8 @@ const run = v.pipe(
 const pictureFields = { steps, prints: steps, timeline: text, run };
 const picture = v.exactOptional(v.object(pictureFields));
 
+const clues = v.optional(v.partial(v.object({ title: text, details: text, slip: v.picklist(slips), place: text })));
+
 const failure = v.object({
   rule,
   node: text,
@@ -38,7 +41,7 @@ const failure = v.object({
 
 export const outcomeSchema: v.GenericSchema<unknown, Outcome> = v.variant('type', [
   v.object({ type: v.literal('passed'), runs: v.exactOptional(count), picture }),
-  v.object({ type: v.literal('failed'), rule, what: text, failure: v.optional(failure) }),
+  v.object({ type: v.literal('failed'), rule, what: text, clues, failure: v.optional(failure) }),
   v.object({ type: v.picklist(['not-reached', 'not-begun']), reason: text, picture }),
 ]);
 
@@ -56,5 +59,6 @@ export const examEventSchema: v.GenericSchema<unknown, ExamEvent> = v.variant('t
     type: v.literal('refused'),
     reason: v.picklist(['does-not-start', 'not-deterministic', 'not-understood']),
     message: text,
+    place: v.optional(text),
   }),
 ]);

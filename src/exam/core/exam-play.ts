@@ -13,6 +13,7 @@ import { ProgramError, type ProgramOutput } from './program/protocol.ts';
 import { describeInput, sendsOf, type Step } from './program/step.ts';
 import { Traffic } from './program/traffic.ts';
 import type { ExamRuleId, Finding } from './rules/exam-rules.ts';
+import { inSentences } from './rules/clues.ts';
 import { Referee } from './rules/referee.ts';
 import type { Subject } from './subject.ts';
 
@@ -78,9 +79,9 @@ export class ExamPlay {
           dialect: subject.dialect,
           machine: this.machineOf(surroundings.id),
           onStep: (step) => this.#see(step),
-          onError: ({ kind, message, isCostly }, input) => {
+          onError: ({ kind, message, isCostly, clues }, input) => {
             const node = surroundings.id;
-            this.#find({ rule: kind, node, what: `${describeInput(node, input)}, it ${message}.`, isCostly });
+            this.#find({ rule: kind, node, what: `${describeInput(node, input)}, it ${message}.`, isCostly, clues });
           },
         }),
     });
@@ -116,7 +117,7 @@ export class ExamPlay {
     const longUs = this.#options.subject.heartbeatMs * 1_000;
     for (const [node, { blocked }] of this.#machines) {
       if (blocked === undefined || blocked.sinceUs + longUs > this.nowUs) continue;
-      this.#find({ rule: 'deadlock', node, what: `${node} is deadlocked. ${blocked.waits}.` });
+      this.#find({ rule: 'deadlock', node, ...inSentences(`${node} is deadlocked`, `${blocked.waits}.`) });
     }
     this.#find(finding);
     throw new PlayEnded();

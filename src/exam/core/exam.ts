@@ -5,6 +5,7 @@ import type { ExamPlay } from './exam-play.ts';
 import type { Mapping } from './program/dialect.ts';
 import type { Program } from './program/protocol.ts';
 import type { ExamFailure } from './report/failure.ts';
+import type { Clues } from './rules/clues.ts';
 import { type Picture, pictureOf } from './report/picture.ts';
 import type { ExamRuleId } from './rules/exam-rules.ts';
 import { drawRandomRun } from './scenarios/random-faults.ts';
@@ -34,6 +35,7 @@ export type Outcome =
       readonly type: 'failed';
       readonly rule: ExamRuleId;
       readonly what: string;
+      readonly clues?: Clues | undefined;
       readonly failure?: ExamFailure | undefined;
     }
   /** `reason` is a sentence. */
@@ -48,6 +50,8 @@ export type ExamEvent =
       readonly type: 'refused';
       readonly reason: 'does-not-start' | 'not-deterministic' | 'not-understood';
       readonly message: string;
+      /** As in {@link Clues}. */
+      readonly place?: string | undefined;
     };
 
 /** The most real time for shrinking one failure, and for all random runs, as shares of the budget. */
@@ -79,6 +83,7 @@ export function* examine(
       type: 'refused',
       reason: 'does-not-start',
       message: surveyor.play.finding.what + lastPrintsOf(surveyor.play),
+      place: surveyor.play.finding.clues?.place,
     };
   }
   program.renew?.();
@@ -122,7 +127,13 @@ export function* examine(
     yield {
       type: 'result',
       id,
-      outcome: { type: 'failed', rule: finding.rule, what: failure?.what ?? finding.what, failure },
+      outcome: {
+        type: 'failed',
+        rule: finding.rule,
+        what: failure?.what ?? finding.what,
+        clues: (failure ?? finding).clues,
+        failure,
+      },
     };
     // Each further one would take seconds.
     if (finding.isCostly === true || finding.rule === 'program-floods') return;

@@ -38,7 +38,7 @@ export class EndlessLoop extends ProgramError {
   readonly line: number;
 
   constructor(line: number) {
-    super('program-hangs', 'runs a loop that does not end');
+    super('program-hangs', 'runs a loop that does not end', [], false, { slip: 'endless-loop' });
     this.line = line;
   }
 }

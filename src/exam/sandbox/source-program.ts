@@ -1,14 +1,14 @@
 import { errorMessage } from '../../base/errors.ts';
 import { type Program, ProgramError, quoted } from '../core/program/protocol.ts';
 import { scriptGlobals, ScriptProgram } from '../core/program/script-program.ts';
-import { stripTypes } from '../core/program/strip-types.ts';
+import { type CompileError, stripTypes } from '../core/program/strip-types.ts';
 import { firstWhere } from '../../timeline/view/outline.ts';
 import { AWAIT_NAME, LaterWork } from './later-work.ts';
 import { addGuards, EndlessLoop, GUARD_NAME, RoundCounter } from './loop-guard.ts';
 import { SOURCE_NAME } from './sandbox-protocol.ts';
 
 /** Compiles the editor's code. An error names its line. Only the policy of the sandbox allows this. */
-export function compileSource(source: string): Program | { readonly error: string } {
+export function compileSource(source: string): Program | CompileError {
   const stripped = stripTypes(source, SOURCE_NAME);
   if ('error' in stripped) return stripped;
   const names = ['module', 'exports', 'require', GUARD_NAME, AWAIT_NAME, 'queueMicrotask', ...scriptGlobals].join();
@@ -18,7 +18,8 @@ export function compileSource(source: string): Program | { readonly error: strin
   try {
     run = evaluate(code);
   } catch (error) {
-    return { error: `${SOURCE_NAME}:${findLine(code, errorMessage(error))}: ${errorMessage(error)}` };
+    const place = `${SOURCE_NAME}:${findLine(code, errorMessage(error))}`;
+    return { error: `${place}: ${errorMessage(error)}`, place };
   }
   const rounds = new RoundCounter();
   const later = new LaterWork(placeOf);
@@ -38,7 +39,7 @@ export function compileSource(source: string): Program | { readonly error: strin
       const { result, place } = later.watch(() => program.step(node, line));
       if (place === undefined) return result;
       const message = `leaves work for later at ${place}, but a step must be complete when it returns`;
-      throw new ProgramError('program-fails', message, result.prints);
+      throw new ProgramError('program-fails', message, result.prints, false, { place });
     },
   };
 }

@@ -29,7 +29,7 @@ export function explainRecording(
     broken !== undefined && contradiction !== undefined && contradiction.atUs > broken.atUs ? contradiction : undefined;
   const finding: Finding = {
     ...cause,
-    what: result === undefined ? cause.what : `${cause.what} Clients see the result. ${result.what}`,
+    ...(result && { what: `${cause.what} Clients see the result. ${result.what}`, clues: undefined }),
   };
   // The answer that contradicts the others is recorded just after its time is taken.
   const untilUs = (result ?? cause).atUs + 1_000;

@@ -1,3 +1,4 @@
+import type { Clues } from '../rules/clues.ts';
 import { isRecord } from '../../../base/guards.ts';
 import { countOf, oneLine } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
@@ -36,11 +37,19 @@ export class ProgramError extends Error {
   readonly prints: readonly string[];
   /** Each failure of this sort takes seconds, so the exam does not look for more. */
   readonly isCostly: boolean;
+  readonly clues: Clues | undefined;
 
-  constructor(kind: ProgramError['kind'], message: string, prints: readonly string[] = [], isCostly = false) {
+  constructor(
+    kind: ProgramError['kind'],
+    message: string,
+    prints: readonly string[] = [],
+    isCostly = false,
+    clues?: Clues,
+  ) {
     super(message);
     this.kind = kind;
     this.prints = prints;
+    this.clues = clues;
     this.isCostly = isCostly || kind === 'program-hangs';
   }
 }

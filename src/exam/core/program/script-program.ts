@@ -1,3 +1,4 @@
+import type { Slip } from '../rules/clues.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { isRecord } from '../../../base/guards.ts';
 import { countOf, oneLine } from '../../../base/text.ts';
@@ -55,9 +56,14 @@ export class ScriptProgram implements Program {
     } catch (error) {
       const place = this.#script.placeOf(error);
       const where = place === undefined ? '' : ` at ${place}`;
-      if (error instanceof ProgramError) throw new ProgramError(error.kind, error.message + where, node.prints);
+      if (error instanceof ProgramError)
+        throw new ProgramError(error.kind, error.message + where, node.prints, false, { ...error.clues, place });
       const name = isRecord(error) && typeof error['name'] === 'string' ? `${error['name']}: ` : '';
-      throw new ProgramError('program-fails', `throws "${oneLine(name + errorMessage(error))}"${where}`, node.prints);
+      const thrown = oneLine(name + errorMessage(error));
+      throw new ProgramError('program-fails', `throws "${thrown}"${where}`, node.prints, false, {
+        slip: slipOf(thrown),
+        place,
+      });
     }
   }
 }
@@ -188,6 +194,12 @@ class ScriptNode {
     if (this.#effects.length + this.prints.length < MAX_EFFECTS) return;
     throw new ProgramError('program-floods', `sends, saves or prints ${countOf(MAX_EFFECTS)} times in one step`);
   }
+}
+
+/** A JavaScript engine tells these errors apart only by their words. */
+function slipOf(thrown: string): Slip | undefined {
+  if (/^ReferenceError: (?:\S+ is not defined|Can't find variable)/.test(thrown)) return 'undefined-name';
+  return /^TypeError: .* is not a function/.test(thrown) ? 'not-a-function' : undefined;
 }
 
 function textOf(value: unknown): string {

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../raft/types.ts';
 import type { Run } from '../../../timeline/run/run.ts';
+import type { Clues } from '../rules/clues.ts';
 import { type ExamRuleId, examRules, type Finding } from '../rules/exam-rules.ts';
 import type { Subject } from '../subject.ts';
 import { type Picture, type Pictured, pictureOf } from './picture.ts';
@@ -10,6 +11,7 @@ export interface ExamFailure extends Picture {
   readonly node: NodeId;
   /** What happened. */
   readonly what: string;
+  readonly clues?: Clues | undefined;
   /** The place in the paper. */
   readonly source: string;
   /** The rule of the paper, as a sentence. */
@@ -27,8 +29,8 @@ export function describeFailure(
   play: Pictured,
   finding: Finding,
 ): ExamFailure {
-  const { rule, node, what } = finding;
+  const { rule, node, what, clues } = finding;
   const { source, rule: requirement, cause } = examRules[rule];
   const picture = pictureOf(subject, run, play, finding);
-  return { rule, node, what, source, requirement, cause, seed: run.seed, nodes: run.config.nodes, ...picture };
+  return { rule, node, what, clues, source, requirement, cause, seed: run.seed, nodes: run.config.nodes, ...picture };
 }

@@ -134,9 +134,14 @@ function describeEarlyCommit(one: Case, own: KnownEntry | undefined, name: strin
   const { step, entries } = one;
   const holders = own === undefined ? [step.node] : entries.holdersOf(own);
   if (own !== undefined && own.term < step.after.term && holders.length >= entries.majority) {
-    const what = `commits ${name} in term ${step.after.term}, before an entry of its own term has a majority. A node with an entry of a later term at that index could still be elected, and overwrite it.`;
-    return finding(one, 'figure-8', what);
+    const what = `commits ${name} in term ${step.after.term}, before an entry of its own term has a majority`;
+    return finding(
+      one,
+      'figure-8',
+      what,
+      'A node with an entry of a later term at that index could still be elected, and overwrite it.',
+    );
   }
-  const what = `commits ${name}, but only ${listed(holders)} ${holders.length === 1 ? 'has' : 'have'} it. It needs ${entries.majority} nodes.`;
-  return finding(one, 'commit-without-majority', what);
+  const what = `commits ${name}, but only ${listed(holders)} ${holders.length === 1 ? 'has' : 'have'} it`;
+  return finding(one, 'commit-without-majority', what, `It needs ${entries.majority} nodes.`);
 }

@@ -1,4 +1,4 @@
-import { listed, pluralize } from '../../../base/text.ts';
+import { capitalize, listed, pluralize } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { endOf } from '../program/node-state.ts';
 import { nameRpc, type RpcOf } from '../program/rpc.ts';
@@ -113,8 +113,8 @@ export class ElectionRules {
       return finding(one, 'wrong-last-entry', `never had that entry, but ${says}.`);
     }
     if (installed !== undefined && last.index > installed.index && last.term < installed.term) {
-      const what = `keeps older entries after a snapshot that ends with ${nameEntry(installed)}: ${says}.`;
-      return finding(one, 'snapshot-keeps-conflict', what);
+      const what = `keeps older entries after a snapshot that ends with ${nameEntry(installed)}`;
+      return finding(one, 'snapshot-keeps-conflict', what, `${capitalize(says)}.`);
     }
     return last.index < record.entry.index || isNewer(record.entry, last) ? lostEntry(one, says) : undefined;
   }
@@ -155,13 +155,18 @@ export class ElectionRules {
     if (known === step.node) return undefined;
     const { campaign } = record.life;
     if (campaign !== undefined && campaign.term < term) {
-      const what = `leads term ${term}, in which it was no candidate. It has adopted that term, but has not become a follower.`;
-      return finding(one, 'ignores-higher-term', what);
+      const what = `leads term ${term}, in which it was no candidate`;
+      return finding(one, 'ignores-higher-term', what, 'It has adopted that term, but has not become a follower.');
     }
     const voters = [...(this.#grants.get(`${term}/${step.node}`) ?? [])].filter((voter) => voter !== step.node);
     if (voters.length + 1 < entries.majority) {
       const votes = `${pluralize(voters.length + 1, 'vote')} (${listed(['its own', ...voters])})`;
-      return finding(one, 'leads-without-majority', `leads term ${term} with ${votes}. It needs ${entries.majority}.`);
+      return finding(
+        one,
+        'leads-without-majority',
+        `leads term ${term} with ${votes}`,
+        `It needs ${entries.majority}.`,
+      );
     }
     if (known !== undefined) return finding(one, 'two-leaders', `and ${known} both lead term ${term}.`);
     entries.leaders.set(term, { node: step.node, last: campaign?.last ?? entries.root });

@@ -1,3 +1,5 @@
+import type { Clues } from './clues.ts';
+
 /** A rule that a program can break. */
 export interface ExamRule {
   /** Where the paper has it. */
@@ -313,6 +315,7 @@ export interface Finding {
   /** What happened, in a sentence or two. */
   readonly what: string;
   readonly node: string;
+  readonly clues?: Clues | undefined;
   /** As in `ProgramError`. */
   readonly isCostly?: boolean;
 }

@@ -1,3 +1,4 @@
+import { inSentences } from './clues.ts';
 import type { LogPlace, NodeId } from '../../../raft/types.ts';
 import type { Step } from '../program/step.ts';
 import type { ExamRuleId, Finding } from './exam-rules.ts';
@@ -62,8 +63,10 @@ export interface Case {
   readonly entries: KnownEntries;
 }
 
-export function finding({ step }: Case, rule: ExamRuleId, what: string): Finding {
-  return { rule, node: step.node, what: `${step.node} ${what}` };
+/** `what` continues the name of the node. If `details` follow, it has no full stop. */
+export function finding({ step: { node } }: Case, rule: ExamRuleId, what: string, details?: string): Finding {
+  const first = `${node} ${what}`;
+  return { rule, node, ...(details === undefined ? { what: first } : inSentences(first, details)) };
 }
 
 /** The rule that a node breaks if a restart has undone a promise. */

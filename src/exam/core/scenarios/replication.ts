@@ -1,3 +1,4 @@
+import { inSentences } from '../rules/clues.ts';
 import type { Director, Interception, MessageFilter } from '../director.ts';
 import { endOf, holds } from '../program/node-state.ts';
 import { lastIndexIn, logStart } from '../program/rpc.ts';
@@ -201,9 +202,11 @@ export const replicationScenarios: readonly Scenario[] = [
         director.act({ type: 'jump-clock', nodes: ['n3'], byMs: electionMs });
         if (director.waitFor(campaigns, electionMs / 4)) return;
       }
-      const what =
-        'Only n2 can win, but it never starts an election while n3 keeps asking for its vote in vain. The exam ends the timer of n3 early, as a fast clock would.';
-      director.play.fail({ rule: 'timer-reset-by-refusal', node: 'n2', what });
+      const words = inSentences(
+        'Only n2 can win, but it never starts an election while n3 keeps asking for its vote in vain',
+        'The exam ends the timer of n3 early, as a fast clock would.',
+      );
+      director.play.fail({ rule: 'timer-reset-by-refusal', node: 'n2', ...words });
     },
   },
   {

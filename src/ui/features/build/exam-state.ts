@@ -15,7 +15,8 @@ export interface ExamState {
   readonly running: { readonly id: string; readonly run?: number } | undefined;
   readonly isEnded: boolean;
   /** The reason why the exam has ended early. */
-  readonly refusal: { readonly title: string; readonly message: string } | undefined;
+  readonly refusal:
+    { readonly title: string; readonly message: string; readonly place?: string | undefined } | undefined;
   readonly traits: Traits | undefined;
 }
 
@@ -54,7 +55,10 @@ export function takeUpdate(exam: ExamState, update: ExamUpdate): ExamState {
     case 'result':
       return { ...exam, outcomes: new Map([...exam.outcomes, [update.id, update.outcome]]) };
     case 'refused':
-      return { ...exam, refusal: { title: refusalTitles[update.reason], message: update.message } };
+      return {
+        ...exam,
+        refusal: { title: refusalTitles[update.reason], message: update.message, place: update.place },
+      };
     case 'broken':
       return {
         ...exam,
@@ -78,10 +82,12 @@ export function faultOf({
   refusal,
   outcomes,
 }: ExamState): { readonly line: number; readonly message: string } | undefined {
-  const failures = [...outcomes.values()].flatMap((outcome) => (outcome.type === 'failed' ? [outcome.what] : []));
-  for (const message of [refusal?.message ?? '', ...failures]) {
-    const [, first, last] = /^raft\.ts:(\d+):| at raft\.ts:(\d+)\.$/.exec(message) ?? [];
-    if (first !== undefined || last !== undefined) return { line: Number(first ?? last), message };
+  const failures = [...outcomes.values()].flatMap((outcome) =>
+    outcome.type === 'failed' ? [{ message: outcome.what, place: outcome.clues?.place }] : [],
+  );
+  for (const { message, place = '' } of refusal === undefined ? failures : [refusal, ...failures]) {
+    const [file, line] = place.split(':');
+    if (file === 'raft.ts' && line !== undefined) return { line: Number(line), message };
   }
   return undefined;
 }

@@ -1,6 +1,7 @@
 import { capitalize, listed, pluralize } from '../../../base/text.ts';
 import { type Check, checks as allChecks } from '../../../exam/core/checks.ts';
 import type { Outcome } from '../../../exam/core/exam.ts';
+import type { Slip } from '../../../exam/core/rules/clues.ts';
 import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { type Stage, stages } from '../../../exam/core/subject.ts';
 import type { ExamState } from './exam-state.ts';
@@ -27,17 +28,13 @@ const beginnings: Readonly<Record<Stage, string>> = {
   random: '',
 };
 
-/** It ends at a full stop, or at a colon that the details follow. */
-const FIRST_SENTENCE = /^(.*?)(?:\.$|(?:\. (?=[A-Z]|n\d)|: (?=its? ))(.*))/s;
-
 const RANDOM_HINT = 'All rules hold under random crashes, partitions, and lost, late and repeated messages.';
 
-/** Faults of JavaScript whose words say more than the rule does. */
-const slips: readonly (readonly [words: RegExp, cause: string])[] = [
-  [/"ReferenceError: \S+ is not defined"/, 'A name is misspelled, or a field or method lacks "this." before it.'],
-  [/"TypeError: .* is not a function/, 'A method is misspelled, or is not written yet.'],
-  [/runs a loop that does not end/, 'Nothing in the loop changes its condition.'],
-];
+const slipCauses: Readonly<Record<Slip, string>> = {
+  'undefined-name': 'A name is misspelled, or a field or method lacks "this." before it.',
+  'not-a-function': 'A method is misspelled, or is not written yet.',
+  'endless-loop': 'Nothing in the loop changes its condition.',
+};
 
 /** The rule at which a check aims. */
 export function hintOf({ scenario }: Check): { readonly text: string; readonly source?: string } {
@@ -72,13 +69,13 @@ export function verdictOf(exam: ExamState, focus: Check | undefined, outcome: Ou
       };
     case 'failed': {
       const { rule, source, cause } = examRules[outcome.rule];
-      const [, title = outcome.what, rest = ''] = FIRST_SENTENCE.exec(outcome.what) ?? [];
+      const { title = outcome.what.replace(/\.$/, ''), details, slip } = outcome.clues ?? {};
       return {
         kind: 'failed',
         title,
-        text: `${rest.startsWith('it') ? capitalize(rest) : rest} ${rule}`.trim(),
+        text: details === undefined ? rule : `${details} ${rule}`,
         source,
-        remark: `The usual cause: ${slips.find(([words]) => words.test(outcome.what))?.[1] ?? cause}`,
+        remark: `The usual cause: ${slip === undefined ? cause : slipCauses[slip]}`,
         pictured: focus.id,
       };
     }

@@ -1,0 +1,20 @@
+/** A common mistake in JavaScript, which says more than the broken rule does. */
+export const slips = ['undefined-name', 'not-a-function', 'endless-loop'] as const;
+
+export type Slip = (typeof slips)[number];
+
+/** The parts of a finding that a page shows on their own. */
+export interface Clues {
+  /** If the finding has several sentences: the first one without its full stop. */
+  readonly title?: string | undefined;
+  /** The sentences after `title`. */
+  readonly details?: string | undefined;
+  readonly slip?: Slip | undefined;
+  /** The file and the line in the program: `raft.ts:12`. */
+  readonly place?: string | undefined;
+}
+
+/** The words of a finding with several sentences. `title` has no full stop. */
+export function inSentences(title: string, details: string): { readonly what: string; readonly clues: Clues } {
+  return { what: `${title}. ${details}`, clues: { title, details } };
+}
