@@ -3,6 +3,7 @@ import type { ClientReadMode, LogCommand, Operation, OperationResult } from '../
 import { assertUnreachable } from '../../raft/types.ts';
 import type { ActorId, AnyMessage } from '../events/event.ts';
 import { isHeartbeat } from '../view/step.ts';
+import { nameOf, possessiveOf, type Reader, subjectDoes } from './point-of-view.ts';
 import { byteRange, entryRange } from './words.ts';
 import { byteCount, countOf, milliseconds, oneLine, shown } from '../../base/text.ts';
 
@@ -63,42 +64,47 @@ export function describeResult(result: OperationResult): string {
 
 type MessageByType = { readonly [Message in AnyMessage as Message['type']]: Message };
 
+/** A clause about a message, and what a longer text adds after a semicolon. */
+type MessageWords = string | readonly [summary: string, details: string];
+
 /** The name of each type of message, with its article, and a function that describes one on its link. */
 const messages: {
   readonly [Type in keyof MessageByType]: {
     readonly name: string;
-    readonly describe: (message: MessageByType[Type], from: ActorId, to: ActorId) => string;
+    readonly describe: (message: MessageByType[Type], from: ActorId, to: ActorId, reader: Reader) => MessageWords;
   };
 } = {
   'request-vote': {
     name: 'a vote request',
     describe: (message, from, to) => {
       const transfer = message.transfer === true ? ' (leadership transfer)' : '';
-      return `${from} requests ${to}'s vote for term ${message.term}${transfer}; ${describeLogEnd(message)}`;
+      return [`${from} requests ${to}'s vote for term ${message.term}${transfer}`, describeLogEnd(message)];
     },
   },
   'request-vote-reply': {
     name: 'a vote reply',
     describe: ({ granted, term, leaseRemainingUs }, from, to) => {
-      if (!granted) return `${from} refuses ${to} its vote; ${from} is in term ${term}`;
+      if (!granted) return [`${from} refuses ${to} its vote`, `${from} is in term ${term}`];
       const vote = `${from} gives ${to} its vote in term ${term}`;
       if (leaseRemainingUs === undefined) return vote;
       return leaseRemainingUs === 0
-        ? `${vote}; it knows of no lease`
-        : `${vote}; the previous leader may hold a lease for ${milliseconds(leaseRemainingUs)}`;
+        ? [vote, 'it knows of no lease']
+        : [vote, `the previous leader may hold a lease for ${milliseconds(leaseRemainingUs)}`];
     },
   },
   'pre-vote': {
     name: 'a pre-vote request',
-    describe: (message, from, to) =>
-      `${from} requests ${to}'s pre-vote for term ${message.term}; ${describeLogEnd(message)}`,
+    describe: (message, from, to) => [
+      `${from} requests ${to}'s pre-vote for term ${message.term}`,
+      describeLogEnd(message),
+    ],
   },
   'pre-vote-reply': {
     name: 'a pre-vote reply',
     describe: ({ granted, forTerm, term }, from, to) =>
       granted
         ? `${from} gives ${to} its pre-vote for term ${forTerm}`
-        : `${from} refuses ${to} its pre-vote; ${from} is in term ${term}`,
+        : [`${from} refuses ${to} its pre-vote`, `${from} is in term ${term}`],
   },
   'timeout-now': {
     name: 'TimeoutNow',
@@ -109,10 +115,10 @@ const messages: {
     describe: ({ entries, prevLogIndex, prevLogTerm, term, leaderCommit, round, leaseUs }, from, to) => {
       const lease = leaseUs === undefined ? '' : `, lease ${milliseconds(leaseUs)}`;
       const state = `term ${term}, commit index ${leaderCommit}${round === undefined ? '' : `, round ${round}${lease}`}`;
-      if (entries.length === 0) return `${from} sends ${to} a heartbeat; ${state}`;
+      if (entries.length === 0) return [`${from} sends ${to} a heartbeat`, state];
       const place =
         prevLogIndex === 0 ? 'at the start of the log' : `after index ${prevLogIndex} of term ${prevLogTerm}`;
-      return `${from} sends ${to} ${entryRange(prevLogIndex + 1, prevLogIndex + entries.length)} ${place}; ${state}`;
+      return [`${from} sends ${to} ${entryRange(prevLogIndex + 1, prevLogIndex + entries.length)} ${place}`, state];
     },
   },
   'append-entries-reply': {
@@ -122,7 +128,7 @@ const messages: {
       if (success) {
         return `${from} acknowledges ${to}'s ${isHeartbeat(message) ? 'heartbeat' : 'entries'}: matches up to index ${matchIndex}`;
       }
-      if (conflictIndex === 0) return `${from} rejects ${to}'s entries; ${from} is in term ${term}`;
+      if (conflictIndex === 0) return [`${from} rejects ${to}'s entries`, `${from} is in term ${term}`];
       const conflict =
         conflictTerm === undefined
           ? `its log ends before index ${conflictIndex}`
@@ -134,7 +140,10 @@ const messages: {
     name: 'a snapshot chunk',
     describe: ({ lastIndex, totalBytes, offset, bytes, term }, from, to) => {
       const chunk = bytes === totalBytes ? 'all' : byteRange(offset, bytes);
-      return `${from} sends ${to} ${chunk} of its snapshot up to index ${lastIndex} (${byteCount(totalBytes)}); term ${term}`;
+      return [
+        `${from} sends ${to} ${chunk} of its snapshot up to index ${lastIndex} (${byteCount(totalBytes)})`,
+        `term ${term}`,
+      ];
     },
   },
   'install-snapshot-reply': {
@@ -144,13 +153,13 @@ const messages: {
   },
   'read-index': {
     name: 'a read index request',
-    describe: ({ term }, from, to) => `${from} asks ${to} for a read index; term ${term}`,
+    describe: ({ term }, from, to) => [`${from} asks ${to} for a read index`, `term ${term}`],
   },
   'read-index-reply': {
     name: 'a read index reply',
     describe: ({ index, term }, from, to) =>
       index === undefined
-        ? `${from} has no read index for ${to}; ${from} is in term ${term}`
+        ? [`${from} has no read index for ${to}`, `${from} is in term ${term}`]
         : `${from} gives ${to} read index ${index}`,
   },
   named: {
@@ -160,22 +169,22 @@ const messages: {
   },
   'client-read': {
     name: 'a client read',
-    describe: ({ key, mode, notBefore }, from, to) => {
+    describe: ({ key, mode, notBefore }, from, to, reader) => {
       const bound = notBefore === 0 ? '' : `, not before index ${notBefore}`;
-      return `${from} asks ${to} to read ${shown(key)} ${readModes[mode]}${bound}`;
+      return `${subjectDoes(from, 'ask', reader)} ${to} to read ${shown(key)} ${readModes[mode]}${bound}`;
     },
   },
   'client-request': {
     name: 'a client request',
-    describe: ({ command, forwardedFor }, from, to) =>
+    describe: ({ command, forwardedFor }, from, to, reader) =>
       forwardedFor === undefined
-        ? `${from} asks ${to} to ${describeCommand(command)}`
-        : `${from} forwards ${forwardedFor}'s request to ${to}: ${describeCommand(command)}`,
+        ? `${subjectDoes(from, 'ask', reader)} ${to} to ${describeCommand(command, reader)}`
+        : `${from} forwards ${possessiveOf(forwardedFor, reader)} request to ${to}: ${describeCommand(command, reader)}`,
   },
   'client-reply': {
     name: 'a client reply',
-    describe: ({ outcome, forwardedFor, answeredBy }, from, to) => {
-      const recipient = forwardedFor === undefined ? to : `${to} for ${forwardedFor}`;
+    describe: ({ outcome, forwardedFor, answeredBy }, from, to, reader) => {
+      const recipient = forwardedFor === undefined ? nameOf(to, reader) : `${to} for ${nameOf(forwardedFor, reader)}`;
       const source = answeredBy === undefined ? '' : ` with ${answeredBy}'s reply`;
       return `${from} answers ${recipient}${source}: ${describeReply(outcome)}`;
     },
@@ -183,8 +192,15 @@ const messages: {
 };
 
 /** Describes a message on its link in one sentence without its full stop. */
-export function describeMessage(message: AnyMessage, from: ActorId, to: ActorId): string {
-  return describeTyped(message.type, message, from, to);
+export function describeMessage(message: AnyMessage, from: ActorId, to: ActorId, reader?: Reader): string {
+  const words = describeTyped(message.type, message, from, to, reader);
+  return typeof words === 'string' ? words : words.join('; ');
+}
+
+/** As {@link describeMessage}, without the details of a Raft message, such as the sender's term. */
+export function summarizeMessage(message: AnyMessage, from: ActorId, to: ActorId): string {
+  const words = describeTyped(message.type, message, from, to, undefined);
+  return typeof words === 'string' ? words : words[0];
 }
 
 function describeTyped<Type extends keyof MessageByType>(
@@ -192,8 +208,9 @@ function describeTyped<Type extends keyof MessageByType>(
   message: MessageByType[Type],
   from: ActorId,
   to: ActorId,
-): string {
-  return messages[type].describe(message, from, to);
+  reader: Reader,
+): MessageWords {
+  return messages[type].describe(message, from, to, reader);
 }
 
 /** Names a message, with its article: `a heartbeat`. */
@@ -214,8 +231,10 @@ function describeLogEnd(log: { readonly lastLogIndex: number; readonly lastLogTe
     : `its log ends at index ${log.lastLogIndex}, term ${log.lastLogTerm}`;
 }
 
-function describeCommand(command: LogCommand): string {
-  return 'operation' in command ? describeOperation(command.operation) : `open a session for ${command.client}`;
+function describeCommand(command: LogCommand, reader: Reader): string {
+  return 'operation' in command
+    ? describeOperation(command.operation)
+    : `open a session for ${nameOf(command.client, reader)}`;
 }
 
 function describeReply(outcome: ClientReply['outcome']): string {

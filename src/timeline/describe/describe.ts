@@ -2,6 +2,7 @@ import { ruleCatalog, type RuleId } from '../../raft/rule-catalog.ts';
 import { explainAction } from './describe-action.ts';
 import type { AnyMessage, EventBody, TimelineEvent } from '../events/event.ts';
 import { textOf, textsByKind } from './event-texts.ts';
+import type { Reader } from './point-of-view.ts';
 import { isNoise } from '../view/step.ts';
 import type { LeaderChange, View } from '../view/view.ts';
 import { countOf, pluralize } from '../../base/text.ts';
@@ -37,12 +38,13 @@ export interface EventDescription {
 
 /**
  * Describes an event. With `context`, the view just before the event, some texts say more: the content of a received message,
- * the number of votes that won. Without it received entries cannot be told from a heartbeat and count as noise.
+ * the number of votes that won. Without it received entries cannot be told from a heartbeat and count as noise. With
+ * `reader`, that client and the actions are the reader's own.
  */
-export function describe({ atUs, actor, event }: TimelineEvent, context?: View): EventDescription {
+export function describe({ atUs, actor, event }: TimelineEvent, context?: View, reader?: Reader): EventDescription {
   const kind = kindOf(event);
   const noise = isNoise(event, context);
-  const text = textOf(event.type, event, actor, atUs, context);
+  const text = textOf(event.type, event, actor, atUs, context, reader);
   if ('rule' in event) {
     const { section, text: why } = ruleCatalog[event.rule];
     return { text, why, rule: event.rule, section, kind, noise };

@@ -12,6 +12,8 @@ import {
 } from './describe-message.ts';
 import type { ActorId, EventBody } from '../events/event.ts';
 import type { View } from '../view/view.ts';
+import { isByMachine } from '../run/action.ts';
+import { nameOf, possessiveOf, type Reader, subjectDoes } from './point-of-view.ts';
 import { entryRange } from './words.ts';
 import { byteCount, capitalize, countOf, milliseconds, oneLine, pluralize, shown } from '../../base/text.ts';
 import { parseOpenSession } from '../../kv/parse-command.ts';
@@ -28,6 +30,7 @@ export type EventTexts = {
     actor: ActorId,
     atUs: number,
     before: View | undefined,
+    reader: Reader,
   ) => string;
 };
 
@@ -123,22 +126,25 @@ const replication = {
 } satisfies Partial<EventTexts>;
 
 /** `c1's`. Undefined if the id names the client itself, as those of a load do. */
-function ownerOf(client: string, requestId: string): string | undefined {
-  return requestId.startsWith(`${client}.`) ? undefined : `${client}'s`;
+function ownerOf(client: string, requestId: string, reader: Reader): string | undefined {
+  return client !== reader && requestId.startsWith(`${client}.`) ? undefined : possessiveOf(client, reader);
 }
 
 const client = {
-  'request-submitted': ({ requestId, operation }, id) => `${id} submits ${requestId}: ${describeOperation(operation)}`,
-  'request-attempted': ({ requestId, node, attempt, reason }, id) =>
-    `${id} sends ${requestId} to ${node}${describeRetry(attempt, reason)}`,
-  'request-ended': ({ requestId, outcome }, id) =>
-    `${ownerOf(id, requestId) ?? 'Request'} ${requestId} ${outcome.type === 'unknown' ? 'is ' : ''}${describeRequestOutcome(outcome)}`,
-  'request-forwarded': ({ client, requestId, to }, node) =>
-    `${node} forwards ${ownerOf(client, requestId) ?? 'request'} ${requestId} to ${to}`,
-  'session-requested': ({ node, attempt, reason }, id) =>
-    `${id} asks ${node} to open a session${describeRetry(attempt, reason)}`,
-  'session-opened': ({ session }, id) => `${id} has session ${session}, named after the entry that opened it`,
-  'session-expired': ({ session }, id) => `${id} learns that its session ${session} has expired`,
+  'request-submitted': ({ requestId, operation }, id, _atUs, _before, reader) =>
+    `${id === reader ? 'You submit request' : `${id} submits`} ${requestId}: ${describeOperation(operation)}`,
+  'request-attempted': ({ requestId, node, attempt, reason }, id, _atUs, _before, reader) =>
+    `${subjectDoes(id, 'send', reader)} ${requestId} to ${node}${describeRetry(attempt, reason)}`,
+  'request-ended': ({ requestId, outcome }, id, _atUs, _before, reader) =>
+    `${id === reader ? 'Your request' : (ownerOf(id, requestId, reader) ?? 'Request')} ${requestId} ${outcome.type === 'unknown' ? 'is ' : ''}${describeRequestOutcome(outcome)}`,
+  'request-forwarded': ({ client, requestId, to }, node, _atUs, _before, reader) =>
+    `${node} forwards ${ownerOf(client, requestId, reader) ?? 'request'} ${requestId} to ${to}`,
+  'session-requested': ({ node, attempt, reason }, id, _atUs, _before, reader) =>
+    `${subjectDoes(id, 'ask', reader)} ${node} to open a session${describeRetry(attempt, reason)}`,
+  'session-opened': ({ session }, id, _atUs, _before, reader) =>
+    `${id === reader ? 'You have' : `${id} has`} session ${session}, named after the entry that opened it`,
+  'session-expired': ({ session }, id, _atUs, _before, reader) =>
+    `${id === reader ? 'You learn that your' : `${id} learns that its`} session ${session} has expired`,
   'read-queued': ({ from, waiting, rule }, node) => {
     const reads = from === undefined ? 'a read' : `${from}'s reads`;
     const count = waiting > 1 ? `; ${waiting} waiting` : '';
@@ -174,9 +180,12 @@ const store = {
 } satisfies Partial<EventTexts>;
 
 const fault = {
-  action: ({ action }, _actor, _atUs, before) => {
+  action: ({ action }, _actor, _atUs, before, reader) => {
+    if (action.type === 'request') {
+      return `${subjectDoes(action.client, 'request', reader)}: ${describeOperation(action.operation)}`;
+    }
     const text = describeAction(action, before);
-    return action.type === 'request' ? text : capitalize(text);
+    return reader === undefined || isByMachine(action) ? capitalize(text) : `You ${text}`;
   },
   started: ({ term, lastIndex, lastTerm, snapshot }, node) => {
     if (term === 0 && lastIndex === 0) return `${node} starts as a follower with an empty disk`;
@@ -200,14 +209,14 @@ const fault = {
 } satisfies Partial<EventTexts>;
 
 const message = {
-  'message-sent': ({ message, to, isDuplicate, delivery }, from) => {
+  'message-sent': ({ message, to, isDuplicate, delivery }, from, _atUs, _before, reader) => {
     const duplicate = isDuplicate ? ' (duplicated by the link)' : '';
     const loss = { sent: '', lost: '; the link loses it', cut: '; the link is cut' }[delivery];
-    return `${describeMessage(message, from, to)}${duplicate}${loss}`;
+    return `${describeMessage(message, from, to, reader)}${duplicate}${loss}`;
   },
-  'message-received': ({ messageId, messageType, from }, actor, _, before) => {
+  'message-received': ({ messageId, messageType, from }, actor, _, before, reader) => {
     const message = before?.messages.get(messageId)?.message;
-    return `${actor} receives ${message === undefined ? nameMessageType(messageType) : nameMessage(message)} from ${from}`;
+    return `${subjectDoes(actor, 'receive', reader)} ${message === undefined ? nameMessageType(messageType) : nameMessage(message)} from ${nameOf(from, reader)}`;
   },
   'message-ignored': ({ from, messageType, rule }, node) => {
     const type = messageType.endsWith('-reply') ? 'reply' : 'message';
@@ -215,8 +224,8 @@ const message = {
     const reason = rule === 'other-disk' ? `: the cluster does not know ${from}'s disk` : '';
     return `${node} ignores ${from}'s ${name}${reason}`;
   },
-  'inbox-overflow': ({ count }, actor) =>
-    `${actor} drops the oldest ${pluralize(count, 'message')} of its inbox unread`,
+  'inbox-overflow': ({ count }, actor, _atUs, _before, reader) =>
+    `${subjectDoes(actor, 'drop', reader)} the oldest ${pluralize(count, 'message')} of ${actor === reader ? 'your' : 'its'} inbox unread`,
   'outbox-overflow': ({ count }, node) =>
     `${node} drops the oldest ${pluralize(count, 'message')} that waited for its disk`,
 } satisfies Partial<EventTexts>;
@@ -265,8 +274,9 @@ export function textOf<Type extends keyof EventTexts>(
   actor: ActorId,
   atUs: number,
   before: View | undefined,
+  reader: Reader,
 ): string {
-  return texts[type](event, actor, atUs, before);
+  return texts[type](event, actor, atUs, before, reader);
 }
 
 /** Says nothing about a first attempt, which needs no reason. */

@@ -18,8 +18,8 @@ import { writeNdjson } from './ndjson.ts';
 import type { Provenance } from './provenance.ts';
 import { writeRaftTrace } from './raft-trace.ts';
 import { chooseRegisterKey } from './register-key.ts';
-import type { ActorId, EventBody } from '../events/event.ts';
-import { describeMessage } from '../describe/describe-message.ts';
+import type { ActorId } from '../events/event.ts';
+import { summarizeMessage } from '../describe/describe-message.ts';
 import { pluralize } from '../../base/text.ts';
 
 interface ExportFormat {
@@ -193,8 +193,6 @@ export const MAX_MERMAID_CHARACTERS = 50_000;
 /** The characters reserved for the note that says what is left out. */
 const NOTE_CHARACTERS = 200;
 
-type Sent = Extract<EventBody, { readonly type: 'message-sent' }>;
-
 /** A sequence diagram: arrows for messages, crossed out if they were lost, and notes for all other events. */
 function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
   const { events, nodes, filter } = excerpt;
@@ -212,7 +210,9 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
     if (event.type !== 'message-sent') return `  Note over ${place}: ${escapeMermaid(describeRow(row).text)}\n`;
     const arrow = event.delivery !== 'sent' ? '-x' : received.has(event.messageId) ? '->>' : '-)';
     const to = names.get(event.to);
-    return to === undefined ? undefined : `  ${place}${arrow}${to}: ${escapeMermaid(mermaidText(event, actor))}\n`;
+    return to === undefined
+      ? undefined
+      : `  ${place}${arrow}${to}: ${escapeMermaid(summarizeMessage(event.message, actor, event.to))}\n`;
   };
   const head = `sequenceDiagram\n${actors.map((actor) => `  participant ${names.get(actor)} as ${escapeMermaid(actor)}\n`).join('')}`;
   yield head;
@@ -233,12 +233,6 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
   if (omitted === 0) return;
   const limit = 'Mermaid draws no longer diagram';
   yield `  Note over ${everybody}: ${pluralize(omitted, 'further event')} left out, because ${limit}\n`;
-}
-
-/** Summarizes a Raft message. */
-function mermaidText({ message, to }: Sent, from: string): string {
-  const text = describeMessage(message, from, to);
-  return message.type.startsWith('client') || message.type === 'named' ? text : (text.split('; ', 1)[0] ?? text);
 }
 
 /** Writes all characters as entities that end a statement, begin markup or a formula, or are eaten at the start of a text. */
