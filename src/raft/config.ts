@@ -35,7 +35,7 @@ export interface RaftConfig extends RaftTiming {
   readonly maxBytesPerAppend?: number | undefined;
   /** A leader refuses proposals while this many bytes of entries are uncommitted. Default: no limit. */
   readonly maxUncommittedBytes?: number | undefined;
-  /** Send entries to a peer before it has acknowledged earlier ones (thesis 10.2.1). Default: true. */
+  /** Send entries to a peer before it has acknowledged earlier ones (thesis 10.2.2). Default: true. */
   readonly pipelining?: boolean | undefined;
   /** The maximum number of unacknowledged appends with entries to one peer, at least 1. Default: 256. */
   readonly maxInflightMessages?: number | undefined;

@@ -36,7 +36,7 @@ export function requestHeartbeat(core: RaftCore): void {
 
 /**
  * At the end of a leader's turn: sends an append to every peer that lacks entries, or several with `adaptiveWindows`. The leader waits neither for its own
- * disk nor for earlier answers (thesis 10.2.1), as long as the peer's window has room.
+ * disk nor for earlier answers (thesis 10.2.1, 10.2.2), as long as the peer's window has room.
  */
 export function sendAppends(core: RaftCore): void {
   const { heartbeatDue, peers, config } = core;

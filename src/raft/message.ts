@@ -10,7 +10,7 @@ export interface RequestVote {
   readonly transfer?: true;
 }
 
-/** The reply to {@link RequestVote}. It is sent only after the vote is durable (§5.1). */
+/** The reply to {@link RequestVote}. It is sent only after the vote is durable (Figure 2). */
 export interface RequestVoteReply {
   readonly type: 'request-vote-reply';
   readonly term: number;

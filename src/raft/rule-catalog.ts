@@ -1,5 +1,6 @@
 /** A rule of the Raft paper ("In Search of an Understandable Consensus Algorithm") or of Ongaro's thesis, as one sentence. */
 export interface Rule {
+  /** `our own rule` if neither has it. */
   readonly section: string;
   readonly text: string;
 }
@@ -55,15 +56,15 @@ export const ruleCatalog = {
     text: 'When a node starts, only the entries in its snapshot are known to be committed.',
   },
   pipelining: {
-    section: 'thesis §10.2.1',
+    section: 'thesis §10.2.2',
     text: 'A leader sends new entries without waiting for the reply to earlier ones.',
   },
   'window-full': {
-    section: 'thesis §10.2.1',
+    section: 'thesis §10.2.2',
     text: 'The follower must reply before the leader sends it more entries, because its window is full.',
   },
   'probe-silent': {
-    section: 'thesis §10.2.1',
+    section: 'thesis §10.2.2',
     text: 'A follower that does not reply for an election timeout gets one append at a time.',
   },
   forwarding: {
@@ -113,7 +114,7 @@ export const ruleCatalog = {
     text: 'A leader starts no membership change before the previous one is committed.',
   },
   'commit-before-change': {
-    section: 'thesis §4.1',
+    section: 'thesis errata',
     text: 'A leader starts no membership change before it has committed an entry of its own term.',
   },
   'joint-consensus': {
@@ -125,19 +126,19 @@ export const ruleCatalog = {
     text: 'Once the joint configuration is committed, the leader ends it, and the new voters decide alone.',
   },
   'cluster-created': {
-    section: 'thesis §4.1',
+    section: 'thesis §4.4',
     text: 'A cluster starts with the configuration that it was created with.',
   },
   'majority-answers': {
-    section: 'thesis §4.2',
+    section: 'our own rule',
     text: 'A leader starts no membership change after which the voters that answer would not be a majority.',
   },
   'other-disk': {
-    section: 'Figure 2',
+    section: 'our own rule',
     text: 'A node that lost its disk has forgotten its votes and its log, so it does not count until it has been taken in again.',
   },
   'removed-node': {
-    section: 'thesis §4.2.3',
+    section: 'our own rule',
     text: 'A removed node starts no more elections once a member has told it that its removal is committed.',
   },
   'learner-caught-up': {
@@ -200,27 +201,30 @@ export const ruleCatalog = {
     text: 'A heartbeat that a majority acknowledged gives the leader a lease. Until it expires, the leader answers reads alone.',
   },
   'lease-promised': {
-    section: 'thesis §6.4.1',
+    section: 'variant of thesis §6.4.1',
     text: 'A follower remembers until when the leader may hold a lease, with a margin for clock drift.',
   },
   'lease-restart': {
-    section: 'thesis §6.4.1',
+    section: 'variant of thesis §6.4.1',
     text: 'A restarted node has forgotten which leases it promised, so it assumes the longest possible one.',
   },
   'lease-wait': {
-    section: 'thesis §6.4.1',
+    section: 'variant of thesis §6.4.1',
     text: 'A new leader commits nothing until the lease of the previous leader has expired.',
   },
-  'lease-lost': { section: 'thesis §6.4.1', text: 'A leader that cannot renew its lease steps down.' },
+  'lease-lost': { section: 'variant of thesis §6.4.1', text: 'A leader that cannot renew its lease steps down.' },
   'lease-transfer': {
-    section: 'thesis §3.10, §6.4.1',
+    section: 'thesis §6.4.1',
     text: 'A leader gives up its lease for the rest of its term before it transfers its leadership.',
   },
   'too-far-ahead': {
-    section: 'Figure 2',
+    section: 'our own rule',
     text: 'A node ignores a message whose term or index is impossibly far ahead, because it would use up the numbers.',
   },
-  'not-understood': { section: 'Figure 2', text: 'A node ignores messages that no correct member could have sent.' },
+  'not-understood': {
+    section: 'our own rule',
+    text: 'A node ignores messages that no correct member could have sent.',
+  },
   'late-reply': { section: '§5.3', text: 'A late or repeated reply changes nothing.' },
 } as const satisfies Record<string, Rule>;
 

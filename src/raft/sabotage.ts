@@ -104,7 +104,7 @@ export const sabotageCatalog: Readonly<Record<SabotageName, Sabotage>> = {
   },
   'change-before-commit': {
     description: 'A leader changes the membership before it has committed an entry of its own term.',
-    section: 'thesis §4.1',
+    section: 'thesis errata',
     kind: 'membership',
     commonBug: 7,
     needs: ['membership', 'elections'],
@@ -289,13 +289,13 @@ export const sabotageCatalog: Readonly<Record<SabotageName, Sabotage>> = {
   },
   'lease-not-waited-out': {
     description: 'A new leader commits entries while the previous leader may still hold a lease.',
-    section: 'thesis §6.4.1',
+    section: 'variant of thesis §6.4.1',
     kind: 'reads and leases',
     needs: ['long-leases', 'elections'],
   },
   'promise-forgotten-at-restart': {
     description: 'A node that restarts forgets that it has promised a lease.',
-    section: 'thesis §6.4.1',
+    section: 'variant of thesis §6.4.1',
     kind: 'reads and leases',
     needs: ['long-leases', 'restarts', 'elections'],
   },

@@ -47,7 +47,7 @@ describe('The invariant checker', () => {
     expect(await page.getByRole('tab', { name: 'Checks' }).getAttribute('aria-selected')).toBe('true');
     const evidence = page.getByRole('region', { name: 'Violated: Persist before replying' });
     expect(await evidence.getByRole('heading').textContent()).toBe('Violated: Persist before replying');
-    expect(await evidence.getByRole('link').allTextContents()).toEqual(['§5.1', 'Figure 2']);
+    expect(await evidence.getByRole('link').allTextContents()).toEqual(['Figure 2']);
     expect(await page.getByRole('alert').textContent()).toMatch(/^Violated: Persist before replying\. /);
     expect(await page.locator('.notice').count()).toBe(0);
     expect(await page.locator('.checked-range').textContent()).toContain('Broken on purpose: vote-before-disk');

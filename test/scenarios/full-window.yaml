@@ -1,5 +1,5 @@
 title: A follower whose replies are lost gets no entries beyond its window, until its reply to a heartbeat frees the window
-section: thesis §10.2.1
+section: thesis §10.2.2
 seed: 31
 config: { nodes: 3, electionTimeoutMs: { min: 500000, max: 600000 }, maxInflightMessages: 2 }
 events: [replication, fault]

@@ -1,5 +1,5 @@
 title: A leader sends no more entries to a follower with two appends in flight, and continues when it replies
-section: thesis §10.2.1
+section: thesis §10.2.2
 seed: 22
 config:
   nodes: 3

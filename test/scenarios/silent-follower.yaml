@@ -1,5 +1,5 @@
 title: A follower that does not reply is probed, and catches up with one append when it returns
-section: thesis §10.2.1
+section: thesis §10.2.2
 seed: 32
 config: { nodes: 3, heartbeatMs: 100, electionTimeoutMs: { min: 350, max: 400 }, maxInflightMessages: 2 }
 events: [replication, fault]

@@ -4,7 +4,7 @@ import type { Checks, Invariant, TrackedNode } from './tracked-cluster.ts';
 import type { ViolationDetails } from './invariant-catalog.ts';
 
 /**
- * §5.1, Figure 2: the state that a message promises is on disk before the message is sent, and a restart brings it back. A disk
+ * Figure 2: the state that a message promises is on disk before the message is sent, and a restart brings it back. A disk
  * with a later term may have dropped the promised state rightly.
  */
 export class OnDiskFirst implements Invariant {

@@ -61,12 +61,12 @@ export const invariantCatalog = {
   },
   'lease-exclusivity': {
     title: 'Leases are exclusive',
-    section: 'thesis §6.4.1',
+    section: 'variant of thesis §6.4.1',
     text: 'While a leader holds a lease, no leader of a later term commits. It answers lease reads only while the lease is valid. Clocks must drift less than the configured limit.',
   },
   'on-disk-first': {
     title: 'Persist before replying',
-    section: '§5.1, Figure 2',
+    section: 'Figure 2',
     text: 'A node sends a vote or an acknowledgement only after its disk holds the state that it promises, and the disk keeps it.',
   },
   'no-halt': {

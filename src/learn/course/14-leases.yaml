@@ -31,7 +31,7 @@ steps:
       get ann via read-index
       until answered
     check: [n1 leads, read ann=5]
-  - say: 'The read took 193 ms. A **lease** saves the trip to London (thesis §6.4.1). Each reply to a heartbeat is a promise: no other leader commits for 1.5 seconds. With promises from a majority, n1 answers alone.'
+  - say: 'The read took 193 ms. A **lease** saves the trip to London (our variant of thesis §6.4.1). Each reply to a heartbeat is a promise: no other leader commits for 1.5 seconds. With promises from a majority, n1 answers alone.'
     point: [n1, n2]
     ask:
       question: About how long does a read with the lease take?

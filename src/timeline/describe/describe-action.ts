@@ -225,7 +225,7 @@ function describeUnsynced(disk: string, unsynced: number): string {
 
 function explainDisk({ writes, unsynced = 0 }: SetDisk): string {
   if (unsynced > 0) {
-    return 'Raft relies on stable storage: a node that forgets acknowledged votes or entries can undo committed entries (§5.1).';
+    return 'Raft relies on stable storage: a node that forgets acknowledged votes or entries can undo committed entries (Figure 2).';
   }
   return writes === undefined ? 'This applies to writes that start from now on.' : writesEffects[writes];
 }

@@ -84,7 +84,7 @@ export interface RunConfig extends Timing {
   readonly checkQuorum?: boolean;
   /** A node that has just heard from a leader ignores vote requests (thesis 4.2.3). Left out: no. */
   readonly leaderStickiness?: boolean;
-  /** The leader sends further entries before earlier ones are acknowledged (thesis 10.2.1). Left out: yes. */
+  /** The leader sends further entries before earlier ones are acknowledged (thesis 10.2.2). Left out: yes. */
   readonly pipelining?: boolean;
   /** The most appends with entries in flight to one follower. Left out: 256. */
   readonly maxInflightMessages?: number;

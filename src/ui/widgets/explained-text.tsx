@@ -151,7 +151,8 @@ export const glossary: readonly GlossaryTerm[] = [
   {
     name: 'Lease',
     forms: 'leases?',
-    meaning: 'A time in which no other node can be elected, so that the leader can answer reads alone (thesis §6.4.1).',
+    meaning:
+      'A time in which no other leader can commit, so that the leader can answer reads alone (our variant of thesis §6.4.1).',
   },
   {
     name: 'Pre-vote',
@@ -173,6 +174,7 @@ export const glossary: readonly GlossaryTerm[] = [
 
 const PAPER = 'https://raft.github.io/raft.pdf';
 const THESIS = 'https://web.stanford.edu/~ouster/cgi-bin/papers/OngaroPhD.pdf';
+const ERRATA = 'https://github.com/ongardie/dissertation#updates-and-errata';
 
 /** The pages of the paper's sections and figures. */
 const pages: Readonly<Record<string, number>> = {
@@ -189,16 +191,18 @@ const pages: Readonly<Record<string, number>> = {
   '§6': 10,
   '§7': 11,
   '§8': 13,
+  '§9.3': 15,
   'Figure 2': 4,
   'Figure 3': 5,
+  'Figure 8': 8,
   'Figure 13': 12,
 };
 
-/** The address of a section: `§5.2` or `Figure 2` of the paper, or `thesis §4.2.1`. */
+/** The address of a section: `§5.2` or `Figure 2` of the paper, or `thesis §4.2.1`. A reference is to the thesis only if it says so. */
 export function sectionAddress(reference: string): string {
-  const page = pages[reference];
-  if (page !== undefined) return `${PAPER}#page=${page}`;
-  const number = reference.slice(reference.indexOf('§') + 1);
+  const [, thesis, errata, number] = /^(thesis )?(?:(errata)|§([\d.]+))?/i.exec(reference) ?? [];
+  if (thesis === undefined) return pages[reference] === undefined ? PAPER : `${PAPER}#page=${pages[reference]}`;
+  if (number === undefined) return errata === undefined ? THESIS : ERRATA;
   return `${THESIS}#nameddest=${number.split('.').length > 2 ? 'subsection' : 'section'}.${number}`;
 }
 
@@ -213,7 +217,7 @@ interface TextPart {
 
 // The longest forms first, so that an election timer is not taken for an election.
 const byLength = [...glossary].sort((one, other) => other.forms.length - one.forms.length);
-const reference = '(?:thesis )?§\\d+(?:\\.\\d+)*|Figure \\d+';
+const reference = '(?:thesis )?(?:§|Figure )\\d+(?:\\.\\d+)*|thesis errata';
 const introduction = '\\*\\*([^*\\s][^*]*)\\*\\*';
 const pattern = new RegExp(
   `${introduction}|(${reference})|${byLength.map(({ forms }) => `\\b(${forms})\\b`).join('|')}`,

@@ -47,11 +47,23 @@ describe('An explained text', () => {
 
   it('has an address for the section of every rule and every term', () => {
     const texts = [
-      ...Object.values(ruleCatalog).map(({ section }) => section),
+      ...Object.values(ruleCatalog)
+        .map(({ section }) => section)
+        .filter((section) => section !== 'our own rule'),
       ...glossary.map(({ meaning }) => meaning),
     ];
     expect(texts.filter((text) => explainText(text).every(({ address }) => address === undefined))).toEqual([]);
-    // The paper has no section with this number.
-    expect(sectionAddress('§6.4.1')).toBe(sectionAddress('thesis §6.4.1'));
+  });
+
+  it.each([
+    ['Figure 8', /raft\.pdf#page=8$/],
+    ['§9.3', /raft\.pdf#page=15$/],
+    ['Figure 7', /raft\.pdf$/],
+    ['Thesis §6.4.1', /PhD\.pdf#nameddest=subsection\.6\.4\.1$/],
+    ['thesis Figure 3.7', /PhD\.pdf$/],
+    ['thesis errata', /#updates-and-errata$/],
+  ])('links %s to the thesis only if it names the thesis', (text, address) => {
+    expect(sectionAddress(text)).toMatch(address);
+    expect(explainText(text)).toEqual([{ text, address: sectionAddress(text) }]);
   });
 });

@@ -85,7 +85,7 @@ const switchGroups: readonly (readonly [legend: string, switches: readonly Switc
       { label: 'No pipelining: each append waits for its reply', on: { pipelining: false } },
       {
         // Few enough that a handful of writes reaches the limit.
-        label: 'Narrow window: at most 4 appends in flight to a node (thesis §10.2.1)',
+        label: 'Narrow window: at most 4 appends in flight to a node (thesis §10.2.2)',
         on: { maxInflightMessages: 4 },
       },
       { label: 'Probe silent nodes: one append at a time', on: { probeSilent: true } },
