@@ -133,7 +133,7 @@ export interface RunConfig extends Timing {
   /** The default consistency of reads (thesis 6.4). Left out: `log`. */
   readonly reads?: ClientReadMode;
   /**
-   * Leaders hold leases (thesis 6.4.1) that are longer than a heartbeat. `driftPpm` is the most that clocks may drift, in
+   * Leaders hold leases (a variant of thesis 6.4.1) that are longer than a heartbeat. `driftPpm` is the most that clocks may drift, in
    * millionths. Left out: no leases.
    */
   readonly leases?: { readonly durationMs: number; readonly driftPpm: number };

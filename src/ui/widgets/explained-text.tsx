@@ -229,15 +229,21 @@ export function explainText(text: string): readonly TextPart[] {
   const parts: TextPart[] = [];
   const seen = new Set<GlossaryTerm>();
   let end = 0;
+  let isInThesis = false;
   for (const match of text.matchAll(pattern)) {
     const [found, introduced, section, ...terms] = match;
     // A group that did not match is undefined, whatever its type says.
     const term = byLength[terms.findIndex(Boolean)];
     if ((introduced ?? section) === undefined && (term === undefined || seen.has(term))) continue;
     if (term !== undefined) seen.add(term);
+    // In `thesis §3.10, §6.4.1`, the thesis is named for both.
+    const continuesThesis: boolean =
+      isInThesis && text.slice(end, match.index) === ', ' && found.startsWith('§') && !(found in pages);
+    const named: string = continuesThesis ? `thesis ${found}` : found;
+    isInThesis = /^thesis/i.test(named);
     if (match.index > end) parts.push({ text: text.slice(end, match.index) });
     if (introduced !== undefined) parts.push({ text: introduced, isIntroduced: true });
-    else if (section !== undefined) parts.push({ text: found, address: sectionAddress(section) });
+    else if (section !== undefined) parts.push({ text: found, address: sectionAddress(named) });
     else parts.push({ text: found, ...(term && { term }) });
     end = match.index + found.length;
   }

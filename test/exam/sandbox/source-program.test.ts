@@ -55,5 +55,6 @@ it('an import is refused', () => {
 it('a syntax error that only the engine finds has its line', () => {
   expect(compileSource('class A {\n b() {\n const c = 1;\n const c: number = 2;\n }\n}')).toEqual({
     error: "raft.ts:4: Identifier 'c' has already been declared",
+    place: 'raft.ts:4',
   });
 });

@@ -91,6 +91,7 @@ describe('With a peer secret, the handshake', () => {
     expect(checkDialer(headers, n2, secret, new Challenges())).toEqual({
       status: 401,
       message: 'n2 requires proof of the peer secret.',
+      hasOtherSecret: true,
       challenge: expect.any(String) as string,
     });
   });
@@ -106,7 +107,11 @@ describe('With a peer secret, the handshake', () => {
 
   it('refuses another secret, a changed request, and a proof that was used before', () => {
     const challenges = new Challenges();
-    const refusal = { status: 401, message: 'The other node has another peer secret than n2. Set the same on both.' };
+    const refusal = {
+      status: 401,
+      hasOtherSecret: true,
+      message: 'The other node has another peer secret than n2. Set the same on both.',
+    };
     expect(checkDialer(answerChallenge(challenges, 'a guess'), n2, secret, challenges)).toEqual(refusal);
     const changed = { ...answerChallenge(challenges), 'whitewater-node': 'n3' };
     expect(checkDialer(changed, n2, secret, challenges)).toEqual(refusal);
