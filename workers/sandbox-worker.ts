@@ -41,14 +41,14 @@ function serve(port: MessagePort): void {
     if (request.type === 'step') return post(answer(program, request.node, request.line));
     program = request.type === 'load-go' ? loadGoInBrowser(request.binary) : compileSource(request.source);
     if (request.type !== 'examine') return;
-    if ('error' in program)
+    if ('error' in program) {
       post({
         type: 'refused',
         reason: 'does-not-start',
         message: program.error,
         place: 'place' in program ? program.place : undefined,
       });
-    else runExam(program, request.options, post);
+    } else runExam(program, request.options, post);
     post({ type: 'ended' });
   };
   port.onmessage = ({ data }: MessageEvent<SandboxRequest>) => {

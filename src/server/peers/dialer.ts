@@ -168,8 +168,9 @@ export class Dialer {
       if (this.#socket !== socket) return;
       this.#socket = undefined;
       socket.terminate();
-      if (message !== undefined)
+      if (message !== undefined) {
         this.#options.onFailed({ message, address, isForeign: status === OTHER_CLUSTER, hasOtherSecret });
+      }
       this.#tryNext(maxBackoffMs);
     };
     socket.on('upgrade', (response) => {

@@ -56,8 +56,9 @@ export class ScriptProgram implements Program {
     } catch (error) {
       const place = this.#script.placeOf(error);
       const where = place === undefined ? '' : ` at ${place}`;
-      if (error instanceof ProgramError)
+      if (error instanceof ProgramError) {
         throw new ProgramError(error.kind, error.message + where, node.prints, false, { ...error.clues, place });
+      }
       const name = isRecord(error) && typeof error['name'] === 'string' ? `${error['name']}: ` : '';
       const thrown = oneLine(name + errorMessage(error));
       throw new ProgramError('program-fails', `throws "${thrown}"${where}`, node.prints, false, {
