@@ -7,7 +7,7 @@ describe('The sabotage', () => {
     expect(rulesOf([name])).not.toEqual(defaultRules);
     const { description, section } = sabotageCatalog[name];
     expect(description).toMatch(/^[A-Z][^.]*\.$/);
-    expect(section).toMatch(/^(thesis )?§\d|^Figure \d/);
+    expect(section).toMatch(/^((variant of )?thesis )?§\d|^Figure \d|^thesis errata$/);
   });
 });
 

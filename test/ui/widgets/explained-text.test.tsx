@@ -66,4 +66,12 @@ describe('An explained text', () => {
     expect(sectionAddress(text)).toMatch(address);
     expect(explainText(text)).toEqual([{ text, address: sectionAddress(text) }]);
   });
+
+  it('links the section that a rule varies, and nothing for a rule of our own', () => {
+    expect(explainText('variant of thesis §6.4.1')).toEqual([
+      { text: 'variant of ' },
+      { text: 'thesis §6.4.1', address: sectionAddress('thesis §6.4.1') },
+    ]);
+    expect(explainText('our own rule')).toEqual([{ text: 'our own rule' }]);
+  });
 });

@@ -73,10 +73,8 @@ describe('The menus', () => {
       '(Promote to voter) The previous change is not committed yet.',
       '(Remove from cluster) The previous change is not committed yet.',
     ]);
-    expect(addNodeItems(view()).map(({ reason }) => reason)).toEqual([
-      'The previous change is not committed yet.',
-      'The previous change is not committed yet.',
-    ]);
+    // A new node waits for its turn.
+    expect(addNodeItems(view()).map(({ reason }) => reason)).toEqual([undefined, undefined]);
     await advanceBy();
     expect(offered('n6')).toEqual(['Promote to voter', 'Remove from cluster']);
     expect(addNodeItems(view())).toEqual([
