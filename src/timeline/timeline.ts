@@ -77,7 +77,7 @@ export class Timeline {
   #length = 0;
   #revision = 0;
   /** The number of first events that a fork has from its parent, and how many of them have been appended again. */
-  #inherited = { count: 0, appended: 0 };
+  readonly #inherited = { count: 0, appended: 0 };
   /** The last result of `viewAfter`, because users step from one event to the next. */
   #recent: { readonly index: number; readonly view: View } | undefined;
 

@@ -11,7 +11,7 @@ export type Shown = Pick<Extract<ClusterUpdate, { readonly type: 'started' }>, '
 };
 
 /** The formats that `whitewater check` opens again. The page opens all but the histories. */
-export const reopenedFormats: readonly FormatName[] = ['ndjson', 'raft', 'shiviz', 'jepsen', 'knossos'];
+const reopenedFormats: readonly FormatName[] = ['ndjson', 'raft', 'shiviz', 'jepsen', 'knossos'];
 
 export function shownOf(control: ClusterControl): Shown {
   let shown: Shown | undefined;

@@ -151,6 +151,10 @@ export class RunLoop {
     return { type: 'started', seed: actionLog.seed, config: actionLog.config, timeline, clock: this.clockStatus };
   }
 
+  get #mustEndJump(): boolean {
+    return this.#isJumpStopped || this.isClosed;
+  }
+
   /** Ends a jump ahead where it is. Can be called at any time. */
   stopJump(): void {
     this.#isJumpStopped = true;
@@ -199,7 +203,10 @@ export class RunLoop {
     const actionLog = new ActionLog(seed, config);
     const replay = new Replay(recording);
     const standIn = await this.#options.simulate?.(actionLog, replay, atUs);
-    if (standIn === undefined) return this.rebuild(rebuild);
+    if (standIn === undefined) {
+      await this.rebuild(rebuild);
+      return;
+    }
     const old = this.session;
     await this.dispose();
     const common = commonPart(old.run, { seed, config, actions: recording.actions, untilUs: atUs });
@@ -216,18 +223,18 @@ export class RunLoop {
         await hidden.runTo(atUs, wallMs() + HIDDEN_WALL_MS);
         this.setBusy(task, { share: hidden.engine.nowUs / Math.max(1, atUs), canStop: false });
         await yieldToEventLoop();
-      } while (hidden.engine.nowUs < atUs && !this.isClosed && !this.#isJumpStopped);
+      } while (hidden.engine.nowUs < atUs && !this.#mustEndJump);
     } finally {
       this.#canPauseJump = true;
     }
     const journal = new InterimJournal(this.#journal, () => describeAsRecording(session));
     const session = this.#createSession(hidden.parts, journal);
     // A closed cluster has no journal any more.
-    if (this.isClosed) return undefined;
+    if (this.isClosed) return;
     await session.writeDown();
     this.#deleteDatabases(old);
     this.#standIn = standIn;
-    return this.#become(session);
+    this.#become(session);
   }
 
   /** Lets the workers replay the run while a simulator stands in for them. Resolves when {@link startNodes} will be quick. */
@@ -275,7 +282,7 @@ export class RunLoop {
     const { session } = this;
     session.show();
     const fastForward = await this.#options.fastForward?.(session, untilUs, (share) => {
-      if (this.#isJumpStopped || this.isClosed) throw new ClusterError('The jump was stopped.');
+      if (this.#mustEndJump) throw new ClusterError('The jump was stopped.');
       this.setBusy(task, { share, canStop: this.#canPauseJump }, `${taskPhrases[task]}: replaying the run so far`);
     });
     if (fastForward === undefined) await this.#playUntil(untilUs, task, JUMP_WALL_MS);
@@ -329,7 +336,7 @@ export class RunLoop {
         this.clock.pause();
         return;
       }
-    } while (session.engine.nowUs < untilUs && !this.#isJumpStopped && !this.isClosed);
+    } while (session.engine.nowUs < untilUs && !this.#mustEndJump);
   }
 
   async restoreOrStart(): Promise<void> {

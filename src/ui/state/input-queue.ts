@@ -33,7 +33,7 @@ export class InputQueue {
       this.#move = undefined;
       move?.();
       // An input can start the next hold.
-      while (!this.isHeld && this.#waiting.length > 0) this.#waiting.shift()?.();
+      while (this.#holds === 0 && this.#waiting.length > 0) this.#waiting.shift()?.();
     };
   }
 

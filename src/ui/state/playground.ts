@@ -26,7 +26,7 @@ import {
   type PlaygroundStore,
   type ScreenRequest,
 } from './store.ts';
-import { NoticeBoard } from './notices.ts';
+import { NoticeBoard } from './notice-board.ts';
 import type { FrameScheduler } from './frame-scheduler.ts';
 
 /** The interval of redraws while the cluster catches up, in real milliseconds. A redraw takes longer than a step. */

@@ -2,7 +2,7 @@ import { CircleAlert, Info, X } from 'lucide-react';
 import { useEffect } from 'react';
 import { Button, IconButton } from '../widgets/button.tsx';
 import { useActions, usePlayground } from '../state/hooks.ts';
-import type { Notice } from '../state/notices.ts';
+import type { Notice } from '../state/notice.ts';
 import './notices.css';
 
 /** The longest time that an info notice stays, in real milliseconds. */

@@ -31,6 +31,6 @@ it.each([undefined, 'The run was recorded in real time.'])('the remark of each r
 
 it('a file that ends before its failure keeps the remark, and has no failure', () => {
   const read = readTimeline(saved.split('\n').slice(0, 10).join('\n'));
-  expect(read).toMatchObject({ trace: { remark: expect.stringContaining('n1 votes for itself') } });
+  expect(read).toHaveProperty('trace.remark', expect.stringContaining('n1 votes for itself'));
   expect(read).not.toHaveProperty('trace.examFailure');
 });

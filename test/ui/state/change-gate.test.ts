@@ -26,7 +26,7 @@ async function open() {
     frame,
     type: (command: Command) => runOnPage(page.store.getState(), page.actions, command),
     /** The actions of the run with their milliseconds, when all input is done. */
-    async readRun() {
+    readRun: async () => {
       const { actions } = await page.actions.whenShown(() => control.run());
       return actions.map(({ atUs, action }) => `${atUs / 1_000} ${action.type}`);
     },

@@ -28,7 +28,10 @@ export async function startBranch(
   purpose?: Action,
 ): Promise<void> {
   const { clock, control, timeline } = store.getState();
-  if (clock.program === undefined && savesRuns) return savedRunsOf(store, actions).branch(point, purpose);
+  if (clock.program === undefined && savesRuns) {
+    await savedRunsOf(store, actions).branch(point, purpose);
+    return;
+  }
   let fromUs: number;
   if (clock.program === undefined) {
     const branch = branchFrom(await control.run(), timeline, point);
@@ -36,7 +39,7 @@ export async function startBranch(
     ({ fromUs } = branch);
     await control.load(branch.run, { atMs: fromUs / 1_000 });
   } else fromUs = await (await loadChunk(import('./program.ts'))).branchProgram(store, point);
-  return actions.notify('info', `${nameBranch(timeline, point, fromUs, purpose)}. It replaces the run before it.`);
+  actions.notify('info', `${nameBranch(timeline, point, fromUs, purpose)}. It replaces the run before it.`);
 }
 
 /** Starts the branch in which a command happens at the moment shown. Rejects without a branch if it is impossible there. */

@@ -54,9 +54,9 @@ class AdditionQueue {
   push(add: () => Promise<unknown>): void {
     // In the past the addition starts a branch, so the present cluster is no reason to wait.
     if (this.#store.getState().cursor !== undefined && !this.#isAdding) this.#start(add);
-    else if (this.#waiting.length >= MAX_WAITING)
+    else if (this.#waiting.length >= MAX_WAITING) {
       this.#actions.notify('info', `At most ${MAX_WAITING} nodes can wait.`);
-    else if (this.#waiting.length > 0 || this.#isAdding || mustWaitToAdd(this.#view)) {
+    } else if (this.#waiting.length > 0 || this.#isAdding || mustWaitToAdd(this.#view)) {
       this.#setWaiting([...this.#waiting, add]);
     } else this.#start(add);
   }

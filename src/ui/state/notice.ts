@@ -1,0 +1,33 @@
+import type { ClusterNoticeCause } from '../../cluster/cluster-control.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { View } from '../../timeline/view/view.ts';
+
+export interface Crash {
+  readonly node: NodeId;
+  readonly atUs: number;
+  readonly reason: string;
+}
+
+/** What a notice is about. The notice ends with it. Every cause except `page` also ends when another run is shown. */
+export type NoticeCause =
+  | Exclude<ClusterNoticeCause, { readonly type: 'crash' }>
+  | { readonly type: 'run' }
+  /** Ends when a node leads. */
+  | { readonly type: 'no-leader' }
+  /** An impossible action. Ends when the action is possible, or impossible for another reason. */
+  | { readonly type: 'refusal'; readonly holdsIn: (view: View) => boolean }
+  /** Other work that failed. Ends with the next action, after that many. */
+  | { readonly type: 'failure'; readonly actionCount: number }
+  /** Nodes that crashed alike. Ends when all of them run again. */
+  | { readonly type: 'crashes'; readonly crashes: readonly Crash[]; readonly isDiskFull: boolean }
+  /** Nodes wait to be added. There is one such notice, which the queue ends. */
+  | { readonly type: 'additions' };
+
+export interface Notice {
+  readonly id: number;
+  readonly level: 'info' | 'problem';
+  readonly message: string;
+  /** Something that the person can do about it. */
+  readonly offer?: { readonly label: string; readonly accept: () => void } | undefined;
+  readonly cause: NoticeCause;
+}
