@@ -254,6 +254,14 @@ export function checkAcceptor(
   return readIdentity(headers, self);
 }
 
+/**
+ * Returns true if a node refuses a connection because the two have no common peer secret. Earlier releases send no header for this,
+ * and refuse a certificate with the same status, so only their text tells the two apart.
+ */
+export function isRefusalOfSecret(status: number | undefined, headers: IncomingHttpHeaders, text: string): boolean {
+  return headers[OTHER_SECRET] !== undefined || (status === 401 && text.includes('peer secret'));
+}
+
 function wrongVersion(self: PeerIdentity, { [PROTOCOL]: version }: IncomingHttpHeaders): Rejection {
   const other = /^\d{1,6}$/.test(String(version)) ? `uses version ${String(version)}` : 'does not';
   const message = `${self.id} uses version ${PEER_PROTOCOL} of the peer protocol, and the other node ${other}. Run the same version of Whitewater on both.`;
