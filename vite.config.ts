@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import react from '@vitejs/plugin-react';
-import { build, defineConfig, normalizePath, type Plugin } from 'vite';
+import { build, defineConfig, normalizePath, type Plugin, type Rolldown } from 'vite';
 import { keepByteOrderMarks } from './scripts/byte-order-mark.mjs';
 import { addWorkerLicenses, completeLicenses } from './scripts/licenses.mjs';
 import { linkPreview } from './scripts/link-preview.mjs';
@@ -23,24 +23,12 @@ const contentSecurityPolicy = [
   "form-action 'none'",
 ].join('; ');
 
-interface ModuleGraph {
-  getModuleInfo(id: string): { readonly importedIds: readonly string[] } | null;
-}
-
-/** The modules that the page loads first. As one file they are smaller than as twenty. */
-const firstModules = new Set<string>();
-
-/** Names the file for a module, or null if the page loads it later. */
-function nameFirstFile(id: string, graph: ModuleGraph): string | null {
-  if (firstModules.size === 0) {
-    firstModules.add(normalizePath(`${import.meta.dirname}/index.html`));
-    // The loop also visits the modules that it adds.
-    for (const known of firstModules) {
-      for (const imported of graph.getModuleInfo(known)?.importedIds ?? []) firstModules.add(imported);
-    }
-  }
-  return firstModules.has(id) ? 'first' : null;
-}
+const fileGroups: Rolldown.CodeSplittingGroup[] = [
+  // The modules that the page loads first. As one file they are smaller than as twenty. To follow their imports would add all icons.
+  { name: 'first', tags: ['$initial'], includeDependenciesRecursively: false },
+  // The other icons would be forty tiny files.
+  { name: 'icons', test: /lucide-react/, includeDependenciesRecursively: false },
+];
 
 function contentSecurityPolicyTag(): Plugin {
   return {
@@ -160,7 +148,7 @@ export default defineConfig({
     assetsInlineLimit: 0,
     license: { fileName: licenseFile },
     // A browser keeps the text of a script, and a single other character would double its memory.
-    rolldownOptions: { output: { charset: 'ascii', codeSplitting: { groups: [{ name: nameFirstFile }] } } },
+    rolldownOptions: { output: { charset: 'ascii', codeSplitting: { groups: fileGroups } } },
   },
   preview: { host: '127.0.0.1', port: 5173, strictPort: true },
 });
