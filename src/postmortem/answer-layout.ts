@@ -49,15 +49,15 @@ export function layOutAnswer({ groups, fatalLines, warnings }: Answer): readonly
 }
 
 function layOutGroup(answer: GroupAnswer, fatal: readonly Row[]): AnswerSection {
-  const { group = '', health, state, cause, nextStep, avoid, missing, others } = answer;
-  const [headline = '', ...rest] = state.text.split(/(?<=\.) /);
+  const { group = '', health, headline, state, cause, nextStep, avoid, missing, others } = answer;
+  const rest = state.text.slice(headline.length).trim();
   const label = group === '' ? 'At the end of the log' : `Raft group ${group} at the end of the log`;
   const cited = [...state.lines, ...(cause?.lines ?? [])].sort(
     (one, other) => one.path.localeCompare(other.path) || one.line - other.line,
   );
   const also = others.map(({ text, basis, lines }) => ({ text, basis, lines: showLines(lines) }));
   return {
-    head: { health, label, basis: state.basis, headline, rest: rest.join(' ') },
+    head: { health, label, basis: state.basis, headline, rest },
     rows: [
       ...rowOf('cause', 'Likely cause', cause === undefined ? [] : [{ text: cause.text, basis: cause.basis }]),
       ...rowOf('lines', 'Lines that show it', quote(cited)),

@@ -3,7 +3,7 @@ import { diagnose } from '../../src/postmortem/diagnosis/diagnose.ts';
 import { wordsOf } from '../../src/postmortem/diagnosis/phrase.ts';
 import { readStories } from '../../src/postmortem/diagnosis/read-stories.ts';
 import { rules, type Trouble } from '../../src/postmortem/diagnosis/rules.ts';
-import { stateIds, stateOf } from '../../src/postmortem/diagnosis/server-state.ts';
+import { stateIds, stateOf, wholeTextOf } from '../../src/postmortem/diagnosis/server-state.ts';
 import type { Story } from '../../src/postmortem/diagnosis/story.ts';
 import type { LogFile, LogLine } from '../../src/postmortem/evidence.ts';
 import type { Fact, KnownMessage, NetworkReason } from '../../src/postmortem/facts/fact.ts';
@@ -183,7 +183,7 @@ describe('the states of a server', () => {
   it.each(stateCases)('include %s', (id, text, said) => {
     const state = stateOf(storyOf(said));
     expect(state.id).toBe(id);
-    expect(wordsOf(state.text)).toContain(text);
+    expect(wordsOf(wholeTextOf(state))).toContain(text);
   });
 });
 

@@ -25,6 +25,8 @@ export interface GroupAnswer<Text = string> {
   /** Undefined if the lines name no group. */
   readonly group: string | undefined;
   readonly health: 'healthy' | 'degraded' | 'down' | 'unknown';
+  /** The beginning of `state.text`, which can stand alone. */
+  readonly headline: Text;
   /** The state at the end of the log. */
   readonly state: Finding<Text>;
   readonly cause: Finding<Text> | undefined;
@@ -61,9 +63,10 @@ export function mapAnswer<From, To>(
     lines: lines.map(quoteOf),
   });
   return {
-    groups: groups.map(({ group, health, state, cause, nextStep, avoid, missing, others }) => ({
+    groups: groups.map(({ group, health, headline, state, cause, nextStep, avoid, missing, others }) => ({
       group: group === undefined ? undefined : groupOf(group),
       health,
+      headline: textOf(headline),
       state: finding(state),
       cause: cause && finding(cause),
       nextStep: optional(nextStep),

@@ -1,6 +1,6 @@
 import { canBeSame, nameOf, namesOf } from './members.ts';
 import { say } from './phrase.ts';
-import { inTerm, type State, stateOf } from './server-state.ts';
+import { inTerm, type State, stateOf, wholeTextOf } from './server-state.ts';
 import { quote, when } from './spots.ts';
 import type { Leadership, Story } from './story.ts';
 
@@ -95,7 +95,10 @@ export function clusterStateOf(stories: readonly Story[]): ClusterState | undefi
     const lines = quote(...stopped.map((story) => story.stopped));
     // Servers that stop in turn lose each other, which is no trouble.
     const current = stopped.length === 1 ? stopped : [];
-    return { state: { id: 'stopped', health: 'unknown', basis: 'seen', text: say`${stops}${last}`, lines }, current };
+    return {
+      state: { id: 'stopped', health: 'unknown', basis: 'seen', text: stops, more: say`${last}`, lines },
+      current,
+    };
   }
   return {
     state: join(first ?? leader ?? worst, rest, last, stops),
@@ -147,7 +150,7 @@ function join(
   const untold = others.slice(MAX_TOLD - 1).map(({ story }) => story.self);
   return {
     ...state,
-    text: say`${state.text}${history}${told.flatMap(({ text }) => say` ${text}`)}${untold.length > 0 && say` There is trouble on ${namesOf(untold)}, too.`}${stops && say` ${stops}`}`,
+    more: say`${state.more}${history}${told.flatMap((other) => say` ${wholeTextOf(other)}`)}${untold.length > 0 && say` There is trouble on ${namesOf(untold)}, too.`}${stops && say` ${stops}`}`,
     basis: told.some(({ basis }) => basis === 'inferred') ? 'inferred' : state.basis,
     lines: [...state.lines, ...told.flatMap(({ lines }) => lines.slice(0, 1))],
   };

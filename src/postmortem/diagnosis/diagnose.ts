@@ -8,7 +8,7 @@ import { canBeSame, nameOf } from './members.ts';
 import { type Phrase, say, wordsOf } from './phrase.ts';
 import { readStories } from './read-stories.ts';
 import { rules, type Trouble } from './rules.ts';
-import type { State } from './server-state.ts';
+import { type State, wholeTextOf } from './server-state.ts';
 import { quoteLine, when } from './spots.ts';
 import type { Story } from './story.ts';
 
@@ -111,17 +111,19 @@ function answerFor(
   const health = hasTrouble && cluster.state.health !== 'down' ? 'degraded' : cluster.state.health;
   const advice = cause ?? lasting.find(({ weight }) => weight === 'symptom');
   const state = withHeadline(cluster.state, advice);
-  const text = scope === undefined || state.id === 'unknown' ? state.text : say`${state.text} ${[scope]}`;
+  const headline =
+    health === 'healthy'
+      ? say`The ${[group === undefined ? 'cluster' : 'group']} looks healthy in these lines: ${state.text}`
+      : state.text;
   const causeLines = new Set(cause?.lines.map(keyOf));
   return {
     group,
     health,
+    headline,
     state: {
-      ...state,
-      text:
-        health === 'healthy'
-          ? say`The ${[group === undefined ? 'cluster' : 'group']} looks healthy in these lines: ${text}`
-          : text,
+      id: state.id,
+      basis: state.basis,
+      text: say`${headline}${state.more}${scope !== undefined && state.id !== 'unknown' && say` ${[scope]}`}`,
       lines: state.lines.filter((line) => !causeLines.has(keyOf(line))),
     },
     cause,
@@ -144,8 +146,8 @@ function answerFor(
 function withHeadline(state: State, trouble: Trouble | undefined): State {
   if (state.id !== 'unknown' || state.lines.length > 0 || trouble === undefined) return state;
   return trouble.weight === 'symptom'
-    ? { ...state, text: trouble.text, lines: trouble.lines }
-    : { ...state, text: say`The log ends with a known trouble. ${state.text}` };
+    ? { ...state, text: trouble.text, more: [], lines: trouble.lines }
+    : { ...state, text: say`The log ends with a known trouble.`, more: say` ${wholeTextOf(state)}` };
 }
 
 /** A known message has the meaning of a line, and a rule has the names and numbers in it. */

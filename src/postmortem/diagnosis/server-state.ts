@@ -29,7 +29,11 @@ export const stateIds = [
 export interface State extends Finding<Phrase> {
   readonly id: (typeof stateIds)[number];
   readonly health: GroupAnswer['health'];
+  /** The sentences after `text`, which is one sentence. Each begins with a space. */
+  readonly more?: Phrase;
 }
+
+export const wholeTextOf = ({ text, more }: State): Phrase => say`${text}${more}`;
 
 /** Says how a server is at the end of its log. */
 export function stateOf(story: Story): State {
@@ -57,8 +61,9 @@ function processState(story: Story): State | undefined {
       return { ...found, id: 'fatal', text };
     }
     if (started !== undefined && !story.hasLeaderAfter(crash.spot) && outage === undefined) {
-      const text = say`${name} was started again${when(' at', started)}, and no line names a leader since. It had crashed${when(' at', crash.spot)}${led}.`;
-      return { ...found, id: 'restarted', health: 'degraded', text, lines: quote(started) };
+      const text = say`${name} was started again${when(' at', started)}, and no line names a leader since.`;
+      const more = say` It had crashed${when(' at', crash.spot)}${led}.`;
+      return { ...found, id: 'restarted', health: 'degraded', text, more, lines: quote(started) };
     }
   }
   if (stopped !== undefined && outage !== undefined && outage.rounds > 1 && outage.lines.first.order < stopped.order) {
@@ -84,8 +89,8 @@ function processState(story: Story): State | undefined {
     };
   }
   if (joining === undefined || (outage?.rounds ?? 0) > 1 || !story.isRecent(joining)) return undefined;
-  const text = say`${name} is still joining its cluster, and knows no leader yet.${cannotReach(story)}`;
-  return { id: 'joining', health: 'degraded', basis: 'seen', text, lines: quote(joining) };
+  const text = say`${name} is still joining its cluster, and knows no leader yet.`;
+  return { id: 'joining', health: 'degraded', basis: 'seen', text, more: cannotReach(story), lines: quote(joining) };
 }
 
 function cannotReach(story: Story): Phrase {
@@ -109,8 +114,9 @@ function leaderlessState(story: Story, outage: Outage): State {
     story.stepDown !== undefined && story.stepDown.spot.order >= first.order ? story.stepDown : undefined;
   const isLasting = story.isRecent(last) || story.brokenLinks().some((link) => story.isRecent(link.last));
   if (!isLasting || (outage.hasYielded && outage.refusedBy.size === 0)) {
-    const text = say`${name} had no leader${when(' at', last)}. The later lines do not tell whether it has one now.`;
-    return { id: 'unknown', health: 'unknown', basis: 'seen', text, lines: quote(last) };
+    const text = say`${name} had no leader${when(' at', last)}.`;
+    const more = say` The later lines do not tell whether it has one now.`;
+    return { id: 'unknown', health: 'unknown', basis: 'seen', text, more, lines: quote(last) };
   }
   const from = since(', at least since', first, story.end);
   const majority = lostMajority(story);
@@ -127,9 +133,10 @@ function leaderlessState(story: Story, outage: Outage): State {
     const needs =
       majority &&
       say` It needs ${majority.needed} ${majority.voters === undefined ? say`votes` : say`of ${majority.voters}`}.`;
-    const text = say`${name} has no majority${from}.${hasResigned && say` It was the leader, and stepped down by itself.`}${asked}${needs}`;
+    const text = say`${name} has no majority${from}.`;
+    const more = say`${hasResigned && say` It was the leader, and stepped down by itself.`}${asked}${needs}`;
     const lines = quote(stepDown?.spot, ...(silent.size > 0 ? silent.values() : hasResigned ? [] : [last]));
-    return { id: 'no-majority', health: 'down', basis: hasResigned ? 'seen' : 'inferred', text, lines };
+    return { id: 'no-majority', health: 'down', basis: hasResigned ? 'seen' : 'inferred', text, more, lines };
   }
   const lostRounds = Math.max(outage.timeouts, outage.rounds - 1);
   if (stepDown !== undefined && lostRounds === 0) {
@@ -142,9 +149,10 @@ function leaderlessState(story: Story, outage: Outage): State {
       : outage.rounds > 1
         ? say` It was a candidate ${times(outage.rounds, false)}, and no line says that it won.`
         : (outage.rounds === 1 || outage.asked.size > 0) && say` It is a candidate.`;
-  const text = say`${name} has no leader${from}.${elections}${cannotReach(story)}${doubtMajority(story)}`;
+  const text = say`${name} has no leader${from}.`;
+  const more = say`${elections}${cannotReach(story)}${doubtMajority(story)}`;
   const health = outage.rounds === 1 && lostRounds === 0 ? 'degraded' : 'down';
-  return { id: lostRounds > 0 ? 'never-wins' : 'no-leader', health, basis: 'seen', text, lines: quote(last) };
+  return { id: lostRounds > 0 ? 'never-wins' : 'no-leader', health, basis: 'seen', text, more, lines: quote(last) };
 }
 
 function ledState(story: Story, leadership: Leadership): State {
@@ -184,9 +192,9 @@ function ledState(story: Story, leadership: Leadership): State {
   const recovered =
     pastOutage?.to === spot &&
     say` It has recovered from a time without a leader${when(' that began at', pastOutage.from)}.`;
-  const text = say`${now}${since(isStart ? ', since' : ', at least since', spot, end)}${limits.length > 0 && say`, but it ${all(limits)}`}.${recovered}`;
+  const text = say`${now}${since(isStart ? ', since' : ', at least since', spot, end)}${limits.length > 0 && say`, but it ${all(limits)}`}.`;
   const basis = isStart || leader !== self ? 'seen' : 'inferred';
-  return { id: 'has-leader', health: 'healthy', basis, text, lines: quote(spot) };
+  return { id: 'has-leader', health: 'healthy', basis, text, more: say`${recovered}`, lines: quote(spot) };
 }
 
 const isFull = (story: Story): boolean => [...story.full.values()].some(({ last }) => story.isRecent(last));
@@ -215,9 +223,7 @@ function unknownState(story: Story): State {
     ['started', started !== undefined, say`was started${started && when(' at', started)}`],
   ];
   const [id = 'unknown', , does] = states.find(([, holds]) => holds) ?? [];
-  const text =
-    does === undefined
-      ? say`The lines do not tell whether ${name} has a leader.`
-      : say`${name} ${does}.${doubtMajority(story)} The lines do not tell who leads.`;
-  return { id, health: 'unknown', basis: 'seen', text, lines: [] };
+  const text = does === undefined ? say`The lines do not tell whether ${name} has a leader.` : say`${name} ${does}.`;
+  const more = does === undefined ? [] : say`${doubtMajority(story)} The lines do not tell who leads.`;
+  return { id, health: 'unknown', basis: 'seen', text, more, lines: [] };
 }
