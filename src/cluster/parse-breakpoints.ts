@@ -4,6 +4,7 @@ import { eventTypeSchema } from '../timeline/events/event-schema.ts';
 import { actorName, whole } from '../timeline/events/message-schema.ts';
 import { faultOf } from '../timeline/run/run-schema.ts';
 import { ClusterError } from './cluster-control.ts';
+import { mustHave } from '../base/must-have.ts';
 
 const schema = v.pipe(
   v.array(
@@ -13,7 +14,7 @@ const schema = v.pipe(
     ),
     'must be an array',
   ),
-  v.maxLength(MAX_BREAKPOINTS, `must have at most ${MAX_BREAKPOINTS} items`),
+  v.maxLength(MAX_BREAKPOINTS, mustHave(`at most ${MAX_BREAKPOINTS} items`)),
 );
 
 /** Returns a copy of the breakpoints from a script, or throws a {@link ClusterError}. */

@@ -28,10 +28,7 @@ export function describeIssues(schema: unknown, issues: readonly Issue[], names:
   const describe = (issue: Issue): FieldFault => {
     const [first, ...rest] = (issue.path ?? []).slice(names.countHiddenKeys?.(keysOf(issue.path)) ?? 0);
     // YAML reads a field without a value as null.
-    const message = faultOf([{ ...issue, path: first && [first, ...rest] }], names.whole).replace(
-      / null\.$/,
-      ' empty.',
-    );
+    const message = faultOf([{ ...issue, path: first && [first, ...rest] }], names.whole, 'empty');
     // A key can contain a line break.
     const line = /\p{Cc}/u.test(message) ? oneLine(message) : message;
     return { keys: keysOf(issue.path), isKey: issue.path?.at(-1)?.origin === 'key', message: line };
@@ -42,7 +39,13 @@ export function describeIssues(schema: unknown, issues: readonly Issue[], names:
     // valibot takes a list for an object with the fields 0, 1, …
     if (last?.type === 'object' && Array.isArray(last.input)) {
       const [first, ...rest] = parents;
-      const list = { input: last.input, expected: 'Object', received: 'Array', message: 'must be an object' };
+      const list = {
+        input: last.input,
+        expected: 'Object',
+        received: 'Array',
+        message: 'must be an object',
+        hidesValue: false,
+      };
       return [describe({ ...issue, ...list, path: first && [first, ...rest] })];
     }
     if (issue.expected !== 'never' || last?.type !== 'object') return [describe(issue)];

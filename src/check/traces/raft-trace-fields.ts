@@ -5,13 +5,14 @@ import { faultOf } from '../../timeline/run/run-schema.ts';
 import { type FieldName, fieldNames } from './field-names.ts';
 import { parseTime, type PrintedTime } from './raft-trace-times.ts';
 import { checkDepth, checkLength, TraceError } from './trace.ts';
+import { mustHave } from '../../base/must-have.ts';
 
 const object = 'must be an object';
 const name = v.pipe(
   v.union([anyText, v.number()], 'must be a text or a number'),
   v.transform(String),
   v.minLength(1, 'must not be empty'),
-  v.maxLength(200, 'must have at most 200 characters'),
+  v.maxLength(200, mustHave('at most 200 characters')),
 );
 /** Some loggers print every value as a text. */
 const whole = v.pipe(

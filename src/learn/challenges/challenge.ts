@@ -28,6 +28,7 @@ import {
 } from '../stories/story.ts';
 import { type GoalPart, parseGoalPart } from './goal.ts';
 import { moveNames } from './moves.ts';
+import { mustHave } from '../../base/must-have.ts';
 
 /** A story with a goal, as docs/playground/challenges.md describes its file. `summary` is the task. */
 export interface Challenge extends Story {
@@ -59,7 +60,7 @@ const challengeSchema = v.strictObject(
   {
     ...sharedFields,
     steps: v.optional(stepsSchema, []),
-    goal: v.pipe(conditions, v.minLength(1, 'must have at least one condition')),
+    goal: v.pipe(conditions, v.minLength(1, mustHave('at least one condition'))),
     keep: v.optional(conditions),
     allow: moves,
     forbid: moves,

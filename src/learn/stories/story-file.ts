@@ -9,6 +9,7 @@ import { describeIssues } from '../../yaml/field-faults.ts';
 import { type Keys, readYaml, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
 import type { StoryFault } from './script-faults.ts';
 import { expandRegions } from '../../timeline/input/expand-regions.ts';
+import { mustHave } from '../../base/must-have.ts';
 
 /** A larger file is no story. */
 export const MAX_STORY_BYTES = 1_048_576;
@@ -24,13 +25,13 @@ const MAX_SUGGESTED = 60;
 
 /** The message for a text or a list that is too long. */
 export function atMost(limit: number, unit: string): (issue: { readonly received: string }) => string {
-  return ({ received }) => `must have at most ${countOf(limit)} ${unit}, but has ${countOf(Number(received))}`;
+  return (issue) => mustHave(`at most ${countOf(limit)} ${unit}, but has ${countOf(Number(issue.received))}`)(issue);
 }
 
 export const text = v.pipe(
   v.string('must be a text'),
   v.trim(),
-  v.nonEmpty('must have a text'),
+  v.nonEmpty(mustHave('a text')),
   v.maxLength(MAX_TEXT, atMost(MAX_TEXT, 'characters')),
 );
 

@@ -21,6 +21,7 @@ import {
   valueAt,
 } from './story-file.ts';
 import { parseTarget } from './targets.ts';
+import { mustHave } from '../../base/must-have.ts';
 
 /** A question that a person answers before the step is played. */
 export interface Question {
@@ -74,11 +75,12 @@ const questionSchema = v.pipe(
   v.forward(
     v.check(
       (question) => question.answer.length > 0 && findWrongAnswer(question) === undefined,
-      ({ input }) => {
+      (issue) => {
+        const { input } = issue;
         const choices = input.choices && `one of the choices ${listed(input.choices.map(shown), 'or')}`;
         const wrong = findWrongAnswer(input);
         const found = wrong === undefined ? 'is empty' : `has ${shown(wrong)}`;
-        return `must have ${choices ?? 'a node such as n1 if there are no choices'}, but ${found}`;
+        return mustHave(`${choices ?? 'a node such as n1 if there are no choices'}, but ${found}`)(issue);
       },
     ),
     ['answer'],
@@ -98,7 +100,7 @@ const clientSchema = v.strictObject({ name: text, says: v.exactOptional(text), t
 
 const sceneSchema = v.strictObject(
   {
-    servers: v.pipe(listOf(serverSchema, MAX_DRAWN), v.minLength(1, 'must have at least one server')),
+    servers: v.pipe(listOf(serverSchema, MAX_DRAWN), v.minLength(1, mustHave('at least one server'))),
     clients: v.optional(listOf(clientSchema, MAX_DRAWN), []),
     link: v.optional(oneOf(['none', 'up', 'cut']), 'none'),
   },
@@ -125,7 +127,7 @@ export const stepsSchema = v.pipe(
 );
 
 const storySchema = v.strictObject(
-  { ...sharedFields, steps: v.pipe(stepsSchema, v.minLength(1, 'must have at least one step')) },
+  { ...sharedFields, steps: v.pipe(stepsSchema, v.minLength(1, mustHave('at least one step'))) },
   object,
 );
 

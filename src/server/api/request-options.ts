@@ -8,6 +8,7 @@ import { Problem } from '../net/problem.ts';
 import { faultOf } from '../../timeline/run/run-schema.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { isNodeName } from '../config/cluster-config.ts';
+import { mustHave } from '../../base/must-have.ts';
 
 const integerFrom = (minimum: number) => {
   const message = `must be a whole number from ${minimum} on`;
@@ -20,8 +21,8 @@ const headersSchema = v.object({
   'whitewater-client': v.exactOptional(
     v.pipe(
       v.string(),
-      v.regex(/^[\x21-\x7e]+$/, 'must have printable ASCII characters only, and no space'),
-      v.check((name) => fits(name, MAX_CLIENT_BYTES), `must have at most ${MAX_CLIENT_BYTES} bytes`),
+      v.regex(/^[\x21-\x7e]+$/, mustHave('printable ASCII characters only, and no space')),
+      v.check((name) => fits(name, MAX_CLIENT_BYTES), mustHave(`at most ${MAX_CLIENT_BYTES} bytes`)),
     ),
   ),
   'whitewater-sequence': v.exactOptional(integerFrom(1)),

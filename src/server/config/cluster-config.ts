@@ -13,6 +13,7 @@ import {
   MIN_TOKEN_LENGTH,
 } from './limits.ts';
 import { formatHostPort, type HostPorts, parseHostPort } from './addresses.ts';
+import { mustHave } from '../../base/must-have.ts';
 
 const NODE_NAME = /^n[1-9]\d{0,5}$/;
 
@@ -93,12 +94,12 @@ const oneAddress = v.pipe(
 );
 const addressList = v.pipe(
   v.array(v.unknown()),
-  v.minLength(1, 'must have at least one address'),
-  v.maxLength(MAX_ADDRESSES, `must have at most ${MAX_ADDRESSES} addresses`),
+  v.minLength(1, mustHave('at least one address')),
+  v.maxLength(MAX_ADDRESSES, mustHave(`at most ${MAX_ADDRESSES} addresses`)),
   v.tupleWithRest([address], address),
   v.checkItems(
     (place, at, places) => places.findIndex((other) => formatHostPort(other) === formatHostPort(place)) === at,
-    'must have each address once',
+    mustHave('each address once'),
   ),
 );
 /** A `host:port`, or a list of 1 to {@link MAX_ADDRESSES} different ones. */
@@ -106,16 +107,16 @@ export const addressesSchema: v.GenericSchema<unknown, HostPorts> = v.lazy((inpu
   Array.isArray(input) ? addressList : oneAddress,
 );
 
-const notTooLong = v.maxLength<string, number, string>(
+const notTooLong = v.maxLength<string, number, ReturnType<typeof mustHave>>(
   MAX_TEXT_LENGTH,
-  `must have at most ${countOf(MAX_TEXT_LENGTH)} characters`,
+  mustHave(`at most ${countOf(MAX_TEXT_LENGTH)} characters`),
 );
 const text = v.pipe(v.string('must be a text'), v.minLength(1, 'must not be empty'), notTooLong);
 const token = v.pipe(
   v.string('must be a text'),
-  v.minLength(MIN_TOKEN_LENGTH, `must have at least ${MIN_TOKEN_LENGTH} characters`),
+  v.minLength(MIN_TOKEN_LENGTH, mustHave(`at least ${MIN_TOKEN_LENGTH} characters`)),
   notTooLong,
-  v.regex(/^[\x21-\x7e]+$/, 'must have printable ASCII characters only, and no space'),
+  v.regex(/^[\x21-\x7e]+$/, mustHave('printable ASCII characters only, and no space')),
 );
 /** A node id: `n` and a number. */
 export const nodeIdSchema = v.pipe(v.string('must be a text'), v.regex(/^n[1-9]\d{0,5}$/, 'must be a node such as n1'));
@@ -171,10 +172,10 @@ export const clusterSchema = v.strictObject(
     cluster: v.exactOptional(text),
     nodes: v.pipe(
       v.record(nodeIdSchema, nodeAddresses, object),
-      v.check((nodes) => Object.keys(nodes).length > 0, 'must have at least one node'),
+      v.check((nodes) => Object.keys(nodes).length > 0, mustHave('at least one node')),
     ),
     members: v.exactOptional(
-      v.pipe(v.array(nodeIdSchema, 'must be a list'), v.nonEmpty('must have at least one node')),
+      v.pipe(v.array(nodeIdSchema, 'must be a list'), v.nonEmpty(mustHave('at least one node'))),
     ),
     data: v.exactOptional(text),
     token: v.exactOptional(token),

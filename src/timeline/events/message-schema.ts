@@ -14,6 +14,7 @@ import type { OperationResult } from '../../kv/command.ts';
 import type { Configuration, Entry } from '../../raft/types.ts';
 import type { AnyMessage } from './event.ts';
 import { maybe, nodeName } from '../run/run-schema.ts';
+import { mustHave } from '../../base/must-have.ts';
 
 // Messages as a timeline contains them. The schemas of Raft messages check only the shape: nodes with broken rules send
 // messages that a correct node rejects, and their timelines must load too. Their unknown fields are
@@ -68,7 +69,7 @@ export const actorName: v.GenericSchema<unknown, string> = v.pipe(
 export const shortName: v.GenericSchema<unknown, string> = v.pipe(
   anyText,
   v.minLength(1, 'must not be empty'),
-  v.maxLength(MAX_REQUEST_ID_LENGTH, `must have at most ${MAX_REQUEST_ID_LENGTH} characters`),
+  v.maxLength(MAX_REQUEST_ID_LENGTH, mustHave(`at most ${MAX_REQUEST_ID_LENGTH} characters`)),
 );
 
 const nodes = v.array(nodeName, 'must be a list');

@@ -8,6 +8,7 @@ import { fits } from '../../base/utf8.ts';
 import { jsonFault } from '../../base/json-fault.ts';
 import { upgradeRun } from './run-version-1.ts';
 import { expandRegions } from './expand-regions.ts';
+import { mustHave } from '../../base/must-have.ts';
 
 /** The limit for a run file, bytes in UTF-8. */
 export const MAX_RUN_BYTES = 64 * 1024 * 1024;
@@ -20,7 +21,7 @@ const runSchema: v.GenericSchema<unknown, Run> = v.strictObject(
     config: configSchema,
     actions: v.pipe(
       v.array(v.strictObject({ atUs: moment, action: actionSchema }, 'must be an object'), 'must be a list'),
-      v.maxLength(MAX_ACTIONS_IN_ALL, `must have at most ${countOf(MAX_ACTIONS_IN_ALL)} actions`),
+      v.maxLength(MAX_ACTIONS_IN_ALL, mustHave(`at most ${countOf(MAX_ACTIONS_IN_ALL)} actions`)),
     ),
     untilUs: moment,
   },

@@ -8,6 +8,7 @@ import { MAX_LOAD_CLIENTS, MAX_LOAD_INTERVAL_MS, MAX_PENDING_LOAD } from './load
 import { MAX_DRIFT_PPM, MAX_JUMP_MS, nodeIds, STOPPED_PPM } from './world.ts';
 import { MAX_SEED, type RunConfig } from './run.ts';
 import { countOf } from '../../base/text.ts';
+import { mustHave, type ValuelessIssue } from '../../base/must-have.ts';
 
 export const MAX_NODES = 64;
 /** The most clients that a run may have; they are named c1, c2, ... */
@@ -45,7 +46,7 @@ const shortText = (limit: number) =>
   v.pipe(
     text,
     v.minLength(1, 'must not be empty'),
-    v.maxLength(limit, `must have at most ${countOf(limit)} characters`),
+    v.maxLength(limit, mustHave(`at most ${countOf(limit)} characters`)),
   );
 
 function numberWithin(least: number, most: number): v.GenericSchema<unknown, number> {
@@ -107,7 +108,7 @@ const sabotage = v.picklist(sabotageNames, `must be one of the sabotages ${sabot
 
 const electionTimeoutMs = v.pipe(
   v.strictObject({ min: timeout, max: timeout }, object),
-  v.check(({ min, max }) => min <= max, 'must have a min of at most its max'),
+  v.check(({ min, max }) => min <= max, mustHave('a min of at most its max')),
 );
 
 /** The fields of a configuration, each with its own schema. */
@@ -165,7 +166,7 @@ export const configFields = {
   sabotages: v.exactOptional(
     v.pipe(
       v.array(sabotage, list),
-      v.check((names) => new Set(names).size === names.length, 'must have each sabotage once'),
+      v.check((names) => new Set(names).size === names.length, mustHave('each sabotage once')),
     ),
   ),
   client: v.strictObject({ attemptTimeoutMs: timeout, deadlineMs: timeout, retryDelayMs: timeout }, object),
@@ -175,14 +176,16 @@ export const configSchema: v.GenericSchema<unknown, RunConfig> = v.pipe(
   v.strictObject(configFields, object),
   v.check(
     ({ leases, heartbeatMs }) => leases === undefined || leases.durationMs > heartbeatMs,
-    'must have leases.durationMs above heartbeatMs, or no leader could renew its lease',
+    mustHave('leases.durationMs above heartbeatMs, or no leader could renew its lease'),
   ),
   v.check(
     ({ nodes, regions }) =>
       regions === undefined ||
       (Object.keys(regions.nodes).length === nodes && nodeIds(nodes).every((id) => id in regions.nodes)),
-    ({ input }) =>
-      `must have one region for each of its ${input.nodes} nodes, but regions.nodes names ${Object.keys(input.regions?.nodes ?? {}).join(', ') || 'none'}`,
+    (issue) =>
+      mustHave(
+        `one region for each of its ${issue.input.nodes} nodes, but regions.nodes names ${Object.keys(issue.input.regions?.nodes ?? {}).join(', ') || 'none'}`,
+      )(issue),
   ),
 );
 
@@ -269,7 +272,7 @@ const messageChange = v.variant(
 );
 
 /** A node can be in several groups, so only the number of groups is limited. */
-const groups = v.pipe(v.array(nodes, list), v.maxLength(MAX_NODES, `must have at most ${MAX_NODES} groups`));
+const groups = v.pipe(v.array(nodes, list), v.maxLength(MAX_NODES, mustHave(`at most ${MAX_NODES} groups`)));
 
 /**
  * Checks the fields and numbers of an action. `unknownNode` checks whether its nodes exist. JSON omits undefined fields, so
@@ -327,14 +330,17 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
 const MAX_FOUND = 60;
 
 /** Describes the first issue in one sentence: the field, what it must be, and what it is. */
-export function faultOf(issues: readonly [v.BaseIssue<unknown>, ...v.BaseIssue<unknown>[]], whole: string): string {
-  const [issue] = issues;
+export function faultOf(
+  issues: readonly [v.BaseIssue<unknown>, ...v.BaseIssue<unknown>[]],
+  whole: string,
+  nullName = 'null',
+): string {
+  const issue: v.BaseIssue<unknown> & ValuelessIssue = issues[0];
   const path = pathOf(issue) || whole;
   if (issue.expected === 'never') return `${path} is not a known field.`;
   if (issue.received === 'undefined') return `${path} is missing.`;
-  // `must have` is about a part that is missing or wrong, so the value itself explains nothing.
-  if (issue.message.startsWith('must have')) return `${path} ${issue.message}.`;
-  return `${path} ${issue.message}, but is ${found(issue.input)}.`;
+  if (issue.hidesValue === true) return `${path} ${issue.message}.`;
+  return `${path} ${issue.message}, but is ${issue.input === null ? nullName : found(issue.input)}.`;
 }
 
 /** `actions[3].action.node`; empty for the value itself. */
