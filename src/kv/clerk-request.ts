@@ -206,6 +206,18 @@ export function unreachableClause(node: NodeId): string {
   return `${node} could not be reached`;
 }
 
+export function noAnswerClause(node: NodeId, timeoutUs: number): string {
+  return `no answer from ${node} within ${plainMilliseconds(timeoutUs)}`;
+}
+
+/**
+ * Returns true if the reason for an attempt is one of the two clauses above. It has to read the words: the events of
+ * saved runs and timelines have no other record of the reason, and must stay the same.
+ */
+export function isTimeoutClause(reason: string): boolean {
+  return /^no answer|could not be reached/.test(reason);
+}
+
 /** The node that the clerk has asked, if the request does not arrive there. Otherwise undefined. */
 export function unreachableNode(progress: Progress): NodeId | undefined {
   return progress.type === 'asked' && progress.isUnreachable === true ? progress.node : undefined;

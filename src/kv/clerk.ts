@@ -4,9 +4,9 @@ import {
   busyClause,
   leadershipLostClause,
   loggedOperation,
-  plainMilliseconds,
   needsLeader,
   newRequest,
+  noAnswerClause,
   notLeaderClause,
   outcomeOfExpired,
   outcomeOfFull,
@@ -401,9 +401,7 @@ export class Clerk {
     const node = request.lastNode;
     if (node === undefined) return;
     const isUnreachable = unreachableNode(request.progress) !== undefined;
-    const why = isUnreachable
-      ? unreachableClause(node)
-      : `no answer from ${node} within ${plainMilliseconds(this.#config.attemptTimeoutUs)}`;
+    const why = isUnreachable ? unreachableClause(node) : noAnswerClause(node, this.#config.attemptTimeoutUs);
     if (!isUnreachable) suspectAcceptance(request, node, 'did not answer');
     // The reason that a running node gave explains more.
     if (!isUnreachable || request.lastProblem === undefined) request.lastProblem = why;

@@ -165,7 +165,8 @@ export async function saveShared(dialog: Locator): Promise<Buffer> {
 /** Saves the events in that format with the dialog, and returns the file. */
 export async function saveExport(page: Page, format: FormatName): Promise<string> {
   const dialog = await openShare(page, 'Event timeline');
-  await dialog.getByRole('radio', { name: formatOf(format).label.replaceAll(/[()]/g, '') }).click();
+  const { subject, encoding = 'Text' } = formatOf(format);
+  await dialog.getByRole('radio', { name: `${subject} ${encoding}` }).click();
   return (await saveShared(dialog)).toString();
 }
 

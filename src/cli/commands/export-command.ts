@@ -27,7 +27,7 @@ interface ExportFlags extends OutputOptions, ReadOptions {
 
 const help = `
 Formats:
-${formatNames.map((name) => `  ${name.padEnd(9)}${formatOf(name).label}. ${formatOf(name).hint}`).join('\n')}
+${formatNames.map((name) => `  ${name.padEnd(9)}${labelOf(formatOf(name))}. ${formatOf(name).hint}`).join('\n')}
 
 Kinds of events:
 ${eventKinds.map(({ id, meaning }) => `  ${id.padEnd(13)}${meaning}`).join('\n')}
@@ -117,10 +117,10 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
       `${output}: ${pluralize(events, 'event')}, ${byteCount(bytes)}\n`,
     );
   }
-  const { slowFrom = Infinity, label } = formatOf(format);
+  const { slowFrom = Infinity } = formatOf(format);
   if (events > slowFrom) {
     terminal.note(
-      `Note: ${pluralize(events, 'event')} can take very long to open. ${label}: choose fewer with --from and --to.\n`,
+      `Note: ${pluralize(events, 'event')} can take very long to open. ${labelOf(formatOf(format))}: choose fewer with --from and --to.\n`,
     );
   }
   return EXIT.ok;
@@ -146,4 +146,8 @@ function parseKinds(text: string): readonly EventKind[] {
     }
     return kind.id;
   });
+}
+
+function labelOf({ subject, encoding }: ReturnType<typeof formatOf>): string {
+  return encoding === undefined ? subject : `${subject} (${encoding})`;
 }

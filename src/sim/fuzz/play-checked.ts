@@ -130,6 +130,10 @@ class CheckedPlay {
   }
 }
 
+/**
+ * Any code can throw, so only the message identifies an error. Its numbers are masked, because they change while a run
+ * is shrunk. Nothing depends on the words.
+ */
 function describeError(error: unknown): Pick<Failure, 'name' | 'description'> {
   const description = error instanceof Error ? error.message : String(error);
   return { name: description.replaceAll(/\d+/g, 'N').slice(0, 80), description };

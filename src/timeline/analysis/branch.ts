@@ -4,7 +4,7 @@ import { commonPart } from '../run/common-part.ts';
 import type { Run } from '../run/run.ts';
 import type { Steps } from '../view/step.ts';
 import { describeAction } from '../describe/describe-action.ts';
-import { nameMessage } from '../describe/describe-message.ts';
+import { nounOf } from '../describe/describe-message.ts';
 import { nameAction } from '../describe/name-action.ts';
 import { describe } from '../describe/describe.ts';
 import { isSameData } from '../run/world.ts';
@@ -157,7 +157,7 @@ function fateOf(change: MessageChange): string {
 /** Names a message by its sender: `n1’s vote`, `n1’s heartbeat`. */
 export function messageOf(from: ActorId, message: AnyMessage): string {
   const isVote = message.type === 'request-vote-reply' && message.granted;
-  return `${from}’s ${isVote ? 'vote' : nameMessage(message).replace(/^an? /, '')}`;
+  return `${from}’s ${isVote ? 'vote' : nounOf(message).name}`;
 }
 
 function sentMessage(events: Steps, index: number, messageId: string): AnyMessage | undefined {

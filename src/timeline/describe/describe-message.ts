@@ -69,20 +69,21 @@ type MessageWords = string | readonly [summary: string, details: string];
 
 /** The name of each type of message, with its article, and a function that describes one on its link. */
 const messages: {
-  readonly [Type in keyof MessageByType]: {
-    readonly name: string;
+  readonly [Type in keyof MessageByType]: Noun & {
     readonly describe: (message: MessageByType[Type], from: ActorId, to: ActorId, reader: Reader) => MessageWords;
   };
 } = {
   'request-vote': {
-    name: 'a vote request',
+    article: 'a',
+    name: 'vote request',
     describe: (message, from, to) => {
       const transfer = message.transfer === true ? ' (leadership transfer)' : '';
       return [`${from} requests ${to}'s vote for term ${message.term}${transfer}`, describeLogEnd(message)];
     },
   },
   'request-vote-reply': {
-    name: 'a vote reply',
+    article: 'a',
+    name: 'vote reply',
     describe: ({ granted, term, leaseRemainingUs }, from, to) => {
       if (!granted) return [`${from} refuses ${to} its vote`, `${from} is in term ${term}`];
       const vote = `${from} gives ${to} its vote in term ${term}`;
@@ -93,14 +94,16 @@ const messages: {
     },
   },
   'pre-vote': {
-    name: 'a pre-vote request',
+    article: 'a',
+    name: 'pre-vote request',
     describe: (message, from, to) => [
       `${from} requests ${to}'s pre-vote for term ${message.term}`,
       describeLogEnd(message),
     ],
   },
   'pre-vote-reply': {
-    name: 'a pre-vote reply',
+    article: 'a',
+    name: 'pre-vote reply',
     describe: ({ granted, forTerm, term }, from, to) =>
       granted
         ? `${from} gives ${to} its pre-vote for term ${forTerm}`
@@ -122,7 +125,8 @@ const messages: {
     },
   },
   'append-entries-reply': {
-    name: 'an append reply',
+    article: 'an',
+    name: 'append reply',
     describe: (message, from, to) => {
       const { success, matchIndex, prevLogIndex, conflictIndex, conflictTerm, term } = message;
       if (success) {
@@ -137,7 +141,8 @@ const messages: {
     },
   },
   'install-snapshot': {
-    name: 'a snapshot chunk',
+    article: 'a',
+    name: 'snapshot chunk',
     describe: ({ lastIndex, totalBytes, offset, bytes, term }, from, to) => {
       const chunk = bytes === totalBytes ? 'all' : byteRange(offset, bytes);
       return [
@@ -147,42 +152,49 @@ const messages: {
     },
   },
   'install-snapshot-reply': {
-    name: 'a snapshot reply',
+    article: 'a',
+    name: 'snapshot reply',
     describe: ({ lastIndex, matchIndex, nextOffset }, from, to) =>
       `${from} tells ${to} that it has ${matchIndex > 0 ? 'all' : byteCount(nextOffset)} of the snapshot up to index ${lastIndex}`,
   },
   'read-index': {
-    name: 'a read index request',
+    article: 'a',
+    name: 'read index request',
     describe: ({ term }, from, to) => [`${from} asks ${to} for a read index`, `term ${term}`],
   },
   'read-index-reply': {
-    name: 'a read index reply',
+    article: 'a',
+    name: 'read index reply',
     describe: ({ index, term }, from, to) =>
       index === undefined
         ? [`${from} has no read index for ${to}`, `${from} is in term ${term}`]
         : `${from} gives ${to} read index ${index}`,
   },
   named: {
-    name: 'a message',
+    article: 'a',
+    name: 'message',
     describe: ({ name, term }, from, to) =>
       `${from} sends ${to} ${oneLine(name)}${term === undefined ? '' : `; term ${term}`}`,
   },
   'client-read': {
-    name: 'a client read',
+    article: 'a',
+    name: 'client read',
     describe: ({ key, mode, notBefore }, from, to, reader) => {
       const bound = notBefore === 0 ? '' : `, not before index ${notBefore}`;
       return `${subjectDoes(from, 'ask', reader)} ${to} to read ${shown(key)} ${readModes[mode]}${bound}`;
     },
   },
   'client-request': {
-    name: 'a client request',
+    article: 'a',
+    name: 'client request',
     describe: ({ command, forwardedFor }, from, to, reader) =>
       forwardedFor === undefined
         ? `${subjectDoes(from, 'ask', reader)} ${to} to ${describeCommand(command, reader)}`
         : `${from} forwards ${possessiveOf(forwardedFor, reader)} request to ${to}: ${describeCommand(command, reader)}`,
   },
   'client-reply': {
-    name: 'a client reply',
+    article: 'a',
+    name: 'client reply',
     describe: ({ outcome, forwardedFor, answeredBy }, from, to, reader) => {
       const recipient = forwardedFor === undefined ? nameOf(to, reader) : `${to} for ${nameOf(forwardedFor, reader)}`;
       const source = answeredBy === undefined ? '' : ` with ${answeredBy}'s reply`;
@@ -215,14 +227,30 @@ function describeTyped<Type extends keyof MessageByType>(
 
 /** Names a message, with its article: `a heartbeat`. */
 export function nameMessage(message: AnyMessage): string {
-  if (isHeartbeat(message)) return message.type === 'append-entries' ? 'a heartbeat' : 'a heartbeat reply';
-  if (message.type === 'named') return oneLine(message.name);
-  if (message.type !== 'append-entries') return nameMessageType(message.type);
-  return entryRange(message.prevLogIndex + 1, message.prevLogIndex + message.entries.length);
+  return withArticle(nounOf(message));
+}
+
+interface Noun {
+  readonly article?: 'a' | 'an';
+  readonly name: string;
+}
+
+/** The name of a message apart from its article, which a possessive replaces. */
+export function nounOf(message: AnyMessage): Noun {
+  if (isHeartbeat(message)) {
+    return { article: 'a', name: message.type === 'append-entries' ? 'heartbeat' : 'heartbeat reply' };
+  }
+  if (message.type === 'named') return { name: oneLine(message.name) };
+  if (message.type !== 'append-entries') return messages[message.type];
+  return { name: entryRange(message.prevLogIndex + 1, message.prevLogIndex + message.entries.length) };
+}
+
+function withArticle({ article, name }: Noun): string {
+  return article === undefined ? name : `${article} ${name}`;
 }
 
 export function nameMessageType(type: AnyMessage['type']): string {
-  return messages[type].name;
+  return withArticle(messages[type]);
 }
 
 function describeLogEnd(log: { readonly lastLogIndex: number; readonly lastLogTerm: number }): string {

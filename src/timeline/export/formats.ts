@@ -23,7 +23,10 @@ import { summarizeMessage } from '../describe/describe-message.ts';
 import { pluralize } from '../../base/text.ts';
 
 interface ExportFormat {
-  readonly label: string;
+  /** What the file contains. */
+  readonly subject: string;
+  /** Absent for plain text. */
+  readonly encoding?: string;
   /** A sentence that names the programs which open the file. */
   readonly hint: string;
   readonly extension: string;
@@ -43,7 +46,8 @@ interface ExportFormat {
 
 const exportFormats = {
   ndjson: {
-    label: 'Timeline (NDJSON)',
+    subject: 'Timeline',
+    encoding: 'NDJSON',
     hint: 'One event per line. Whitewater opens it again.',
     extension: 'timeline.ndjson',
     mediaType: 'application/x-ndjson',
@@ -51,21 +55,24 @@ const exportFormats = {
     heartbeats: true,
   },
   html: {
-    label: 'Table (HTML)',
+    subject: 'Table',
+    encoding: 'HTML',
     hint: 'A page with one column per node.',
     extension: 'timeline.html',
     mediaType: 'text/html',
     write: writeHtml,
   },
   csv: {
-    label: 'Table (CSV)',
+    subject: 'Table',
+    encoding: 'CSV',
     hint: 'For spreadsheets and data frames.',
     extension: 'events.csv',
     mediaType: 'text/csv',
     write: writeCsv,
   },
   mermaid: {
-    label: 'Sequence diagram (Mermaid)',
+    subject: 'Sequence diagram',
+    encoding: 'Mermaid',
     hint: 'For Markdown pages. Mermaid draws at most 50,000 characters.',
     extension: 'mmd',
     mediaType: 'text/vnd.mermaid',
@@ -74,14 +81,15 @@ const exportFormats = {
     slowFrom: 500,
   },
   chrome: {
-    label: 'Chrome trace (JSON)',
+    subject: 'Chrome trace',
+    encoding: 'JSON',
     hint: 'For ui.perfetto.dev, speedscope and the Performance panel of Chrome.',
     extension: 'trace.json',
     mediaType: 'application/json',
     write: writeChromeTrace,
   },
   shiviz: {
-    label: 'ShiViz log',
+    subject: 'ShiViz log',
     hint: 'For ShiViz, which shows what happened before what.',
     extension: 'shiviz.log',
     mediaType: 'text/plain',
@@ -90,7 +98,8 @@ const exportFormats = {
     slowFrom: 1_000,
   },
   jepsen: {
-    label: 'Client history (EDN)',
+    subject: 'Client history',
+    encoding: 'EDN',
     hint: 'All keys, for whitewater check and for checkers that split a history by key.',
     extension: 'history.edn',
     mediaType: 'application/edn',
@@ -98,7 +107,8 @@ const exportFormats = {
     isHistory: true,
   },
   knossos: {
-    label: 'Key history (EDN)',
+    subject: 'Key history',
+    encoding: 'EDN',
     hint: 'One key with plain values, for the cas-register of Knossos and whitewater check.',
     extension: 'register.edn',
     mediaType: 'application/edn',
@@ -107,7 +117,8 @@ const exportFormats = {
     hasOneKey: true,
   },
   raft: {
-    label: 'Raft trace (NDJSON)',
+    subject: 'Raft trace',
+    encoding: 'NDJSON',
     hint: 'The small format that other implementations of Raft can print. All changes of a chosen node’s state are in it.',
     extension: 'raft.ndjson',
     mediaType: 'application/x-ndjson',

@@ -376,7 +376,10 @@ function reportExamFailure(failure: RecordedFailure, report: Report): number {
   return EXIT.no;
 }
 
-/** Replaces n1, n2, ... by the names that the trace gives to them. */
+/**
+ * Replaces the ids n1, n2, ... by the names that the trace gives to them, whatever the words around them are. Keys and
+ * values are quoted, and stay as they are.
+ */
 function withNames(text: string, names: Readonly<Record<NodeId, string>>): string {
-  return text.replaceAll(/\bn\d+\b/g, (node) => names[node] ?? node);
+  return text.replaceAll(/"[^"]*"|\bn\d+\b/g, (found) => names[found] ?? found);
 }

@@ -5,7 +5,7 @@ import { loadChunk } from '../../../cluster/cluster-control.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
-import { sectionAddress } from '../../widgets/explained-text.tsx';
+import { explainText } from '../../widgets/explained-text.tsx';
 import type { BuildSession } from './build-session.ts';
 import { Checklist } from './checklist.tsx';
 import { PictureView, playPicture } from './picture-view.tsx';
@@ -89,11 +89,12 @@ export function Workbench({ session, name, remark, editor, tools }: WorkbenchPro
   );
 }
 
+/** Links to the first section that a source cites. A source stays a citation in a string, because saved failures store it so. */
 function Source({ source }: { readonly source: string | undefined }) {
-  const [reference] = /^(?:Figure \d+|§[\d.]*\d)/.exec(source ?? '') ?? [];
-  if (reference === undefined) return null;
+  const address = explainText(source ?? '')[0]?.address;
+  if (address === undefined) return null;
   return (
-    <a href={sectionAddress(reference)} target="_blank" rel="noreferrer">
+    <a href={address} target="_blank" rel="noreferrer">
       {source}
     </a>
   );

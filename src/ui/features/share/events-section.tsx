@@ -64,7 +64,7 @@ export function EventsSection({ playground }: SectionProps) {
 }
 
 function FormatChoice({ format }: { readonly format: FormatName }) {
-  const [subject, encoding = 'Text'] = formatOf(format).label.split(/ \(|\)/);
+  const { subject, encoding = 'Text' } = formatOf(format);
   return (
     <RadioGroup.Item value={format}>
       <span>{subject}</span> <span className="note">{encoding}</span>
