@@ -155,6 +155,7 @@ const layers = {
     'describe/',
     'input/',
     'analysis/',
+    'account/',
     'export/',
   ],
   'src/ui': ['widgets/', 'state/', 'narration/', 'views/', 'features/', 'shell/'],

@@ -3,7 +3,12 @@ import type { TimelineEvent } from '../timeline/events/event.ts';
 import { hasAllRequests, type Provenance } from '../timeline/export/provenance.ts';
 import type { RunConfig } from '../timeline/run/run.ts';
 import type { Timeline } from '../timeline/timeline.ts';
-import { type InvariantName, invariantNames, type Violation } from './invariants/invariant-catalog.ts';
+import {
+  invariantCatalog,
+  type InvariantName,
+  invariantNames,
+  type Violation,
+} from './invariants/invariant-catalog.ts';
 import { InvariantChecker } from './invariants/invariant-checker.ts';
 import { RealInvariantChecker, realInvariantNames } from './invariants/real-invariant-checker.ts';
 import type { HistoryOperation } from './linearizability/compiled-history.ts';
@@ -149,11 +154,12 @@ export class RunChecker {
     const { invokedAt, returnedAt } = this.#culprit ?? { invokedAt: -1, returnedAt: -1 };
     const index = returnedAt === Infinity ? invokedAt : returnedAt;
     const answer = this.#timeline.at(index);
-    if (answer !== undefined) this.#mark(index, answer.atUs, 'No order of the requests explains this answer.');
+    if (answer !== undefined)
+      this.#mark(index, answer.atUs, 'Linearizability', 'No order of the requests explains this answer.');
   }
 
-  #mark(index: number, atUs: number, description: string): void {
-    this.#timeline.outline.addViolation({ atUs, index, description });
+  #mark(index: number, atUs: number, property: string, description: string): void {
+    this.#timeline.outline.addViolation({ atUs, index, property, description });
   }
 
   /** Without the first requests, the value of a key and the pending writes are unknown. */
@@ -184,7 +190,9 @@ export class RunChecker {
     const hadViolation = this.#invariants.violation !== undefined;
     this.#invariants.see(event);
     const { violation } = this.#invariants;
-    if (!hadViolation && violation !== undefined) this.#mark(this.#next - 1, event.atUs, violation.description);
+    if (!hadViolation && violation !== undefined) {
+      this.#mark(this.#next - 1, event.atUs, invariantCatalog[violation.invariant].title, violation.description);
+    }
     if (this.#canJudgeClients) this.#clients.see(event);
     if (event.event.type === 'request-ended') this.#ended += 1;
   }

@@ -7,7 +7,7 @@ import type { NodeId } from '../raft/types.ts';
 import { playInParts } from '../sim/simulator.ts';
 import type { RecordedFailure } from '../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
-import type { Origin } from '../timeline/export/provenance.ts';
+import type { Origin } from '../timeline/events/origin.ts';
 import type { Run, RunConfig } from '../timeline/run/run.ts';
 import { durationOf } from '../base/text.ts';
 import type { Terminal } from './terminal.ts';

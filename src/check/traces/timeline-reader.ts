@@ -3,7 +3,7 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { eventSchema } from '../../timeline/events/event-schema.ts';
 import { anyText } from '../../timeline/events/message-schema.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
-import { type Origin, origins } from '../../timeline/export/provenance.ts';
+import { type Origin, origins } from '../../timeline/events/origin.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { configSchema, faultOf, moment, seed } from '../../timeline/run/run-schema.ts';
 import { type InvariantName, invariantNames } from '../invariants/invariant-catalog.ts';

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { RecordedFailure } from '../../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
-import type { Origin } from '../../timeline/export/provenance.ts';
+import type { Origin } from '../../timeline/events/origin.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { InvariantName } from '../invariants/invariant-catalog.ts';
 import { MAX_NODES } from '../../timeline/run/run-schema.ts';

@@ -7,7 +7,7 @@ import type { Action } from '../../timeline/run/action.ts';
 import { describeBreakpoint, withBreakpoint } from '../../timeline/analysis/breakpoint.ts';
 import { describeAction } from '../../timeline/describe/describe-action.ts';
 import { describe } from '../../timeline/describe/describe.ts';
-import { electionWarning } from '../../timeline/analysis/diagnosis.ts';
+import { electionWarning } from '../../timeline/analysis/election-warning.ts';
 import { isNoise } from '../../timeline/view/step.ts';
 import { describeChange } from '../../timeline/describe/describe-membership.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';

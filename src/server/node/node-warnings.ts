@@ -1,5 +1,5 @@
 import { quotaWarning } from '../system/memory-limits.ts';
-import { electionWarning } from '../../timeline/analysis/diagnosis.ts';
+import { electionWarning } from '../../timeline/analysis/election-warning.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { MAX_TERM_STEP } from '../../raft/message.ts';
 import type { NodeId } from '../../raft/types.ts';

@@ -2,7 +2,7 @@ import { describeRecordedFailure, type RecordedFailure } from '../describe/recor
 import type { NodeStateReport, TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Excerpt, Row } from './excerpt.ts';
-import type { Origin } from './provenance.ts';
+import type { Origin } from '../events/origin.ts';
 import type { Action } from '../run/action.ts';
 import { linksOfKeys } from '../run/links.ts';
 import { isSameData, nodeIds } from '../run/world.ts';

@@ -1,9 +1,5 @@
 import type { RecordedFailure } from '../describe/recorded-failure.ts';
-
-/** Whose nodes wrote the events: ours in the simulator, those of a real cluster, or those of another author's program. */
-export const origins = ['simulator', 'real', 'program'] as const;
-
-export type Origin = (typeof origins)[number];
+import type { Origin } from '../events/origin.ts';
 
 /**
  * What a checker must know about events besides the events. An export passes it on, because the same events can be a violation in

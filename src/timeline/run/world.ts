@@ -185,6 +185,11 @@ export function settingsOfLink(world: World, from: NodeId, to: NodeId): LinkQual
   return world.linkQualities[linkKey(from, to)] ?? world.network;
 }
 
+/** Returns true if the link loses every message, so that it works like a cut. */
+export function losesAll(world: World, from: NodeId, to: NodeId): boolean {
+  return from !== to && settingsOfLink(world, from, to).loss >= 1;
+}
+
 /** Returns whether a direction loses, duplicates, reorders or replays messages, or is slower than the network. */
 export function qualityFault(world: World, one: NodeId, other: NodeId): 'lossy' | 'slow' | undefined {
   const both = [settingsOfLink(world, one, other), settingsOfLink(world, other, one)];

@@ -2,6 +2,7 @@ import { majorityOf } from '../../base/majority.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { type Configuration, configurationOf, type NodeId } from '../../raft/types.ts';
 import { linkKey } from '../run/links.ts';
+import { losesAll } from '../run/world.ts';
 import { nodesOf } from './selectors.ts';
 import type { Leadership, NodeView, View } from './view.ts';
 
@@ -46,7 +47,7 @@ function findConfiguration(view: Pick<View, 'nodes' | 'world'>): Configuration {
 }
 
 /** Why a member cannot take part in decisions at the moment. */
-export type Obstacle = 'down' | 'paused' | 'halted' | 'lost-disk' | 'cut-off';
+export type Obstacle = 'down' | 'paused' | 'halted' | 'lost-disk' | 'cut-off' | 'total-loss';
 
 /** Returns the reason why `id` does not answer `asker`. Undefined if it answers. */
 export function obstacleOf(
@@ -60,7 +61,8 @@ export function obstacleOf(
   if (view.nodes[id]?.halted !== undefined) return 'halted';
   if (hasOtherDisk(view, configuration, id)) return 'lost-disk';
   const isCut = view.world.cuts.has(linkKey(asker, id)) || view.world.cuts.has(linkKey(id, asker));
-  return isCut ? 'cut-off' : undefined;
+  if (isCut) return 'cut-off';
+  return losesAll(view.world, asker, id) || losesAll(view.world, id, asker) ? 'total-loss' : undefined;
 }
 
 /** How many of the silent voters a majority needs. */

@@ -43,6 +43,8 @@ export interface ActionMark extends OutlineMark {
 }
 
 export interface ViolationMark extends OutlineMark {
+  /** The name of the property that does not hold, such as `Election Safety`. */
+  readonly property: string;
   /** One sentence that says what is wrong. */
   readonly description: string;
 }
@@ -73,6 +75,7 @@ export class Outline {
   #commits: { stretchUs: number; counts: number[] } = { stretchUs: 1_000, counts: [] };
   #committed = 0;
   #knowsRoles = false;
+  #firstLie = Infinity;
   #world: World;
 
   constructor(config: RunConfig) {
@@ -110,6 +113,11 @@ export class Outline {
 
   get violations(): readonly ViolationMark[] {
     return this.#violations;
+  }
+
+  /** The index of the first action after which a disk can lack what it has acknowledged. Infinity if all disks are honest. */
+  get firstLie(): number {
+    return this.#firstLie;
   }
 
   get commits(): CommitCounts {
@@ -172,6 +180,11 @@ export class Outline {
 
   #act(action: Action, atUs: number, index: number): void {
     this.#actions.push({ atUs, index, action });
+    const isLie =
+      action.type === 'set-disk'
+        ? (action.unsynced ?? 0) > 0
+        : action.type === 'damage-disk' && action.damage.type === 'lose-entries';
+    if (isLie) this.#firstLie = Math.min(this.#firstLie, index);
     if (this.#actions.length > MAX_OUTLINE_SPANS) this.#actions = this.#actions.slice(MAX_OUTLINE_SPANS / 2);
     this.#changeWorld(changeWorld(this.#world, action, atUs), atUs);
   }

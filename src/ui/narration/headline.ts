@@ -1,13 +1,17 @@
-import { majorityOf } from '../../base/majority.ts';
-import { diagnose } from '../../timeline/analysis/diagnosis.ts';
-import { obstacleOf, presentConfiguration, workingLeader } from '../../timeline/view/membership.ts';
-import { nodesOf } from '../../timeline/view/selectors.ts';
-import type { View } from '../../timeline/view/view.ts';
-import type { Playground } from '../state/store.ts';
-import { capitalize, countOf, listed, pluralize } from '../../base/text.ts';
+import { neededIn } from '../../base/tally.ts';
+import { countOf, listed, pluralize } from '../../base/text.ts';
 import type { Detail } from '../../learn/stories/picture.ts';
-import { measuredRoundTrips } from '../../cluster/measured-round-trips.ts';
+import { type Account, accountOf } from '../../timeline/account/account.ts';
+import type { Leader } from '../../timeline/account/leaders.ts';
+import { tally } from '../../timeline/account/quorum.ts';
+import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
+import { obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
+import type { View } from '../../timeline/view/view.ts';
+import { findCandidates } from './election-news.ts';
+import { type Narrated, situationOf } from './narrated.ts';
+import { nameProblem } from './problem-words.ts';
+import { countWord, nameViolation } from './violation-words.ts';
 
 /** The state of the cluster, as a title and one line below it. */
 export interface HeadlineText {
@@ -17,16 +21,7 @@ export interface HeadlineText {
   readonly isBroken: boolean;
 }
 
-export type Narrated = Pick<Playground, 'view' | 'config' | 'shownUs' | 'clock' | 'timeline'>;
-
 const say = (title: string, detail = '', isBroken = false): HeadlineText => ({ title, detail, isBroken });
-
-/** Only a lost quorum is certain for a person's program. The other problems follow from the settings of our own nodes. */
-export function diagnoseShown({ view, config, shownUs, clock }: Narrated): ReturnType<typeof diagnose> {
-  const diagnosis = diagnose(view, config, shownUs, measuredRoundTrips(clock.real));
-  const isCertain = clock.program === undefined || diagnosis.problem?.type === 'no-quorum';
-  return isCertain ? diagnosis : { state: diagnosis.state, advice: undefined };
-}
 
 /** With hidden details there is only a title, because the line below it speaks of terms, timers and commits. */
 export function headlineOf(narrated: Narrated, hide: readonly Detail[] = []): HeadlineText {
@@ -36,65 +31,74 @@ export function headlineOf(narrated: Narrated, hide: readonly Detail[] = []): He
 }
 
 function describeState(narrated: Narrated): HeadlineText {
-  const { view, config, shownUs, clock } = narrated;
+  const { view, shownUs, clock } = narrated;
   if (clock.task === 'going-back') return say('Going back…');
   if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
   if (shownUs >= (clock.file?.examFailure?.atUs ?? Infinity) && clock.nowUs > 0) {
     return say('The exam fails here', 'The card of the file has the rule.', true);
   }
-  const { voters, outgoing } = presentConfiguration(view);
-  if (voters.length === 0) return say('Starting');
-  const { state, problem } = diagnoseShown(narrated);
-  if (problem?.type === 'no-quorum') return say('No quorum', `${capitalize(state.replace(/^No quorum: /, ''))}.`, true);
-  if (problem?.type === 'short-lease' || problem?.type === 'short-timeout') {
-    return say('No stable leader', `${capitalize(problem.cause)}.`, true);
-  }
+  const situation = situationOf(narrated);
+  const account = accountOf(situation);
+  const { violation, problem, leaders } = account;
+  if (violation !== undefined) return say(...nameViolation(violation), true);
+  if (presentConfiguration(view).voters.length === 0) return say('Starting');
+  const named = problem && nameProblem(problem);
+  if (named !== undefined) return say(...named, true);
+  const leader = leaders.find(({ state }) => state === 'working');
+  return leader === undefined ? describeLeaderless(situation, account) : describeLeader(situation, account, leader);
+}
 
-  const leader = workingLeader(view);
-  const leaders = nodesOf(view).filter(({ role }) => role === 'leader');
-  if (leader !== undefined && view.leadership.state === 'leader') {
-    const rivals = leaders.filter(({ term }) => term === leader.term).map(({ id }) => id);
-    if (rivals.length > 1) {
-      return say(
-        `${countWord(rivals.length)} leaders in term ${leader.term}`,
-        `${listed(rivals)} lead at once, which Raft forbids.`,
-        true,
-      );
-    }
-    if (leaders.length > 1) {
-      const isSabotaged = (config.sabotages ?? []).length > 0;
-      return say(
-        `${countWord(leaders.length)} leaders, one majority`,
-        `Only ${leader.id} ${isSabotaged ? 'reaches a majority' : 'can commit'}.`,
-      );
-    }
-    if (problem?.type === 'snapshot-loop') {
-      return say(`${leader.id} is the leader`, `${problem.follower} needs snapshot after snapshot.`);
-    }
-    const detail =
-      outgoing.length > 0
-        ? `Joint: it needs ${majorityOf(outgoing.length)} of ${outgoing.length} old and ${majorityOf(voters.length)} of ${voters.length} new voters.`
-        : `Term ${leader.term}, ${describeReach(view, leader.id)}.`;
-    const region = view.world.regions?.nodes[leader.id];
-    if (region === undefined) return say(`${leader.id} is the leader`, detail);
+function describeLeader(situation: Situation, { leaders, problem }: Account, { id, term }: Leader): HeadlineText {
+  const { view, origin } = situation;
+  const working = leaders.filter(({ state }) => state === 'working').map((leader) => leader.id);
+  if (working.length > 1) {
+    const count = countWord(working.length);
     return say(
-      `${leader.id} leads from ${region}`,
-      outgoing.length > 0 ? detail : (describeWait(view, leader.id) ?? detail),
+      `${count} leaders, ${count.toLowerCase()} quorums`,
+      `${listed(working)} each have enough followers to commit.`,
+      true,
     );
   }
+  if (leaders.length > 1) {
+    const keepsRules = origin !== 'program' && !hasBrokenRules(situation);
+    return say(
+      `${countWord(leaders.length)} leaders, one majority`,
+      keepsRules ? `Only ${id} can commit new writes.` : `A majority follows only ${id}.`,
+    );
+  }
+  if (problem?.type === 'snapshot-loop')
+    return say(`${id} is the leader`, `${problem.follower} needs snapshot after snapshot.`);
+  const configuration = presentConfiguration(view);
+  const tallies = tally(situation, configuration, (voter) => obstacleOf(view, configuration, voter, id) === undefined);
+  const [reach = { count: 0, voters: 0 }, incoming] = tallies;
+  const region = view.world.regions?.nodes[id];
+  const title = region === undefined ? `${id} is the leader` : `${id} leads from ${region}`;
+  if (incoming !== undefined) {
+    return say(
+      title,
+      `Joint: it needs ${neededIn(reach)} of ${reach.voters} old and ${neededIn(incoming)} of ${incoming.voters} new voters.`,
+    );
+  }
+  const wait = region === undefined ? undefined : describeWait(view, id);
+  return say(title, wait ?? `Term ${term}, ${describeReach(reach.count, reach.voters)}.`);
+}
 
+function describeLeaderless(situation: Situation, { leaders, problem }: Account): HeadlineText {
+  const { view, nowUs, origin } = situation;
   const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
-  const wait = `${(Math.max(0, shownUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
+  const wait = `${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
+  const isElecting = findCandidates(situation).length > 0;
   // While a node wears the crown on the ring, the headline names it and does not say "No leader".
-  const crowned = leader ?? leaders.find(({ id }) => view.world.machines[id]?.status === 'paused');
+  const [crowned] = leaders;
   if (crowned !== undefined) {
-    const trouble = leader === undefined ? `The leader ${crowned.id} is paused` : `${crowned.id} has lost its majority`;
-    if (view.leadership.state === 'electing') return say('Electing a new leader', `${trouble}.`);
-    return say(trouble, `Nothing can commit, for ${wait} now.`);
+    const isPaused = view.world.machines[crowned.id]?.status === 'paused';
+    const trouble = isPaused ? `The leader ${crowned.id} is paused` : `${crowned.id} has lost its majority`;
+    if (isElecting) return say('Electing a new leader', `${trouble}.`);
+    return say(trouble, origin === 'program' ? `For ${wait} now.` : `Nothing new can commit, for ${wait} now.`);
   }
   if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
-  if (view.leadership.state === 'electing') return say('Electing a leader', `No leader for ${wait}.`);
-  return say('No leader', `The election timers have run for ${wait}.`);
+  if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
+  return say('No leader', `For ${wait} now. The election timers run.`);
 }
 
 /** Names the farthest region of the leader's nearest majority. */
@@ -105,14 +109,9 @@ function describeWait(view: View, leader: string): string | undefined {
   return `A commit waits for ${region === home ? 'another zone' : region}: ${countOf(Math.round(majority.roundTripMs))} ms.`;
 }
 
-function describeReach(view: View, leader: string): string {
-  const configuration = presentConfiguration(view);
-  const { length } = configuration.voters;
-  const reached = configuration.voters.filter((id) => obstacleOf(view, configuration, id, leader) === undefined).length;
-  if (length === 1) return 'as a majority by itself';
-  return reached === length ? `with all ${length} nodes` : `with a majority: ${reached} of ${length} nodes`;
-}
-
-function countWord(count: number): string {
-  return ['Two', 'Three', 'Four'][count - 2] ?? String(count);
+function describeReach(reached: number, voters: number): string {
+  if (voters === 1) return 'as a majority by itself';
+  if (reached === voters) return `with all ${voters} nodes`;
+  // A broken rule can make do with less.
+  return `with ${2 * reached > voters ? 'a majority: ' : ''}${reached} of ${voters} nodes`;
 }

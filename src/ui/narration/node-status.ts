@@ -1,14 +1,9 @@
-import { majorityOf } from '../../base/majority.ts';
 import { neededIn, type Tallies } from '../../base/tally.ts';
 import { type Rules, rulesOf } from '../../raft/rules.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
-import {
-  findShortage,
-  hasOtherDisk,
-  type Membership,
-  membershipIn,
-  presentConfiguration,
-} from '../../timeline/view/membership.ts';
+import { hasOtherDisk, type Membership, membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
+import { findLeader } from '../../timeline/account/leaders.ts';
+import type { Situation } from '../../timeline/account/situation.ts';
 import { type NodeView, tellsLog, type View } from '../../timeline/view/view.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { shownDrift } from '../../timeline/describe/words.ts';
@@ -111,35 +106,10 @@ export function membershipWord(membership: MembershipNow): string | undefined {
   return words[membership];
 }
 
-/** `old`: another node has been elected in a later term. `stuck`: it reaches no majority. */
-export type LeaderTrouble = 'old' | 'stuck';
-
-/** Says why a node that believes that it leads cannot commit; undefined for all other nodes. */
-export function leaderTrouble(view: View, id: NodeId): LeaderTrouble | undefined {
-  const node = view.nodes[id];
-  if (node?.role !== 'leader') return undefined;
-  if ((view.leaderChanges.at(-1)?.term ?? 0) > node.term) return 'old';
-  if (view.leadership.state === 'leader' || view.world.machines[id]?.status !== 'up') return undefined;
-  return findShortage(view, node.configuration, id) === undefined ? undefined : 'stuck';
-}
-
-interface Tally {
-  readonly granted: number;
-  readonly needed: number;
-}
-
-/** Counts the voters that agree; in a joint configuration those of the set that lacks more. */
-function tally({ voters, outgoing }: Configuration, agrees: (id: NodeId) => boolean): Tally {
-  const countAmong = (members: readonly NodeId[]): Tally => ({
-    granted: members.filter(agrees).length,
-    needed: majorityOf(members.length),
-  });
-  const [incoming, old] = [countAmong(voters), countAmong(outgoing)];
-  return outgoing.length > 0 && old.needed - old.granted > incoming.needed - incoming.granted ? old : incoming;
-}
-
-export function countVotes({ configuration, votes }: Pick<NodeView, 'configuration' | 'votes'>): Tally {
-  return tally(configuration, (id) => votes[id] === true);
+/** Says why a node that believes that it leads cannot commit new writes; undefined for all other nodes. */
+export function leaderTrouble(shown: Pick<Situation, 'view' | 'config'>, id: NodeId): 'old' | 'stuck' | undefined {
+  const state = findLeader(shown, id)?.state;
+  return state === 'old' || state === 'stuck' ? state : undefined;
 }
 
 /** The rule by which the nodes of a run count. A sabotage can lower it. */

@@ -1,14 +1,19 @@
+import { describeTallies, neededIn, type Tallies } from '../../base/tally.ts';
+import { pluralize, shown } from '../../base/text.ts';
 import { nameOf } from '../../cluster/commands/print.ts';
 import { missingLease } from '../../cluster/commands/run.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
+import {
+  accountOfRequest,
+  countCommittedEntries,
+  type RequestAccount,
+  type Stage,
+} from '../../timeline/account/request.ts';
+import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { atIndex } from '../../timeline/describe/describe-message.ts';
-import { countCopies } from '../../timeline/analysis/entry-copies.ts';
-import type { Timeline } from '../../timeline/timeline.ts';
-import type { RequestView, View } from '../../timeline/view/view.ts';
+import type { RequestView } from '../../timeline/view/view.ts';
 import { shortenCommand, shortenMiddle } from './shorten.ts';
-import { countLoggings, findLoggedEntry, wasOverwritten } from './request-entries.ts';
-import { shown } from '../../base/text.ts';
 
 export const OVERWRITTEN = 'unknown to the client; its entry was overwritten';
 
@@ -31,40 +36,87 @@ export function nameBriefly(operation: Operation): string {
 }
 
 /** Says in a beginner's words how far a request has come. The text follows its name. */
-export function describeProgress(request: RequestView, view: View, timeline: Timeline, isPaused: boolean): string {
+export function describeProgress(situation: Situation, request: RequestView, isPaused = false): string {
   const { outcome } = request;
-  switch (outcome?.type) {
-    case undefined:
-      return describePending(request, view, timeline, isPaused);
-    case 'committed':
-      return describeSuccess(request, outcome, view);
-    case 'failed':
-      return `failed. ${simplify(outcome.reason)}`;
-    case 'unknown':
-      return wasOverwritten(request, view, timeline)
-        ? OVERWRITTEN
-        : `may or may not happen. ${simplify(outcome.reason)}`;
+  const account = accountOfRequest(situation, request);
+  const { stage, resend } = account;
+  if (outcome?.type === 'committed') return describeSuccess(request, outcome, account);
+  if (outcome?.type === 'failed') return `failed. ${outcome.reason}`;
+  if (outcome !== undefined && stage.type === 'abandoned') {
+    if (stage.fate === 'overwritten') return OVERWRITTEN;
+    if (stage.fate === 'committed') return 'unknown to the client; its entry was committed';
+    return `may or may not happen. ${stage.isByReload ? 'The page was reloaded before the reply.' : outcome.reason}`;
+  }
+  // Play helps only if nothing else is wrong.
+  const waitsForClock =
+    isPaused && situation.nowUs <= request.submittedUs && stage.type === 'sent' && stage.delay === undefined;
+  if (waitsForClock) return 'waits, because the clock is paused. Press Play.';
+  return `${resend === undefined ? '' : 'was sent again, and '}${describePending(account)}`;
+}
+
+function describePending({ stage, copies }: RequestAccount): string {
+  if (stage.type === 'committed')
+    return stage.isReplyInFlight ? 'is committed; the reply is on its way' : 'is committed, but has no reply yet';
+  if (stage.type === 'sent')
+    return describeDelay(stage) ?? (stage.node === undefined ? 'is on its way' : `waits for ${stage.node}`);
+  if (stage.type !== 'logged') return '';
+  const { node, need } = stage;
+  switch (need) {
+    case 'copies':
+    case 'reach':
+      return copies.every(({ count }) => count === 0)
+        ? `is on ${node}, and not on a disk yet`
+        : `is on ${node}, with ${describeCopies(copies)}`;
+    case 'replies':
+      return `is on a majority; ${node} waits for the replies`;
+    case 'own-term':
+      return 'is on a majority, but from an earlier term, so it is not safe yet';
+    case 'lease':
+      return `is on a majority; ${node} waits for an earlier lease to end`;
+    case 'leader':
+      return `is in a log, and waits for a leader`;
   }
 }
 
-function describePending(request: RequestView, view: View, timeline: Timeline, isPaused: boolean): string {
-  const entry = findLoggedEntry(request, view, timeline);
-  if (entry !== undefined) {
-    const { held, needed } = countCopies(view, entry.index, entry.term);
-    if (held >= needed) return `on ${entry.actor}, has enough copies to commit`;
-    if (held === 0) return `on ${entry.actor}, is not on a disk yet`;
-    return `on ${entry.actor}, has ${held} of the ${needed} copies that it needs`;
+/** `2 copies of the 3 needed` would read as a majority of three. */
+export function describeCopies(copies: Tallies): string {
+  const [tally] = copies;
+  if (tally === undefined || copies.length > 1) return describeTallies(copies, 'copy');
+  return `${pluralize(tally.count, 'copy', 'copies')}, and needs ${neededIn(tally)}`;
+}
+
+/** Says why no log has a request yet. Undefined if it only takes its time. */
+export function describeDelay({ node, delay }: Extract<Stage, { readonly type: 'sent' }>): string | undefined {
+  switch (delay) {
+    case 'no-quorum':
+      return 'waits, because there is no quorum';
+    case 'no-winner':
+      return 'waits, because no node can win an election';
+    case 'no-leader':
+      return 'waits for a leader';
+    case 'total-loss':
+      return 'waits, because the network loses all its messages';
+    case 'cut-off':
+    case 'down':
+    case 'paused':
+      return `waits for ${node}, which is ${delay === 'cut-off' ? 'cut off from you' : delay}`;
+    case undefined:
+      return undefined;
   }
-  if (isPaused) return 'waits, because the clock is paused. Press Play.';
-  if (request.attempts > 1 && view.leadership.state !== 'leader') return 'waits for a leader';
-  const node = request.forwardedTo ?? request.node;
-  return node === undefined ? 'is on its way' : `waits for ${node}`;
+}
+
+/** Says how certain a committed write is. */
+export function describeCommit({ isSafe, copies }: RequestAccount): string {
+  const [tally] = copies;
+  if (!isSafe || tally === undefined) return 'was committed.';
+  if (copies.length > 1) return 'is safe: both majorities have it on disk.';
+  return `is safe: ${tally.voters === 1 ? 'the only node has' : `${tally.count} of ${tally.voters} nodes have`} it on disk.`;
 }
 
 type Committed = Extract<RequestOutcome, { readonly type: 'committed' }>;
 
-function describeSuccess({ operation, node }: RequestView, outcome: Committed, view: View): string {
-  const { result, index, via } = outcome;
+function describeSuccess({ operation, node }: RequestView, outcome: Committed, account: RequestAccount): string {
+  const { result, via } = outcome;
   if (result.type === 'mismatch') {
     return `wrote nothing: ${shown(operation.key)} ${result.actual === undefined ? 'does not exist' : `is ${shown(result.actual)}`}.`;
   }
@@ -77,24 +129,16 @@ function describeSuccess({ operation, node }: RequestView, outcome: Committed, v
   }
   const key = shown(operation.key);
   const effect = operation.type === 'append' ? ` It made ${key} ${shown(result.value ?? '')}.` : '';
-  const term = view.committed.find(({ from, to }) => from <= index && index <= to)?.term;
-  const copies = term === undefined ? undefined : countCopies(view, index, term);
-  // Other programs do not report their logs, and disks can be wiped.
-  if (copies === undefined || copies.held < copies.needed) return `was committed.${effect}`;
-  const holders = copies.voters === 1 ? 'the only node has' : `${copies.held} of ${copies.voters} nodes have`;
-  return `is safe: ${holders} it on disk.${effect}`;
-}
-
-/** The client's reasons are written for its log. */
-function simplify(reason: string): string {
-  return reason.replace(/ was not the leader, it named (\S+)/, ' was not the leader and sent you to $1');
+  return `${describeCommit(account)}${effect}`;
 }
 
 /** The exact facts of a request: its index, the node that answered, and why it was sent again. */
-export function describeDetails(request: RequestView, timeline: Timeline): string {
-  const count = countLoggings(request, timeline);
-  const logged = count > 1 ? `logged ${count === 2 ? 'twice' : `${count} times`}, applied once; ` : '';
-  return logged + simplify(describeOutcome(request));
+export function describeDetails(situation: Situation, request: RequestView): string {
+  const isWritten = request.outcome?.type === 'committed' && request.operation.type !== 'get';
+  const count = isWritten ? countCommittedEntries(situation, request) : 0;
+  const once = hasBrokenRules(situation) ? '' : ', applied once';
+  const logged = count > 1 ? `logged ${count === 2 ? 'twice' : `${count} times`}${once}; ` : '';
+  return logged + describeOutcome(request);
 }
 
 export function describeOutcome(request: RequestView): string {

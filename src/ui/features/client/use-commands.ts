@@ -6,7 +6,7 @@ import { isSameData } from '../../../timeline/run/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
 import type { Playground } from '../../state/store.ts';
-import { wasOverwritten } from '../../narration/request-entries.ts';
+import { wasOverwritten } from '../../../timeline/account/request.ts';
 import { errorMessage } from '../../../base/errors.ts';
 
 /** The answer to a typed line. */
@@ -116,5 +116,5 @@ function describeLostWrite(answer: Answer | undefined, { view, timeline }: Playg
   if (answer?.command?.type !== 'operation' || answer.tone === 'problem') return undefined;
   const name = nameOf(answer.command.operation);
   const request = view.requests.findLast(({ operation }) => nameOf(operation) === name);
-  return request && wasOverwritten(request, view, timeline) ? `The entry of ${name} was overwritten.` : undefined;
+  return request && wasOverwritten({ view, timeline }, request) ? `The entry of ${name} was overwritten.` : undefined;
 }

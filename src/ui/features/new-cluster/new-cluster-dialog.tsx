@@ -9,7 +9,7 @@ import {
   sessionsToSee,
   snapshotsToSee,
 } from '../../../timeline/run/run.ts';
-import { electionWarning } from '../../../timeline/analysis/diagnosis.ts';
+import { electionWarning } from '../../../timeline/analysis/election-warning.ts';
 import { MAX_BYTES_LIMIT } from '../../../timeline/run/run-schema.ts';
 import { useActions, useControl, usePlayground } from '../../state/hooks.ts';
 import { useReplacingDialog } from '../../state/use-replacing-dialog.ts';

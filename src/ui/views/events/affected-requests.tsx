@@ -15,7 +15,7 @@ import { describeUnsent, estimateAffected } from '../../../timeline/analysis/uns
 import { useActions, usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
-import { wasOverwritten } from '../../narration/request-entries.ts';
+import { wasOverwritten } from '../../../timeline/account/request.ts';
 import { OVERWRITTEN } from '../../narration/request-words.ts';
 import { countOf, durationOf, pluralize, secondsOf } from '../../../base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
@@ -165,7 +165,7 @@ function RequestRow({ request }: { readonly request: AffectedRequest }) {
   // The view has no requests of a load. A search of the timeline for each of them would take too long.
   const isOverwritten = usePlayground(({ view, timeline }) => {
     const own = outcome?.type === 'unknown' ? view.requests.findLast((one) => one.requestId === requestId) : undefined;
-    return own !== undefined && wasOverwritten(own, view, timeline);
+    return own !== undefined && wasOverwritten({ view, timeline }, own);
   });
   const isUnansweredRead = operation.type === 'get' && outcome?.type === 'unknown';
   return (

@@ -1,7 +1,9 @@
 import { Button } from '../../widgets/button.tsx';
 import type { NodeId } from '../../../raft/types.ts';
 import { describeLeaderChange } from '../../../timeline/describe/describe.ts';
-import { diagnose } from '../../../timeline/analysis/diagnosis.ts';
+import type { Origin } from '../../../timeline/events/origin.ts';
+import { situationOf } from '../../narration/narrated.ts';
+import { accountOf, isStandstill } from '../../../timeline/account/account.ts';
 import { describeUnsent } from '../../../timeline/analysis/unsent-requests.ts';
 import { type ActionMark, spanAt } from '../../../timeline/view/outline.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
@@ -100,15 +102,16 @@ export function describeInterruption(timeline: Timeline, { fromUs, transferTo }:
 const MAX_CHECKED_ACTIONS = 4;
 
 /** True if no election could succeed in the middle of the outage, or just before one of its last actions. */
-function lackedQuorum(timeline: Timeline, change: LeaderChange): boolean {
+function lackedQuorum(timeline: Timeline, origin: Origin, change: LeaderChange): boolean {
   const { lostUs, electedUs, committedUs = electedUs, noQuorumUs } = change;
   if (noQuorumUs !== undefined) return true;
   const actions = timeline.outline.actions.filter(({ atUs }) => atUs > lostUs && atUs <= committedUs);
   return [(lostUs + committedUs) / 2, ...actions.slice(-MAX_CHECKED_ACTIONS).map(({ atUs }) => atUs - 1)]
     .map((atUs) => timeline.indexAt(atUs))
-    .some(
-      (index) =>
-        index >= timeline.first && diagnose(timeline.viewAfter(index), timeline.config).problem?.type === 'no-quorum',
+    .filter((index) => index >= timeline.first)
+    .map((index) => timeline.viewAfter(index))
+    .some((view) =>
+      isStandstill(accountOf({ timeline, config: timeline.config, origin, view, nowUs: view.atUs }).problem),
     );
 }
 
@@ -124,10 +127,11 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   const { min, max } = (machines[change.leader]?.timing ?? timeline.config).electionTimeoutMs;
   const waitMs = timeline.config.client.attemptTimeoutMs;
   const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
+  const origin = usePlayground((playground) => situationOf(playground).origin);
   const disruption = findDisruption(timeline, change);
   const lostLease = describeLostLease(timeline, change);
   const short = lostLease === undefined ? undefined : findShortTiming(elected, timeline.config, change.electedUs);
-  const cause = lackedQuorum(timeline, change)
+  const cause = lackedQuorum(timeline, origin, change)
     ? 'For a part of this time there was no quorum. No timeout shortens that part.'
     : isProgram
       ? 'The timeouts in your program decide how long this takes.'

@@ -6,8 +6,9 @@ import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { RequestView } from '../../../timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
-import { findDeletion, findLoggedEntry } from '../../narration/request-entries.ts';
-import { describeDetails, describeProgress, nameBriefly, OVERWRITTEN } from '../../narration/request-words.ts';
+import { accountOfRequest, findEntry, wasOverwritten } from '../../../timeline/account/request.ts';
+import { situationOf } from '../../narration/narrated.ts';
+import { describeDetails, describeProgress, nameBriefly } from '../../narration/request-words.ts';
 import { findLabel, useEmphasis } from '../../state/emphasis.ts';
 import { isStaleRead } from './stale-read.ts';
 import './requests.css';
@@ -15,8 +16,13 @@ import './requests.css';
 const MAX_TITLE_VALUE = 500;
 
 /** How far a request has come at the moment shown. */
-export function progressOf(request: RequestView, { view, timeline, clock, cursor }: Playground): string {
-  return describeProgress(request, view, timeline, !clock.playing && cursor === undefined && clock.file === undefined);
+export function progressOf(request: RequestView, playground: Playground): string {
+  const { clock, cursor } = playground;
+  return describeProgress(
+    situationOf(playground),
+    request,
+    !clock.playing && cursor === undefined && clock.file === undefined,
+  );
 }
 
 interface RequestLineProps {
@@ -31,10 +37,11 @@ export function RequestLine({ request, children }: RequestLineProps) {
   const actions = useActions();
   const store = usePlaygroundStore();
   const progress = usePlayground((playground) => progressOf(request, playground));
-  const details = usePlayground(({ timeline }) => describeDetails(request, timeline));
+  const details = usePlayground((playground) => describeDetails(situationOf(playground), request));
+  const isOverwritten = usePlayground((playground) => wasOverwritten(playground, request));
   const showMoment = (): void => {
-    const { view, timeline } = store.getState();
-    const deletion = findDeletion(request, view, timeline);
+    const { stage } = accountOfRequest(situationOf(store.getState()), request);
+    const deletion = stage.type === 'abandoned' ? stage.deletion : undefined;
     if (deletion === undefined) actions.playback.goTo(endedUs ?? submittedUs);
     else actions.rewind(deletion);
   };
@@ -45,7 +52,7 @@ export function RequestLine({ request, children }: RequestLineProps) {
     details,
     result?.type === 'ok' && operation.type !== 'set' && result.value?.slice(0, MAX_TITLE_VALUE),
     result?.type !== 'ok' && result !== undefined && progress,
-    progress === OVERWRITTEN && 'Its entry was overwritten. The client cannot know that.',
+    isOverwritten && 'Its entry was overwritten. The client cannot know that.',
     'Click to see that moment.',
   ];
   return (
@@ -63,13 +70,12 @@ export function RequestLine({ request, children }: RequestLineProps) {
 
 /** A request in a story, where the steps control the clock. */
 export function PlainRequestLine({ request }: Pick<RequestLineProps, 'request'>) {
-  const hidesCommits = useEmphasis().hide.includes('commits');
-  const progress = usePlayground(({ view, timeline }) => describeProgress(request, view, timeline, false));
+  const progress = usePlayground((playground) => describeProgress(situationOf(playground), request));
   const hasRegions = usePlayground(({ view }) => view.world.regions !== undefined);
   const { submittedUs, endedUs } = request;
   return (
     <li className={`request ${request.outcome?.type ?? 'pending'}`}>
-      <RequestSentence request={request} progress={hidesCommits ? progress.replace(/ to commit$/, '') : progress}>
+      <RequestSentence request={request} progress={progress}>
         {hasRegions && endedUs !== undefined && <b className="request-duration">{durationOf(endedUs - submittedUs)}</b>}
       </RequestSentence>
     </li>
@@ -111,7 +117,7 @@ function findColor(request: RequestView, { view, timeline }: Playground): string
   const { outcome } = request;
   if (classify(request) === 'refused') return 'var(--broken)';
   let term: number | undefined;
-  if (outcome === undefined) term = findLoggedEntry(request, view, timeline)?.term;
+  if (outcome === undefined) term = findEntry({ view, timeline }, request)?.term;
   else if (outcome.type === 'committed' && outcome.via === undefined) {
     term = view.committed.find(({ from, to }) => from <= outcome.index && outcome.index <= to)?.term;
   }

@@ -4,6 +4,7 @@ import type { RequestView } from '../../../timeline/view/view.ts';
 import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import { useScrolledSpan } from '../../widgets/scrolling.ts';
 import { RequestLine } from './request-line.tsx';
+import { situationOf } from '../../narration/narrated.ts';
 import { describeDetails } from '../../narration/request-words.ts';
 import { durationOf } from '../../../base/text.ts';
 
@@ -62,7 +63,7 @@ interface RequestRowProps {
 
 const RequestRow = memo(function RequestRow({ request, nowUs, place, count }: RequestRowProps) {
   const { operation, outcome, submittedUs, endedUs } = request;
-  const details = usePlayground(({ timeline }) => describeDetails(request, timeline));
+  const details = usePlayground((playground) => describeDetails(situationOf(playground), request));
   const latencyUs = endedUs === undefined ? Math.max(0, nowUs - submittedUs) : endedUs - submittedUs;
   // The short name leaves out the options.
   const hasOptions =

@@ -3,6 +3,7 @@ import type { NodeId } from '../../../raft/types.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
+import type { Timeline } from '../../../timeline/timeline.ts';
 import { followedWrites } from '../../narration/followed-writes.ts';
 import type { Scene } from './geometry.ts';
 
@@ -14,7 +15,7 @@ interface Wave {
 }
 
 /** Finds the crashes, the won elections and the commits of followed writes between two views. */
-export function findWaves(before: View, after: View): readonly Wave[] {
+export function findWaves(before: View, after: View, timeline: Timeline): readonly Wave[] {
   if (after.eventCount <= before.eventCount) return [];
   return after.world.nodes.flatMap((id): Wave[] => {
     const [was, is] = [before.nodes[id], after.nodes[id]];
@@ -27,7 +28,7 @@ export function findWaves(before: View, after: View): readonly Wave[] {
     const color = termColor(is.term, after.termHues);
     if (was.role !== 'leader' || was.term !== is.term) return [{ node: id, kind: 'elected', color }];
     if (is.commitIndex === was.commitIndex) return [];
-    const isFollowed = followedWrites(after).some(
+    const isFollowed = followedWrites({ timeline, view: after }).some(
       ({ entry }) => entry !== undefined && entry.index > was.commitIndex && entry.index <= is.commitIndex,
     );
     return isFollowed ? [{ node: id, kind: 'commit', color }] : [];
@@ -45,7 +46,7 @@ export function Moments({ scene }: { readonly scene: Scene }) {
     () =>
       store.subscribe((now, before) => {
         if (now.liveTimeline !== before.liveTimeline) return;
-        const found = findWaves(before.view, now.view).map((wave) => ({
+        const found = findWaves(before.view, now.view, now.timeline).map((wave) => ({
           ...wave,
           key: `${now.view.eventCount} ${wave.node}`,
         }));

@@ -1,13 +1,9 @@
 import { memo } from 'react';
-import { majorityOf } from '../../../base/majority.ts';
-import type { NodeId } from '../../../raft/types.ts';
 import { linkKey } from '../../../timeline/run/links.ts';
-import { obstacleOf, presentConfiguration } from '../../../timeline/view/membership.ts';
-import type { View } from '../../../timeline/view/view.ts';
 import { hasLinkFault } from '../../../timeline/run/world.ts';
 import { usePlayground } from '../../state/hooks.ts';
-import { type Island, lineOf, type Link, linksOf, pathOf, type Scene, SMALL_RADIUS } from './geometry.ts';
-import { titleBox } from './layout.ts';
+import { lineOf, type Link, linksOf, pathOf, type Scene, SMALL_RADIUS } from './geometry.ts';
+import { IslandMark } from './island-mark.tsx';
 import { LinkMarks } from './link-marks.tsx';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { isNodePointed } from '../pointing.ts';
@@ -39,41 +35,6 @@ export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly sce
     </svg>
   );
 });
-
-/** Says whether the running voters among these nodes are a majority; in a joint configuration, of both sets. */
-function describeSide(view: View, side: readonly NodeId[]): { readonly hasMajority: boolean; readonly count: string } {
-  const configuration = presentConfiguration(view);
-  const sets = [configuration.voters, configuration.outgoing].filter((voters) => voters.length > 0);
-  const counts = sets.map((voters) => ({
-    running: voters.filter((id) => side.includes(id) && obstacleOf(view, configuration, id, id) === undefined).length,
-    all: voters.length,
-  }));
-  const short = counts.find(({ running, all }) => running < majorityOf(all));
-  const { running, all } = short ?? counts[0] ?? { running: 0, all: 0 };
-  return { hasMajority: short === undefined && all > 0, count: `${running} of ${all}` };
-}
-
-function IslandMark({ island, isGuided }: { readonly island: Island; readonly isGuided: boolean }) {
-  const { x, y, width, height, nodes } = island;
-  const hasMajority = usePlayground(({ view }) => describeSide(view, nodes).hasMajority);
-  const count = usePlayground(({ view }) => describeSide(view, nodes).count);
-  // With a broken rule a minority may commit all the same.
-  const isSabotaged = usePlayground(({ config }) => (config.sabotages ?? []).length > 0);
-  // A story asks its reader which side can commit.
-  const verdict =
-    isSabotaged || isGuided ? (hasMajority ? 'Majority' : 'Minority') : hasMajority ? 'Can commit' : 'Cannot commit';
-  return (
-    <g className="island" data-majority={hasMajority ? '' : undefined}>
-      <rect x={x} y={y} width={width} height={height} rx={Math.min(24, width / 4, height / 4)} />
-      {titleBox(island) !== undefined && width > 48 && (
-        <text x={x + width / 2} y={y + 24}>
-          <tspan className="island-verdict">{width > 108 ? verdict : count}</tspan>
-          {width > 170 && <tspan dx={8}>{count}</tspan>}
-        </text>
-      )}
-    </g>
-  );
-}
 
 /** With more nodes than this, only the links of leaders are drawn. */
 const MAX_FULLY_LINKED = 7;

@@ -74,7 +74,7 @@ function findWriteOn(id: NodeId, playground: Playground, { hide, labels }: Empha
   const { view, shownUs, playback, clock } = playground;
   const node = view.nodes[id];
   if (node === undefined) return undefined;
-  for (const { request, entry } of followedWrites(view)) {
+  for (const { request, entry } of followedWrites(playground)) {
     if (entry === undefined || termAt(node, entry.index) !== entry.term) continue;
     const isLocked = node.commitIndex >= entry.index;
     const stayUs = Math.max(MIN_LOCKED_US, LOCKED_MS * 1_000 * (playback?.speed ?? clock.speed));

@@ -56,7 +56,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   const node = useThrottledSelector(({ view }) => view.nodes[id], isHurried ? BUSY_INTERVAL_MS : 0, outlook);
   const machine = usePlayground(({ view }) => view.world.machines[id]);
   const membership = usePlayground(({ view }) => membershipNow(view, id));
-  const trouble = usePlayground(({ view }) => (hide.includes('roles') ? undefined : leaderTrouble(view, id)));
+  const trouble = usePlayground((playground) => (hide.includes('roles') ? undefined : leaderTrouble(playground, id)));
   const isJoint = usePlayground(({ view }) => presentConfiguration(view).outgoing.length > 0);
   const isSelected = usePlayground(({ selection }) => selection?.type === 'node' && selection.node === id);
   const hue = usePlayground(({ view }) => termColor(node?.term ?? 0, view.termHues));
@@ -95,7 +95,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       <desc>
         {nodeLabel(node, machine, membership, hide) +
           (votes.length === 0 ? '' : `, ${describeTallies(votes, unit)}`) +
-          (trouble === undefined || hide.includes('commits') ? '' : ', cannot commit')}
+          (trouble === undefined || hide.includes('commits') ? '' : ', cannot commit new writes')}
       </desc>
       <circle className="node-halo" r={radius + (isLarge ? 12 : 7)} />
       {isLarge && !hide.includes('timers') && role !== 'leader' && status !== 'down' && (

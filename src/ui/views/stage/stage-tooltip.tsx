@@ -9,6 +9,7 @@ import type { Target } from './geometry.ts';
 import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
 import { findMajorityRule, membershipNow, nodeLabel } from '../../narration/node-status.ts';
+import { describeChance } from '../../narration/side-words.ts';
 import { nameMessage } from './pointed-messages.ts';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 
@@ -81,14 +82,15 @@ function explainPlainly(target: NonNullable<Target>, view: View, { hide, labels 
 }
 
 /** Returns a title and sentences, or nothing if the target no longer exists. */
-function explain(target: NonNullable<Target>, { view, shownUs, config }: Playground): readonly string[] {
+function explain(target: NonNullable<Target>, playground: Playground): readonly string[] {
+  const { view, shownUs, config } = playground;
   switch (target.type) {
     case 'node': {
       const node = view.nodes[target.node];
       if (node === undefined) return [];
       const machine = view.world.machines[node.id];
       const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view), findMajorityRule(config));
-      return [node.id, ...facts, ...diskSpeedFacts(node.id, view.world)];
+      return [node.id, ...facts, ...describeChance(playground, node.id), ...diskSpeedFacts(node.id, view.world)];
     }
     case 'message': {
       const found = view.messages.get(target.messageId);

@@ -3,28 +3,22 @@ import { useState } from 'react';
 import { isSimulated } from '../../../cluster/cluster-control.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
-import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
-import { captionOf, type CaptionText } from '../../narration/caption.ts';
+import { captionOf } from '../../narration/caption.ts';
+import type { CaptionText } from '../../narration/news.ts';
 import { headlineOf } from '../../narration/headline.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
+import { selectTurn, WORD_INTERVAL_MS } from './word-pace.ts';
 
 const Why = lazyPart('The explanation', async () => (await import('./why.tsx')).Why);
-
-/** The least time between two texts, in real milliseconds, so that a fast cluster does not flicker. */
-const INTERVAL_MS = 200;
-
-/** A change of this is worth new words at once. */
-const selectTurn = ({ view, cursor, playback }: Playground): unknown =>
-  playback?.isPlaying === false ? cursor : view.leadership.state;
 
 /** The state of the cluster. */
 export function Headline() {
   const { hide } = useEmphasis();
   const [title, detail, isBroken] = useThrottledSelector(
     (playground) => Object.values(headlineOf(playground, hide)).join('\n'),
-    INTERVAL_MS,
+    WORD_INTERVAL_MS,
     selectTurn,
   ).split('\n');
   const isPast = usePlayground(
@@ -44,7 +38,7 @@ export function Headline() {
 /** The latest news. "Why?" keeps the explanation of the moment of its click, while the cluster goes on. */
 export function Caption() {
   const store = usePlaygroundStore();
-  const text = useThrottledSelector((playground) => captionOf(playground).text, INTERVAL_MS, selectTurn);
+  const text = useThrottledSelector((playground) => captionOf(playground).text, WORD_INTERVAL_MS, selectTurn);
   const [asked, setAsked] = useState<CaptionText>();
   return (
     <Popover.Root

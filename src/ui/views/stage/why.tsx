@@ -2,7 +2,7 @@ import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { LeaderChangeCost, stretchOf } from '../events/leader-change.tsx';
-import type { CaptionText } from '../../narration/caption.ts';
+import type { CaptionText } from '../../narration/news.ts';
 import { writeLineFor } from './use-node-keys.ts';
 
 interface WhyProps {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { timingWarning } from '../../../src/timeline/analysis/timing-warnings.ts';
 import { describeForceRisk } from '../../../src/timeline/describe/describe-membership.ts';
-import { electionWarning } from '../../../src/timeline/analysis/diagnosis.ts';
+import { electionWarning } from '../../../src/timeline/analysis/election-warning.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 
 // The scenarios in test/scenarios show what the page advises when a cluster is stuck.

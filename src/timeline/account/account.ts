@@ -1,0 +1,96 @@
+import type { Tallies } from '../../base/tally.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { findOldMessages, type OldMessages } from '../analysis/old-messages.ts';
+import { findShortTiming, type ShortTiming } from '../analysis/short-timing.ts';
+import { findSnapshotLoop, type SnapshotLoop } from '../analysis/snapshot-loop.ts';
+import { sidesOf } from '../run/links.ts';
+import { presentConfiguration } from '../view/membership.ts';
+import type { View } from '../view/view.ts';
+import { findLeaders, type Leader } from './leaders.ts';
+import { runningAmong } from './network.ts';
+import { type Blockage, judgeProgress, type Progress } from './progress.ts';
+import { findQuorumLoss, type QuorumLoss } from './quorum-loss.ts';
+import { tally } from './quorum.ts';
+import type { Situation } from './situation.ts';
+import { findUnrest, type Unrest } from './unrest.ts';
+import { findViolation, type Violation } from './violation.ts';
+
+/**
+ * The state of a cluster at one moment, as data. The words of the screen and of exports only express it. `chanceOf`, `findRemedy` and
+ * `accountOfRequest` give the parts that are needed less often.
+ */
+export interface Account {
+  /** It outranks everything else, because the other parts assume that Raft is safe. */
+  readonly violation: Violation | undefined;
+  readonly leaders: readonly Leader[];
+  readonly sides: readonly Side[];
+  /** Undefined if the cluster works, if an ordinary election will repair it, or if the cause is unknown. */
+  readonly problem: Problem | undefined;
+}
+
+/** Nodes that exchange no message with the others. */
+export interface Side {
+  readonly nodes: readonly NodeId[];
+  /** Its running voters. */
+  readonly voters: Tallies;
+  readonly progress: Progress;
+}
+
+export type Problem =
+  | ({ readonly type: 'no-quorum' } & QuorumLoss)
+  | Exclude<Blockage, { readonly type: 'no-majority' }>
+  | ShortTiming
+  | OldMessages
+  | SnapshotLoop
+  | Unrest;
+
+export function accountOf(situation: Situation): Account {
+  const violation = findViolation(situation);
+  const leaders = findLeaders(situation);
+  const sides = judgeSides(situation);
+  return { violation, leaders, sides, problem: findProblem(situation, leaders, sides) };
+}
+
+const knownSides = new WeakMap<View, readonly Side[]>();
+
+/** Nothing happens between two events, so the sides are judged once for each view. */
+export function judgeSides(situation: Situation): readonly Side[] {
+  const { view } = situation;
+  const sides =
+    knownSides.get(view) ?? sidesOf(view.world).map((nodes) => judgeSide({ ...situation, nowUs: view.atUs }, nodes));
+  knownSides.set(view, sides);
+  return sides;
+}
+
+function judgeSide(situation: Situation, nodes: readonly NodeId[]): Side {
+  const { view } = situation;
+  const running = new Set(runningAmong(view, nodes).map(({ id }) => id));
+  const voters = tally(situation, presentConfiguration(view), (id) => running.has(id));
+  return { nodes, voters, progress: judgeProgress(situation, nodes) };
+}
+
+/** Returns true if the problem stops all new writes until a person acts. */
+export function isStandstill(problem: Problem | undefined): boolean {
+  return problem?.type === 'no-quorum' || problem?.type === 'logs-behind' || problem?.type === 'blocking-leader';
+}
+
+function findProblem(situation: Situation, leaders: readonly Leader[], sides: readonly Side[]): Problem | undefined {
+  const { view, config, nowUs, measured, origin } = situation;
+  if (presentConfiguration(view).voters.length === 0) return undefined;
+  const working = leaders.find(({ state }) => state === 'working');
+  // The other problems follow from the settings and the rules of our own nodes.
+  if (origin === 'program') return working === undefined ? findLostQuorum(situation) : undefined;
+  const causes = sides.map(({ progress }) => (progress.type === 'cannot' ? progress.cause : undefined));
+  if (causes.every((cause) => cause !== undefined)) {
+    return causes.find((cause) => cause.type !== 'no-majority') ?? findLostQuorum(situation);
+  }
+  const trouble = findShortTiming(view, config, nowUs, measured) ?? findUnrest(situation);
+  if (trouble !== undefined) return trouble;
+  const leader = working && view.nodes[working.id];
+  return leader === undefined ? findOldMessages(view) : findSnapshotLoop(view, leader);
+}
+
+function findLostQuorum(situation: Situation): Problem | undefined {
+  const loss = findQuorumLoss(situation);
+  return loss && { type: 'no-quorum', ...loss };
+}

@@ -1,0 +1,39 @@
+import type { Tallies } from '../../base/tally.ts';
+import type { LogPlace } from '../../raft/types.ts';
+import { presentConfiguration } from '../view/membership.ts';
+import { type NodeView, termAt, type View } from '../view/view.ts';
+import { tally } from './quorum.ts';
+import type { Situation } from './situation.ts';
+
+/**
+ * Counts the voters that have an entry on an intact disk, whether they run or not. The voters are those that the leader of the
+ * entry's term knows while the entry waits for its commit, and otherwise the present ones.
+ */
+export function countCopies(situation: Pick<Situation, 'view' | 'config'>, entry: LogPlace): Tallies {
+  const { view } = situation;
+  const leader = Object.values(view.nodes).find(({ role, term }) => role === 'leader' && term === entry.term);
+  const configuration =
+    leader !== undefined && !isCommitted(view, entry) ? leader.configuration : presentConfiguration(view);
+  return tally(situation, configuration, (id) => {
+    const node = view.nodes[id];
+    const isIntact = view.world.machines[id]?.damage.every(({ type }) => type === 'torn-write') !== false;
+    return node !== undefined && isIntact && hasOnDisk(view, node, entry);
+  });
+}
+
+/** Returns true if some node has committed the entry. */
+export function isCommitted({ committed }: View, { index, term }: LogPlace): boolean {
+  return committed.some((span) => span.term === term && span.from <= index && index <= span.to);
+}
+
+/** Returns true if another entry was committed at its index. */
+export function isReplaced({ committed }: View, { index, term }: LogPlace): boolean {
+  return committed.some((span) => span.term !== term && span.from <= index && index <= span.to);
+}
+
+function hasOnDisk(view: View, node: NodeView, entry: LogPlace): boolean {
+  const { index, term } = entry;
+  if (index >= node.base.index) return index <= node.durableIndex && termAt(node, index) === term;
+  // A snapshot contains only committed entries. One that was just received is not on the disk yet.
+  return index <= Math.max(node.durableIndex, node.disk.base.index) && !isReplaced(view, entry);
+}

@@ -1,0 +1,66 @@
+import { isVoter, type LogPlace, type NodeId } from '../../raft/types.ts';
+import { entryAt, lastIndexOf, type NodeView, tellsLog } from '../view/view.ts';
+import { canTalk, isRunning, runningAmong } from './network.ts';
+import { formQuorum } from './quorum.ts';
+import { rulesIn, type Situation } from './situation.ts';
+
+/** The result of an election that a node would start now, if no voter preferred another candidate or its leader. */
+export type Chance =
+  /** `votes` names all voters that would grant their vote, the node included. */
+  | { readonly type: 'can-win'; readonly votes: readonly NodeId[] }
+  /** It reaches a majority, but the logs of `ahead` are more up to date (§5.4.1). */
+  | { readonly type: 'log-behind'; readonly ahead: readonly NodeId[] }
+  | { readonly type: 'no-majority' }
+  /** It does not run, or has no right to campaign. */
+  | { readonly type: 'no-candidate' }
+  | { readonly type: 'unknown' };
+
+export function chanceOf(situation: Situation, id: NodeId): Chance {
+  const { view, origin } = situation;
+  const node = view.nodes[id];
+  if (node === undefined || !isRunning(view, node) || !canCampaign(situation, node)) return { type: 'no-candidate' };
+  const { configuration } = node;
+  const reached = runningAmong(view, view.world.nodes).filter((other) => canTalk(view.world, id, other.id));
+  if (!formQuorum(situation, configuration, reached)) return { type: 'no-majority' };
+  if (origin === 'program' || !reached.every(tellsLog)) return { type: 'unknown' };
+  const voters = reached.filter((other) => votesIn(situation, node, other));
+  const granting = voters.filter((voter) => isUpToDate(situation, node, voter));
+  return formQuorum(situation, configuration, granting)
+    ? { type: 'can-win', votes: granting.map((voter) => voter.id) }
+    : { type: 'log-behind', ahead: voters.filter((voter) => !granting.includes(voter)).map((voter) => voter.id) };
+}
+
+/** Returns true if the configuration of `candidate` counts the vote of `voter`. */
+function votesIn(situation: Situation, { configuration }: NodeView, { id, diskId }: NodeView): boolean {
+  return isVoter(configuration, id) && rulesIn(situation).isDiskOfMember(configuration.disks?.[id], diskId);
+}
+
+/** A removed voter still campaigns until its removal is committed (thesis §4.2.2). */
+export function canCampaign(situation: Situation, node: NodeView): boolean {
+  return !node.isRemoved && (votesIn(situation, node, node) || mayCampaignAsRemoved(situation, node));
+}
+
+function mayCampaignAsRemoved(situation: Situation, node: NodeView): boolean {
+  let hasSeenLatest = false;
+  for (let index = lastIndexOf(node); index > node.base.index; index -= 1) {
+    if (!hasSeenLatest && index <= node.commitIndex) return false;
+    const entry = entryAt(node, index);
+    if (entry?.type !== 'configuration') continue;
+    if (hasSeenLatest) return votesIn(situation, { ...node, configuration: entry.configuration }, node);
+    hasSeenLatest = true;
+  }
+  // The configuration before it is the first one, or in the snapshot.
+  const isFirstVoter =
+    situation.view.world.nodes.indexOf(node.id) < situation.config.nodes && node.diskId === undefined;
+  return hasSeenLatest && (isFirstVoter || node.base.index > 0);
+}
+
+export function endOfLog({ base, log }: NodeView): LogPlace {
+  return log.last() ?? base;
+}
+
+/** Returns true if `voter` accepts the log of `candidate` (§5.4.1). */
+export function isUpToDate(situation: Situation, candidate: NodeView, voter: NodeView): boolean {
+  const [own, other] = [endOfLog(candidate), endOfLog(voter)];
+  return rulesIn(situation).isUpToDate(own.term, own.index, other.term, other.index);
+}

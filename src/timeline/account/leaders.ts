@@ -1,0 +1,46 @@
+import type { NodeId } from '../../raft/types.ts';
+import { nodesOf } from '../view/selectors.ts';
+import type { NodeView } from '../view/view.ts';
+import { canTalk, runningAmong } from './network.ts';
+import { formQuorum } from './quorum.ts';
+import type { Situation } from './situation.ts';
+
+/** A node that believes that it leads. */
+export interface Leader {
+  readonly id: NodeId;
+  readonly term: number;
+  /**
+   * `working`: a quorum accepts its entries. `old`: another node was elected in a later term. `stuck`: it reaches no quorum.
+   * `outvoted`: it reaches one, but too many of those nodes are in a later term.
+   */
+  readonly state: 'working' | 'old' | 'stuck' | 'outvoted' | 'paused';
+}
+
+type Facts = Pick<Situation, 'view' | 'config'>;
+
+/** Returns all leaders, the one of the highest term first. */
+export function findLeaders(situation: Facts): readonly Leader[] {
+  return nodesOf(situation.view)
+    .flatMap(({ id }) => findLeader(situation, id) ?? [])
+    .sort((one, other) => other.term - one.term);
+}
+
+/** Undefined if that node does not lead. */
+export function findLeader(situation: Facts, id: NodeId): Leader | undefined {
+  const node = situation.view.nodes[id];
+  if (node?.role !== 'leader' || node.halted !== undefined) return undefined;
+  return { id, term: node.term, state: judgeLeader(situation, node) };
+}
+
+function judgeLeader(situation: Facts, { id, term, configuration }: NodeView): Leader['state'] {
+  const { view } = situation;
+  const isOld = (view.leaderChanges.at(-1)?.term ?? 0) > term;
+  if (view.world.machines[id]?.status !== 'up') return isOld ? 'old' : 'paused';
+  // A trace need not say who the voters are.
+  if (configuration.voters.length === 0) return isOld ? 'old' : 'working';
+  const reached = runningAmong(view, view.world.nodes).filter((node) => canTalk(view.world, id, node.id));
+  const following = reached.filter((node) => node.term <= term);
+  if (formQuorum(situation, configuration, following)) return 'working';
+  if (isOld) return 'old';
+  return formQuorum(situation, configuration, reached) ? 'outvoted' : 'stuck';
+}

@@ -1,0 +1,284 @@
+import { type Configuration, isJoint, type NodeId } from '../../raft/types.ts';
+import { isSameData } from '../run/world.ts';
+import { presentConfiguration } from '../view/membership.ts';
+import type { MessageView, NodeView } from '../view/view.ts';
+import { canCampaign, chanceOf, isUpToDate } from './elections.ts';
+import { canPass, canTalk, type Connection, runningAmong } from './network.ts';
+import { formQuorum } from './quorum.ts';
+import { predictReign } from './reign.ts';
+import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
+import { canSettleElections, connectPromptly, timesOf } from './timing.ts';
+
+/**
+ * Whether a group of nodes commits a write that is sent from now on, if no new fault happens. `can` means within 50 election
+ * timeouts. Elections are random, so that is very likely, not certain. `cannot` means never.
+ */
+export type Progress =
+  /** `leader` is undefined if an election must come first. */
+  | { readonly type: 'can'; readonly leader: NodeId | undefined }
+  | { readonly type: 'cannot'; readonly cause: Blockage }
+  | { readonly type: 'unknown' };
+
+export type Blockage =
+  | { readonly type: 'no-majority' }
+  /** Only `candidates` reach a majority, and its logs are more up to date than theirs (§5.4.1). */
+  | { readonly type: 'logs-behind'; readonly candidates: readonly NodeId[] }
+  /** The leader reaches no majority, but `followers` still hear it, and no majority is left without them. */
+  | { readonly type: 'blocking-leader'; readonly leader: NodeId; readonly followers: readonly NodeId[] };
+
+const unknown: Progress = { type: 'unknown' };
+/** The longest that a message may still be under way, in election timeouts. */
+const MAX_WAIT = 25;
+
+/** Judges nodes that exchange no messages with the others. */
+export function judgeProgress(situation: Situation, side: readonly NodeId[]): Progress {
+  // Another author's program can do anything.
+  if (situation.origin === 'program') return unknown;
+  const progress = judgeByRaft(situation, side);
+  const isPredictable = situation.origin === 'simulator' && !hasBrokenRules(situation) && !hasLyingDisk(situation);
+  const isPlain =
+    progress.type === 'can'
+      ? progress.leader !== undefined
+      : progress.type === 'cannot' && progress.cause.type === 'no-majority';
+  return isPredictable || isPlain ? progress : unknown;
+}
+
+/** Judges as if all nodes followed Raft, and all faults were known. */
+export function judgeByRaft(situation: Situation, side: readonly NodeId[]): Progress {
+  const { view } = situation;
+  const nodes = runningAmong(view, side);
+  const configurations = listConfigurations(situation, side);
+  const isConnected = ({ id }: NodeView): boolean => {
+    const reached = nodes.filter((other) => canTalk(view.world, id, other.id));
+    return configurations.some((configuration) => formQuorum(situation, configuration, reached));
+  };
+  if (presentConfiguration(view).voters.length === 0) return unknown;
+  if (!nodes.some(isConnected)) return { type: 'cannot', cause: { type: 'no-majority' } };
+  const group: Group = { situation, nodes, configurations, isPrompt: connectPromptly(situation, nodes) };
+  const can = findWay(group);
+  if (can !== undefined) return can;
+  const cause = findBlockage(group, nodes.filter(isConnected));
+  return cause === undefined ? unknown : { type: 'cannot', cause };
+}
+
+/** The running nodes of a side. */
+interface Group {
+  readonly situation: Situation;
+  readonly nodes: readonly NodeView[];
+  /** Those that the nodes hold, and those that a leader changes to by itself. */
+  readonly configurations: readonly Configuration[];
+  readonly isPrompt: Connection;
+}
+
+function listConfigurations({ view }: Situation, side: readonly NodeId[]): readonly Configuration[] {
+  const all: Configuration[] = [];
+  for (const id of side) {
+    const held = view.nodes[id]?.configuration;
+    if (held === undefined || held.voters.length === 0 || all.some((known) => isSameData(known, held))) continue;
+    all.push(held, ...listSuccessors(held));
+  }
+  return all;
+}
+
+/** A leader leaves a joint configuration and promotes learners without being asked. */
+function listSuccessors(configuration: Configuration): readonly Configuration[] {
+  const { voters, autoLeave, joining = [] } = configuration;
+  const promoted = joining.map((_, count) => [...voters, ...joining.slice(0, count + 1)]);
+  const alone = joining.slice(1).map((id) => [...voters, id]);
+  return [...(isJoint(configuration) && autoLeave ? [voters] : []), ...promoted, ...alone].map((next) => ({
+    ...configuration,
+    voters: next,
+    outgoing: [],
+    joining: [],
+  }));
+}
+
+/** Returns true if the node and those that answer it in time are a quorum, now and after the changes that follow by themselves. */
+function hasPromptQuorum({ situation, isPrompt }: Group, node: NodeView, among: readonly NodeView[]): boolean {
+  const answering = among.filter(({ id }) => isPrompt(node.id, id));
+  const { configuration } = node;
+  const next = isJoint(configuration) ? listSuccessors(configuration) : [];
+  return [configuration, ...next].every((one) => formQuorum(situation, one, answering));
+}
+
+/** Returns true if the node steps down once its configuration is committed (thesis §4.2.2). */
+function isLeaving({ id, configuration }: NodeView): boolean {
+  return !configuration.voters.includes(id) && (!isJoint(configuration) || configuration.autoLeave);
+}
+
+/** Finds a leader that stays, or proves that the elections end with one. */
+function findWay(group: Group): Progress | undefined {
+  const { situation, nodes } = group;
+  if (hasLateMessages(situation, nodes)) return undefined;
+  const leaders = nodes.filter(({ role }) => role === 'leader');
+  const held = new Set<NodeView>();
+  let working: NodeView | undefined;
+  for (const leader of leaders) {
+    const reign = predictReign(situation, leader, nodes);
+    const following = nodes.filter(({ term }) => term <= leader.term);
+    if (hasPromptQuorum(group, leader, following)) {
+      working = leader;
+      const stays =
+        !reign.isDeposed && !isLeaving(leader) && hasPromptQuorum(group, leader, [leader, ...reign.followers]);
+      if (stays && (reign.followers.length === nodes.length - 1 || !mayLoseTo(group, leader, reign.followers))) {
+        return { type: 'can', leader: leader.id };
+      }
+    } else if (!reign.isDeposed && !stepsDown(group, leader)) {
+      for (const node of [leader, ...reign.followers]) held.add(node);
+    }
+  }
+  const free = nodes.filter((node) => !held.has(node));
+  if (!canSettleElections(situation, free) || !hasWinner(group, free, leaders)) return undefined;
+  return { type: 'can', leader: working?.id };
+}
+
+/** Returns true if a node that does not follow the leader can be elected, and then fails to commit. */
+function mayLoseTo(group: Group, leader: NodeView, followers: readonly NodeView[]): boolean {
+  const { situation, nodes } = group;
+  return nodes.some(
+    (node) =>
+      node !== leader &&
+      !followers.includes(node) &&
+      chanceOf(situation, node.id).type === 'can-win' &&
+      !hasPromptQuorum(group, node, nodes),
+  );
+}
+
+/** With check quorum or leases, a leader that reaches no quorum steps down. */
+function stepsDown({ situation, nodes }: Group, leader: NodeView): boolean {
+  const { config, view } = situation;
+  const reached = nodes.filter(({ id }) => canTalk(view.world, leader.id, id));
+  return (
+    (config.checkQuorum === true || config.leases !== undefined) &&
+    !formQuorum(situation, leader.configuration, reached)
+  );
+}
+
+/**
+ * Returns true if one of the nodes wins an election, whatever the present leaders still write to the logs. That holds for a set in
+ * which each node has a quorum, because its most up-to-date node gets all their votes. It also holds for a node whose voters can
+ * get no entries that it lacks.
+ */
+function hasWinner(group: Group, nodes: readonly NodeView[], leaders: readonly NodeView[]): boolean {
+  const { situation } = group;
+  const candidates = nodes.filter((node) => canCampaign(situation, node) && !isLeaving(node));
+  let core = candidates;
+  for (let size = Infinity; core.length < size;) {
+    size = core.length;
+    const among = core;
+    core = among.filter((node) => hasPromptQuorum(group, node, among));
+  }
+  if (core.length > 0 && core.every((node) => isSameData(node.configuration, core[0]?.configuration))) {
+    return canOutlastRivals(group, core);
+  }
+  const winners = candidates.filter((node) => {
+    const rivals = leaders.filter((leader) => leader !== node);
+    const voters = nodes.filter(
+      (voter) =>
+        isUpToDate(situation, node, voter) &&
+        (voter === node || !rivals.some((leader) => canWriteTo(situation, leader, voter))),
+    );
+    return hasPromptQuorum(group, node, voters);
+  });
+  return winners.length > 0 && canOutlastRivals(group, winners);
+}
+
+function canWriteTo({ view }: Situation, leader: NodeView, node: NodeView): boolean {
+  return node.term <= leader.term && canPass(view.world, leader.id, node.id);
+}
+
+/**
+ * Without pre-vote, a node that cannot win still raises its term at each timeout, and so deposes leaders (thesis §4.2.3). A write
+ * then has to fit between two such timeouts.
+ */
+function canOutlastRivals({ situation, nodes }: Group, winners: readonly NodeView[]): boolean {
+  const { config, view } = situation;
+  if (config.preVote === true) return true;
+  const deaf = nodes.filter(
+    (node) =>
+      canCampaign(situation, node) &&
+      nodes.some((other) => other !== node && canPass(view.world, node.id, other.id)) &&
+      !winners.some(({ id }) => canPass(view.world, id, node.id)),
+  );
+  return deaf.length === 0;
+}
+
+/** A message that is due after many timeouts holds up an ordered link, and shows that the past is not over. */
+function hasLateMessages(situation: Situation, nodes: readonly NodeView[]): boolean {
+  const [first] = nodes;
+  const limitUs = situation.nowUs + MAX_WAIT * timesOf(situation, first?.id ?? '').maxMs * 1_000;
+  return situation.view.messages.some(({ delivery, dueUs }) => delivery === 'sent' && dueUs > limitUs);
+}
+
+/** Proves that no leader with a quorum can come. `connected` are the nodes that reach a quorum of some configuration. */
+function findBlockage(group: Group, connected: readonly NodeView[]): Blockage | undefined {
+  const { situation, nodes, configurations } = group;
+  const { view, config } = situation;
+  if (configurations.length > 1) return undefined;
+  const leaders = nodes.filter(({ role }) => role === 'leader');
+  if (leaders.some((leader) => connected.includes(leader)) || mayGetOldVotes(situation, nodes)) return undefined;
+  const candidates = connected.filter((node) => canCampaign(situation, node));
+  const areLogsFixed =
+    !leaders.some((leader) => nodes.some((node) => node !== leader && canWriteTo(situation, leader, node))) &&
+    !hasMessage(situation, nodes, ({ type }) => type === 'append-entries' || type === 'install-snapshot');
+  if (areLogsFixed && candidates.every(({ id }) => chanceOf(situation, id).type === 'log-behind')) {
+    return candidates.length === 0
+      ? { type: 'no-majority' }
+      : { type: 'logs-behind', candidates: candidates.map(({ id }) => id) };
+  }
+  const [leader] = leaders;
+  if (leader === undefined || leaders.length > 1 || config.checkQuorum === true || config.leases !== undefined)
+    return undefined;
+  const { followers, isCertain } = predictReign(situation, leader, nodes);
+  if (!isCertain || followers.length === 0 || leader.transferTo !== undefined) return undefined;
+  const isNews = (message: MessageView['message']): boolean =>
+    message.type === 'timeout-now' ||
+    (message.type !== 'pre-vote' && 'term' in message && (message.term ?? 0) > leader.term);
+  if (hasMessage(situation, [leader, ...followers], isNews)) return undefined;
+  const free = nodes.filter((node) => !followers.includes(node));
+  const canElect = candidates.some(
+    (node) =>
+      free.includes(node) &&
+      formQuorum(
+        situation,
+        node.configuration,
+        free.filter(({ id }) => canTalk(view.world, node.id, id)),
+      ),
+  );
+  return canElect
+    ? undefined
+    : { type: 'blocking-leader', leader: leader.id, followers: followers.map(({ id }) => id) };
+}
+
+/** Returns true if a candidate can still win with votes that it got before a link or a log changed. */
+function mayGetOldVotes(situation: Situation, nodes: readonly NodeView[]): boolean {
+  const { view } = situation;
+  return nodes.some((node) => {
+    if (node.role !== 'candidate' && node.role !== 'pre-candidate') return false;
+    const voters = Object.values(view.nodes).filter(
+      (voter) =>
+        node.votes[voter.id] === true ||
+        (voter.term === node.term && voter.votedFor === node.id && node.role === 'candidate') ||
+        (nodes.includes(voter) &&
+          canPass(view.world, voter.id, node.id) &&
+          isUpToDate(situation, node, voter) &&
+          canPass(view.world, node.id, voter.id)),
+    );
+    const isLucky = voters.some(
+      (voter) =>
+        !canTalk(view.world, node.id, voter.id) || !nodes.includes(voter) || !isUpToDate(situation, node, voter),
+    );
+    return isLucky && formQuorum(situation, node.configuration, voters);
+  });
+}
+
+/** Returns true if such a message is on its way to one of the nodes, or waits there. */
+function hasMessage(
+  { view }: Situation,
+  nodes: readonly NodeView[],
+  matches: (message: MessageView['message']) => boolean,
+): boolean {
+  return view.messages.some(
+    ({ delivery, to, message }) => delivery === 'sent' && matches(message) && nodes.some(({ id }) => id === to),
+  );
+}

@@ -1,0 +1,33 @@
+import { isByMachine } from '../run/action.ts';
+import { type ActionMark, firstWhere } from '../view/outline.ts';
+import type { Situation } from './situation.ts';
+
+type Facts = Pick<Situation, 'timeline' | 'view'>;
+
+/** The number of actions up to the moment, apart from requests. */
+function countActions({ timeline, view }: Facts): number {
+  const { actions } = timeline.outline;
+  return firstWhere(actions.length, (place) => (actions[place]?.index ?? 0) >= view.eventCount);
+}
+
+export function findLastAction(situation: Facts): ActionMark | undefined {
+  return situation.timeline.outline.actions[countActions(situation) - 1];
+}
+
+/** Returns the moment of a reload of the page, if nothing else was done to the cluster since. */
+export function findReload(situation: Facts): number | undefined {
+  const last = findLastAction(situation);
+  return last?.action.type === 'power-return' && isReloadAt(situation, last.atUs) ? last.atUs : undefined;
+}
+
+/** A reload takes the power from the clients too, and it returns at the same moment. No fault of a person or the fuzzer does that. */
+export function isReloadAt({ timeline }: Pick<Facts, 'timeline'>, atUs: number): boolean {
+  const { actions } = timeline.outline;
+  const from = firstWhere(actions.length, (place) => (actions[place]?.atUs ?? 0) >= atUs);
+  const to = firstWhere(actions.length, (place) => (actions[place]?.atUs ?? 0) > atUs);
+  const automatic = actions.slice(from, to).flatMap(({ action }) => (isByMachine(action) ? [action] : []));
+  return (
+    automatic.some((action) => action.type === 'power-failure' && action.clients) &&
+    automatic.some(({ type }) => type === 'power-return')
+  );
+}

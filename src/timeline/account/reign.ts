@@ -1,0 +1,64 @@
+import type { NodeId } from '../../raft/types.ts';
+import type { NodeView } from '../view/view.ts';
+import { canCampaign } from './elections.ts';
+import { canPass } from './network.ts';
+import type { Situation } from './situation.ts';
+import { hearsInTime, isFit, isSteady, roundTripMs, timesOf } from './timing.ts';
+
+/** The nodes whose election timers a leader keeps restarting. */
+export interface Reign {
+  /** Without the leader. Empty if it will learn of a later term, and step down. */
+  readonly followers: readonly NodeView[];
+  readonly isDeposed: boolean;
+  /** False if a lost or late heartbeat can still free a follower. */
+  readonly isCertain: boolean;
+}
+
+/**
+ * Finds out whom a leader keeps, if it does not step down by itself. A node that does not hear it campaigns again and again. Without
+ * pre-vote, its growing term reaches others, which then campaign too, until it reaches the leader. `nodes` are the running nodes.
+ */
+export function predictReign(situation: Situation, leader: NodeView, nodes: readonly NodeView[]): Reign {
+  const { view, config } = situation;
+  const passes = (from: NodeView, to: NodeView): boolean => canPass(view.world, from.id, to.id);
+  const others = nodes.filter((node) => node !== leader);
+  const isSentTo = ({ id }: NodeView): boolean => isMember(leader, id);
+  const followers = new Set(
+    others.filter((node) => isSentTo(node) && passes(leader, node) && node.term <= leader.term),
+  );
+  const free = others.filter((node) => !followers.has(node));
+  const deposed = { followers: [], isDeposed: true, isCertain: true };
+  // The loop also visits the nodes that it adds.
+  for (const node of free) {
+    const isRising = config.preVote !== true && canCampaign(situation, node);
+    if (!isRising && node.term <= leader.term) continue;
+    const rejectsHeartbeats = isSentTo(node) && passes(leader, node) && passes(node, leader);
+    if (rejectsHeartbeats) return deposed;
+    if (!isRising) continue;
+    if (passes(node, leader) && isMember(node, leader.id)) return deposed;
+    if (config.leaderStickiness === true) continue;
+    for (const follower of followers) {
+      if (!passes(node, follower) || !isMember(node, follower.id)) continue;
+      followers.delete(follower);
+      free.push(follower);
+    }
+  }
+  const isCertain = isFit(situation, leader) && [...followers].every((node) => isHeld(situation, leader, node));
+  return { followers: [...followers], isDeposed: false, isCertain };
+}
+
+function isMember({ configuration: { voters, outgoing, learners } }: NodeView, id: NodeId): boolean {
+  return voters.includes(id) || outgoing.includes(id) || learners.includes(id);
+}
+
+/** Returns true if the next heartbeat and all later ones arrive before the timer of the follower runs out. */
+function isHeld(situation: Situation, leader: NodeView, follower: NodeView): boolean {
+  const nextMs = timesOf(situation, leader.id).heartbeatMs + roundTripMs(situation, leader.id, follower.id);
+  return (
+    follower.leader === leader.id &&
+    follower.deadlineUs > situation.nowUs + nextMs * 1_000 &&
+    isFit(situation, follower) &&
+    isSteady(situation, leader.id, follower.id, 0) &&
+    hearsInTime(situation, leader.id, follower.id)
+  );
+}

@@ -1,0 +1,86 @@
+import { isVoter, type NodeId } from '../../raft/types.ts';
+import type { Action } from '../run/action.ts';
+import { linksAmong, sidesOf } from '../run/links.ts';
+import { changeWorld, losesAll, type Machine } from '../run/world.ts';
+import { presentConfiguration } from '../view/membership.ts';
+import { judgeByRaft } from './progress.ts';
+import type { Situation } from './situation.ts';
+
+/** The steps after which the cluster commits again. All of them are needed. */
+export interface Remedy {
+  readonly healsCuts: boolean;
+  /** Some links lose every message. */
+  readonly endsLoss: boolean;
+  /** Any `count` of these nodes must be revived or resumed. */
+  readonly nodes: readonly NodeId[];
+  readonly count: number;
+}
+
+/** Finds a small remedy by trying it on the facts. Undefined if none is sure to help. */
+export function findRemedy(situation: Situation): Remedy | undefined {
+  const { view } = situation;
+  const { world } = view;
+  const configuration = presentConfiguration(view);
+  const stopped = world.nodes.filter((id) => canReturn(id, world.machines[id]));
+  const voters = stopped.filter((id) => isVoter(configuration, id));
+  const hasCuts = world.cuts.size > 0;
+  const hasLoss = linksAmong(world.nodes).some(({ from, to }) => losesAll(world, from, to));
+  const repairs = [
+    { healsCuts: false, endsLoss: false },
+    { healsCuts: false, endsLoss: true },
+    { healsCuts: true, endsLoss: false },
+    { healsCuts: true, endsLoss: true },
+  ].filter(({ healsCuts, endsLoss }) => (hasCuts || !healsCuts) && (hasLoss || !endsLoss));
+  const ofLinks = repairs.slice(1).find((repair) => helps(situation, repair, []));
+  if (ofLinks !== undefined) return { ...ofLinks, nodes: [], count: 0 };
+  for (const repair of repairs) {
+    const pool = [voters, stopped].find((nodes) => nodes.length > 0 && helps(situation, repair, nodes));
+    if (pool !== undefined) return { ...repair, ...chooseNodes(pool, (nodes) => helps(situation, repair, nodes)) };
+  }
+  return undefined;
+}
+
+/** A node does not start from a damaged or swapped disk, and stops again on a full one. */
+function canReturn(id: NodeId, machine: Machine | undefined): boolean {
+  if (machine === undefined || machine.status === 'up') return false;
+  return machine.drive === id && machine.writes === 'kept' && machine.damage.every(({ type }) => type === 'torn-write');
+}
+
+/** The most choices of nodes that are tried one by one. */
+const MAX_CHOICES = 12;
+
+/** Offers a choice among the nodes if every choice works. Otherwise it names nodes that are enough. */
+function chooseNodes(
+  pool: readonly NodeId[],
+  works: (nodes: readonly NodeId[]) => boolean,
+): Pick<Remedy, 'nodes' | 'count'> {
+  if (pool.length > MAX_CHOICES) return { nodes: pool, count: pool.length };
+  let enough = pool;
+  for (const id of [...pool].reverse()) {
+    const fewer = enough.filter((other) => other !== id);
+    if (fewer.length > 0 && works(fewer)) enough = fewer;
+  }
+  const choices = listChoices(pool, enough.length);
+  const isAnyEnough = choices.length <= MAX_CHOICES && choices.every(works);
+  return { nodes: isAnyEnough ? pool : enough, count: enough.length };
+}
+
+function listChoices(pool: readonly NodeId[], count: number): readonly (readonly NodeId[])[] {
+  if (count === 0) return [[]];
+  return pool.flatMap((id, place) => listChoices(pool.slice(place + 1), count - 1).map((rest) => [id, ...rest]));
+}
+
+type Repair = Pick<Remedy, 'healsCuts' | 'endsLoss'>;
+
+function helps(situation: Situation, { healsCuts, endsLoss }: Repair, nodes: readonly NodeId[]): boolean {
+  const { view, nowUs } = situation;
+  const actions: Action[] = nodes.map((node) => ({
+    type: view.world.machines[node]?.status === 'paused' ? 'resume' : 'revive',
+    node,
+  }));
+  if (healsCuts) actions.push({ type: 'heal', links: undefined });
+  if (endsLoss) actions.push({ type: 'set-links', links: undefined, quality: { loss: 0 } });
+  const world = actions.reduce((before, action) => changeWorld(before, action, nowUs), view.world);
+  const repaired = { ...situation, view: { ...view, world } };
+  return sidesOf(world).some((side) => judgeByRaft(repaired, side).type === 'can');
+}

@@ -1,0 +1,242 @@
+import type { Tallies } from '../../base/tally.ts';
+import type { LogPlace, NodeId } from '../../raft/types.ts';
+import { isLinkCut } from '../run/links.ts';
+import { losesAll } from '../run/world.ts';
+import { nodesOf } from '../view/selectors.ts';
+import { type MessageView, type NodeView, type RequestView, termAt, type View } from '../view/view.ts';
+import { accountOf, isStandstill } from './account.ts';
+import { countCopies, isCommitted, isReplaced } from './copies.ts';
+import { findLeaders } from './leaders.ts';
+import { canTalk, isRunning } from './network.ts';
+import { isQuorum, tally } from './quorum.ts';
+import { isReloadAt } from './recent-actions.ts';
+import { findTrail, type Trail } from './request-trail.ts';
+import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
+
+/** Where a request is at one moment, and why it waits. */
+export interface RequestAccount {
+  readonly stage: Stage;
+  /** Its entry, if a log has one. Of several it is the first committed one, or else the latest. */
+  readonly entry: LogPlace | undefined;
+  readonly copies: Tallies;
+  /** Every later leader will have the entry, whichever nodes crash and links fail. */
+  readonly isSafe: boolean;
+  readonly resend: Resend | undefined;
+}
+
+export type Stage =
+  /** No log has it. `node` is the one that the client asks. */
+  | { readonly type: 'sent'; readonly node: NodeId | undefined; readonly delay: Delay | undefined }
+  /** `node` is the leader that has the entry, or else the one that appended it. */
+  | { readonly type: 'logged'; readonly node: NodeId; readonly need: Need }
+  /** The client does not know it yet. */
+  | { readonly type: 'committed'; readonly isReplyInFlight: boolean }
+  | { readonly type: 'answered' }
+  | { readonly type: 'failed' }
+  /** The client has given up. `deletion` is the position of the event that first deleted an overwritten entry. */
+  | {
+      readonly type: 'abandoned';
+      readonly fate: 'committed' | 'overwritten' | 'open';
+      readonly isByReload: boolean;
+      readonly deletion: number | undefined;
+    };
+
+/** Why a request does not reach a log. The last four are about the node that the client asks. */
+export type Delay = 'no-quorum' | 'no-winner' | 'no-leader' | 'total-loss' | 'cut-off' | 'down' | 'paused';
+
+/** The reason why an entry is not committed yet. */
+export type Need =
+  | 'copies'
+  /** A majority has it, but its leader has not heard that yet. */
+  | 'replies'
+  /** A majority has it, but it is from an earlier term. Only an entry of the leader's own term commits it (§5.4.2, Figure 8). */
+  | 'own-term'
+  /** The lease of the previous leader has to end first (thesis §6.4.1). */
+  | 'lease'
+  /** Its leader cannot get a majority for it while the faults last. */
+  | 'reach'
+  /** No present leader has it. */
+  | 'leader';
+
+/** The client sent the request again, although `from` may have accepted it. `cause` is undefined if the replies are unknown. */
+export interface Resend {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly cause: 'no-answer' | 'leadership-lost' | undefined;
+  /** The moment of the last attempt. */
+  readonly atUs: number;
+}
+
+export function accountOfRequest(situation: Situation, request: RequestView): RequestAccount {
+  const { view } = situation;
+  const trail = findTrailOf(situation, request);
+  const entry = chooseEntry(view, request, trail);
+  const copies = entry === undefined ? [] : countCopies(situation, entry);
+  return {
+    stage: findStage(situation, request, trail, entry, copies),
+    entry,
+    copies,
+    isSafe: entry !== undefined && isSafe(situation, entry, copies),
+    resend: trail && findResend(situation, trail),
+  };
+}
+
+/** The entry of {@link RequestAccount} alone, which is cheap enough for every frame. */
+export function findEntry(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): LogPlace | undefined {
+  const trail = request.outcome?.type === 'committed' ? undefined : findTrailOf(situation, request);
+  return chooseEntry(situation.view, request, trail);
+}
+
+/** The number of committed entries of a request that was sent again. Only the first had an effect (§8). */
+export function countCommittedEntries(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): number {
+  return findTrailOf(situation, request)?.entries.filter((entry) => isCommitted(situation.view, entry)).length ?? 0;
+}
+
+function findTrailOf(
+  { timeline, view }: Pick<Situation, 'timeline' | 'view'>,
+  request: RequestView,
+): Trail | undefined {
+  const { outcome, attempts, endedUs = 0 } = request;
+  if (outcome?.type === 'failed' || (outcome?.type === 'committed' && attempts < 2)) return undefined;
+  // A node can append an entry after the client has given up.
+  const end = outcome?.type === 'committed' ? timeline.indexAt(endedUs) + 1 : Infinity;
+  return findTrail(timeline, request, Math.min(end, view.eventCount));
+}
+
+function chooseEntry(view: View, { outcome }: RequestView, trail: Trail | undefined): LogPlace | undefined {
+  if (outcome?.type === 'committed') {
+    const { index, via } = outcome;
+    const span = view.committed.find(({ from, to }) => from <= index && index <= to);
+    return span === undefined || via !== undefined ? undefined : { index, term: span.term };
+  }
+  const entries = trail?.entries ?? [];
+  const held = entries.filter((entry) => isHeld(view, entry));
+  return (
+    entries.find((entry) => isCommitted(view, entry)) ??
+    held.filter((entry) => !isReplaced(view, entry)).at(-1) ??
+    held.at(-1)
+  );
+}
+
+/** A majority alone is not enough, because a node with a later last term can still win (§5.4.2). */
+function isSafe(situation: Situation, entry: LogPlace, copies: Tallies): boolean {
+  const { view, origin, timeline } = situation;
+  if (origin === 'program' || hasBrokenRules(situation) || hasLyingDisk(situation)) return false;
+  if (timeline.outline.violations.some(({ index }) => index < view.eventCount)) return false;
+  return isQuorum(copies) && (isCommitted(view, entry) || (origin === 'simulator' && isOfLatestTerm(view, entry)));
+}
+
+function isOfLatestTerm({ leaderChanges }: View, { term }: LogPlace): boolean {
+  return leaderChanges.every((change) => change.term <= term);
+}
+
+function findStage(
+  situation: Situation,
+  request: RequestView,
+  trail: Trail | undefined,
+  entry: LogPlace | undefined,
+  copies: Tallies,
+): Stage {
+  const { view } = situation;
+  const { outcome, requestId, endedUs = 0 } = request;
+  if (outcome?.type === 'committed') return { type: 'answered' };
+  if (outcome?.type === 'failed') return { type: 'failed' };
+  const isDone = entry !== undefined && isCommitted(view, entry);
+  if (outcome !== undefined) {
+    const fate = isGone(view, trail?.entries ?? []) ? 'overwritten' : 'open';
+    const deletion = fate === 'overwritten' ? trail?.deletion : undefined;
+    return {
+      type: 'abandoned',
+      fate: isDone ? 'committed' : fate,
+      isByReload: isReloadAt(situation, endedUs),
+      deletion,
+    };
+  }
+  if (isDone) {
+    const isReplyInFlight = view.messages.some(
+      ({ message, delivery }) =>
+        delivery === 'sent' &&
+        message.type === 'client-reply' &&
+        message.requestId === requestId &&
+        message.outcome.type === 'applied',
+    );
+    return { type: 'committed', isReplyInFlight };
+  }
+  if (entry === undefined)
+    return { type: 'sent', node: request.forwardedTo ?? request.node, delay: findDelay(situation, request) };
+  const holders = findLeaders(situation).flatMap(({ id }) => view.nodes[id] ?? []);
+  const leader = holders.find((node) => termAt(node, entry.index) === entry.term);
+  const node = leader?.id ?? trail?.entries.find((one) => one === entry)?.leader ?? '';
+  return { type: 'logged', node, need: findNeed(situation, entry, copies, leader) };
+}
+
+function findNeed(situation: Situation, entry: LogPlace, copies: Tallies, leader: NodeView | undefined): Need {
+  const { view, nowUs } = situation;
+  const isOnMajority = isQuorum(copies);
+  if (isOnMajority && leader?.term !== entry.term && !isOfLatestTerm(view, entry)) return 'own-term';
+  if (leader === undefined || !isRunning(view, leader)) return 'leader';
+  if (!canGetMajority(situation, leader, entry)) return 'reach';
+  if (!isOnMajority) return 'copies';
+  return (leader.lease.waitUntilUs ?? 0) > nowUs ? 'lease' : 'replies';
+}
+
+/** Replies that the leader has, and those that can still come, count too. So a leader that is cut off can commit an earlier write. */
+function canGetMajority(situation: Situation, leader: NodeView, { index, term }: LogPlace): boolean {
+  const { view } = situation;
+  const mayAcknowledge = (id: NodeId): boolean => {
+    const node = view.nodes[id];
+    if (node === undefined) return false;
+    if (id === leader.id || (leader.progress[id]?.matchIndex ?? 0) >= index) return true;
+    if (isRunning(view, node) && canTalk(view.world, leader.id, id)) return true;
+    if (isLinkCut(view.world, id, leader.id)) return false;
+    const isUnderWay = ({ from, to, delivery, message }: MessageView): boolean => {
+      const [sender, receiver] = message.type === 'append-entries' ? [leader.id, id] : [id, leader.id];
+      return delivery === 'sent' && from === sender && to === receiver;
+    };
+    return termAt(node, index) === term || view.messages.some(isUnderWay);
+  };
+  const { configuration } = leader;
+  const mayChange = configuration.outgoing.length > 0 || (configuration.joining ?? []).length > 0;
+  return mayChange || isQuorum(tally(situation, configuration, mayAcknowledge));
+}
+
+function findDelay(situation: Situation, { operation, client, node, attempts }: RequestView): Delay | undefined {
+  const { view, config } = situation;
+  const { world } = view;
+  if (node !== undefined && (losesAll(world, client, node) || losesAll(world, node, client))) return 'total-loss';
+  const mode = operation.type === 'get' ? (operation.mode ?? config.reads) : undefined;
+  const needsMajority = mode !== 'stale' && mode !== 'lease';
+  const { problem, leaders } = accountOf(situation);
+  if (needsMajority && isStandstill(problem)) return problem?.type === 'logs-behind' ? 'no-winner' : 'no-quorum';
+  if (needsMajority && attempts > 1 && !leaders.some(({ state }) => state === 'working')) return 'no-leader';
+  if (node === undefined) return undefined;
+  const status = world.machines[node]?.status;
+  if (status === 'down' || status === 'paused') return status;
+  return isLinkCut(world, client, node) || isLinkCut(world, node, client) ? 'cut-off' : undefined;
+}
+
+/** A redirect is no news. The attempt of a node that has logged the request says the most. */
+function findResend({ origin }: Situation, { attempts, entries }: Trail): Resend | undefined {
+  const last = attempts.at(-1);
+  const doubtful = attempts.slice(0, -1).filter(({ answer }) => answer === undefined || answer === 'leadership-lost');
+  const accepted = doubtful.find(({ node }) => entries[0]?.leader === node);
+  // A real cluster does not report the replies to clients.
+  const knowsReplies = origin === 'simulator';
+  const first = knowsReplies ? (accepted ?? doubtful[0]) : accepted;
+  if (first === undefined || last === undefined) return undefined;
+  const cause = first.answer === undefined ? 'no-answer' : 'leadership-lost';
+  return { from: first.node, to: last.node, cause: knowsReplies ? cause : undefined, atUs: last.atUs };
+}
+
+/** Returns true if the client has given up, no log has the request any more, and other entries were committed in its place. */
+export function wasOverwritten(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): boolean {
+  return request.outcome?.type === 'unknown' && isGone(situation.view, findTrailOf(situation, request)?.entries ?? []);
+}
+
+function isGone(view: View, entries: readonly LogPlace[]): boolean {
+  return entries.length > 0 && entries.every((entry) => isReplaced(view, entry) && !isHeld(view, entry));
+}
+
+function isHeld(view: View, { index, term }: LogPlace): boolean {
+  return nodesOf(view).some((node) => termAt(node, index) === term);
+}

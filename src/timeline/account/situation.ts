@@ -1,0 +1,37 @@
+import { type Rules, rulesOf } from '../../raft/rules.ts';
+import type { RoundTrips } from '../analysis/timing-warnings.ts';
+import type { Origin } from '../events/origin.ts';
+import type { RunConfig } from '../run/run.ts';
+import type { Timeline } from '../timeline.ts';
+import type { View } from '../view/view.ts';
+
+/** The facts from which the account of one moment follows. */
+export interface Situation {
+  readonly timeline: Timeline;
+  readonly view: View;
+  readonly config: RunConfig;
+  /** The moment, in virtual microseconds. It can be later than the last event of the view. */
+  readonly nowUs: number;
+  /** Only in the simulator are all links, disks and rules known. */
+  readonly origin: Origin;
+  /** The round trips that a real cluster has measured. */
+  readonly measured?: RoundTrips | undefined;
+}
+
+const knownRules = new WeakMap<RunConfig, Rules>();
+
+/** Returns the rules by which the nodes decide, the broken ones included. */
+export function rulesIn({ config }: Pick<Situation, 'config'>): Rules {
+  const rules = knownRules.get(config) ?? rulesOf(config.sabotages);
+  knownRules.set(config, rules);
+  return rules;
+}
+
+export function hasBrokenRules({ config }: Pick<Situation, 'config'>): boolean {
+  return (config.sabotages ?? []).length > 0;
+}
+
+/** Returns true once a disk may have lost data that it had acknowledged. Raft promises nothing after that. */
+export function hasLyingDisk({ timeline, view }: Situation): boolean {
+  return timeline.outline.firstLie < view.eventCount;
+}

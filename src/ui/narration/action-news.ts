@@ -1,0 +1,135 @@
+import { neededIn } from '../../base/tally.ts';
+import { capitalize, pluralize } from '../../base/text.ts';
+import type { MembershipChange } from '../../raft/membership-change.ts';
+import { isJoint, membersOf, type NodeId } from '../../raft/types.ts';
+import { judgeSides } from '../../timeline/account/account.ts';
+import type { Leader } from '../../timeline/account/leaders.ts';
+import { canTalk } from '../../timeline/account/network.ts';
+import { isQuorum, tally } from '../../timeline/account/quorum.ts';
+import { findLastAction } from '../../timeline/account/recent-actions.ts';
+import type { Situation } from '../../timeline/account/situation.ts';
+import { describeAction, explainAction } from '../../timeline/describe/describe-action.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import { linksAmong } from '../../timeline/run/links.ts';
+import { hasOtherDisk, membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
+import { entryAt, lastIndexOf, type NodeView } from '../../timeline/view/view.ts';
+import { type CaptionText, cite, nameNodes, type News, verbFor } from './news.ts';
+
+/** Tells what the last action means for a cluster that has a leader. */
+export function tellAction(situation: Situation, leader: Leader): News | undefined {
+  const last = findLastAction(situation);
+  if (last === undefined) return undefined;
+  const { action, atUs } = last;
+  const told = tellEffect(situation, action, leader.id);
+  return {
+    atUs,
+    text: told?.text ?? `Last action: ${describeAction(action)}.`,
+    why: [explainAction(action), ...(told?.why ?? [])],
+  };
+}
+
+function tellEffect(situation: Situation, action: Action, leader: NodeId): CaptionText | undefined {
+  const { world } = situation.view;
+  switch (action.type) {
+    case 'kill':
+    case 'pause': {
+      const text = `${action.node} is ${world.machines[action.node]?.status}. The others go on, because ${nameQuorum(situation)} are enough.`;
+      return world.machines[action.node]?.status === 'up' ? undefined : { text, why: cite('commit-majority') };
+    }
+    case 'revive':
+    case 'restart':
+    case 'resume':
+      return tellReturn(situation, action.node, leader);
+    case 'split':
+    case 'isolate':
+      return tellCut(situation, leader);
+    case 'heal':
+      if (!linksAmong(world.nodes).every(({ from, to }) => canTalk(world, from, to))) return undefined;
+      return {
+        text: 'The links work again. The running nodes learn of the newest term, and the leader repairs their logs.',
+        why: cite('higher-term', 'overwrite-conflict'),
+      };
+    case 'change-membership':
+      return tellMembership(situation, action.change, leader);
+    case 'set-load':
+      if (action.load === undefined) return { text: 'The load has stopped.', why: [] };
+      return {
+        text: `${pluralize(action.load.clients, 'client')} keep the cluster busy. Kill the leader to see what that costs them.`,
+        why: [],
+      };
+    default:
+      return undefined;
+  }
+}
+
+/** `3 of 5`, in a joint configuration for both sets. */
+function nameQuorum(situation: Situation): string {
+  const tallies = tally(situation, presentConfiguration(situation.view), () => true);
+  return tallies
+    .map((one, row) => `${neededIn(one)} of ${one.voters}${tallies.length === 1 ? '' : [' old', ' new voters'][row]}`)
+    .join(' and ');
+}
+
+function tellReturn({ view }: Situation, id: NodeId, leader: NodeId): CaptionText | undefined {
+  const node = view.nodes[id];
+  if (node?.halted !== undefined)
+    return { text: `${id} refuses to start, because it cannot trust its state.`, why: [node.halted] };
+  if (node === undefined || view.world.machines[id]?.status !== 'up') return undefined;
+  if (id === leader) return { text: `${id} is back, and still leads.`, why: [] };
+  const configuration = presentConfiguration(view);
+  if (!membersOf(configuration).includes(id)) return { text: `${id} is back, but is not a member.`, why: [] };
+  if (hasOtherDisk(view, configuration, id))
+    return { text: `${id} is back with another disk, so it does not count.`, why: [] };
+  if (!canTalk(view.world, id, leader)) return { text: `${id} is back, but cut off from the leader.`, why: [] };
+  const isBehind = node.leader !== leader || node.commitIndex < (view.nodes[leader]?.commitIndex ?? 0);
+  const state = isBehind
+    ? 'It waits for the leader to send what it has missed.'
+    : `It follows ${leader} and has what it missed.`;
+  return {
+    text: `${id} is back. ${view.world.load === undefined ? state : 'The leader sends it what it has missed.'}`,
+    why: cite('next-index-back-off'),
+  };
+}
+
+function tellCut(situation: Situation, leader: NodeId): CaptionText | undefined {
+  const others = judgeSides(situation).filter(({ nodes }) => !nodes.includes(leader));
+  const away = situation.view.world.nodes.filter((id) => others.some(({ nodes }) => nodes.includes(id)));
+  if (away.length === 0) return undefined;
+  const subject = `${capitalize(nameNodes(away))} ${verbFor(away, 'is', 'are')} cut off`;
+  const why = cite('majority', 'commit-majority');
+  if (others.some(({ voters }) => isQuorum(voters))) return { text: `${subject} from the leader ${leader}.`, why };
+  const isStuck = others.every(({ progress }) => progress.type === 'cannot');
+  return { text: `${subject}${isStuck ? ', and cannot commit anything new' : ''}. ${leader} keeps its majority.`, why };
+}
+
+/** Undefined if the configuration does not show the change: the leader has refused it, or it is of another kind. */
+function tellMembership(situation: Situation, change: MembershipChange, leaderId: NodeId): CaptionText | undefined {
+  const { view } = situation;
+  const leader = view.nodes[leaderId];
+  if (leader === undefined || !('node' in change) || isJoint(leader.configuration)) return undefined;
+  const { configuration } = leader;
+  const { node, type } = change;
+  const membership = membershipIn(configuration, node);
+  const majority = hasUncommittedChange(leader)
+    ? 'The change is not committed yet.'
+    : `A majority is now ${nameQuorum(situation)}.`;
+  const say = (text: string): CaptionText => ({ text, why: [] });
+  if (configuration.joining?.includes(node) === true)
+    return say(`${node} is a new learner. It gets a vote once it has caught up with the log.`);
+  if (type === 'remove') return membership === 'outsider' ? say(`${node} is removed. ${majority}`) : undefined;
+  if (type === 'add-learner' || type === 'demote') {
+    return membership === 'learner'
+      ? say(`${node} is a learner: it receives the log, but has no vote. ${majority}`)
+      : undefined;
+  }
+  if (membership !== 'voter') return undefined;
+  const hasCaughtUp = (leader.progress[node]?.matchIndex ?? 0) > 0 && change.force !== true;
+  return say(`${node} ${hasCaughtUp ? 'has caught up and votes' : 'votes'}. ${majority}`);
+}
+
+function hasUncommittedChange(leader: NodeView): boolean {
+  for (let index = lastIndexOf(leader); index > leader.commitIndex; index -= 1) {
+    if (entryAt(leader, index)?.type === 'configuration') return true;
+  }
+  return false;
+}

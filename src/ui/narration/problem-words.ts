@@ -1,0 +1,162 @@
+import { neededIn } from '../../base/tally.ts';
+import { capitalize, listed } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { Problem } from '../../timeline/account/account.ts';
+import type { QuorumLoss } from '../../timeline/account/quorum-loss.ts';
+import { findRemedy, type Remedy } from '../../timeline/account/remedy.ts';
+import type { Situation } from '../../timeline/account/situation.ts';
+import { describeOldMessages, summarizeOldMessages } from '../../timeline/analysis/old-messages.ts';
+import { describeSnapshotLoop, summarizeSnapshotLoop } from '../../timeline/analysis/snapshot-loop.ts';
+import { describeRemedy, spellRemedy } from '../../timeline/analysis/timing-warnings.ts';
+import { someOf } from '../../timeline/describe/describe-membership.ts';
+import type { Obstacle } from '../../timeline/view/membership.ts';
+import { type CaptionText, cite, nameNodes, verbFor } from './news.ts';
+
+/** Returns the title and the detail of the headline. Undefined for a problem that leaves the title to the leader or the election. */
+export function nameProblem(problem: Problem): readonly [title: string, detail: string] | undefined {
+  switch (problem.type) {
+    case 'no-quorum':
+      return ['No quorum', `${capitalize(countVoters(problem))}.`];
+    case 'logs-behind': {
+      const { candidates } = problem;
+      const rest = verbFor(candidates, 'reaches a majority, and its log is', 'reach a majority, and their logs are');
+      return ['No node can win', `Only ${nameNodes(candidates)} ${rest} behind.`];
+    }
+    case 'blocking-leader':
+      return ['No quorum', `The leader ${problem.leader} reaches no majority, but prevents an election.`];
+    case 'short-lease':
+    case 'short-timeout':
+      return ['No stable leader', `${capitalize(problem.cause)}.`];
+    case 'unrest':
+      return ['No stable leader', `${nameDisruptors(problem.disruptors)}.`];
+    case 'old-messages':
+    case 'snapshot-loop':
+      return undefined;
+  }
+}
+
+function nameDisruptors(nodes: readonly NodeId[]): string {
+  return `${capitalize(nameNodes(nodes))} ${verbFor(nodes, 'keeps', 'keep')} starting elections`;
+}
+
+function nodesWith({ obstacles }: QuorumLoss, wanted: Obstacle): readonly NodeId[] {
+  return [...obstacles].flatMap(([id, obstacle]) => (obstacle === wanted ? [id] : []));
+}
+
+/** Returns true if the voters run, and only lossy links keep them apart. */
+function isByLoss(loss: QuorumLoss): boolean {
+  return loss.counted === 'connected' && nodesWith(loss, 'cut-off').length === 0;
+}
+
+/** `2 of 5 voters running, 3 needed`. */
+function countVoters(loss: QuorumLoss): string {
+  const { counted, tally, set } = loss;
+  const voters = `${tally.count} of ${tally.voters} ${set === undefined ? '' : `${set} `}${tally.voters === 1 ? 'voter' : 'voters'}`;
+  const needed = `${neededIn(tally)} needed`;
+  if (isByLoss(loss)) return `with 100 % loss, a node reaches only ${voters}, ${needed}`;
+  if (counted === 'connected') return `the largest connected group has ${voters}, ${needed}`;
+  // A node that lost its disk may run, but does not count.
+  return `${voters} ${nodesWith(loss, 'lost-disk').length > 0 ? 'able to vote' : 'running'}, ${needed}`;
+}
+
+/** A challenge asks for harm, so it gets no advice. */
+export function tellProblem(situation: Situation, problem: Problem, givesAdvice: boolean): CaptionText {
+  const advise = (text: string, advice: () => string): string => (givesAdvice ? `${text} ${advice()}`.trimEnd() : text);
+  const remedy = (): string => tellRemedy(situation, findRemedy(situation));
+  switch (problem.type) {
+    case 'no-quorum': {
+      const effect = situation.origin === 'program' ? 'Raft must commit nothing new' : 'nothing new can commit';
+      const areDisksLost = problem.tally.voters - nodesWith(problem, 'lost-disk').length < neededIn(problem.tally);
+      const recovery = 'For real nodes, whitewater recover creates a new cluster from the disks that are left.';
+      return {
+        text: advise(
+          `${nameCause(problem)}, so ${effect}.`,
+          areDisksLost ? () => 'Too many disks are lost, so only a new cluster helps.' : remedy,
+        ),
+        why: [listObstacles(problem), ...(areDisksLost ? [recovery] : []), ...cite('majority', 'commit-majority')],
+      };
+    }
+    case 'logs-behind': {
+      const { candidates } = problem;
+      const subject = `Only ${nameNodes(candidates)} ${verbFor(candidates, 'reaches', 'reach')} a majority`;
+      return {
+        text: advise(`${subject}, but too many of those voters have newer logs. So no node can win.`, remedy),
+        why: cite('log-behind', 'majority'),
+      };
+    }
+    case 'blocking-leader': {
+      const { leader, followers } = problem;
+      const hearing = `${capitalize(nameNodes(followers))} still ${verbFor(followers, 'hears', 'hear')} it`;
+      return {
+        text: advise(
+          `${leader} leads, but gets no answer from a majority. ${hearing}, so no other node is elected.`,
+          remedy,
+        ),
+        why: [`With check quorum, ${leader} would step down.`, ...cite('commit-majority', 'quorum-lost')],
+      };
+    }
+    case 'short-lease':
+    case 'short-timeout': {
+      const command = situation.origin === 'real' ? '' : ` The command is “${spellRemedy(problem.remedy)}”.`;
+      return {
+        // The figures would need a third line.
+        text: advise(`${capitalize(problem.cause)}.`, () => describeRemedy(problem.remedy)),
+        why: [
+          problem.advice + command,
+          ...(problem.type === 'short-lease' ? cite('lease', 'lease-lost') : cite('election-timeout')),
+        ],
+      };
+    }
+    case 'unrest':
+      return {
+        text: advise(
+          `${nameDisruptors(problem.disruptors)}, because no leader reaches all nodes. Each higher term deposes the leader.`,
+          () => 'Pre-vote prevents that.',
+        ),
+        why: ['Pre-vote is a setting of a new cluster.', ...cite('higher-term', 'pre-vote')],
+      };
+    case 'old-messages':
+      return { text: summarizeOldMessages(problem), why: [describeOldMessages(problem), ...cite('election-timeout')] };
+    case 'snapshot-loop':
+      return { text: summarizeSnapshotLoop(problem), why: [describeSnapshotLoop(problem)] };
+  }
+}
+
+function nameCause(loss: QuorumLoss): string {
+  if (loss.counted === 'running') return 'Too few nodes can answer';
+  return isByLoss(loss) ? 'Links lose all their messages' : 'No group of connected nodes is a majority';
+}
+
+const obstacleWords: Readonly<Record<Obstacle, string>> = {
+  down: 'down',
+  paused: 'paused',
+  halted: 'halted',
+  'cut-off': 'cut off',
+  'total-loss': 'behind links that lose all messages',
+  'lost-disk': 'on another disk than the cluster knows',
+};
+
+function listObstacles(loss: QuorumLoss): string {
+  const groups = [...new Set(loss.obstacles.values())].map((obstacle) => {
+    const nodes = nodesWith(loss, obstacle);
+    return `${listed(nodes)} ${verbFor(nodes, 'is', 'are')} ${obstacleWords[obstacle]}.`;
+  });
+  return [`${capitalize(countVoters(loss))}.`, ...groups].join(' ');
+}
+
+/** Empty if no remedy is known to work. */
+function tellRemedy({ view }: Situation, remedy: Remedy | undefined): string {
+  if (remedy === undefined) return '';
+  const { healsCuts, endsLoss, nodes, count } = remedy;
+  const steps = [...(healsCuts ? ['heal the cut'] : []), ...(endsLoss ? ['set the loss to 0 %'] : [])];
+  if (nodes.length === 0) return `${capitalize(listed(steps))}.`;
+  const paused = nodes.filter((id) => view.world.machines[id]?.status === 'paused');
+  const [state, verb] =
+    paused.length === 0
+      ? ['down', 'revive']
+      : paused.length === nodes.length
+        ? ['paused', 'resume']
+        : ['down or paused', 'bring back'];
+  const rest = steps.length === 0 ? '' : `, and ${listed(steps)}`;
+  return `${capitalize(nameNodes(nodes, 9))} ${verbFor(nodes, 'is', 'are')} ${state}: ${verb} ${someOf(nodes.length, count)}${rest}.`;
+}

@@ -1,0 +1,51 @@
+import { majorityOf } from '../../base/majority.ts';
+import { listed } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { judgeSides } from '../../timeline/account/account.ts';
+import { chanceOf } from '../../timeline/account/elections.ts';
+import { findViolation } from '../../timeline/account/violation.ts';
+import { type Narrated, situationOf } from './narrated.ts';
+import { nameNodes, verbFor } from './news.ts';
+
+/** The title of an island. */
+export interface SideText {
+  /** It names only the size of the side if its progress is unknown. */
+  readonly verdict: 'Can commit' | 'Cannot commit' | 'Majority' | 'Minority';
+  /** `3 of 5`: its running voters, in a joint configuration among the set that has too few. */
+  readonly count: string;
+}
+
+/** Describes the side that contains a node. A story asks its reader which side can commit, so it gets only the size. */
+export function describeSide(narrated: Narrated, node: NodeId, isGuided: boolean): SideText {
+  const situation = situationOf(narrated);
+  const { voters: tallies = [], progress } = judgeSides(situation).find(({ nodes }) => nodes.includes(node)) ?? {};
+  const short = tallies.filter(({ count, voters }) => count < majorityOf(voters)).at(-1);
+  const { count = 0, voters = 0 } = short ?? tallies.at(-1) ?? {};
+  const size = short === undefined && voters > 0 ? 'Majority' : 'Minority';
+  const verdicts = { can: 'Can commit', cannot: 'Cannot commit', unknown: size } as const;
+  const isSilent = isGuided || findViolation(situation) !== undefined;
+  return { verdict: isSilent ? size : verdicts[progress?.type ?? 'unknown'], count: `${count} of ${voters}` };
+}
+
+/** Says how an election would end that a node starts now. Empty if there is nothing to say. */
+export function describeChance(narrated: Narrated, node: NodeId): readonly string[] {
+  if (narrated.view.nodes[node]?.role === 'leader') return [];
+  const chance = chanceOf(situationOf(narrated), node);
+  switch (chance.type) {
+    case 'can-win': {
+      const others = chance.votes.filter((id) => id !== node);
+      return others.length === 0
+        ? []
+        : [`Its log is recent enough to win an election, with the votes of ${nameNodes(others, 8)}.`];
+    }
+    case 'log-behind':
+      return [
+        `Cannot win an election now: ${listed(chance.ahead)} ${verbFor(chance.ahead, 'has a newer log', 'have newer logs')} (§5.4.1).`,
+      ];
+    case 'no-majority':
+      return ['Reaches no majority, so it cannot get enough votes for a new term.'];
+    case 'no-candidate':
+    case 'unknown':
+      return [];
+  }
+}

@@ -1,0 +1,198 @@
+import { createRandom, type Random } from '../../../../src/raft/random.ts';
+import { drawRun } from '../../../../src/sim/fuzz/draw-run.ts';
+import { drawInteger, pick, pickSome } from '../../../../src/sim/fuzz/draw.ts';
+import { goalOf } from '../../../../src/sim/fuzz/progress.ts';
+import { Simulator } from '../../../../src/sim/simulator.ts';
+import { accountOf, isStandstill } from '../../../../src/timeline/account/account.ts';
+import { chanceOf } from '../../../../src/timeline/account/elections.ts';
+import { findRemedy } from '../../../../src/timeline/account/remedy.ts';
+import { accountOfRequest } from '../../../../src/timeline/account/request.ts';
+import type { Situation } from '../../../../src/timeline/account/situation.ts';
+import type { Run } from '../../../../src/timeline/run/run.ts';
+import { Timeline } from '../../../../src/timeline/timeline.ts';
+import { campaign, copyAt, countLateElections, lacks, probe, tryToLose } from './continuation.ts';
+import { drawChurningRun, drawTangledRun } from './draw-tangled-run.ts';
+
+/** The code under test. A test replaces a part of it, to see that the oracle notices. */
+export const claimant = { accountOf, accountOfRequest, chanceOf, findRemedy };
+
+export class Findings {
+  /** Each names its seed and its moment. */
+  readonly falseClaims: string[] = [];
+  /** How many claims of each kind were tested. */
+  readonly tested: Record<string, number> = {};
+  /** The claims about progress and remedies with intact rules, honest disks, and links that are either up or cut. */
+  readonly plain = { all: 0, unknown: [] as string[] };
+}
+
+/** One sampled moment of a run. */
+interface Sample {
+  readonly run: Run;
+  readonly situation: Situation;
+  readonly random: Random;
+  readonly claims: typeof claimant;
+  /** Records a tested claim. */
+  readonly judge: (kind: string, isTrue: boolean, subject: string) => void;
+  /** Records whether a claim could be made. */
+  readonly count: (isKnown: boolean) => void;
+}
+
+const MOMENTS = 3;
+const STEP_US = 2_000;
+
+/** Half of the runs are tangled, a quarter are the fuzzer's without their healing, and a quarter keep losing their leaders. */
+export function drawSampledRun(seed: number): Run {
+  if (seed % 2 === 1) return drawTangledRun(seed);
+  if (seed % 4 === 2) return drawChurningRun(seed);
+  const run = drawRun(seed);
+  return { ...run, untilUs: (goalOf(run)?.fromUs ?? run.untilUs) - 1 };
+}
+
+/** Plays the run of a seed, and tests the claims of some of its moments. */
+export function checkSeed(seed: number, findings: Findings, claims = claimant): void {
+  const run = drawSampledRun(seed);
+  const random = createRandom(seed, 'moments');
+  const moments = new Set(
+    Array.from({ length: MOMENTS }, () => STEP_US * drawInteger(random, 1, Math.floor(run.untilUs / STEP_US))),
+  );
+  const seenSafe = new Set<string>();
+  for (const [situation, simulator] of replay(run)) {
+    const place = `seed ${seed} at ${situation.nowUs} µs`;
+    const sample: Sample = {
+      run,
+      situation,
+      random,
+      claims,
+      judge: (kind, isTrue, subject) => {
+        findings.tested[kind] = (findings.tested[kind] ?? 0) + 1;
+        if (!isTrue) findings.falseClaims.push(`${place}: ${kind}: ${subject}`);
+      },
+      count: (isKnown) => {
+        if (!isPlain(run, simulator)) return;
+        findings.plain.all += 1;
+        if (!isKnown) findings.plain.unknown.push(place);
+      },
+    };
+    checkSafety(sample, simulator, seenSafe);
+    if (!moments.has(situation.nowUs)) continue;
+    checkProgress(sample);
+    checkAdvice(sample);
+    checkChance(sample);
+  }
+}
+
+export function* replay({ seed, config, actions, untilUs }: Run): Generator<readonly [Situation, Simulator]> {
+  const simulator = new Simulator({ seed, config });
+  const timeline = new Timeline(config);
+  let next = 0;
+  for (let nowUs = STEP_US; nowUs <= untilUs; nowUs += STEP_US) {
+    for (let timed = actions[next]; timed !== undefined && timed.atUs <= nowUs; timed = actions[++next]) {
+      simulator.advance(timed.atUs);
+      simulator.act(timed.action);
+    }
+    simulator.advance(nowUs);
+    timeline.append(simulator.takeEvents());
+    yield [{ timeline, view: timeline.view, config, nowUs, origin: 'simulator' }, simulator];
+  }
+}
+
+function isPlain({ config, actions }: Run, { world, nowUs }: Simulator): boolean {
+  const isLie = ({ atUs, action }: Run['actions'][number]): boolean =>
+    atUs <= nowUs && (action.type === 'damage-disk' || (action.type === 'set-disk' && (action.unsynced ?? 0) > 0));
+  const isWhole = [world.network, ...Object.values(world.linkQualities)].every(
+    ({ loss, reordering, replay: copies }) => loss === 0 && reordering === undefined && copies === undefined,
+  );
+  const isSteady = Object.keys(world.flaps).length === 0 && Object.values(world.clogs).every((endUs) => endUs <= nowUs);
+  return (config.sabotages ?? []).length === 0 && !actions.some(isLie) && isWhole && isSteady;
+}
+
+/** The most entries of a run that the oracle tries to lose, apart from those with a rival in a later term. */
+const MAX_SAFE_CLAIMS = 2;
+
+/** Tests a write at the first moment at which it is called safe, because it is then in the most danger. */
+function checkSafety({ run, situation, claims, judge }: Sample, simulator: Simulator, seen: Set<string>): void {
+  const { view, nowUs } = situation;
+  // Only a disk write or a commit can make an entry safe.
+  const isNews = situation.timeline
+    .slice(situation.timeline.indexAt(nowUs - STEP_US - 1) + 1)
+    .some(({ event }) => event.type === 'durable' || event.type === 'commit-advanced');
+  if (!isNews) return;
+  for (const request of view.requests.takeLast(8)) {
+    if (seen.has(request.requestId)) continue;
+    const { isSafe, entry } = claims.accountOfRequest(situation, request);
+    if (!isSafe || entry === undefined) continue;
+    seen.add(request.requestId);
+    const hasRival = [...simulator.nodes].some(
+      ([id, { core }]) => lacks(simulator, id, entry) && core.log.lastTerm > entry.term,
+    );
+    if (seen.size > MAX_SAFE_CLAIMS && !hasRival) continue;
+    const winner = tryToLose(copyAt(run, nowUs), entry);
+    judge('safe', winner === undefined, `${request.requestId}, but ${winner} is elected without entry ${entry.index}`);
+  }
+}
+
+function checkProgress({ run, situation, claims, judge, count }: Sample): void {
+  const { sides, violation } = claims.accountOf(situation);
+  if (violation !== undefined) return;
+  const known = sides.filter(({ progress }) => progress.type !== 'unknown');
+  const isRunning = (id: string): boolean => situation.view.world.machines[id]?.status === 'up';
+  // A side without a running node would make the share of unknown claims look better.
+  for (const side of sides.filter(({ nodes }) => nodes.some(isRunning))) count(known.includes(side));
+  const blocked = situation.view.requests.toArray().flatMap((request) => {
+    const { stage, entry } = claims.accountOfRequest(situation, request);
+    return stage.type === 'logged' && stage.need === 'reach' && entry !== undefined
+      ? [{ leader: stage.node, entry }]
+      : [];
+  });
+  const canEndEarly = blocked.length === 0 && known.every(({ progress }) => progress.type === 'can');
+  const { writers, commits } = probe(
+    copyAt(run, situation.nowUs),
+    (probed) => canEndEarly && known.every(({ nodes }) => nodes.some((id) => probed.writers.has(id))),
+  );
+  for (const { nodes, progress } of known) {
+    const hasCommitted = nodes.some((id) => writers.has(id));
+    const kind = progress.type === 'cannot' ? `cannot (${progress.cause.type})` : 'can commit';
+    judge(kind, hasCommitted === (progress.type === 'can'), nodes.join(' '));
+  }
+  for (const { leader, entry } of blocked) {
+    judge('leader cannot commit it', (commits.get(leader) ?? 0) < entry.index, `${leader}, entry ${entry.index}`);
+  }
+}
+
+function checkAdvice({ run, situation, random, claims, judge, count }: Sample): void {
+  const { problem, violation } = claims.accountOf(situation);
+  if (violation !== undefined) return;
+  const { nowUs } = situation;
+  if (problem?.type === 'unrest') {
+    const withPreVote = { ...run, config: { ...run.config, preVote: true } };
+    judge(
+      'pre-vote ends the elections',
+      countLateElections(copyAt(withPreVote, nowUs)) === 0,
+      problem.disruptors.join(' '),
+    );
+  }
+  if (!isStandstill(problem)) return;
+  const remedy = claims.findRemedy(situation);
+  count(remedy !== undefined);
+  if (remedy === undefined) return;
+  const copy = copyAt(run, nowUs);
+  if (remedy.healsCuts) copy.act({ type: 'heal', links: undefined });
+  if (remedy.endsLoss) copy.act({ type: 'set-links', links: undefined, quality: { loss: 0 } });
+  for (const node of pickSome(random, remedy.nodes, remedy.count, remedy.count)) {
+    copy.act({ type: copy.world.machines[node]?.status === 'paused' ? 'resume' : 'revive', node });
+  }
+  judge('remedy', probe(copy, ({ writers }) => writers.size > 0).writers.size > 0, JSON.stringify(remedy));
+}
+
+/** A chance is about the logs of the moment, so it is tested only while no leader changes them, and no election is under way. */
+function checkChance({ run, situation, random, claims, judge }: Sample): void {
+  const { view, nowUs } = situation;
+  const isCalm = view.messages.size === 0 || view.messages.every(({ delivery }) => delivery !== 'sent');
+  if (!isCalm || Object.values(view.nodes).some(({ role }) => role === 'leader') || run.seed % 4 === 0) return;
+  const node = pick(random, view.world.nodes);
+  const { type } = claims.chanceOf(situation, node);
+  const winner = campaign(copyAt(run, nowUs), node);
+  // In a small cluster another node can win first.
+  if (winner === undefined || winner === node)
+    judge(`chance (${type})`, (winner === node) === (type === 'can-win'), node);
+}
