@@ -1,5 +1,3 @@
-import { takeLease } from './leases.ts';
-
 /**
  * Takes a lock among the pages of this origin. Resolves to the function that releases it, or to undefined if the lock is not available.
  * Unless released, it is held until the page is closed. Rejects if the browser offers neither Web Locks nor localStorage.
@@ -12,6 +10,7 @@ export async function takeLock(
     return await takeWebLock(name, options);
   } catch {
     // Pages from other machines without HTTPS have no Web Locks.
+    const { takeLease } = await import('./leases.ts');
     return options.signal?.aborted === true ? undefined : takeLease(name, options);
   }
 }

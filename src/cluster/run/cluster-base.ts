@@ -12,7 +12,7 @@ import type {
   LinkQuality,
   Timing,
 } from '../../timeline/run/action.ts';
-import { cutOffRegion, failRegion, reconnectRegion, reviveRegion } from '../../timeline/run/region-actions.ts';
+import type * as RegionActions from '../../timeline/run/region-actions.ts';
 import { findRegion, tableOf } from '../../timeline/regions/regions.ts';
 import type { Load } from '../../timeline/run/load.ts';
 import type * as Validation from '../../timeline/input/validate-action.ts';
@@ -35,6 +35,8 @@ import {
 import type { RequestIds, Undoable, UndoStack } from './action-log.ts';
 
 export const CLOSED = 'The cluster was closed.';
+
+type RegionPlan = (world: World, region: string) => Action;
 
 /** The common part of simulated and real clusters. They implement {@link ClusterBase.perform}, which does an action. */
 export abstract class ClusterBase {
@@ -128,14 +130,16 @@ export abstract class ClusterBase {
   readonly setLoad = (load?: Load): Promise<void> => this.#do({ type: 'set-load', ...(load && { load }) });
 
   readonly move = (actor: NodeId, to: string): Promise<void> =>
-    this.#doInRegion(to, (_, region) => ({ type: 'move', actor, region }));
-  readonly failRegion = (region: string): Promise<void> => this.#doInRegion(region, failRegion);
-  readonly reviveRegion = (region: string): Promise<void> => this.#doInRegion(region, reviveRegion);
-  readonly cutOffRegion = (region: string): Promise<void> => this.#doInRegion(region, cutOffRegion);
-  readonly reconnectRegion = (region: string): Promise<void> => this.#doInRegion(region, reconnectRegion);
+    this.#doInRegion(to, () => (_, region) => ({ type: 'move', actor, region }));
+  readonly failRegion = (region: string): Promise<void> => this.#doInRegion(region, (plans) => plans.failRegion);
+  readonly reviveRegion = (region: string): Promise<void> => this.#doInRegion(region, (plans) => plans.reviveRegion);
+  readonly cutOffRegion = (region: string): Promise<void> => this.#doInRegion(region, (plans) => plans.cutOffRegion);
+  readonly reconnectRegion = (region: string): Promise<void> =>
+    this.#doInRegion(region, (plans) => plans.reconnectRegion);
 
-  #doInRegion(name: unknown, plan: (world: World, region: string) => Action): Promise<void> {
+  #doInRegion(name: unknown, choosePlan: (plans: typeof RegionActions) => RegionPlan): Promise<void> {
     return this.exclusive(async () => {
+      const plan = choosePlan(await loadChunk(import('../../timeline/run/region-actions.ts')));
       const { world } = this;
       if (world.regions === undefined) throw new ClusterError('This cluster has no regions.');
       const region = findRegion(tableOf(world.regions), String(name));

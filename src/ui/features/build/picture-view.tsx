@@ -11,7 +11,7 @@ import {
   usePlaygroundStore,
   useThrottledSelector,
 } from '../../state/hooks.ts';
-import { useClockKeys } from '../../state/shortcuts.ts';
+import { useClockKeys } from '../../state/clock-keys.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../../state/store.ts';
 import { DiagramPanel } from '../../views/diagram/diagram-panel.tsx';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';

@@ -4,7 +4,7 @@ import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } f
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { MaximizeButton } from '../../views/maximize-button.tsx';
 import { usePresenting } from '../../state/presenting.ts';
-import { useClockKeys } from '../../state/shortcuts.ts';
+import { useClockKeys } from '../../state/clock-keys.ts';
 import type { Playground } from '../../state/store.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { ClockState } from './clock-state.tsx';

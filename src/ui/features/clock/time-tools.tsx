@@ -14,7 +14,7 @@ import { useState } from 'react';
 import { describeBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
-import { jumpKinds } from '../../state/shortcuts.ts';
+import { jumpKinds } from '../../state/clock-keys.ts';
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { latest, wholeRun, zoomAround } from '../../views/diagram/time-window.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';

@@ -17,7 +17,7 @@ import { openPlace, type PlaceId } from '../../state/places.ts';
 import { presentingStore, setPresenting } from '../../state/presenting.ts';
 import { openSample, sampleTraces, saveRun } from '../../state/runs/files.ts';
 import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
-import { jumpKinds } from '../../state/shortcuts.ts';
+import { jumpKinds } from '../../state/clock-keys.ts';
 import type {
   PlaybackActions,
   Playground,

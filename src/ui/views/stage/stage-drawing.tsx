@@ -5,7 +5,6 @@ import { lazyPart } from '../../state/lazy-part.tsx';
 import { cutOff } from './cut-off.ts';
 import { CutPreview } from './cut-preview.tsx';
 import { type Scene, splitAlong, targetAt } from './geometry.ts';
-import { Moments } from './moments.tsx';
 import { useMotion } from './motion.ts';
 import { NetworkLayer } from './network-layer.tsx';
 import { NodeLayer } from './node-layer.tsx';
@@ -15,6 +14,7 @@ import { focusNode, useNodeKeys } from './use-node-keys.ts';
 import { enlarge } from './layout.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 
+const Moments = lazyPart('The waves', async () => (await import('./moments.tsx')).Moments);
 const HealButton = lazyPart('The button that heals', async () => (await import('./cut-controls.tsx')).HealButton);
 const StageTooltip = lazyPart('The tooltip', async () => (await import('./stage-tooltip.tsx')).StageTooltip);
 const NodeToolbar = lazyPart('The toolbar', async () => (await import('./node-toolbar.tsx')).NodeToolbar);

@@ -1,0 +1,59 @@
+import { useEffect } from 'react';
+import { useActions } from './hooks.ts';
+import { TYPING } from './shortcuts.ts';
+import type { JumpKind } from './store.ts';
+
+/** Elements that handle the space bar, if they got the focus by the keyboard: a click also leaves the focus behind. */
+const PRESSABLE = 'button, a[href], summary, [role="button"], [role="menuitem"], [role="option"]';
+
+/** The kinds of moments to jump to, with the key for the next one. With Shift it jumps to the one before. */
+export const jumpKinds = [
+  { id: 'election', label: 'Election', key: 'E' },
+  { id: 'fault', label: 'Fault', key: 'F' },
+  { id: 'commit', label: 'Commit', key: 'C' },
+  { id: 'violation', label: 'Violation', key: 'V' },
+] as const satisfies readonly { readonly id: JumpKind; readonly [key: string]: unknown }[];
+
+/**
+ * Anywhere outside of fields the space bar plays and pauses, full stop and comma step forward and back, and letters jump to the next
+ * event of a kind.
+ */
+export function useClockKeys(togglePlaying: () => void): void {
+  const { playback } = useActions();
+  useEffect(() => {
+    const handlers: Record<string, (() => void) | undefined> = {
+      ' ': togglePlaying,
+      '.': () => playback.step(1),
+      ',': () => playback.step(-1),
+    };
+    for (const { id, key } of jumpKinds) {
+      handlers[key.toLowerCase()] = () => playback.jump(id, 1);
+      handlers[key] = () => playback.jump(id, -1);
+    }
+    const handlerOf = (event: KeyboardEvent): (() => void) | undefined => {
+      if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return undefined;
+      const handler = handlers[event.key];
+      const { target } = event;
+      if (handler === undefined || !(target instanceof Element)) return handler;
+      if (target.closest(TYPING) !== null) return undefined;
+      if (event.key === ' ' && target.closest(PRESSABLE)?.matches(':focus-visible') === true) return undefined;
+      return handler;
+    };
+    const onKeyDown = (event: KeyboardEvent): void => {
+      const handler = handlerOf(event);
+      if (handler === undefined) return;
+      event.preventDefault();
+      if (!event.repeat || event.key !== ' ') handler();
+    };
+    // Browsers press a button when the space bar is released.
+    const onKeyUp = (event: KeyboardEvent): void => {
+      if (event.key === ' ' && handlerOf(event) !== undefined) event.preventDefault();
+    };
+    document.addEventListener('keydown', onKeyDown);
+    document.addEventListener('keyup', onKeyUp);
+    return () => {
+      document.removeEventListener('keydown', onKeyDown);
+      document.removeEventListener('keyup', onKeyUp);
+    };
+  }, [togglePlaying, playback]);
+}
