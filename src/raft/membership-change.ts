@@ -2,7 +2,6 @@ import type { Rules } from './rules.ts';
 import {
   assertUnreachable,
   type Configuration,
-  type DiskId,
   type Disks,
   isConfiguration,
   isJoint,
@@ -172,29 +171,6 @@ export function findMissingMajority(
     (set) => !rules.hasAnsweringMajority({ ...configuration, voters: set, outgoing: [] }, silent),
   );
   return missing && { voters: missing, silent: missing.filter((id) => silent.includes(id)) };
-}
-
-/** The nodes that a change names. */
-export function nodesIn(change: MembershipChange): readonly NodeId[] {
-  if (change.type === 'set-voters') return change.voters;
-  return change.type === 'leave-joint' ? [] : [change.node];
-}
-
-/** Adds what a host knows about the nodes that the change names. `find` returns undefined for a node that it cannot reach. */
-export function describeNodes(
-  change: MembershipChange,
-  find: (node: NodeId) => { readonly diskId: DiskId | undefined } | undefined,
-): MembershipChange {
-  const found = nodesIn(change).flatMap((node) => {
-    const known = find(node);
-    return known === undefined ? [] : [{ node, disk: known.diskId }];
-  });
-  const disks = found.flatMap(({ node, disk }) => (disk === undefined ? [] : [[node, disk] as const]));
-  return {
-    ...change,
-    reachable: found.map(({ node }) => node),
-    ...(disks.length > 0 && { disks: Object.fromEntries(disks) }),
-  };
 }
 
 /** The voters of a configuration that have not answered this leader within the election timeout. */

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { NodeEventLoop } from '../../host/node-event-loop.ts';
-import { describeNodes, type MembershipChange, type MembershipRefusal, nodesIn } from '../../raft/membership-change.ts';
+import type { MembershipChange, MembershipRefusal } from '../../raft/membership-change.ts';
+import { describeNodes, nodesIn } from '../../raft/named-nodes.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
 import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
 import type { Transport } from '../peers/transport.ts';

@@ -2,14 +2,13 @@ import { safeParse } from 'valibot';
 import { checkOperation } from '../../kv/limits.ts';
 import { isVoter, type NodeId } from '../../raft/types.ts';
 import {
-  describeNodes,
   findMissingMajority,
   type MembershipChange,
   type MembershipStatus,
-  nodesIn,
   planMembershipChange,
   type RefusedChange,
 } from '../../raft/membership-change.ts';
+import { describeNodes, nodesIn } from '../../raft/named-nodes.ts';
 import { defaultRules } from '../../raft/rules.ts';
 import type { Action, DirectedLink } from '../run/action.ts';
 import { describeBlockedMove, planCutsOfNewNodes } from '../run/region-actions.ts';

@@ -1,4 +1,4 @@
-import { describeNodes } from '../../raft/membership-change.ts';
+import { describeNodes } from '../../raft/named-nodes.ts';
 import { assertUnreachable, type DiskId, type NodeId } from '../../raft/types.ts';
 import { placeNodes, type Regions, roundTripBetween, tableOf } from '../regions/regions.ts';
 import type {
