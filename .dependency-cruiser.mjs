@@ -223,7 +223,7 @@ export default {
     {
       name: 'only-the-registry-imports-features',
       severity: 'error',
-      from: { path: '^src/ui/', pathNot: ['^src/ui/features/', '^src/ui/shell/registry\\.ts$'] },
+      from: { path: '^src/ui/', pathNot: ['^src/ui/features/', '^src/ui/shell/(panel-)?registry\\.ts$'] },
       to: { path: '^src/ui/features/' },
     },
     {

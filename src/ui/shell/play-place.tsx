@@ -2,7 +2,16 @@ import { useEffect, useMemo } from 'react';
 import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
-import { ChallengeCard, ClockBar, diagramPanel, FileCard, ProgramCard, RealCard, WriteBox } from './registry.ts';
+import {
+  ChallengeCard,
+  ClockBar,
+  DIAGRAM_ID,
+  DiagramPanel,
+  FileCard,
+  ProgramCard,
+  RealCard,
+  WriteBox,
+} from './registry.ts';
 import { Splitter } from './splitter.tsx';
 import { StageArea } from './stage-area.tsx';
 import './play.css';
@@ -14,7 +23,7 @@ export function PlayPlace({ playground }: { readonly playground: WiredPlayground
   const { store, panelStore } = playground;
   const panels = useMemo(() => ({ ...playground, drawnStore: panelStore }), [playground, panelStore]);
   const maximized = usePlayground(({ maximized: id }) =>
-    id === undefined ? undefined : id === diagramPanel.id ? 'time' : 'side',
+    id === undefined ? undefined : id === DIAGRAM_ID ? 'time' : 'side',
   );
   useEffect(() => {
     const restore = (event: KeyboardEvent): void => {
@@ -45,7 +54,7 @@ export function PlayPlace({ playground }: { readonly playground: WiredPlayground
         </div>
         <PlaygroundContext value={panels}>
           <div className="slot-body">
-            <diagramPanel.Content showsLoadFailure />
+            <DiagramPanel showsLoadFailure />
           </div>
         </PlaygroundContext>
       </div>

@@ -1,7 +1,7 @@
 import { Tabs } from 'radix-ui';
 import { usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
 import { MaximizeButton } from '../views/maximize-button.tsx';
-import { diagramPanel, type Panel, sideTabs } from './registry.ts';
+import { diagramPanel, type Panel, sideTabs } from './panel-registry.ts';
 import type { Playground, ScreenRequest } from '../state/store.ts';
 
 /** Links can name the data as a panel of its own. */

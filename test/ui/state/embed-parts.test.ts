@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { frameParts, layOutFrame, parseFrameParts } from '../../../src/ui/state/embed-parts.ts';
-import { framePanels } from '../../../src/ui/shell/registry.ts';
+import { framePanels } from '../../../src/ui/shell/panel-registry.ts';
 
 const idsOf = (parts: readonly { readonly id: string }[]): readonly string[] => parts.map(({ id }) => id);
 

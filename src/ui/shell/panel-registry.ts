@@ -1,0 +1,122 @@
+import { type LazyPart, lazyPart } from '../state/lazy-part.tsx';
+import type { ScreenRequest } from '../state/store.ts';
+import { DIAGRAM_ID, DiagramPanel, loadAlert, loadClient } from './registry.ts';
+
+// The part of the registry that only the tabs and the frames need, so it loads with them.
+
+/** A view of the cluster that links and frames can name by its id. */
+export interface Panel {
+  readonly id: string;
+  readonly title: string;
+  /** Its tab shows this when the tab for regions takes room. */
+  readonly shortTitle?: string;
+  /** The one question that the panel answers. */
+  readonly question: string;
+  readonly Content: LazyPart;
+  /** Drawn on its tab. */
+  readonly Mark?: LazyPart;
+  /** The request that opens its tab. */
+  readonly request?: ScreenRequest;
+  /** Only a cluster with regions has its tab. */
+  readonly needsRegions?: boolean;
+}
+
+const clientPanel: Panel = {
+  id: 'client',
+  title: 'Client',
+  question: 'What did I ask, and what happened?',
+  Content: lazyPart('The write box', async () => (await loadClient()).ClientPanel),
+};
+
+const logsPanel: Panel = {
+  id: 'logs',
+  title: 'Logs',
+  question: 'What is agreed?',
+  Content: lazyPart('The panel of the logs', async () => (await import('../views/logs/logs-panel.tsx')).LogsPanel),
+};
+
+const statePanel: Panel = {
+  id: 'state',
+  title: 'Data',
+  question: 'What is stored?',
+  Content: lazyPart('The data', async () => (await import('../views/logs/state-panel.tsx')).StatePanel),
+};
+
+const logsAndDataPanel: Panel = {
+  ...logsPanel,
+  title: 'Logs and data',
+  shortTitle: 'Logs',
+  Content: lazyPart('The panel of the logs', async () => (await import('../views/logs/logs-and-data.tsx')).LogsAndData),
+};
+
+const latencyPanel: Panel = {
+  id: 'latency',
+  request: 'latency',
+  title: 'Latency',
+  question: 'Where should the leader be, and what do reads cost?',
+  Content: lazyPart(
+    'The latency table',
+    async () => (await import('../features/latency/latency-panel.tsx')).LatencyPanel,
+  ),
+  needsRegions: true,
+};
+
+const eventsPanel: Panel = {
+  id: 'timeline',
+  title: 'Events',
+  question: 'What happened, and why?',
+  Content: lazyPart('The events', async () => (await import('../views/events/events-panel.tsx')).EventsPanel),
+};
+
+export const diagramPanel: Panel = {
+  id: DIAGRAM_ID,
+  title: 'Diagram',
+  question: 'What happened when?',
+  Content: DiagramPanel,
+};
+
+const changesPanel: Panel = {
+  id: 'changes',
+  title: 'Changes',
+  question: 'What changed between two moments?',
+  Content: lazyPart('The changes', async () => (await import('../features/changes/changes-panel.tsx')).ChangesPanel),
+  request: 'changes',
+};
+
+const checksPanel: Panel = {
+  id: 'invariants',
+  title: 'Checks',
+  question: 'Does the run follow the rules?',
+  Content: lazyPart('The checks', async () => (await import('../features/checks/checks-panel.tsx')).ChecksPanel),
+  Mark: lazyPart('The mark of a violation', async () => (await loadAlert()).ViolationMark),
+  request: 'invariants',
+};
+
+const runsPanel: Panel = {
+  id: 'runs',
+  title: 'Runs',
+  question: 'Which runs are saved, and how do they differ?',
+  Content: lazyPart('The saved runs', async () => (await import('../features/runs/runs-panel.tsx')).RunsPanel),
+  request: 'runs',
+};
+
+/** The tabs beside the stage. */
+export const sideTabs: readonly [Panel, ...Panel[]] = [
+  logsAndDataPanel,
+  latencyPanel,
+  eventsPanel,
+  checksPanel,
+  changesPanel,
+  runsPanel,
+];
+
+/** The panels that `?embed=` can name beside the ring. A frame stores nothing, so it has no saved runs. */
+export const framePanels: readonly Panel[] = [
+  clientPanel,
+  statePanel,
+  logsPanel,
+  eventsPanel,
+  diagramPanel,
+  changesPanel,
+  checksPanel,
+];
