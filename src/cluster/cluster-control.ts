@@ -123,6 +123,8 @@ export interface OpenedFile {
   readonly name: string;
   /** Continues "This is …": `a ShiViz log`. */
   readonly format: string;
+  /** The file does not name the unit of its times, so a person can choose it. */
+  readonly hasOpenTimeUnit?: true;
   readonly origin: Origin;
   /** The names that the file gives to the nodes, if they are others. */
   readonly names: Readonly<Record<NodeId, string>>;

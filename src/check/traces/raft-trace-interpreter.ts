@@ -84,6 +84,7 @@ export class TraceInterpreter {
     }
     return {
       format: 'a Raft trace',
+      hasOpenTimeUnit: true,
       origin: 'program',
       seed: 0,
       config: { ...defaultRunConfig, nodes: Math.max(1, ids.length) },

@@ -13,6 +13,8 @@ import { jsonFault } from '../../base/json-fault.ts';
 export interface Trace {
   /** Continues "This is …": `a Whitewater timeline`. */
   readonly format: string;
+  /** The file does not name the unit of its times, so a person can choose it. */
+  readonly hasOpenTimeUnit?: true;
   readonly seed: number;
   readonly config: RunConfig;
   readonly origin: Origin;

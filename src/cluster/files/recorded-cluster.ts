@@ -114,7 +114,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
   }
 
   protected get clockStatus(): ClockStatus {
-    const { format, origin, names, isPartial, remark, examFailure } = this.#trace;
+    const { format, hasOpenTimeUnit, origin, names, isPartial, remark, examFailure } = this.#trace;
     const invariants: readonly InvariantName[] = this.#trace.invariants;
     return {
       nowUs: this.#timeline.view.atUs,
@@ -130,6 +130,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
         names,
         invariants,
         isPartial,
+        ...(hasOpenTimeUnit && { hasOpenTimeUnit }),
         ...remarkOf(examFailure && describeRecordedFailure(examFailure), remark),
         ...(examFailure && { examFailure }),
       },

@@ -40,7 +40,7 @@ export function FileCard() {
           ))}
         </dl>
       )}
-      {!isReported && file.format === 'a Raft trace' && <TimeUnitChoice />}
+      {!isReported && file.hasOpenTimeUnit === true && <TimeUnitChoice />}
     </GuideCard>
   );
 }

@@ -54,13 +54,18 @@ function RequestedDialog({ request }: { readonly request: FormRequest }) {
 }
 
 interface Switch {
-  readonly label: string;
+  readonly name: string;
+  readonly effect?: string;
+  /** Where the paper or the thesis describes it. */
+  readonly section?: string;
   /** The part of the configuration that the switch sets. Its first field shows whether the switch is on. */
   readonly on: Partial<RunConfig>;
 }
 
 const leaseSwitch: Switch = {
-  label: 'Leases: a leader answers reads alone for a time (thesis §6.4.1)',
+  name: 'Leases',
+  effect: 'a leader answers reads alone for a time',
+  section: 'thesis\u00A0§6.4.1',
   on: { leases: leasesToSee, reads: 'lease' },
 };
 
@@ -68,13 +73,22 @@ const switchGroups: readonly (readonly [legend: string, switches: readonly Switc
   [
     'Elections',
     [
-      { label: 'Pre-vote: nodes ask for votes before they raise the term (thesis §9.6)', on: { preVote: true } },
       {
-        label: 'Check quorum: a leader that hears from no majority steps down (thesis §6.2)',
+        name: 'Pre-vote',
+        effect: 'nodes ask for votes before they raise the term',
+        section: 'thesis\u00A0§9.6',
+        on: { preVote: true },
+      },
+      {
+        name: 'Check quorum',
+        effect: 'a leader that hears from no majority steps down',
+        section: 'thesis\u00A0§6.2',
         on: { checkQuorum: true },
       },
       {
-        label: 'Leader stickiness: nodes that hear a leader ignore vote requests (thesis §4.2.3)',
+        name: 'Leader stickiness',
+        effect: 'nodes that hear a leader ignore vote requests',
+        section: 'thesis\u00A0§4.2.3',
         on: { leaderStickiness: true },
       },
     ],
@@ -82,21 +96,41 @@ const switchGroups: readonly (readonly [legend: string, switches: readonly Switc
   [
     'Replication',
     [
-      { label: 'No pipelining: each append waits for its reply', on: { pipelining: false } },
+      { name: 'No pipelining', effect: 'each append waits for its reply', on: { pipelining: false } },
       {
         // Few enough that a handful of writes reaches the limit.
-        label: 'Narrow window: at most 4 appends in flight to a node (thesis §10.2.2)',
+        name: 'Narrow window',
+        effect: 'at most 4 appends in flight to a node',
+        section: 'thesis\u00A0§10.2.2',
         on: { maxInflightMessages: 4 },
       },
-      { label: 'Probe silent nodes: one append at a time', on: { probeSilent: true } },
-      { label: 'Eager commit: followers learn of a commit at once', on: { eagerCommit: true } },
-      { label: 'Forwarding: followers forward requests to the leader (thesis §6.2)', on: { forwarding: true } },
+      { name: 'Probe silent nodes', effect: 'one append at a time', on: { probeSilent: true } },
+      { name: 'Eager commit', effect: 'followers learn of a commit at once', on: { eagerCommit: true } },
+      {
+        name: 'Forwarding',
+        effect: 'followers forward requests to the leader',
+        section: 'thesis\u00A0§6.2',
+        on: { forwarding: true },
+      },
     ],
   ],
-  ['Logs', [{ label: 'Snapshots: compact the log every 20 entries (§7)', on: { snapshot: snapshotsToSee } }]],
+  [
+    'Logs',
+    [
+      {
+        name: 'Snapshots',
+        effect: 'compact the log every 20 entries',
+        section: '§7',
+        on: { snapshot: snapshotsToSee },
+      },
+    ],
+  ],
   [
     'Clients',
-    [leaseSwitch, { label: 'Sessions expire after 10 idle seconds (thesis §6.3)', on: { sessions: sessionsToSee } }],
+    [
+      leaseSwitch,
+      { name: 'Sessions expire after 10 idle seconds', section: 'thesis\u00A0§6.3', on: { sessions: sessionsToSee } },
+    ],
   ],
 ];
 
@@ -284,11 +318,11 @@ function SwitchList({ selected, onChange }: SwitchListProps) {
       <legend>{legend}</legend>
       {group.map((one) => (
         <Checkbox
-          key={one.label}
+          key={one.name}
           checked={selected.includes(one)}
           onChange={(isOn) => onChange(isOn ? [...selected, one] : selected.filter((other) => other !== one))}
         >
-          <SwitchLabel label={one.label} />
+          <SwitchLabel {...one} />
         </Checkbox>
       ))}
       {legend === 'Elections' && warning !== undefined && (
@@ -301,14 +335,14 @@ function SwitchList({ selected, onChange }: SwitchListProps) {
 }
 
 /** The name of a switch, and in grey what it does. */
-function SwitchLabel({ label }: Pick<Switch, 'label'>) {
-  const [name, effect] = label.split(': ');
-  return effect === undefined ? (
-    label
-  ) : (
+function SwitchLabel({ name, effect, section }: Switch) {
+  return (
     <>
       {name}
-      <span className="note">: {effect.replace(' §', '\u00A0§')}</span>
+      <span className="note">
+        {effect !== undefined && `: ${effect}`}
+        {section !== undefined && ` (${section})`}
+      </span>
     </>
   );
 }
