@@ -2,7 +2,6 @@ import type { Tallies } from '../../base/tally.ts';
 import type { LogPlace, NodeId } from '../../raft/types.ts';
 import { isLinkCut } from '../run/links.ts';
 import { losesAll } from '../run/world.ts';
-import { nodesOf } from '../view/selectors.ts';
 import { type MessageView, type NodeView, type RequestView, termAt, type View } from '../view/view.ts';
 import { accountOf, isStandstill } from './account.ts';
 import { countCopies, isCommitted, isReplaced } from './copies.ts';
@@ -10,7 +9,8 @@ import { findLeaders } from './leaders.ts';
 import { canTalk, isRunning } from './network.ts';
 import { isQuorum, tally } from './quorum.ts';
 import { isReloadAt } from './recent-actions.ts';
-import { findTrail, type Trail } from './request-trail.ts';
+import { chooseEntry, findTrailOf, isHeld } from './request-entry.ts';
+import type { Trail } from './request-trail.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
 
 /** Where a request is at one moment, and why it waits. */
@@ -81,41 +81,9 @@ export function accountOfRequest(situation: Situation, request: RequestView): Re
   };
 }
 
-/** The entry of {@link RequestAccount} alone, which is cheap enough for every frame. */
-export function findEntry(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): LogPlace | undefined {
-  const trail = request.outcome?.type === 'committed' ? undefined : findTrailOf(situation, request);
-  return chooseEntry(situation.view, request, trail);
-}
-
 /** The number of committed entries of a request that was sent again. Only the first had an effect (§8). */
 export function countCommittedEntries(situation: Pick<Situation, 'timeline' | 'view'>, request: RequestView): number {
   return findTrailOf(situation, request)?.entries.filter((entry) => isCommitted(situation.view, entry)).length ?? 0;
-}
-
-function findTrailOf(
-  { timeline, view }: Pick<Situation, 'timeline' | 'view'>,
-  request: RequestView,
-): Trail | undefined {
-  const { outcome, attempts, endedUs = 0 } = request;
-  if (outcome?.type === 'failed' || (outcome?.type === 'committed' && attempts < 2)) return undefined;
-  // A node can append an entry after the client has given up.
-  const end = outcome?.type === 'committed' ? timeline.indexAt(endedUs) + 1 : Infinity;
-  return findTrail(timeline, request, Math.min(end, view.eventCount));
-}
-
-function chooseEntry(view: View, { outcome }: RequestView, trail: Trail | undefined): LogPlace | undefined {
-  if (outcome?.type === 'committed') {
-    const { index, via } = outcome;
-    const span = view.committed.find(({ from, to }) => from <= index && index <= to);
-    return span === undefined || via !== undefined ? undefined : { index, term: span.term };
-  }
-  const entries = trail?.entries ?? [];
-  const held = entries.filter((entry) => isHeld(view, entry));
-  return (
-    entries.find((entry) => isCommitted(view, entry)) ??
-    held.filter((entry) => !isReplaced(view, entry)).at(-1) ??
-    held.at(-1)
-  );
 }
 
 /** A majority alone is not enough, because a node with a later last term can still win (§5.4.2). */
@@ -235,8 +203,4 @@ export function wasOverwritten(situation: Pick<Situation, 'timeline' | 'view'>, 
 
 function isGone(view: View, entries: readonly LogPlace[]): boolean {
   return entries.length > 0 && entries.every((entry) => isReplaced(view, entry) && !isHeld(view, entry));
-}
-
-function isHeld(view: View, { index, term }: LogPlace): boolean {
-  return nodesOf(view).some((node) => termAt(node, index) === term);
 }

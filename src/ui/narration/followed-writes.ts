@@ -2,7 +2,7 @@ import type { Operation } from '../../kv/command.ts';
 import type { Entry, LogPlace } from '../../raft/types.ts';
 import { isLoadClient } from '../../timeline/run/load.ts';
 import type { RequestView, View } from '../../timeline/view/view.ts';
-import { findEntry } from '../../timeline/account/request.ts';
+import { findEntry } from '../../timeline/account/request-entry.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { isFlooded } from '../state/busy.ts';
 import { oneLine } from '../../base/text.ts';

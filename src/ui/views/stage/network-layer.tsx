@@ -2,11 +2,14 @@ import { memo } from 'react';
 import { linkKey } from '../../../timeline/run/links.ts';
 import { hasLinkFault } from '../../../timeline/run/world.ts';
 import { usePlayground } from '../../state/hooks.ts';
+import { lazyPart } from '../../state/lazy-part.tsx';
 import { lineOf, type Link, linksOf, pathOf, type Scene, SMALL_RADIUS } from './geometry.ts';
-import { IslandMark } from './island-mark.tsx';
 import { LinkMarks } from './link-marks.tsx';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { isNodePointed } from '../pointing.ts';
+
+/** Its title needs the whole account of the moment, which the first screen does without. */
+export const IslandMark = lazyPart('The side of a cut', async () => (await import('./island-mark.tsx')).IslandMark);
 
 /** The network: the islands of a partition, the cuts, and the links. */
 export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly scene: Scene }) {

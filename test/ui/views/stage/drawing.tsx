@@ -1,8 +1,10 @@
 import type { ReactNode } from 'react';
 import { emptyRoom, sceneOf } from '../../../../src/ui/views/stage/layout.ts';
-import { NetworkLayer } from '../../../../src/ui/views/stage/network-layer.tsx';
+import { IslandMark, NetworkLayer } from '../../../../src/ui/views/stage/network-layer.tsx';
 import { NodeLayer } from '../../../../src/ui/views/stage/node-layer.tsx';
 import { usePlayground } from '../../../../src/ui/state/hooks.ts';
+
+await IslandMark.load();
 
 /** The drawing in a room of this size, because happy-dom has no layout. */
 export function Drawing(): ReactNode {
