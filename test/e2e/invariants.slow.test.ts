@@ -36,7 +36,7 @@ describe('The invariant checker', () => {
     await expect.poll(() => rows.count()).toBe(invariantNames.length + 1);
     await expect
       .poll(() => rows.filter({ hasText: 'Election Safety' }).textContent())
-      .toMatch(/[1-9] elections?, holds.*§5\.2/);
+      .toMatch(/[1-9] checks?, holds.*§5\.2/);
     expect(await page.locator('.invariant[data-result=violated], .violation').count()).toBe(0);
   });
 

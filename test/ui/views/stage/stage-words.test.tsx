@@ -47,7 +47,7 @@ describe('The headline and the caption', () => {
     expect(headline()).toBe(`${leader} is the leader: Term 1, with all 5 nodes.`);
     void screen.control.set('x', '5');
     await advanceUntil(/^x=5 is on its way to the leader\.$/);
-    await advanceUntil(/copies x=5 to the others\. It is safe when 3 of 5 nodes have it on disk\.$/);
+    await advanceUntil(/copies x=5 to the others\. It can commit when 3 of 5 nodes have it on disk\.$/);
     await advanceUntil(/^x=5 is safe: [345] of 5 nodes have it on disk\.$/);
     void screen.control.get('x');
     await advanceUntil(/^You read: x is 5\.$/);
@@ -57,7 +57,7 @@ describe('The headline and the caption', () => {
     await perform(() => screen.control.kill(leader));
     expect(headline()).toMatch(/^No leader: /);
     expect(caption()).toMatch(`The leader ${leader} is down, so its heartbeats have stopped.`);
-    await advanceUntil(/asks the others to vote for it\. It has 1 of the 3 votes that it needs\.$/);
+    await advanceUntil(/asks the others to vote for it\. It has 1 vote and needs 3\.$/);
     expect(headline()).toMatch(/^Electing a leader: No leader for 0\.\d s\.$/);
     await advanceUntil(/won the election for term \d\. The change of leader stopped all writes for \d+ ms\.$/);
     expect(headline()).toMatch(/with a majority: 4 of 5 nodes\.$/);
@@ -70,13 +70,15 @@ describe('The headline and the caption', () => {
     await perform(() => screen.control.split([[leader, others[0]]]));
     expect(headline()).toMatch(`${leader} has lost its majority: `);
     await advanceBy(1_000);
-    expect(headline()).toBe(`Two leaders, one majority: Only ${(await screen.control.status()).leader} can commit.`);
+    expect(headline()).toBe(
+      `Two leaders, one majority: Only ${(await screen.control.status()).leader} can commit new writes.`,
+    );
     expect(caption()).toMatch(`${leader} has not heard of it, and still believes that it leads.`);
     // The old leader then appends below an index that is committed elsewhere.
     void screen.control.set('x', '6', { node: (await screen.control.status()).leader ?? '' });
     await advanceBy(200);
     screen.control.set('x', '7', { node: leader }).catch(() => undefined);
-    await advanceUntil(/took x=7, but cannot commit it: it gets only 2 of the 3 copies that it needs\.$/);
+    await advanceUntil(/took x=7, but cannot commit it: it has 2 copies, and needs 3\.$/);
     await perform(() => screen.control.heal());
     await advanceUntil(/drops its uncommitted copy of x=7/);
   });

@@ -138,7 +138,8 @@ test('a crash, a won election and the commit of a write each make a wave, and go
   const elected = view();
   void screen.control.set('x', '5');
   await advanceBy(2_000);
-  const kinds = (before: View, after: View) => findWaves(before, after).map(({ kind }) => kind);
+  const { timeline } = screen.playground.store.getState();
+  const kinds = (before: View, after: View) => findWaves(before, after, timeline).map(({ kind }) => kind);
   expect([kinds(start, crashed), kinds(crashed, elected), kinds(elected, view()), kinds(elected, start)]).toEqual([
     ['crash'],
     ['elected'],
