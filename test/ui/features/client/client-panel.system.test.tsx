@@ -23,16 +23,18 @@ describe('the client', () => {
     expect(screen.text('.said')).toBe('x is 5.');
   });
 
-  test('a request asks to press Play only while the clock is paused', async () => {
+  test('a request asks to press Play only while nothing but the paused clock stops it', async () => {
     const drawn = await drawForTest(<ClientPanel />);
-    // No request ends without a majority.
-    for (const node of ['n1', 'n2', 'n3']) await drawn.control.kill(node);
     await drawn.type(field(drawn), 'x=5');
     await drawn.press(field(drawn), 'Enter');
     expect(drawn.text('.request-outcome')).toBe('waits, because the clock is paused. Press Play.');
+    // No request ends without a majority.
+    for (const node of ['n2', 'n3', 'n4']) await act(() => drawn.control.kill(node));
+    await drawn.frame();
+    expect(drawn.text('.request-outcome')).toBe('waits, because there is no quorum');
     await act(() => drawn.control.play());
     await drawn.frame();
-    expect(drawn.text('.request-outcome')).toMatch(/^waits for /);
+    expect(drawn.text('.request-outcome')).toBe('waits, because there is no quorum');
   });
 
   test('an invalid line is answered with one sentence, and stays in the field', async () => {
@@ -162,7 +164,7 @@ describe('the client', () => {
     const leader = leaderIn(drawn);
     expect(leader).not.toBe('n1');
     expect(drawn.text('.request-details')).toBe(
-      `committed at index 2 by ${leader}; n1 was not the leader and sent you to ${leader}`,
+      `committed at index 2 by ${leader}; n1 was not the leader, it named ${leader}`,
     );
   });
 

@@ -29,7 +29,7 @@ describe('the lines below the box', () => {
     await enter(drawn, 'x = 7');
     await drawn.playTo(2_100);
     expect(lines(drawn)).toEqual([
-      `x=7 on ${leader}, has 2 of the 3 copies that it needs`,
+      `x=7 is on ${leader}, with 2 copies, and needs 3`,
       'x=5 is safe: 5 of 5 nodes have it on disk.',
     ]);
   });

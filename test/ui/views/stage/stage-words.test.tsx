@@ -104,7 +104,7 @@ describe('The headline and the caption', () => {
     );
   });
 
-  it('promise no repair to a node that is still cut off, and give no advice that would not help', async () => {
+  it('promise no repair to a node that is still cut off, and advise all the steps that a quorum needs', async () => {
     await perform(() => screen.control.isolate(others[0]));
     await perform(() => screen.control.restart(others[0]));
     expect(caption()).toBe(`${others[0]} is back, but cut off from the leader.`);
@@ -112,7 +112,9 @@ describe('The headline and the caption', () => {
     expect(caption()).toMatch(/^Last action: heal /);
     const { control } = screen;
     for (const node of others.slice(1)) await perform(() => control.kill(node));
-    expect(caption()).toBe('Too few nodes can answer, so nothing new can commit.');
+    expect(caption()).toMatch(
+      /^Too few nodes can answer, so nothing new can commit\. .* revive one of them, and heal the cut\.$/,
+    );
   });
 
   it('are those of the moment shown in the past', async () => {
