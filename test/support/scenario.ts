@@ -1,7 +1,6 @@
 import * as v from 'valibot';
 import { parse } from 'yaml';
 import { isJoint } from '../../src/raft/types.ts';
-import { diagnose } from '../../src/timeline/analysis/diagnosis.ts';
 import { describe as wordsOf, describeLeaderChange, type EventKind } from '../../src/timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
 import { fold, initialView } from '../../src/timeline/view/fold.ts';
@@ -9,6 +8,9 @@ import { defaultRunConfig, type RunConfig } from '../../src/timeline/run/run.ts'
 import { configSchema } from '../../src/timeline/run/run-schema.ts';
 import type { NodeView, View } from '../../src/timeline/view/view.ts';
 import { type PlayedScenario, ScenarioPlayer } from '../../src/learn/stories/scenario-player.ts';
+import { captionOf } from '../../src/ui/narration/caption.ts';
+import { headlineOf } from '../../src/ui/narration/headline.ts';
+import { narrateEvents } from './narrated.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
@@ -77,26 +79,28 @@ export function transcriptOf(
     const ends = steps[place + 1]?.begins ?? events.length;
     if (place === 0) view = addEvents(lines, eventKinds, view, events.slice(0, begins));
     lines.push('', `> ${line}`);
-    const table = tableFor(line, view, config);
+    const table = line === 'show advice' ? adviceAsText(events.slice(0, begins), config) : tableFor(line, view);
     if (table !== undefined) lines.push(...table);
     view = addEvents(lines, eventKinds, view, events.slice(begins, ends));
   }
   return `${lines.join('\n')}\n`;
 }
 
-function tableFor(line: string, view: View, config: RunConfig): readonly string[] | undefined {
+function tableFor(line: string, view: View): readonly string[] | undefined {
   const nodes = view.world.nodes.flatMap((id): NodeView[] => (view.nodes[id] === undefined ? [] : [view.nodes[id]]));
   if (line === 'show logs') return logsAsText(nodes);
   if (line === 'show stores') return storesAsText(nodes);
   if (line === 'show members') return membersAsText(nodes);
-  if (line === 'show advice') {
-    const { state, advice } = diagnose(view, config);
-    return [state, advice ?? 'No advice.'];
-  }
   if (line === 'show outcomes') return outcomesAsText(view);
   if (line === 'show leaders') return leadersAsText(view);
   if (line.startsWith('show')) throw new Error(`Unknown table: “${line}”.`);
   return undefined;
+}
+
+function adviceAsText(events: readonly TimelineEvent[], config: RunConfig): readonly string[] {
+  const narrated = narrateEvents(events, config, events.at(-1)?.atUs ?? 0);
+  const { title, detail, isBroken } = headlineOf(narrated);
+  return [`${title}. ${detail}`, isBroken ? captionOf(narrated).text : 'No advice.'];
 }
 
 function addEvents(

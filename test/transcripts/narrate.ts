@@ -1,11 +1,15 @@
 import type { Detail } from '../../src/learn/stories/picture.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 import type { TimelineEvent } from '../../src/timeline/events/event.ts';
+import { sidesOf } from '../../src/timeline/run/links.ts';
 import type { Run } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 import { captionOf } from '../../src/ui/narration/caption.ts';
-import { headlineOf, type Narrated } from '../../src/ui/narration/headline.ts';
+import { headlineOf } from '../../src/ui/narration/headline.ts';
+import { type Narrated, situationOf } from '../../src/ui/narration/narrated.ts';
 import { describeProgress, nameBriefly } from '../../src/ui/narration/request-words.ts';
+import { describeSide } from '../../src/ui/narration/side-words.ts';
+import { narratedOf } from '../support/narrated.ts';
 
 /** A stretch of a run under one heading. It begins where the one before ends. */
 export interface Part {
@@ -16,14 +20,19 @@ export interface Part {
 
 /** The words of the screen at one moment, by their place. Only this function knows where they come from. */
 function wordsOf(narrated: Narrated, hide: readonly Detail[]): ReadonlyMap<string, string> {
-  const { view, timeline } = narrated;
+  const { view } = narrated;
   const { title, detail, isBroken } = headlineOf(narrated, hide);
   const words = new Map([
     ['headline', [title, detail, isBroken ? '(broken)' : ''].filter(Boolean).join(' | ')],
     ['caption', captionOf(narrated).text],
   ]);
+  const sides = sidesOf(view.world).map((nodes) => {
+    const { verdict, count } = describeSide(narrated, nodes[0] ?? '', false);
+    return `${nodes.join(' ')}: ${verdict} ${count}`;
+  });
+  if (sides.length > 1) words.set('islands', sides.join(' | '));
   for (const request of view.requests) {
-    const progress = describeProgress(request, view, timeline, false);
+    const progress = describeProgress(situationOf(narrated), request);
     words.set(request.requestId, `${nameBriefly(request.operation)} ${progress}`);
   }
   return words;
@@ -41,8 +50,7 @@ export function narrate(run: Run, parts: readonly Part[]): string {
   const lines: string[] = [];
   const said = new Map<string, string>();
   const look = (shownUs: number, hide: readonly Detail[]): void => {
-    const clock = { nowUs: shownUs, playing: true, speed: 1, pace: 1, replay: undefined, busy: undefined };
-    for (const [place, text] of wordsOf({ view: timeline.view, config, shownUs, clock, timeline }, hide)) {
+    for (const [place, text] of wordsOf(narratedOf(timeline, config, shownUs), hide)) {
       if (said.get(place) === text) continue;
       said.set(place, text);
       lines.push(`${(shownUs / 1_000).toFixed(3).padStart(10)} ms  ${place.padEnd(8)}  ${text}`);

@@ -5,6 +5,7 @@ import type { MessageView, NodeView } from '../view/view.ts';
 import { canCampaign, chanceOf, isUpToDate } from './elections.ts';
 import { canPass, canTalk, type Connection, runningAmong } from './network.ts';
 import { formQuorum } from './quorum.ts';
+import { mayBeFull } from './quota.ts';
 import { predictReign } from './reign.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
 import { canSettleElections, connectPromptly, timesOf } from './timing.ts';
@@ -56,7 +57,7 @@ export function judgeByRaft(situation: Situation, side: readonly NodeId[]): Prog
   if (!nodes.some(isConnected)) return { type: 'cannot', cause: { type: 'no-majority' } };
   const group: Group = { situation, nodes, configurations, isPrompt: connectPromptly(situation, nodes) };
   const can = findWay(group);
-  if (can !== undefined) return can;
+  if (can !== undefined) return mayBeFull(situation, nodes) ? unknown : can;
   const cause = findBlockage(group, nodes.filter(isConnected));
   return cause === undefined ? unknown : { type: 'cannot', cause };
 }
@@ -123,6 +124,8 @@ function findWay(group: Group): Progress | undefined {
       if (stays && (reign.followers.length === nodes.length - 1 || !mayLoseTo(group, leader, reign.followers))) {
         return { type: 'can', leader: leader.id };
       }
+      const leadsAll = reign.followers.length === nodes.length - 1;
+      if (leadsAll && isLeaving(leader) && canHandOver(group)) return { type: 'can', leader: undefined };
     } else if (!reign.isDeposed && !stepsDown(group, leader)) {
       for (const node of [leader, ...reign.followers]) held.add(node);
     }
@@ -130,6 +133,13 @@ function findWay(group: Group): Progress | undefined {
   const free = nodes.filter((node) => !held.has(node));
   if (!canSettleElections(situation, free) || !hasWinner(group, free, leaders)) return undefined;
   return { type: 'can', leader: working?.id };
+}
+
+/** A leader that leaves has copied its configuration to the new voters before it steps down, so they can elect one of them. */
+function canHandOver({ situation, nodes, isPrompt }: Group): boolean {
+  return (
+    canSettleElections(situation, nodes) && nodes.every((one) => nodes.every((other) => isPrompt(one.id, other.id)))
+  );
 }
 
 /** Returns true if a node that does not follow the leader can be elected, and then fails to commit. */

@@ -1,8 +1,9 @@
 import { isVoter, type NodeId } from '../../raft/types.ts';
 import type { Action } from '../run/action.ts';
 import { linksAmong, sidesOf } from '../run/links.ts';
-import { changeWorld, losesAll, type Machine } from '../run/world.ts';
+import { changeWorld, losesAll } from '../run/world.ts';
 import { presentConfiguration } from '../view/membership.ts';
+import type { View } from '../view/view.ts';
 import { judgeByRaft } from './progress.ts';
 import type { Situation } from './situation.ts';
 
@@ -21,7 +22,7 @@ export function findRemedy(situation: Situation): Remedy | undefined {
   const { view } = situation;
   const { world } = view;
   const configuration = presentConfiguration(view);
-  const stopped = world.nodes.filter((id) => canReturn(id, world.machines[id]));
+  const stopped = world.nodes.filter((id) => canReturn(view, id));
   const voters = stopped.filter((id) => isVoter(configuration, id));
   const hasCuts = world.cuts.size > 0;
   const hasLoss = linksAmong(world.nodes).some(({ from, to }) => losesAll(world, from, to));
@@ -40,8 +41,10 @@ export function findRemedy(situation: Situation): Remedy | undefined {
   return undefined;
 }
 
-/** A node does not start from a damaged or swapped disk, and stops again on a full one. */
-function canReturn(id: NodeId, machine: Machine | undefined): boolean {
+/** A node does not start from a damaged or swapped disk, stops again on a full one, and does not count with an emptied one. */
+function canReturn({ world, nodes }: View, id: NodeId): boolean {
+  const machine = world.machines[id];
+  if (machine?.diskId !== undefined && machine.diskId !== nodes[id]?.diskId) return false;
   if (machine === undefined || machine.status === 'up') return false;
   return machine.drive === id && machine.writes === 'kept' && machine.damage.every(({ type }) => type === 'torn-write');
 }

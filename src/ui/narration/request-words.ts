@@ -51,7 +51,8 @@ export function describeProgress(situation: Situation, request: RequestView, isP
   const waitsForClock =
     isPaused && situation.nowUs <= request.submittedUs && stage.type === 'sent' && stage.delay === undefined;
   if (waitsForClock) return 'waits, because the clock is paused. Press Play.';
-  return `${resend === undefined ? '' : 'was sent again, and '}${describePending(account)}`;
+  const isBlocked = stage.type === 'sent' && stage.delay !== undefined;
+  return `${resend === undefined || isBlocked ? '' : 'was sent again, and '}${describePending(account)}`;
 }
 
 function describePending({ stage, copies }: RequestAccount): string {

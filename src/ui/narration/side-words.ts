@@ -10,7 +10,7 @@ import { nameNodes, verbFor } from './news.ts';
 /** The title of an island. */
 export interface SideText {
   /** It names only the size of the side if its progress is unknown. */
-  readonly verdict: 'Can commit' | 'Cannot commit' | 'Majority' | 'Minority';
+  readonly verdict: 'Can commit' | 'Cannot commit' | 'Majority' | 'Minority' | 'No majority';
   /** `3 of 5`: its running voters, in a joint configuration among the set that has too few. */
   readonly count: string;
 }
@@ -21,7 +21,8 @@ export function describeSide(narrated: Narrated, node: NodeId, isGuided: boolean
   const { voters: tallies = [], progress } = judgeSides(situation).find(({ nodes }) => nodes.includes(node)) ?? {};
   const short = tallies.filter(({ count, voters }) => count < majorityOf(voters)).at(-1);
   const { count = 0, voters = 0 } = short ?? tallies.at(-1) ?? {};
-  const size = short === undefined && voters > 0 ? 'Majority' : 'Minority';
+  const lack = count > 0 && 2 * count === voters ? 'No majority' : 'Minority';
+  const size = short === undefined && voters > 0 ? 'Majority' : lack;
   const verdicts = { can: 'Can commit', cannot: 'Cannot commit', unknown: size } as const;
   const isSilent = isGuided || findViolation(situation) !== undefined;
   return { verdict: isSilent ? size : verdicts[progress?.type ?? 'unknown'], count: `${count} of ${voters}` };

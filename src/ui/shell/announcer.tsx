@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'react';
 import { describe } from '../../timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { headlineOf } from '../narration/headline.ts';
 import { usePlaygroundStore } from '../state/hooks.ts';
 import { useChapter } from '../state/places.ts';
 
@@ -8,7 +9,7 @@ import { useChapter } from '../state/places.ts';
 const INTERVAL_MS = 1_500;
 const MAX_EVENTS = 3;
 
-/** Tells screen readers who leads, how requests ended, and what was done to the cluster. */
+/** Tells screen readers who leads, how requests ended, what was done to the cluster, and when it is broken. */
 export function Announcer() {
   const store = usePlaygroundStore();
   const [text, setText] = useState('');
@@ -17,6 +18,7 @@ export function Announcer() {
   useEffect(() => {
     let { liveTimeline: timeline } = store.getState();
     let next = timeline.length;
+    let spokenTitle = '';
     const announce = (): void => {
       const present = store.getState().liveTimeline;
       if (present !== timeline) {
@@ -31,7 +33,11 @@ export function Announcer() {
         if (event !== undefined && isImportant(event)) events.unshift(event);
       }
       next = timeline.length;
-      if (events.length > 0) setText(events.map((event) => `${describe(event).text}.`).join(' '));
+      const sentences = events.map((event) => `${describe(event).text}.`);
+      const { title, detail, isBroken } = headlineOf(store.getState());
+      if (isBroken && title !== spokenTitle) sentences.push(`${title}. ${detail}`);
+      spokenTitle = title;
+      if (sentences.length > 0) setText(sentences.join(' '));
     };
     const timer = setInterval(announce, INTERVAL_MS);
     return () => clearInterval(timer);

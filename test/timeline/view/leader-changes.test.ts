@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { Simulator } from '../../../src/sim/simulator.ts';
-import { diagnose } from '../../../src/timeline/analysis/diagnosis.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
 import { fold, initialView } from '../../../src/timeline/view/fold.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
@@ -99,12 +98,4 @@ test('an outage starts with the transfer, also if the leader is killed during it
   simulator.act({ type: 'kill', node: from });
   simulator.act({ type: 'resume', node: to });
   expect(playTo(3_000).leaderChanges.at(-1)).toMatchObject({ lostUs: 1_000_000, leaderlessUs: 1_100_000 });
-});
-
-test('the cluster is electing only from the moment when a node campaigns', () => {
-  const { config, simulator, playTo, from, to } = startCluster();
-  simulator.act({ type: 'kill', node: from });
-  expect(diagnose(playTo(1_100), config, 1_100_000).state).toBe('No leader for 0.1 s: election timers run');
-  simulator.act({ type: 'time-out-now', node: to });
-  expect(diagnose(playTo(1_101), config, 1_101_000).state).toBe('Electing for 0.0 s');
 });

@@ -1,14 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
-import { diagnose } from '../../../src/timeline/analysis/diagnosis.ts';
+import { accountOf } from '../../../src/timeline/account/account.ts';
 import { describe as describeEvent } from '../../../src/timeline/describe/describe.ts';
 import type { Action } from '../../../src/timeline/run/action.ts';
 import { parseRun } from '../../../src/timeline/input/run-file.ts';
 import type { Run } from '../../../src/timeline/run/run.ts';
-import { Timeline } from '../../../src/timeline/timeline.ts';
 import { captionOf } from '../../../src/ui/narration/caption.ts';
 import { headlineOf } from '../../../src/ui/narration/headline.ts';
+import { situationOf } from '../../../src/ui/narration/narrated.ts';
+import { narrateEvents } from '../../support/narrated.ts';
 
 function readRun(name: string): Run {
   const parsed = parseRun(readFileSync(new URL(`runs/${name}.json`, import.meta.url), 'utf8'));
@@ -24,13 +25,11 @@ function branch(run: Run, atUs: number, action: Action): Run {
 
 /** What the page says at a moment of the run. */
 function explain(run: Run, shownUs = run.untilUs) {
-  const { config } = run;
-  const timeline = new Timeline(config);
-  timeline.append(playRun({ ...run, actions: run.actions.filter(({ atUs }) => atUs <= shownUs), untilUs: shownUs }));
-  const { view } = timeline;
-  const clock = { nowUs: shownUs, playing: false, speed: 1, pace: 1, replay: undefined, busy: undefined };
-  const narrated = { view, config, shownUs, clock, timeline };
-  return { ...diagnose(view, config, shownUs), headline: headlineOf(narrated), caption: captionOf(narrated) };
+  const events = playRun({ ...run, actions: run.actions.filter(({ atUs }) => atUs <= shownUs), untilUs: shownUs });
+  const narrated = narrateEvents(events, run.config, shownUs);
+  const caption = captionOf(narrated);
+  const advice = accountOf(situationOf(narrated)).problem && caption.why[0];
+  return { headline: headlineOf(narrated), caption, advice };
 }
 
 describe.each([
@@ -48,7 +47,6 @@ describe.each([
     });
     expect(caption.text).toBe('n3 cannot catch up: while a snapshot travels, n1 discards the entries that follow it.');
     expect(advice).toMatch(/installed \d+ snapshots in a row, and is still \d+ entries behind.*keepEntries/);
-    expect(caption.why).toContain(advice);
   });
 
   it('gives no advice during the first snapshot', () => {
@@ -69,11 +67,10 @@ describe('After the death of a leader whose messages the network repeats, the pa
   const run = readRun('old-heartbeats');
 
   it.each([5_600_000, 7_000_000, 8_500_000])('says at %i µs that old copies restart the election timers', (atUs) => {
-    const { headline, caption, state } = explain(run, atUs);
+    const { headline, caption } = explain(run, atUs);
     expect(caption.text).toBe('Old copies of n1’s messages restart the election timers, although n1 no longer leads.');
     expect(headline).toMatchObject({ title: 'No leader', isBroken: false });
     expect(headline.detail).toMatch(/^Old messages delay the election/);
-    expect(state).toMatch(/old messages of n1 restart the timers$/);
   });
 
   it('does not blame the last heartbeats, or copies that arrive after the election', () => {
@@ -83,7 +80,9 @@ describe('After the death of a leader whose messages the network repeats, the pa
 
   it('rightly advises to isolate the former leader', () => {
     expect(explain(run, 6_000_000).advice).toContain('isolate n1');
-    expect(explain(branch(run, 6_000_000, { type: 'isolate', node: 'n1' })).state).toMatch(/^Leader n[23]/);
+    expect(explain(branch(run, 6_000_000, { type: 'isolate', node: 'n1' })).headline.title).toMatch(
+      /^n[23] is the leader/,
+    );
   });
 });
 

@@ -1,21 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { ScenarioPlayer } from '../../../src/learn/stories/scenario-player.ts';
-import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
-import { Timeline } from '../../../src/timeline/timeline.ts';
+import type { RunConfig } from '../../../src/timeline/run/run.ts';
 import { captionOf } from '../../../src/ui/narration/caption.ts';
-import { headlineOf, type Narrated } from '../../../src/ui/narration/headline.ts';
+import { headlineOf } from '../../../src/ui/narration/headline.ts';
+import { narrateSteps } from '../../support/narrated.ts';
 
 /** The moment after these lines, in a cluster whose timers never run out by themselves. */
-function after(lines: string, settings: Partial<RunConfig> = {}): Narrated {
-  const config = { ...defaultRunConfig, nodes: 3, electionTimeoutMs: { min: 500_000, max: 600_000 }, ...settings };
-  const player = new ScenarioPlayer({ seed: 1, config });
-  for (const line of lines.split('; ')) player.step(line);
-  const { events, run } = player.outcome();
-  const timeline = new Timeline(config);
-  timeline.append(events);
-  const clock = { nowUs: run.untilUs, playing: false, speed: 1, pace: 1, replay: undefined, busy: undefined };
-  return { view: timeline.view, config, shownUs: run.untilUs, clock, timeline };
-}
+const after = (lines: string, settings: Partial<RunConfig> = {}) =>
+  narrateSteps(lines, { nodes: 3, electionTimeoutMs: { min: 500_000, max: 600_000 }, ...settings });
 
 describe('The headline', () => {
   it('calls two leaders of one term broken', () => {
@@ -27,10 +18,16 @@ describe('The headline', () => {
     });
   });
 
+  it('says that the cluster is electing only once a node campaigns', () => {
+    const leaderless = 'timeout 1; wait 200ms; kill 1; wait 100ms';
+    expect(headlineOf(after(leaderless)).title).toBe('No leader');
+    expect(headlineOf(after(`${leaderless}; timeout 2; wait 1ms`)).title).toBe('Electing a leader');
+  });
+
   it('does not call two leaders of different terms broken', () => {
     expect(headlineOf(after('timeout 1; wait 200ms; isolate 1; timeout 3; wait 200ms'))).toEqual({
       title: 'Two leaders, one majority',
-      detail: 'Only n3 can commit.',
+      detail: 'Only n3 can commit new writes.',
       isBroken: false,
     });
   });

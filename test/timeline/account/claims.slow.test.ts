@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { scaled } from '../../support/scale.ts';
+import { checkSeed, Findings } from './oracle/check-claims.ts';
+
+// TEST_SCALE=2.5 plays 5,000 seeds.
+const SEEDS = scaled(2_000);
+const BATCH = 100;
+
+const findings = new Findings();
+const firstSeeds = Array.from({ length: Math.ceil(SEEDS / BATCH) }, (_, batch) => 1 + batch * BATCH);
+
+it.each(firstSeeds)(`the account makes no false claim in the ${BATCH} runs from seed %i`, (first) => {
+  const known = findings.falseClaims.length;
+  for (let seed = first; seed < first + BATCH; seed += 1) checkSeed(seed, findings);
+  expect(findings.falseClaims.slice(known)).toEqual([]);
+});
+
+it('at most 5 % of those claims are unknown with intact rules, honest disks and links that are up or cut', () => {
+  const { all, unknown } = findings.plain;
+  console.info(findings.tested, `${unknown.length} of ${all} plain claims are unknown.`);
+  expect(unknown.length / all).toBeLessThanOrEqual(0.05);
+});

@@ -1,0 +1,32 @@
+import { describe, expect, it } from 'vitest';
+import { isQuorum } from '../../../src/timeline/account/quorum.ts';
+import { checkSeed, claimant, Findings } from './oracle/check-claims.ts';
+
+/** Plays the seeds from 1 until a claim is false. */
+function findFalseClaim(claims: typeof claimant): string | undefined {
+  const findings = new Findings();
+  for (let seed = 1; seed <= 400 && findings.falseClaims.length === 0; seed += 1) checkSeed(seed, findings, claims);
+  return findings.falseClaims[0];
+}
+
+describe('The oracle finds the mistake of an account that', () => {
+  it('calls each entry on a majority safe, as Figure 8 warns', () => {
+    const accountOfRequest: typeof claimant.accountOfRequest = (situation, request) => {
+      const account = claimant.accountOfRequest(situation, request);
+      return { ...account, isSafe: isQuorum(account.copies) };
+    };
+    expect(findFalseClaim({ ...claimant, accountOfRequest })).toMatch(/safe: \S+ but n\d is elected without entry/);
+  });
+
+  it('lets a side commit although the logs of its candidates are behind', () => {
+    const accountOf: typeof claimant.accountOf = (situation) => {
+      const account = claimant.accountOf(situation);
+      const sides = account.sides.map((side) => {
+        const isBehind = side.progress.type === 'cannot' && side.progress.cause.type === 'logs-behind';
+        return isBehind ? { ...side, progress: { type: 'can', leader: undefined } as const } : side;
+      });
+      return { ...account, sides };
+    };
+    expect(findFalseClaim({ ...claimant, accountOf })).toMatch(/can commit: n/);
+  });
+});

@@ -1,0 +1,146 @@
+import { describe, expect, it } from 'vitest';
+import { playRun } from '../../../src/sim/simulator.ts';
+import { sidesOf } from '../../../src/timeline/run/links.ts';
+import { captionOf } from '../../../src/ui/narration/caption.ts';
+import { headlineOf } from '../../../src/ui/narration/headline.ts';
+import { type Narrated, situationOf } from '../../../src/ui/narration/narrated.ts';
+import { describeProgress } from '../../../src/ui/narration/request-words.ts';
+import { describeChance, describeSide } from '../../../src/ui/narration/side-words.ts';
+import { defaultRunConfig, RUN_VERSION } from '../../../src/timeline/run/run.ts';
+import { narrateEvents, narrateSteps } from '../../support/narrated.ts';
+
+const manual = { electionTimeoutMs: { min: 500_000, max: 600_000 } };
+
+/** n1 is elected first. */
+const after = (steps: string, settings = {}) => narrateSteps(`timeout 1; wait 200ms; ${steps}`, settings);
+
+/** The words of a paused playground. */
+function wordsOf(narrated: Narrated) {
+  const { title, detail } = headlineOf(narrated);
+  const request = narrated.view.requests.last();
+  return {
+    headline: `${title}: ${detail}`,
+    caption: captionOf(narrated).text,
+    request: request && describeProgress(situationOf(narrated), request, true),
+    islands: sidesOf(narrated.view.world).map(([node = '']) => describeSide(narrated, node, false).verdict),
+  };
+}
+
+describe('With a broken rule', () => {
+  const broken = { ...manual, nodes: 4, sabotages: ['half-is-majority'] };
+
+  it('two halves with a leader each can both commit', () => {
+    expect(wordsOf(after('split 1 2 | 3 4; timeout 3; wait 200ms', broken))).toMatchObject({
+      headline: 'Two leaders, two quorums: n3 and n1 each have enough followers to commit.',
+      islands: ['Can commit', 'Can commit'],
+    });
+  });
+
+  it('a violation takes the headline, and no write is called safe', () => {
+    expect(wordsOf(after('split 1 2 | 3 4; timeout 3; wait 200ms; y=3 on 1; wait 200ms', broken))).toMatchObject({
+      headline: 'Both sides have committed entry 2: n1 and n3 have different entries there, which Raft forbids.',
+      request: 'was committed.',
+      islands: ['No majority', 'No majority'],
+    });
+  });
+});
+
+describe('A pending write', () => {
+  it.each([
+    ['b=1', 'waits, because the clock is paused. Press Play.'],
+    ['loss 100; b=1; wait 800ms', 'waits, because the network loses all its messages'],
+    ['kill 1; kill 2; kill 3; b=1', 'waits, because there is no quorum'],
+    ['kill 1; kill 2; kill 3; kill 4; kill 5; b=1; wait 800ms', 'waits, because there is no quorum'],
+    ['b=1 on 1; until committed 2 on n1', 'is committed; the reply is on its way'],
+  ])('after “%s” %s', (steps, request) => {
+    expect(wordsOf(after(steps)).request).toBe(request);
+  });
+
+  it('is not called safe by the caption before its reply', () => {
+    expect(wordsOf(after('b=1 on 1; until committed 2 on n1')).caption).toBe(
+      'b=1 is committed. The reply is on its way.',
+    );
+  });
+});
+
+it('a write of a program is called committed, because its disk is unknown', () => {
+  const narrated = after('x=1; until answered');
+  expect(wordsOf(narrated).caption).toMatch(/^x=1 is safe/);
+  const ofProgram = { ...narrated, clock: { ...narrated.clock, program: { name: 'raft.ts' } } } as Narrated;
+  expect(wordsOf(ofProgram)).toMatchObject({ caption: 'x=1 was committed.', request: 'was committed.' });
+});
+
+it('the caption tells that the client sent a write again', () => {
+  expect(wordsOf(after('x=0; wait 300ms; split 1 2 | 3 4 5; a=1; until answered')).caption).toBe(
+    'n1 did not answer, so you sent a=1 again to n5. It is safe: 3 of 5 nodes have it on disk.',
+  );
+});
+
+it('total loss is named, with its remedy', () => {
+  expect(wordsOf(after('loss 100; wait 800ms'))).toMatchObject({
+    headline: 'No quorum: With 100 % loss, a node reaches only 1 of 5 voters, 3 needed.',
+    caption: 'Links lose all their messages, so nothing new can commit. Set the loss to 0 %.',
+  });
+});
+
+it('a challenge gets no advice', () => {
+  const narrated = after('kill 2; kill 3; kill 4');
+  const cause = 'Too few nodes can answer, so nothing new can commit.';
+  expect(captionOf(narrated).text).toBe(`${cause} n2, n3 and n4 are down: revive one of them.`);
+  expect(captionOf({ ...narrated, challenge: {} } as Narrated).text).toBe(cause);
+});
+
+it('the caption tells that a reload has restarted the nodes', () => {
+  const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
+  const reload = [
+    { type: 'power-failure', nodes, clients: true },
+    { type: 'power-return', nodes },
+  ].map((action) => ({ atUs: 1_000_000, action }));
+  const events = playRun({
+    format: 'whitewater-run',
+    version: RUN_VERSION,
+    seed: 1,
+    config: defaultRunConfig,
+    actions: reload,
+    untilUs: 1_010_000,
+  });
+  expect(captionOf(narrateEvents(events, defaultRunConfig, 1_010_000)).text).toMatch(
+    /^Reloading the page restarted the nodes/,
+  );
+});
+
+it('a new node is told from learner to voter', () => {
+  expect(wordsOf(after('add 6; wait 20ms')).caption).toBe(
+    'n6 is a new learner. It gets a vote once it has caught up with the log.',
+  );
+  expect(wordsOf(after('add 6; wait 500ms')).caption).toBe('n6 has caught up and votes. A majority is now 4 of 6.');
+});
+
+it('a side cannot commit if only a node with an old log reaches its majority', () => {
+  const steps = 'timeout 3; wait 200ms; isolate 1; x=1; wait 500ms; split 1 2 | 1 4 | 1 5 | 3; wait 1500ms';
+  const narrated = narrateSteps(steps, { preVote: true, checkQuorum: true });
+  expect(wordsOf(narrated)).toMatchObject({
+    headline: 'No node can win: Only n1 reaches a majority, and its log is behind.',
+    islands: ['Cannot commit', 'Cannot commit'],
+  });
+  expect(describeChance(narrated, 'n1')).toEqual([
+    'Cannot win an election now: n2, n4 and n5 have newer logs (§5.4.1).',
+  ]);
+});
+
+it('only new writes are denied to an old leader, which still commits an earlier one', () => {
+  const steps =
+    'split 1 2 | 3 | 4 5; x=1 on 1; wait 200ms; split 1 | 3 | 2 4 5; timeout 2; wait 200ms; split 1 3 | 2 4 5; wait 200ms';
+  const narrated = after(steps, manual);
+  expect(narrated.view.nodes['n1']?.commitIndex).toBe(2);
+  expect(wordsOf(narrated).headline).toBe('Two leaders, one majority: Only n2 can commit new writes.');
+});
+
+it('endless changes of leader get their cause and their remedy', () => {
+  const steps = 'split 1 2 3 | 2 4 | 3 5; wait 5000ms';
+  expect(wordsOf(after(steps))).toMatchObject({
+    headline: 'No stable leader: n4 and n5 keep starting elections.',
+    caption: expect.stringMatching(/Pre-vote prevents that\.$/),
+  });
+  expect(after(steps, { preVote: true }).view.leaderChanges).toHaveLength(1);
+});
