@@ -216,7 +216,7 @@ export default {
       from: { path: '^src/timeline/' },
       to: {
         path: '^src/kv/',
-        pathNot: '^src/kv/(limits|command|parse-command|sizes|client-message)\\.ts$',
+        pathNot: '^src/kv/(limits|command|parse-command|sizes|client-message|attempt-reasons)\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
     },

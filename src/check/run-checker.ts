@@ -154,8 +154,9 @@ export class RunChecker {
     const { invokedAt, returnedAt } = this.#culprit ?? { invokedAt: -1, returnedAt: -1 };
     const index = returnedAt === Infinity ? invokedAt : returnedAt;
     const answer = this.#timeline.at(index);
-    if (answer !== undefined)
+    if (answer !== undefined) {
       this.#mark(index, answer.atUs, 'Linearizability', 'No order of the requests explains this answer.');
+    }
   }
 
   #mark(index: number, atUs: number, property: string, description: string): void {

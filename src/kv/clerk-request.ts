@@ -1,3 +1,4 @@
+import { plainMilliseconds, unreachableClause } from './attempt-reasons.ts';
 import { listed } from '../base/text.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { ClientRead, ClientRequest, RequestOutcome, ReadVia } from './client-message.ts';
@@ -141,11 +142,6 @@ export function busyClause(from: NodeId, limit: ProposalLimit | undefined): stri
   return `${from} is busy: it accepts at most ${max} uncommitted ${unit}`;
 }
 
-/** Formats microseconds as `4000 ms`, without the comma of other texts, because saved runs replay with these words. */
-export function plainMilliseconds(us: number): string {
-  return `${us / 1_000} ms`;
-}
-
 /**
  * The outcome of a request that took longer than `deadlineUs`. It failed only if no node can have accepted it. `forwarding`: see
  * {@link ClerkConfig}.
@@ -200,22 +196,6 @@ export function outcomeOfExpired(request: PendingRequest, forwarding: boolean): 
   }
   const clause = acceptanceClause(request, maybeAcceptedBy, forwarding);
   return { type: 'unknown', reason: `Its session has expired, but ${clause} before.` };
-}
-
-export function unreachableClause(node: NodeId): string {
-  return `${node} could not be reached`;
-}
-
-export function noAnswerClause(node: NodeId, timeoutUs: number): string {
-  return `no answer from ${node} within ${plainMilliseconds(timeoutUs)}`;
-}
-
-/**
- * Returns true if the reason for an attempt is one of the two clauses above. It has to read the words: the events of
- * saved runs and timelines have no other record of the reason, and must stay the same.
- */
-export function isTimeoutClause(reason: string): boolean {
-  return /^no answer|could not be reached/.test(reason);
 }
 
 /** The node that the clerk has asked, if the request does not arrive there. Otherwise undefined. */

@@ -1,3 +1,4 @@
+import { noAnswerClause, unreachableClause } from './attempt-reasons.ts';
 import { assertUnreachable, type NodeId } from '../raft/types.ts';
 import type { ClientEvent, ClientRead, ClientReply, ClientRequest, RequestOutcome } from './client-message.ts';
 import {
@@ -6,7 +7,6 @@ import {
   loggedOperation,
   needsLeader,
   newRequest,
-  noAnswerClause,
   notLeaderClause,
   outcomeOfExpired,
   outcomeOfFull,
@@ -16,7 +16,6 @@ import {
   type PendingRequest,
   readMessage,
   suspectAcceptance,
-  unreachableClause,
   unreachableNode,
 } from './clerk-request.ts';
 import type { ClientReadMode, Operation } from './command.ts';

@@ -56,7 +56,7 @@ function mayCampaignAsRemoved(situation: Situation, node: NodeView): boolean {
 }
 
 export function endOfLog({ base, log }: NodeView): LogPlace {
-  return log.last() ?? base;
+  return log.last(base);
 }
 
 /** Returns true if `voter` accepts the log of `candidate` (§5.4.1). */

@@ -237,8 +237,9 @@ function findBlockage(group: Group, connected: readonly NodeView[]): Blockage | 
       : { type: 'logs-behind', candidates: candidates.map(({ id }) => id) };
   }
   const [leader] = leaders;
-  if (leader === undefined || leaders.length > 1 || config.checkQuorum === true || config.leases !== undefined)
+  if (leader === undefined || leaders.length > 1 || config.checkQuorum === true || config.leases !== undefined) {
     return undefined;
+  }
   const { followers, isCertain } = predictReign(situation, leader, nodes);
   if (!isCertain || followers.length === 0 || leader.transferTo !== undefined) return undefined;
   const isNews = (message: MessageView['message']): boolean =>

@@ -91,10 +91,12 @@ function follow(
       return;
     case 'message-sent': {
       const { message, messageId } = event;
-      if (message.type === 'client-request' && message.requestId === requestId)
+      if (message.type === 'client-request' && message.requestId === requestId) {
         search.command = parseCommand(message.command);
-      if (message.type === 'client-reply' && message.requestId === requestId)
+      }
+      if (message.type === 'client-reply' && message.requestId === requestId) {
         search.replies.set(messageId, message.outcome.type);
+      }
       return;
     }
     case 'message-received': {
@@ -106,8 +108,9 @@ function follow(
       for (const entry of event.entries) takeEntry(search, actor, entry, atUs === submittedUs);
       return;
     case 'entries-truncated':
-      if (search.copies.some(([node, index]) => node === actor && index >= event.fromIndex))
+      if (search.copies.some(([node, index]) => node === actor && index >= event.fromIndex)) {
         search.deletion ??= search.next;
+      }
       return;
     default:
   }

@@ -130,8 +130,9 @@ function findStage(
     );
     return { type: 'committed', isReplyInFlight };
   }
-  if (entry === undefined)
+  if (entry === undefined) {
     return { type: 'sent', node: request.forwardedTo ?? request.node, delay: findDelay(situation, request) };
+  }
   const holders = findLeaders(situation).flatMap(({ id }) => view.nodes[id] ?? []);
   const leader = holders.find((node) => termAt(node, entry.index) === entry.term);
   const node = leader?.id ?? trail?.entries.find((one) => one === entry)?.leader ?? '';

@@ -96,8 +96,9 @@ export function connectPromptly(situation: Situation, nodes: readonly NodeView[]
     const [leader, follower] = [fit.get(from), fit.get(to)];
     if (leader === undefined || follower === undefined) return false;
     if (from === to) return true;
-    if (!canTalk(view.world, from, to) || !isSteady(situation, from, to) || !isSteady(situation, to, from))
+    if (!canTalk(view.world, from, to) || !isSteady(situation, from, to) || !isSteady(situation, to, from)) {
       return false;
+    }
     const { minMs, maxMs, heartbeatMs, leaseMs } = timesOf(situation, from);
     const tripMs = roundTripMs(situation, from, to);
     return (

@@ -1,7 +1,7 @@
 import type { TimelineEvent } from '../events/event.ts';
 import type { Timeline } from '../timeline.ts';
 import { type Interruption, type LeaderChange, leaderChangeAt, type RequestView } from '../view/view.ts';
-import { isTimeoutClause } from '../../kv/clerk-request.ts';
+import { isTimeoutClause } from '../../kv/attempt-reasons.ts';
 
 /** A change of leader, or an interruption in the same form. That has no term, and `electedUs` is its end. */
 export type OutageCost = Omit<LeaderChange, 'term' | 'leader'> & { readonly term?: number };

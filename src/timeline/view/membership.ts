@@ -71,7 +71,7 @@ export function missingVotes(voters: readonly NodeId[], silent: number): number 
 }
 
 /** A set of voters of which too few answer one node. */
-export interface Shortage {
+interface Shortage {
   readonly voters: readonly NodeId[];
   /** True for the outgoing voters of a joint configuration. */
   readonly isOld: boolean;
@@ -81,7 +81,7 @@ export interface Shortage {
 }
 
 /** Finds the voters whose majority `asker` cannot get. `refuses` tells which of those that answer say no. */
-export function findShortage(
+function findShortage(
   view: Pick<View, 'nodes' | 'world'>,
   configuration: Configuration,
   asker: NodeId,
@@ -108,7 +108,7 @@ export function workingLeader({ nodes, world }: Pick<View, 'nodes' | 'world'>): 
 }
 
 /** The voters that could ask for votes. In a joint configuration both sets. */
-export function runningVoters(view: Pick<View, 'nodes' | 'world'>, configuration: Configuration): readonly NodeId[] {
+function runningVoters(view: Pick<View, 'nodes' | 'world'>, configuration: Configuration): readonly NodeId[] {
   const voters = [...new Set([...configuration.outgoing, ...configuration.voters])];
   return voters.filter((id) => obstacleOf(view, configuration, id, id) === undefined);
 }

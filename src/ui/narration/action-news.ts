@@ -72,14 +72,16 @@ function nameQuorum(situation: Situation): string {
 
 function tellReturn({ view }: Situation, id: NodeId, leader: NodeId): CaptionText | undefined {
   const node = view.nodes[id];
-  if (node?.halted !== undefined)
+  if (node?.halted !== undefined) {
     return { text: `${id} refuses to start, because it cannot trust its state.`, why: [node.halted] };
+  }
   if (node === undefined || view.world.machines[id]?.status !== 'up') return undefined;
   if (id === leader) return { text: `${id} is back, and still leads.`, why: [] };
   const configuration = presentConfiguration(view);
   if (!membersOf(configuration).includes(id)) return { text: `${id} is back, but is not a member.`, why: [] };
-  if (hasOtherDisk(view, configuration, id))
+  if (hasOtherDisk(view, configuration, id)) {
     return { text: `${id} is back with another disk, so it does not count.`, why: [] };
+  }
   if (!canTalk(view.world, id, leader)) return { text: `${id} is back, but cut off from the leader.`, why: [] };
   const isBehind = node.leader !== leader || node.commitIndex < (view.nodes[leader]?.commitIndex ?? 0);
   const state = isBehind
@@ -114,8 +116,9 @@ function tellMembership(situation: Situation, change: MembershipChange, leaderId
     ? 'The change is not committed yet.'
     : `A majority is now ${nameQuorum(situation)}.`;
   const say = (text: string): CaptionText => ({ text, why: [] });
-  if (configuration.joining?.includes(node) === true)
+  if (configuration.joining?.includes(node) === true) {
     return say(`${node} is a new learner. It gets a vote once it has caught up with the log.`);
+  }
   if (type === 'remove') return membership === 'outsider' ? say(`${node} is removed. ${majority}`) : undefined;
   if (type === 'add-learner' || type === 'demote') {
     return membership === 'learner'

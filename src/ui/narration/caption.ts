@@ -20,8 +20,9 @@ export function captionOf(narrated: Narrated): CaptionText {
   const situation = situationOf(narrated);
   const { violation, problem, leaders } = accountOf(situation);
   if (violation !== undefined) return tellViolation(violation);
-  if (presentConfiguration(view).voters.length === 0)
+  if (presentConfiguration(view).voters.length === 0) {
     return { text: 'The nodes start, and read their disks.', why: [] };
+  }
   const reloadUs = findReload(situation);
   const isAfterReload = reloadUs !== undefined && (view.requests.last()?.submittedUs ?? -1) < reloadUs;
   const trouble = problem && tellProblem(situation, problem, challenge === undefined);
@@ -41,7 +42,7 @@ export function captionOf(narrated: Narrated): CaptionText {
     tellOverwrite(view),
     tellRequest(situation),
     tellAction(situation, leader),
-    trouble && problem?.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined,
+    trouble && problem.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined,
   ];
   const latest = all.reduce(
     (best, news) => (news !== undefined && news.atUs >= (best?.atUs ?? -1) ? news : best),

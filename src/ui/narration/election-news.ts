@@ -30,8 +30,9 @@ export function tellLeaderless(situation: Situation, leaders: readonly Leader[])
   const why = cite('election-timeout');
   const former = view.leaderChanges.at(-1)?.leader;
   // The page can attach to a real cluster after its election.
-  if (former === undefined && nodesOf(view).some((node) => node.term > 0))
+  if (former === undefined && nodesOf(view).some((node) => node.term > 0)) {
     return { text: `No node leads. ${next}`, why };
+  }
   if (former === undefined || (leaders.length === 0 && findLastAction(situation)?.action.type === 'power-return')) {
     return { text: `The nodes have started, and none of them leads. ${next}`, why };
   }

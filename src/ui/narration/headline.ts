@@ -66,8 +66,9 @@ function describeLeader(situation: Situation, { leaders, problem }: Account, { i
       keepsRules ? `Only ${id} can commit new writes.` : `A majority follows only ${id}.`,
     );
   }
-  if (problem?.type === 'snapshot-loop')
+  if (problem?.type === 'snapshot-loop') {
     return say(`${id} is the leader`, `${problem.follower} needs snapshot after snapshot.`);
+  }
   const configuration = presentConfiguration(view);
   const tallies = tally(situation, configuration, (voter) => obstacleOf(view, configuration, voter, id) === undefined);
   const [reach = { count: 0, voters: 0 }, incoming] = tallies;

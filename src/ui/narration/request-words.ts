@@ -56,10 +56,12 @@ export function describeProgress(situation: Situation, request: RequestView, isP
 }
 
 function describePending({ stage, copies }: RequestAccount): string {
-  if (stage.type === 'committed')
+  if (stage.type === 'committed') {
     return stage.isReplyInFlight ? 'is committed; the reply is on its way' : 'is committed, but has no reply yet';
-  if (stage.type === 'sent')
+  }
+  if (stage.type === 'sent') {
     return describeDelay(stage) ?? (stage.node === undefined ? 'is on its way' : `waits for ${stage.node}`);
+  }
   if (stage.type !== 'logged') return '';
   const { node, need } = stage;
   switch (need) {

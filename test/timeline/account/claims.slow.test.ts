@@ -15,8 +15,10 @@ it.each(firstSeeds)(`the account makes no false claim in the ${BATCH} runs from 
   expect(findings.falseClaims.slice(known)).toEqual([]);
 });
 
-it('at most 5 % of those claims are unknown with intact rules, honest disks and links that are up or cut', () => {
+it('at most 5 % of those claims are unknown with intact rules, honest disks and links that are up or cut', async ({
+  annotate,
+}) => {
   const { all, unknown } = findings.plain;
-  console.info(findings.tested, `${unknown.length} of ${all} plain claims are unknown.`);
+  await annotate(`${unknown.length} of ${all} are unknown. Tested: ${JSON.stringify(findings.tested)}`);
   expect(unknown.length / all).toBeLessThanOrEqual(0.05);
 });

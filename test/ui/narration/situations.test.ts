@@ -92,10 +92,12 @@ it('a challenge gets no advice', () => {
 
 it('the caption tells that a reload has restarted the nodes', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
-  const reload = [
-    { type: 'power-failure', nodes, clients: true },
-    { type: 'power-return', nodes },
-  ].map((action) => ({ atUs: 1_000_000, action }));
+  const reload = (
+    [
+      { type: 'power-failure', nodes, clients: true },
+      { type: 'power-return', nodes },
+    ] as const
+  ).map((action) => ({ atUs: 1_000_000, action }));
   const events = playRun({
     format: 'whitewater-run',
     version: RUN_VERSION,
@@ -138,9 +140,8 @@ it('only new writes are denied to an old leader, which still commits an earlier 
 
 it('endless changes of leader get their cause and their remedy', () => {
   const steps = 'split 1 2 3 | 2 4 | 3 5; wait 5000ms';
-  expect(wordsOf(after(steps))).toMatchObject({
-    headline: 'No stable leader: n4 and n5 keep starting elections.',
-    caption: expect.stringMatching(/Pre-vote prevents that\.$/),
-  });
+  const { headline, caption } = wordsOf(after(steps));
+  expect(headline).toBe('No stable leader: n4 and n5 keep starting elections.');
+  expect(caption).toMatch(/Pre-vote prevents that\.$/);
   expect(after(steps, { preVote: true }).view.leaderChanges).toHaveLength(1);
 });

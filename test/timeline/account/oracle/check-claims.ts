@@ -41,7 +41,7 @@ const MOMENTS = 3;
 const STEP_US = 2_000;
 
 /** Half of the runs are tangled, a quarter are the fuzzer's without their healing, and a quarter keep losing their leaders. */
-export function drawSampledRun(seed: number): Run {
+function drawSampledRun(seed: number): Run {
   if (seed % 2 === 1) return drawTangledRun(seed);
   if (seed % 4 === 2) return drawChurningRun(seed);
   const run = drawRun(seed);
@@ -81,7 +81,7 @@ export function checkSeed(seed: number, findings: Findings, claims = claimant): 
   }
 }
 
-export function* replay({ seed, config, actions, untilUs }: Run): Generator<readonly [Situation, Simulator]> {
+function* replay({ seed, config, actions, untilUs }: Run): Generator<readonly [Situation, Simulator]> {
   const simulator = new Simulator({ seed, config });
   const timeline = new Timeline(config);
   let next = 0;
@@ -193,6 +193,7 @@ function checkChance({ run, situation, random, claims, judge }: Sample): void {
   const { type } = claims.chanceOf(situation, node);
   const winner = campaign(copyAt(run, nowUs), node);
   // In a small cluster another node can win first.
-  if (winner === undefined || winner === node)
+  if (winner === undefined || winner === node) {
     judge(`chance (${type})`, (winner === node) === (type === 'can-win'), node);
+  }
 }

@@ -33,8 +33,9 @@ function timeoutUsOf({ world }: Simulator): number {
 function play(simulator: Simulator, timeouts: number, step: (events: readonly TimelineEvent[]) => boolean): void {
   const timeoutUs = timeoutUsOf(simulator);
   const endUs = simulator.nowUs + timeouts * timeoutUs;
-  while (!step(simulator.takeEvents()) && simulator.nowUs < endUs)
+  while (!step(simulator.takeEvents()) && simulator.nowUs < endUs) {
     simulator.advance(simulator.nowUs + Math.ceil(timeoutUs / 30));
+  }
 }
 
 /** The outcome of writes to every node that leads. */
