@@ -12,7 +12,7 @@ import type { PlaygroundContextValue } from '../hooks.ts';
 
 type SavingActions = Parameters<typeof savedRunsOf>[1];
 
-/** This panel lists the runs in the sender's browser, so the reader of a link gets the logs in its place. */
+/** This panel lists the runs in the sender's browser, so the reader of a link gets the logs in its place, unless it was maximised. */
 const OWN_PANEL = 'runs';
 
 function isFirst(id: string, place: number, ids: readonly string[]): boolean {
@@ -25,10 +25,11 @@ export async function showLinked(
   { run, remark, moment, panels, maximized, stage }: LinkedRun,
 ): Promise<void> {
   const { control } = store.getState();
+  const choosePanel = (id: string): string => (id === OWN_PANEL && id !== maximized ? 'logs' : id);
   store.setState({
-    maximized: maximized === OWN_PANEL ? undefined : maximized,
+    maximized,
     stageChoice: stage && { view: stage, placement: placementOf(run.config) },
-    ...(panels !== undefined && { panels: panels.map((id) => (id === OWN_PANEL ? 'logs' : id)).filter(isFirst) }),
+    ...(panels !== undefined && { panels: panels.map(choosePanel).filter(isFirst) }),
   });
   if (remark !== undefined) actions.notify('info', remark);
   if (moment === undefined) {
