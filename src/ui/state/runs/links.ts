@@ -78,7 +78,7 @@ export async function closeLink(store: PlaygroundStore, actions: PlaygroundActio
 /** Precedes whatever is shown in place of a run from a link, so that a person's changes to it are not lost. */
 export async function leaveLink(store: PlaygroundStore, actions: SavingActions): Promise<void> {
   if (store.getState().opened !== undefined && (await saveChanges(store, actions))) {
-    actions.notify('info', 'Your changes to the run from the link are saved under Runs.');
+    actions.notify('info', 'Your changes to the run from the link are saved under Runs.', undefined, { type: 'page' });
   }
 }
 
