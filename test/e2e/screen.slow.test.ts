@@ -214,6 +214,8 @@ describe('The screen', () => {
   });
 
   it('explains a change of leader behind Why?, and leads from there to the list and to the timeouts', async () => {
+    // Before the first commit there are no writes that a crash could stop.
+    await playUntil(page, (now) => now.leaderChanges[0]?.committedUs !== undefined, 'the first leader commits');
     await page.evaluate(async () => whitewater.kill((await whitewater.status()).leader ?? ''));
     await playUntil(page, (now) => now.leaderChanges[1]?.committedUs !== undefined, 'the next leader commits');
     await page.locator('.caption').getByText('stopped all writes for').waitFor();
