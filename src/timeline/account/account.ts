@@ -13,6 +13,7 @@ import { findQuorumLoss, type QuorumLoss } from './quorum-loss.ts';
 import { tally } from './quorum.ts';
 import type { Situation } from './situation.ts';
 import { findUnrest, type Unrest } from './unrest.ts';
+import { findUnseen, type Unseen } from './unseen.ts';
 import { findViolation, type Violation } from './violation.ts';
 
 /**
@@ -42,7 +43,8 @@ export type Problem =
   | ShortTiming
   | OldMessages
   | SnapshotLoop
-  | Unrest;
+  | Unrest
+  | Unseen;
 
 export function accountOf(situation: Situation): Account {
   const violation = findViolation(situation);
@@ -80,6 +82,8 @@ function findProblem(situation: Situation, leaders: readonly Leader[], sides: re
   const working = leaders.find(({ state }) => state === 'working');
   // The other problems follow from the settings and the rules of our own nodes.
   if (origin === 'program') return working === undefined ? findLostQuorum(situation) : undefined;
+  const unseen = working === undefined ? findUnseen(situation) : undefined;
+  if (unseen !== undefined) return unseen;
   const causes = sides.map(({ progress }) => (progress.type === 'cannot' ? progress.cause : undefined));
   if (causes.every((cause) => cause !== undefined)) {
     return causes.find((cause) => cause.type !== 'no-majority') ?? findLostQuorum(situation);

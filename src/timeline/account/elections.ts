@@ -15,10 +15,14 @@ export type Chance =
   | { readonly type: 'no-candidate' }
   | { readonly type: 'unknown' };
 
+/** With these broken rules, a node can win without reaching a majority. */
+const MISCOUNTS: ReadonlySet<string> = new Set(['votes-counted-twice', 'old-votes-counted']);
+
 export function chanceOf(situation: Situation, id: NodeId): Chance {
   const { view, origin } = situation;
   const node = view.nodes[id];
   if (node === undefined || !isRunning(view, node) || !canCampaign(situation, node)) return { type: 'no-candidate' };
+  if (situation.config.sabotages?.some((rule) => MISCOUNTS.has(rule)) === true) return { type: 'unknown' };
   const { configuration } = node;
   const reached = runningAmong(view, view.world.nodes).filter((other) => canTalk(view.world, id, other.id));
   if (!formQuorum(situation, configuration, reached)) return { type: 'no-majority' };

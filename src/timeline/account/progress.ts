@@ -9,6 +9,7 @@ import { mayBeFull } from './quota.ts';
 import { predictReign } from './reign.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
 import { canSettleElections, connectPromptly, timesOf } from './timing.ts';
+import { isUnseen } from './unseen.ts';
 
 /**
  * Whether a group of nodes commits a write that is sent from now on, if no new fault happens. `can` means within 50 election
@@ -36,6 +37,7 @@ export function judgeProgress(situation: Situation, side: readonly NodeId[]): Pr
   // Another author's program can do anything.
   if (situation.origin === 'program') return unknown;
   const progress = judgeByRaft(situation, side);
+  if (progress.type === 'cannot' && side.some((id) => isUnseen(situation, id))) return unknown;
   const isPredictable = situation.origin === 'simulator' && !hasBrokenRules(situation) && !hasLyingDisk(situation);
   const isPlain =
     progress.type === 'can'

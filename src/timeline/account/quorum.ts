@@ -1,5 +1,6 @@
 import type { Tallies } from '../../base/tally.ts';
 import type { Configuration, NodeId } from '../../raft/types.ts';
+import { isUnreported } from '../view/membership.ts';
 import { rulesIn, type Situation } from './situation.ts';
 
 type Counting = Pick<Situation, 'config' | 'view'>;
@@ -9,10 +10,11 @@ type Counting = Pick<Situation, 'config' | 'view'>;
  * another disk than its member's does not count.
  */
 export function tally(situation: Counting, configuration: Configuration, agrees: (id: NodeId) => boolean): Tallies {
+  const { view } = situation;
   const rules = rulesIn(situation);
   const { voters, outgoing, learners, disks } = configuration;
   const counts = (id: NodeId): boolean =>
-    agrees(id) && rules.isDiskOfMember(disks?.[id], situation.view.nodes[id]?.diskId);
+    agrees(id) && (rules.isDiskOfMember(disks?.[id], view.nodes[id]?.diskId) || isUnreported(view, configuration, id));
   const extra = rules.countsInQuorum(false) ? learners.filter((id) => !voters.includes(id) && counts(id)).length : 0;
   const needsOld = rules.jointQuorumIndex(1, 0) === 0;
   return [needsOld ? outgoing : [], voters]

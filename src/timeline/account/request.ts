@@ -12,6 +12,7 @@ import { isReloadAt } from './recent-actions.ts';
 import { chooseEntry, findTrailOf, isHeld } from './request-entry.ts';
 import type { Trail } from './request-trail.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
+import { isUnseen } from './unseen.ts';
 
 /** Where a request is at one moment, and why it waits. */
 export interface RequestAccount {
@@ -51,6 +52,8 @@ export type Need =
   | 'replies'
   /** A majority has it, but it is from an earlier term. Only an entry of the leader's own term commits it (§5.4.2, Figure 8). */
   | 'own-term'
+  /** It is from an earlier term, and no majority has it yet. No number of copies commits it. */
+  | 'copies-and-own-term'
   /** The lease of the previous leader has to end first (thesis §6.4.1). */
   | 'lease'
   /** Its leader cannot get a majority for it while the faults last. */
@@ -145,6 +148,7 @@ function findNeed(situation: Situation, entry: LogPlace, copies: Tallies, leader
   if (isOnMajority && leader?.term !== entry.term && !isOfLatestTerm(view, entry)) return 'own-term';
   if (leader === undefined || !isRunning(view, leader)) return 'leader';
   if (!canGetMajority(situation, leader, entry)) return 'reach';
+  if (leader.term !== entry.term) return isOnMajority ? 'own-term' : 'copies-and-own-term';
   if (!isOnMajority) return 'copies';
   return (leader.lease.waitUntilUs ?? 0) > nowUs ? 'lease' : 'replies';
 }
@@ -155,7 +159,7 @@ function canGetMajority(situation: Situation, leader: NodeView, { index, term }:
   const mayAcknowledge = (id: NodeId): boolean => {
     const node = view.nodes[id];
     if (node === undefined) return false;
-    if (id === leader.id || (leader.progress[id]?.matchIndex ?? 0) >= index) return true;
+    if (id === leader.id || isUnseen(situation, id) || (leader.progress[id]?.matchIndex ?? 0) >= index) return true;
     if (isRunning(view, node) && canTalk(view.world, leader.id, id)) return true;
     if (isLinkCut(view.world, id, leader.id)) return false;
     const isUnderWay = ({ from, to, delivery, message }: MessageView): boolean => {
@@ -177,8 +181,15 @@ function findDelay(situation: Situation, { operation, client, node, attempts }: 
   const needsMajority = mode !== 'stale' && mode !== 'lease';
   const { problem, leaders } = accountOf(situation);
   if (needsMajority && isStandstill(problem)) return problem?.type === 'logs-behind' ? 'no-winner' : 'no-quorum';
-  if (needsMajority && attempts > 1 && !leaders.some(({ state }) => state === 'working')) return 'no-leader';
-  if (node === undefined) return undefined;
+  if (
+    needsMajority &&
+    attempts > 1 &&
+    problem?.type !== 'unseen' &&
+    !leaders.some(({ state }) => state === 'working')
+  ) {
+    return 'no-leader';
+  }
+  if (node === undefined || isUnseen(situation, node)) return undefined;
   const status = world.machines[node]?.status;
   if (status === 'down' || status === 'paused') return status;
   return isLinkCut(world, client, node) || isLinkCut(world, node, client) ? 'cut-off' : undefined;

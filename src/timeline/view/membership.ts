@@ -30,8 +30,23 @@ export function presentConfiguration(view: View): Configuration {
 /** Returns true for a member whose disk is not the one that the cluster knows, so that the node does not count. */
 export function hasOtherDisk({ nodes }: Pick<View, 'nodes'>, configuration: Configuration, id: NodeId): boolean {
   const node = nodes[id];
-  if (node === undefined || node.diskId === configuration.disks?.[id]) return false;
+  if (node === undefined || node.diskId === configuration.disks?.[id] || isUnreported({ nodes }, configuration, id)) {
+    return false;
+  }
   return membershipIn(configuration, id) !== 'outsider';
+}
+
+/** Returns true for a member of a real cluster whose first report has not arrived. A disk that a configuration names reports its name. */
+export function isUnreported({ nodes }: Pick<View, 'nodes'>, { disks }: Configuration, id: NodeId): boolean {
+  const node = nodes[id];
+  return disks?.[id] !== undefined && node?.diskId === undefined && node?.term === 0;
+}
+
+/** Returns true if no running node knows the members, because their disks were emptied. */
+export function hasLostMembers(view: View): boolean {
+  return (
+    presentConfiguration(view).voters.length === 0 && Object.values(view.world.machines).some(({ disks }) => disks > 1)
+  );
 }
 
 /** A cache, because the screen needs the configuration for every node in every frame. */

@@ -6,7 +6,7 @@ import { judgeSides } from '../../timeline/account/account.ts';
 import type { Leader } from '../../timeline/account/leaders.ts';
 import { canTalk } from '../../timeline/account/network.ts';
 import { isQuorum, tally } from '../../timeline/account/quorum.ts';
-import { findLastAction } from '../../timeline/account/recent-actions.ts';
+import { findLastAction, wasLastChangeRefused } from '../../timeline/account/recent-actions.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { describeAction, explainAction } from '../../timeline/describe/describe-action.ts';
 import type { Action } from '../../timeline/run/action.ts';
@@ -50,11 +50,11 @@ function tellEffect(situation: Situation, action: Action, leader: NodeId): Capti
         why: cite('higher-term', 'overwrite-conflict'),
       };
     case 'change-membership':
-      return tellMembership(situation, action.change, leader);
+      return wasLastChangeRefused(situation) ? undefined : tellMembership(situation, action.change, leader);
     case 'set-load':
       if (action.load === undefined) return { text: 'The load has stopped.', why: [] };
       return {
-        text: `${pluralize(action.load.clients, 'client')} keep the cluster busy. Kill the leader to see what that costs them.`,
+        text: `The load of ${pluralize(action.load.clients, 'client')} keeps the cluster busy. Kill the leader to see what that costs.`,
         why: [],
       };
     default:
@@ -88,7 +88,7 @@ function tellReturn({ view }: Situation, id: NodeId, leader: NodeId): CaptionTex
     ? 'It waits for the leader to send what it has missed.'
     : `It follows ${leader} and has what it missed.`;
   return {
-    text: `${id} is back. ${view.world.load === undefined ? state : 'The leader sends it what it has missed.'}`,
+    text: `${id} is back. ${view.world.load === undefined ? state : 'It receives the log again.'}`,
     why: cite('next-index-back-off'),
   };
 }
@@ -104,7 +104,7 @@ function tellCut(situation: Situation, leader: NodeId): CaptionText | undefined 
   return { text: `${subject}${isStuck ? ', and cannot commit anything new' : ''}. ${leader} keeps its majority.`, why };
 }
 
-/** Undefined if the configuration does not show the change: the leader has refused it, or it is of another kind. */
+/** Undefined if the configuration does not show the change yet, or if it is of another kind. */
 function tellMembership(situation: Situation, change: MembershipChange, leaderId: NodeId): CaptionText | undefined {
   const { view } = situation;
   const leader = view.nodes[leaderId];

@@ -1,6 +1,6 @@
 import { accountOf } from '../../timeline/account/account.ts';
 import { findReload } from '../../timeline/account/recent-actions.ts';
-import { presentConfiguration } from '../../timeline/view/membership.ts';
+import { hasLostMembers, presentConfiguration } from '../../timeline/view/membership.ts';
 import { tellAction } from './action-news.ts';
 import { tellElection, tellInterruption, tellLeaderless } from './election-news.ts';
 import { type Narrated, situationOf } from './narrated.ts';
@@ -21,7 +21,8 @@ export function captionOf(narrated: Narrated): CaptionText {
   const { violation, problem, leaders } = accountOf(situation);
   if (violation !== undefined) return tellViolation(violation);
   if (presentConfiguration(view).voters.length === 0) {
-    return { text: 'The nodes start, and read their disks.', why: [] };
+    const lost = 'No running node knows the members, because its disk is new. So none starts an election.';
+    return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };
   }
   const reloadUs = findReload(situation);
   const isAfterReload = reloadUs !== undefined && (view.requests.last()?.submittedUs ?? -1) < reloadUs;

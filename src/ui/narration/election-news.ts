@@ -5,6 +5,7 @@ import type { Leader } from '../../timeline/account/leaders.ts';
 import { canPass, runningAmong } from '../../timeline/account/network.ts';
 import { findLastAction } from '../../timeline/account/recent-actions.ts';
 import { rulesIn, type Situation } from '../../timeline/account/situation.ts';
+import { isUnseen } from '../../timeline/account/unseen.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
 import { type CaptionText, cite, nameNodes, type News } from './news.ts';
@@ -37,6 +38,7 @@ export function tellLeaderless(situation: Situation, leaders: readonly Leader[])
     return { text: `The nodes have started, and none of them leads. ${next}`, why };
   }
   const status = view.world.machines[former]?.status;
+  if (isUnseen(situation, former)) return { text: `The leader ${former} has stopped answering. ${next}`, why };
   if (status !== 'up') {
     return { text: `The leader ${former} is ${status ?? 'gone'}, so its heartbeats have stopped. ${next}`, why };
   }
@@ -62,9 +64,13 @@ function tellCampaign(situation: Situation, first: NodeView, others: readonly No
     ...cite(first.role === 'candidate' ? 'election-timeout' : 'pre-vote', 'vote-free', 'majority'),
   ];
   if (others.length > 0) {
+    const names = capitalize(nameNodes(candidates.map(({ id }) => id)));
+    if (candidates.every(({ role }) => role === 'pre-candidate')) {
+      return { text: `${names} ask whether the others would vote for them.`, why };
+    }
     const goal = single === undefined ? 'a majority' : pluralize(neededIn(single), 'vote');
     return {
-      text: `${capitalize(nameNodes(candidates.map(({ id }) => id)))} ask for votes at the same time. The first with ${goal} wins.`,
+      text: `${names} ask for votes at the same time. The first with ${goal} wins.`,
       why,
     };
   }
@@ -122,7 +128,8 @@ export function tellElection({ view, origin }: Situation, leaders: readonly Lead
         : `Its heartbeats keep the timers of ${hearers} from running out.`;
     return { atUs, text: `${leader} won the election. ${rest}`, why: cite('majority', 'election-timeout'), change };
   }
-  const cause = change.noQuorumUs === undefined ? 'The change of leader' : 'A lost quorum';
+  const isSame = view.leaderChanges.at(-2)?.leader === leader;
+  const cause = change.noQuorumUs === undefined ? (isSame ? 'The election' : 'The change of leader') : 'A lost quorum';
   const cost =
     committedUs === undefined || origin === 'program'
       ? ''

@@ -1,4 +1,4 @@
-import { neededIn } from '../../base/tally.ts';
+import { neededIn, type Tally } from '../../base/tally.ts';
 import { countOf, listed, pluralize } from '../../base/text.ts';
 import type { Detail } from '../../learn/stories/picture.ts';
 import { type Account, accountOf } from '../../timeline/account/account.ts';
@@ -6,7 +6,7 @@ import type { Leader } from '../../timeline/account/leaders.ts';
 import { tally } from '../../timeline/account/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
-import { obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
+import { hasLostMembers, obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
 import { findCandidates } from './election-news.ts';
 import { type Narrated, situationOf } from './narrated.ts';
@@ -41,9 +41,9 @@ function describeState(narrated: Narrated): HeadlineText {
   const account = accountOf(situation);
   const { violation, problem, leaders } = account;
   if (violation !== undefined) return say(...nameViolation(violation), true);
-  if (presentConfiguration(view).voters.length === 0) return say('Starting');
+  if (presentConfiguration(view).voters.length === 0) return say(hasLostMembers(view) ? 'No members' : 'Starting');
   const named = problem && nameProblem(problem);
-  if (named !== undefined) return say(...named, true);
+  if (named !== undefined) return say(...named, problem?.type !== 'unseen' || problem.loss !== undefined);
   const leader = leaders.find(({ state }) => state === 'working');
   return leader === undefined ? describeLeaderless(situation, account) : describeLeader(situation, account, leader);
 }
@@ -81,11 +81,14 @@ function describeLeader(situation: Situation, { leaders, problem }: Account, { i
     );
   }
   const wait = region === undefined ? undefined : describeWait(view, id);
-  return say(title, wait ?? `Term ${term}, ${describeReach(reach.count, reach.voters)}.`);
+  return say(
+    title,
+    wait ?? `Term ${term}, ${describeReach(reach, configuration.learners.length > 0 ? 'voters' : 'nodes')}.`,
+  );
 }
 
 function describeLeaderless(situation: Situation, { leaders, problem }: Account): HeadlineText {
-  const { view, nowUs, origin } = situation;
+  const { view, nowUs } = situation;
   const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
   const wait = `${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
   const isElecting = findCandidates(situation).length > 0;
@@ -95,7 +98,7 @@ function describeLeaderless(situation: Situation, { leaders, problem }: Account)
     const isPaused = view.world.machines[crowned.id]?.status === 'paused';
     const trouble = isPaused ? `The leader ${crowned.id} is paused` : `${crowned.id} has lost its majority`;
     if (isElecting) return say('Electing a new leader', `${trouble}.`);
-    return say(trouble, origin === 'program' ? `For ${wait} now.` : `Nothing new can commit, for ${wait} now.`);
+    return say(trouble, `No working leader for ${wait}.`);
   }
   if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
   if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
@@ -110,9 +113,9 @@ function describeWait(view: View, leader: string): string | undefined {
   return `A commit waits for ${region === home ? 'another zone' : region}: ${countOf(Math.round(majority.roundTripMs))} ms.`;
 }
 
-function describeReach(reached: number, voters: number): string {
+function describeReach({ count: reached, voters }: Tally, noun: string): string {
   if (voters === 1) return 'as a majority by itself';
-  if (reached === voters) return `with all ${voters} nodes`;
+  if (reached === voters) return `with all ${voters} ${noun}`;
   // A broken rule can make do with less.
-  return `with ${2 * reached > voters ? 'a majority: ' : ''}${reached} of ${voters} nodes`;
+  return `with ${2 * reached > voters ? 'a majority: ' : ''}${reached} of ${voters} ${noun}`;
 }

@@ -29,6 +29,14 @@ export function nameProblem(problem: Problem): readonly [title: string, detail: 
       return ['No stable leader', `${capitalize(problem.cause)}.`];
     case 'unrest':
       return ['No stable leader', `${nameDisruptors(problem.disruptors)}.`];
+    case 'unseen': {
+      const { leader, loss } = problem;
+      if (loss === undefined) return [`No news from ${leader}`, 'Other nodes take it for the leader.'];
+      return [
+        'No quorum in reach',
+        `This page reaches ${loss.tally.count} of ${loss.tally.voters} voters, ${neededIn(loss.tally)} needed.`,
+      ];
+    }
     case 'old-messages':
     case 'snapshot-loop':
       return undefined;
@@ -54,7 +62,7 @@ function countVoters(loss: QuorumLoss): string {
   const voters = `${tally.count} of ${tally.voters} ${set === undefined ? '' : `${set} `}${tally.voters === 1 ? 'voter' : 'voters'}`;
   const needed = `${neededIn(tally)} needed`;
   if (isByLoss(loss)) return `with 100 % loss, a node reaches only ${voters}, ${needed}`;
-  if (counted === 'connected') return `the largest connected group has ${voters}, ${needed}`;
+  if (counted === 'connected') return `no node reaches more than ${voters}, ${needed}`;
   // A node that lost its disk may run, but does not count.
   return `${voters} ${nodesWith(loss, 'lost-disk').length > 0 ? 'able to vote' : 'running'}, ${needed}`;
 }
@@ -71,7 +79,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
       return {
         text: advise(
           `${nameCause(problem)}, so ${effect}.`,
-          areDisksLost ? () => 'Too many disks are lost, so only a new cluster helps.' : remedy,
+          areDisksLost ? () => 'Too many disks are lost: restore a backup, or create a new cluster.' : remedy,
         ),
         why: [listObstacles(problem), ...(areDisksLost ? [recovery] : []), ...cite('majority', 'commit-majority')],
       };
@@ -115,6 +123,17 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
         ),
         why: ['Pre-vote is a setting of a new cluster.', ...cite('higher-term', 'pre-vote')],
       };
+    case 'unseen': {
+      const { nodes, loss } = problem;
+      const effect =
+        loss === undefined
+          ? 'So it cannot tell whether writes commit.'
+          : `If ${verbFor(nodes, 'it is', 'they are')} down, nothing new can commit.`;
+      return {
+        text: `This page gets no news from ${nameNodes(nodes)}. ${effect}`,
+        why: ['A node that does not answer can be down, or only cut off from this page.', ...cite('majority')],
+      };
+    }
     case 'old-messages':
       return { text: summarizeOldMessages(problem), why: [describeOldMessages(problem), ...cite('election-timeout')] };
     case 'snapshot-loop':
@@ -124,7 +143,7 @@ export function tellProblem(situation: Situation, problem: Problem, givesAdvice:
 
 function nameCause(loss: QuorumLoss): string {
   if (loss.counted === 'running') return 'Too few nodes can answer';
-  return isByLoss(loss) ? 'Links lose all their messages' : 'No group of connected nodes is a majority';
+  return isByLoss(loss) ? 'Links lose all their messages' : 'No node reaches a majority';
 }
 
 const obstacleWords: Readonly<Record<Obstacle, string>> = {

@@ -1,6 +1,7 @@
 import { neededIn } from '../../base/tally.ts';
 import { capitalize, pluralize, shown } from '../../base/text.ts';
 import { isCommitted } from '../../timeline/account/copies.ts';
+import { isQuorum } from '../../timeline/account/quorum.ts';
 import { accountOfRequest, type RequestAccount, type Stage } from '../../timeline/account/request.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { describeResult } from '../../timeline/describe/describe-message.ts';
@@ -21,7 +22,7 @@ export function tellOverwrite(view: View): News | undefined {
   return {
     atUs,
     text: entries.some((entry) => isCommitted(view, entry))
-      ? `${node.id} drops ${what}, although it was committed. Raft forbids that.`
+      ? `${node.id} drops its copy of ${what}, because an old leader sends other entries. The commit did not count on that copy.`
       : `${node.id} drops ${write === undefined ? `${what} without a commit` : `its uncommitted copy of ${what}`}, and takes the leader’s entries.`,
     why: cite('overwrite-conflict'),
   };
@@ -116,8 +117,11 @@ function tellLogged(
   switch (need) {
     case 'reach': {
       const verb = origin === 'program' ? 'must not' : 'cannot';
+      const cause = isQuorum(copies)
+        ? 'a majority has it, but too few replies reach the leader'
+        : `it has ${describeCopies(copies)}`;
       return {
-        text: `${node} took ${label}, but ${verb} commit it: it has ${describeCopies(copies)}.`,
+        text: `${node} took ${label}, but ${verb} commit it: ${cause}.`,
         why: cite('commit-majority', 'overwrite-conflict'),
       };
     }
@@ -125,6 +129,11 @@ function tellLogged(
       return {
         text: `${subject} is on a majority, but from an earlier term. It commits only with an entry of the leader’s own term.`,
         why: ['A later leader can still overwrite an entry of an earlier term that a majority has (§5.4.2, Figure 8).'],
+      };
+    case 'copies-and-own-term':
+      return {
+        text: `${subject} is from an earlier term. It commits only with an entry of ${node}’s own term.`,
+        why: ['A leader never commits an entry of an earlier term by counting its copies (§5.4.2, Figure 8).'],
       };
     case 'leader':
       return {
@@ -140,6 +149,9 @@ function tellLogged(
       return { text: `${subject} is on a majority. ${node} commits it when their replies arrive.`, why };
     case 'copies': {
       const [tally] = copies;
+      if (copies.length === 1 && tally?.voters === 1) {
+        return { text: `${node} is the only voter, so it commits ${label} once it has stored it.`, why };
+      }
       const enough =
         tally === undefined || copies.length > 1
           ? 'both majorities have'

@@ -10,6 +10,7 @@ import {
   type RequestAccount,
   type Stage,
 } from '../../timeline/account/request.ts';
+import { isQuorum } from '../../timeline/account/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { atIndex } from '../../timeline/describe/describe-message.ts';
 import type { RequestView } from '../../timeline/view/view.ts';
@@ -67,6 +68,7 @@ function describePending({ stage, copies }: RequestAccount): string {
   switch (need) {
     case 'copies':
     case 'reach':
+      if (isQuorum(copies)) return `is on a majority, but too few replies reach ${node}`;
       return copies.every(({ count }) => count === 0)
         ? `is on ${node}, and not on a disk yet`
         : `is on ${node}, with ${describeCopies(copies)}`;
@@ -74,6 +76,8 @@ function describePending({ stage, copies }: RequestAccount): string {
       return `is on a majority; ${node} waits for the replies`;
     case 'own-term':
       return 'is on a majority, but from an earlier term, so it is not safe yet';
+    case 'copies-and-own-term':
+      return `is on ${node}, but from an earlier term, so it is not safe yet`;
     case 'lease':
       return `is on a majority; ${node} waits for an earlier lease to end`;
     case 'leader':

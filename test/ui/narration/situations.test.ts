@@ -51,6 +51,7 @@ describe('A pending write', () => {
     ['loss 100; b=1; wait 800ms', 'waits, because the network loses all its messages'],
     ['kill 1; kill 2; kill 3; b=1', 'waits, because there is no quorum'],
     ['kill 1; kill 2; kill 3; kill 4; kill 5; b=1; wait 800ms', 'waits, because there is no quorum'],
+    ['cut 2->1; cut 3->1; cut 4->1; x=1 on 1; wait 200ms', 'is on a majority, but too few replies reach n1'],
     ['b=1 on 1; until committed 2 on n1', 'is committed; the reply is on its way'],
   ])('after “%s” %s', (steps, request) => {
     expect(wordsOf(after(steps)).request).toBe(request);
@@ -144,4 +145,57 @@ it('endless changes of leader get their cause and their remedy', () => {
   expect(headline).toBe('No stable leader: n4 and n5 keep starting elections.');
   expect(caption).toMatch(/Pre-vote prevents that\.$/);
   expect(after(steps, { preVote: true }).view.leaderChanges).toHaveLength(1);
+});
+
+describe('The caption', () => {
+  it.each([
+    [
+      'does not blame Raft if an old leader overwrites a spare copy of a committed entry',
+      'split 1 2 | 3 4 5; x=1 on 1; wait 100ms; timeout 5; until n5 leads; split 1 3 4 | 2 | 5; wait 100ms; timeout 1; wait 100ms; timeout 1; wait 300ms; split 1 3 4 | 2 5; wait 300ms',
+      /^n2 drops its copy of x=1, because an old leader sends other entries/,
+    ],
+    [
+      'promises no count of copies for an entry of an earlier term',
+      'split 1 2 | 3 4 5; x=1; wait 350ms; kill 1; split 2 3 4 5 | 1; timeout 2; until n2 leads; wait 8ms',
+      /is from an earlier term\. It commits only with an entry of n2’s own term\.$/,
+    ],
+    ['does not report a refused change as done', 'kill 3; wait 200ms; add 3; wait 50ms', /^Last action: add n3/],
+    [
+      'does not say that wiped nodes are still starting',
+      [1, 2, 3, 4, 5].map((node) => `kill ${node}; wipe ${node}; revive ${node}`).join('; '),
+      /^No running node knows the members/,
+    ],
+  ])('%s', (_title, steps, caption) => {
+    expect(wordsOf(after(steps, manual)).caption).toMatch(caption);
+  });
+});
+
+describe('Of a real cluster, the page', () => {
+  const real = (narrated: Narrated) =>
+    ({ ...narrated, clock: { ...narrated.clock, real: { nodes: [] } } }) as unknown as Narrated;
+  const lose = (narrated: Narrated, ...nodes: string[]): Narrated => {
+    const { timeline, config, shownUs: atUs } = narrated;
+    const losses = nodes.map(
+      (node) =>
+        ({
+          atUs,
+          actor: 'cluster',
+          event: { type: 'action', action: { type: 'crash', node, reason: 'Silent.' } },
+        }) as const,
+    );
+    return real(narrateEvents([...timeline.slice(), ...losses], config, atUs));
+  };
+
+  it('does not deny a leader that only the page cannot reach', () => {
+    expect(wordsOf(lose(after('wait 100ms'), 'n1')).headline).toBe(
+      'No news from n1: Other nodes take it for the leader.',
+    );
+  });
+
+  it('does not know that unreachable nodes are down', () => {
+    expect(wordsOf(lose(after('wait 100ms'), 'n3', 'n4', 'n5'))).toMatchObject({
+      headline: 'No quorum in reach: This page reaches 2 of 5 voters, 3 needed.',
+      caption: 'This page gets no news from n3, n4 and n5. If they are down, nothing new can commit.',
+    });
+  });
 });

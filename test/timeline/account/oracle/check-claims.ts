@@ -76,6 +76,7 @@ export function checkSeed(seed: number, findings: Findings, claims = claimant): 
     checkSafety(sample, simulator, seenSafe);
     if (!moments.has(situation.nowUs)) continue;
     checkProgress(sample);
+    checkCounts(sample, simulator);
     checkAdvice(sample);
     checkChance(sample);
   }
@@ -156,6 +157,15 @@ function checkProgress({ run, situation, claims, judge, count }: Sample): void {
   }
   for (const { leader, entry } of blocked) {
     judge('leader cannot commit it', (commits.get(leader) ?? 0) < entry.index, `${leader}, entry ${entry.index}`);
+  }
+}
+
+/** A count of copies or replies promises a commit, which holds only for an entry of the leader's own term (§5.4.2). */
+function checkCounts({ situation, claims, judge }: Sample, { nodes }: Simulator): void {
+  for (const request of situation.view.requests) {
+    const { stage, entry } = claims.accountOfRequest(situation, request);
+    if (stage.type !== 'logged' || (stage.need !== 'copies' && stage.need !== 'replies')) continue;
+    judge('a count commits it', nodes.get(stage.node)?.core.term === entry?.term, request.requestId);
   }
 }
 

@@ -85,7 +85,7 @@ describe('The headline and the caption', () => {
 
   it('say why there is no quorum and what helps, and do not blame the outage on the next election', async () => {
     await perform(() => screen.control.split([['n1', 'n2'], ['n3', 'n4'], ['n5']]), 2_000);
-    expect(headline()).toBe('No quorum: The largest connected group has 2 of 5 voters, 3 needed.');
+    expect(headline()).toBe('No quorum: No node reaches more than 2 of 5 voters, 3 needed.');
     expect(caption()).toMatch(/Heal the cut\.$/);
     await perform(() => screen.control.heal(), 2_000);
     expect(caption()).toMatch(/A lost quorum stopped all writes for 2\.\d+ s\.$/);
