@@ -42,7 +42,7 @@ const folders = {
     packages: ['@noble/hashes', 'valibot'],
   },
   workers: {
-    folders: ['src/postmortem', 'src/exam/sandbox', 'src/exam/core', 'src/lab', ...simulator],
+    folders: ['src/attach', 'src/postmortem', 'src/exam/sandbox', 'src/exam/core', 'src/lab', ...simulator],
     packages: ['comlink'],
   },
   'src/cluster': {
@@ -85,6 +85,7 @@ const folders = {
       'world-atlas',
       '@tanstack/react-virtual',
       'gifenc',
+      'uqr',
       '@codemirror/[a-z-]+',
       '@lezer/highlight',
       '@types/react',
@@ -120,7 +121,7 @@ const folders = {
   },
   'src/ops': {
     folders: ['src/server', 'src/attach', 'src/lab', ...core],
-    packages: ['@types/node', 'classic-level', 'valibot', 'yaml'],
+    packages: ['@types/node', '@types/ws', 'classic-level', 'valibot', 'ws', 'yaml'],
     node: true,
   },
   'src/cli': {
@@ -138,7 +139,7 @@ const folders = {
       'src/postmortem',
       ...simulator,
     ],
-    packages: ['@types/node', '@types/ws', 'commander', 'valibot', 'ws', 'yaml'],
+    packages: ['@types/node', '@types/ws', 'commander', 'uqr', 'valibot', 'ws', 'yaml'],
     node: true,
   },
 };

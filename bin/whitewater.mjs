@@ -30,7 +30,7 @@ if (existsSync(`${root}scripts/node-bundle.mjs`)) {
   if (existsSync(`${root}node_modules/vite`) && isWritable()) {
     const { buildBundle, isBundleFresh } = await import('../scripts/node-bundle.mjs');
     if (!(await isBundleFresh())) await buildBundle();
-    if (process.argv[2] === 'play') await refreshSite();
+    if (['play', 'host', 'join'].includes(process.argv[2] ?? '')) await refreshSite();
   } else if (!existsSync(`${root}dist-node/whitewater.mjs`)) {
     giveUp(`The command is not built yet: run npm install in ${root} first, as the owner of that folder.`);
   }

@@ -1,3 +1,5 @@
+import type { TabRequest, TabResult } from '../src/attach/tab-requests.ts';
+import type { Refusal } from '../src/host/node-driver.ts';
 import type { NodeEnvelope } from '../src/host/node-event-loop.ts';
 import type { NodeId } from '../src/raft/types.ts';
 import type { TimelineEvent } from '../src/timeline/events/event.ts';
@@ -16,7 +18,11 @@ export type ToMember =
     }
   | { readonly type: 'receive'; readonly envelope: NodeEnvelope }
   | { readonly type: 'report-state' }
+  | { readonly type: 'ask'; readonly id: number; readonly request: TabRequest }
+  | { readonly type: 'slow-motion'; readonly isOn: boolean }
   | { readonly type: 'stop' };
+
+export type MemberAnswer = TabResult | Refusal;
 
 /** From the worker to its page. */
 export type FromMember =
@@ -24,6 +30,7 @@ export type FromMember =
   | { readonly type: 'send'; readonly envelope: NodeEnvelope }
   /** Times in microseconds since 1970. */
   | { readonly type: 'events'; readonly events: readonly TimelineEvent[] }
+  | { readonly type: 'answer'; readonly id: number; readonly answer: MemberAnswer }
   | { readonly type: 'stopped' }
   /** The node failed. */
   | { readonly type: 'failed'; readonly message: string };

@@ -2,7 +2,15 @@ import { type NodeEnvelope, NodeEventLoop } from '../src/host/node-event-loop.ts
 import type { NodeStorage, Recovered } from '../src/host/ports.ts';
 import { stateReportOf } from '../src/host/state-report.ts';
 import type { EventBody, TimelineEvent } from '../src/timeline/events/event.ts';
-import type { FromMember, ToMember } from './member-protocol.ts';
+import { Pacer } from '../src/attach/hosted/pacer.ts';
+import type { TabRequest, TabStatus } from '../src/attach/tab-requests.ts';
+import { errorMessage } from '../src/base/errors.ts';
+import { FaultLayer, isLinkAction } from '../src/host/fault-layer.ts';
+import { raftTimingOf } from '../src/host/node-config.ts';
+import type { Action } from '../src/timeline/run/action.ts';
+import type { Refusal } from '../src/host/node-driver.ts';
+import type { FromMember, MemberAnswer, ToMember } from './member-protocol.ts';
+import { PauseGate } from './pause-gate.ts';
 
 /** The most bytes of entries in one append. It keeps messages below the limit of a frame to a node. */
 const MAX_APPEND_BYTES = 131_072;
@@ -11,6 +19,10 @@ const MAX_STATE_REPORT_CHARACTERS = 100_000;
 
 function nowUs(): number {
   return Math.floor((performance.timeOrigin + performance.now()) * 1_000);
+}
+
+function drawSeed(): number {
+  return crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
 }
 
 function delay(callback: () => void, delayMs?: number): () => void {
@@ -23,6 +35,12 @@ export class MemberRuntime {
   readonly #storage: NodeStorage;
   readonly #post: (message: FromMember) => void;
   readonly #eventLoop: NodeEventLoop;
+  readonly #faults = new FaultLayer(drawSeed());
+  readonly #gate = new PauseGate();
+  readonly #pacer = new Pacer(({ timing, latency }) => {
+    this.#eventLoop.push({ type: 'set-timing', timing: raftTimingOf(timing) });
+    this.#faults.setQuality(undefined, { latency });
+  });
   #events: TimelineEvent[] = [];
   #isStopped = false;
 
@@ -39,18 +57,15 @@ export class MemberRuntime {
       // Its log or a leader tells it the members.
       members: [],
       config: { ...config, maxBytesPerAppend: MAX_APPEND_BYTES },
-      seed: crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
+      seed: drawSeed(),
       recovered,
       storage,
       startedMs: Date.now(),
       nowUs,
-      defer: delay,
-      delay,
+      defer: (callback) => delay(() => this.#gate.run(callback)),
+      delay: (callback, delayMs) => delay(() => this.#gate.run(callback), delayMs),
       emit: (atUs, event) => this.#events.push({ atUs, actor: node, event }),
-      send: (envelope) => {
-        post({ type: 'send', envelope });
-        return 'sent';
-      },
+      send: (envelope) => this.#send(envelope),
       onIdle: () => this.#postEvents(),
       onFailure: ({ message }) => {
         this.#postEvents();
@@ -74,13 +89,67 @@ export class MemberRuntime {
   }
 
   receive({ messageId, from, disk, message }: NodeEnvelope): void {
-    this.#eventLoop.push({ type: 'received', from, disk, message }, messageId);
+    this.#gate.run(() => this.#eventLoop.push({ type: 'received', from, disk, message }, messageId), true);
+  }
+
+  async ask(request: TabRequest): Promise<MemberAnswer> {
+    try {
+      if (request.type === 'status') return { type: 'status', status: this.#status() };
+      return (await this.#act(request.action)) ?? { type: 'done' };
+    } catch (error) {
+      return { type: 'refused', reason: errorMessage(error) };
+    }
+  }
+
+  setSlowMotion(isOn: boolean): void {
+    this.#pacer.set(isOn);
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
+    this.#pacer.close();
     this.#eventLoop.stop();
     await this.#storage.close();
+  }
+
+  async #act(action: Action): Promise<Refusal | undefined> {
+    const loop = this.#eventLoop;
+    if (action.type === 'transfer') return loop.command({ type: 'transfer-leadership', to: action.to });
+    if (action.type === 'change-membership') return loop.command({ type: 'change-membership', change: action.change });
+    if (isLinkAction(action)) this.#faults.apply(action);
+    else if (action.type === 'pause') this.#gate.pause();
+    else if (action.type === 'resume') this.#gate.resume();
+    else if (action.type === 'time-out-now') loop.push({ type: 'time-out-now' });
+    else if (action.type === 'snapshot')
+      loop.runInTurn({ run: () => loop.driver.takeSnapshot(nowUs()), abandon: () => undefined });
+    else throw new Error(`The action ${action.type} is not possible on a node in a tab.`);
+    return undefined;
+  }
+
+  #status(): TabStatus {
+    const { core, store } = this.#eventLoop.driver;
+    const { id, role, term, leader, votedFor, commitIndex, lastApplied, lastIndex } = core;
+    return {
+      id,
+      role,
+      term,
+      leader,
+      votedFor,
+      commitIndex,
+      lastApplied,
+      firstIndex: core.log.base.index + 1,
+      lastIndex,
+      keys: store.size,
+    };
+  }
+
+  #send(envelope: NodeEnvelope): 'sent' | 'lost' | 'cut' {
+    const decision = this.#faults.decide(envelope.to);
+    for (const delayUs of decision.type === 'sent' ? decision.delaysUs : []) {
+      if (delayUs === 0) this.#post({ type: 'send', envelope });
+      else delay(() => this.#post({ type: 'send', envelope }), delayUs / 1_000);
+    }
+    return decision.type;
   }
 
   #postEvents(): void {

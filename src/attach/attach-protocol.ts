@@ -11,6 +11,7 @@ import {
   yesOrNo,
 } from '../timeline/events/message-schema.ts';
 import { actionSchema, configSchema, faultOf, nodeName } from '../timeline/run/run-schema.ts';
+import { tabRequestSchema, tabResultSchema } from './tab-requests.ts';
 import { splitFragment } from './token-source.ts';
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -60,7 +61,15 @@ export const pageFrameSchema = v.variant('type', [
   /** Requests a state report. */
   v.object({ type: v.literal('report-state') }),
   /** The page runs this node, and takes its messages over this connection. */
-  v.object({ type: v.literal('join'), node: nodeName }),
+  v.object({
+    type: v.literal('join'),
+    node: nodeName,
+    /** A hosted cluster requires the key that its host has given to the tab. */
+    key: v.optional(hex),
+    /** The page answers `tab-request`. */
+    takesRequests: v.optional(yesOrNo),
+  }),
+  v.object({ type: v.literal('tab-reply'), id: whole, result: tabResultSchema }),
   /** The page runs no node any more. */
   v.object({ type: v.literal('leave') }),
   /** Events of the page's node for the other pages, in the time of the node that gets this frame. */
@@ -154,6 +163,7 @@ export const nodeFrameSchema = v.variant(
     /** The replies to `join`. */
     v.object({ type: v.literal('joined'), node: nodeName, clusterId }),
     v.object({ type: v.literal('join-refused'), node: nodeName, reason }),
+    v.object({ type: v.literal('tab-request'), id: whole, request: tabRequestSchema }),
     /** Requests a state report of the page's node, for another page. */
     v.object({ type: v.literal('report-state') }),
     /** A message to the page's node. */

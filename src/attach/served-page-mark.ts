@@ -6,3 +6,6 @@ export const REPORT_PAGE_MARK = 'whitewater-report';
 
 /** The name of the `meta` element in the page that `whitewater test --watch` serves. */
 export const WATCH_PAGE_MARK = 'whitewater-watch';
+
+/** The name of the `meta` element in the page that `whitewater host` and `whitewater join` serve. */
+export const HOSTED_PAGE_MARK = 'whitewater-hosted';

@@ -9,6 +9,7 @@ import { addDumpCommand } from './commands/dump-command.ts';
 import { addExportCommand } from './commands/export-command.ts';
 import { addKvCommands } from './commands/kv-commands.ts';
 import { addLabCommand } from './commands/lab-command.ts';
+import { addMachineCommands } from './commands/machine-commands.ts';
 import { addMaelstromCommand } from './commands/maelstrom-command.ts';
 import { addMemberCommands } from './commands/member-commands.ts';
 import { addOpenCommand } from './commands/open/open-command.ts';
@@ -25,6 +26,7 @@ import { addBackupCommand } from './commands/backup-command.ts';
 
 const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
   'Play with a simulated cluster:': [addPlayCommand],
+  'Run a cluster between machines:': [addMachineCommands],
   'Run nodes:': [addClusterCommand, addServeCommand],
   'Read and write keys:': [addKvCommands, addShellCommand],
   'Inspect and manage a cluster:': [
@@ -50,6 +52,7 @@ const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
 const examples = `
 Examples:
   whitewater play                   open the playground in your browser
+  whitewater host                   start a cluster that other machines and phones can join
   whitewater cluster --nodes 3      start three nodes and print the address of their playground
   whitewater put greeting hello
   whitewater get greeting`;

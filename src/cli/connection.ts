@@ -1,11 +1,13 @@
 import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import type { Command } from 'commander';
+import { parseInvitation } from '../attach/hosted/invitation.ts';
 import type { TokenSource } from '../attach/token-source.ts';
 import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from '../server/net/http-client.ts';
-import { findLocalNodes, findLocalToken } from './local-tokens.ts';
+import { findHostedMachines, findLocalNodes, findLocalToken } from './local-tokens.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
 import { DEFAULT_PORT } from '../ops/supervisor/cluster-folder.ts';
+import type { NodeId } from '../raft/types.ts';
 import { decodeText } from '../base/decode-text.ts';
 import { errorMessage } from '../base/errors.ts';
 import { describeReadError } from '../server/system/system-errors.ts';
@@ -64,14 +66,29 @@ export function addConnectionOptions(command: Command, json: string, notes = '')
 /** An address without a scheme uses TLS if the flags name certificates. */
 export function parseUrls({ url, ca, cert }: ConnectionFlags): readonly string[] {
   const text = url ?? process.env['WHITEWATER_URL'];
-  if (text === undefined) return [...new Set([DEFAULT_URL, ...findLocalNodes(DEFAULT_PORT)])];
+  if (text === undefined) return findDefaultUrls();
   const scheme = (ca ?? cert) === undefined ? 'http' : 'https';
   return text
     .split(',')
-    .map((one) => one.trim())
+    .map((one) => one.trim().replace(/\/?#.*/, ''))
     .filter((one) => one !== '')
     .map((one) => (one.includes('://') ? one : `${scheme}://${one}`))
     .map(preferLocalNode);
+}
+
+/** The nodes of `whitewater cluster` at the default port, or else the machines of one hosted cluster of this user. */
+function findDefaultUrls(): readonly string[] {
+  const local = findLocalNodes(DEFAULT_PORT);
+  const hosted = local.length > 0 ? [] : findHostedMachines();
+  const urls = hosted.filter(({ token }) => token === hosted[0]?.token).map(({ url }) => url);
+  return urls.length > 0 ? urls : [...new Set([DEFAULT_URL, ...local])];
+}
+
+/** The secret of an invitation that is given as the URL, or that of this user's machine at that URL. It holds for all members. */
+function findHostedToken(flags: ConnectionFlags): string | undefined {
+  const [first] = parseUrls(flags);
+  const invitation = parseInvitation(flags.url ?? process.env['WHITEWATER_URL'] ?? '');
+  return 'secret' in invitation ? invitation.secret : findHostedMachines().find(({ url }) => url === first)?.token;
 }
 
 /** Replaces `localhost` by the address of this user's node with that port, if there is one, because only that address gets its token. */
@@ -153,7 +170,7 @@ export async function readAccess(flags: ConnectionFlags, urls = parseUrls(flags)
   } catch (error) {
     throw new CommandError(`The files of --ca, --cert and --key are invalid: ${errorMessage(error)}.`, EXIT.invalid);
   }
-  return { urls, token: token === '' ? findLocalToken : token, tls };
+  return { urls, token: token === '' ? (findHostedToken(flags) ?? findLocalToken) : token, tls };
 }
 
 async function readText(path: string): Promise<string> {
@@ -318,7 +335,8 @@ const statusSchema = v.object({
 
 export type NodeState = v.InferOutput<typeof statusSchema>;
 
-/** The state of the node that answers. */
-export async function fetchStatus(client: HttpClient): Promise<NodeState> {
-  return parseBody(statusSchema, (await requireSuccess(client, { method: 'GET', path: '/status' })).body);
+/** The state of the node that answers, or of a member in a tab that is connected to it. */
+export async function fetchStatus(client: HttpClient, tab?: NodeId): Promise<NodeState> {
+  const path = tab === undefined ? '/status' : `/members/${encodeURIComponent(tab)}/status`;
+  return parseBody(statusSchema, (await requireSuccess(client, { method: 'GET', path })).body);
 }

@@ -34,6 +34,8 @@ const savedTokenSchema = v.object({
   startedAt: v.exactOptional(v.string()),
   /** The port of n1 in the same cluster. */
   firstPort: v.exactOptional(v.number()),
+  /** Set if the process is that of `whitewater host` or `whitewater join`, which listens at this URL. */
+  hostedUrl: v.exactOptional(v.string()),
 });
 
 type SavedToken = v.InferOutput<typeof savedTokenSchema>;
@@ -50,18 +52,26 @@ export class LocalTokens {
   }
 
   /** Saves the token of the node that listens at a URL. Rejects if the folder is not writable. */
-  async save(url: string, token: string, pid: number): Promise<void> {
+  save(url: string, token: string, pid: number): Promise<void> {
+    return this.#write(`${portOf(new URL(url))}.json`, { token, pid });
+  }
+
+  /** Saves the secret of the hosted cluster that this process serves at a URL. */
+  saveHosted(hostedUrl: string, token: string): Promise<void> {
+    return this.#write(`hosted-${process.pid}.json`, { token, pid: process.pid, hostedUrl });
+  }
+
+  async #write(name: string, fields: Pick<SavedToken, 'token' | 'pid' | 'hostedUrl'>): Promise<void> {
     await makeFolder(tokenFolder());
     await restrictToUser(stateFolder());
-    const startedAt = startTimeOf(pid);
+    const startedAt = startTimeOf(fields.pid);
     const firstPort = this.#firstPort;
     const saved: SavedToken = {
-      token,
-      pid,
+      ...fields,
       ...(startedAt !== undefined && { startedAt }),
       ...(firstPort !== undefined && { firstPort }),
     };
-    const path = join(tokenFolder(), `${portOf(new URL(url))}.json`);
+    const path = join(tokenFolder(), name);
     const text = `${JSON.stringify(saved)}\n`;
     await replaceFile(path, text);
     this.#written.set(path, text);
@@ -105,6 +115,19 @@ export function findLocalNodes(firstPort: number): readonly string[] {
       .filter((name) => parseRunning(readFileSync(join(tokenFolder(), name), 'utf8'))?.firstPort === firstPort)
       .map((name) => `http://127.0.0.1:${Number.parseInt(name, 10)}`)
       .sort();
+  } catch {
+    return [];
+  }
+}
+
+/** The running `whitewater host` and `whitewater join` commands of this user. */
+export function findHostedMachines(): readonly { readonly url: string; readonly token: string }[] {
+  try {
+    return readdirSync(tokenFolder())
+      .filter((name) => /^hosted-\d+\.json$/.test(name))
+      .flatMap((name) => parseRunning(readFileSync(join(tokenFolder(), name), 'utf8')) ?? [])
+      .map(({ hostedUrl = '', token }) => ({ url: hostedUrl, token }))
+      .sort((one, other) => one.url.localeCompare(other.url));
   } catch {
     return [];
   }

@@ -50,7 +50,7 @@ let isPipeOpen = true;
 /** Ends the command when the reader of its output has closed the pipe, as `head` does. Long-running commands shut down cleanly. */
 function onOutputError(error: NodeJS.ErrnoException): void {
   // Nodes must not stop because the disk of their log is full.
-  if (error.code !== 'EPIPE' && ['serve', 'cluster'].includes(process.argv[2] ?? '')) return;
+  if (error.code !== 'EPIPE' && ['serve', 'cluster', 'host', 'join'].includes(process.argv[2] ?? '')) return;
   if (error.code !== 'EPIPE') throw error;
   if (!isPipeOpen) return;
   isPipeOpen = false;

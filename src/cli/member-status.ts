@@ -1,5 +1,6 @@
 import {
   CommandError,
+  connect,
   type ConnectionFlags,
   fetchStatus,
   type Member,
@@ -16,7 +17,10 @@ type MemberStatus = NodeState | { readonly role: 'unreachable' | 'unauthorized' 
 
 export async function fetchMemberStatus(flags: ConnectionFlags, member: Member): Promise<MemberStatus> {
   try {
-    return await withMember(flags, member, fetchStatus, STATUS_TIMEOUT_MS);
+    if (member.addresses.length > 0) return await withMember(flags, member, fetchStatus, STATUS_TIMEOUT_MS);
+    // A member without an address may run in a tab.
+    const client = await connect(flags, undefined, STATUS_TIMEOUT_MS);
+    return await fetchStatus(client, member.node).finally(() => client.close());
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     return { role: error instanceof UnauthorizedError ? 'unauthorized' : 'unreachable' };

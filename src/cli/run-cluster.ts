@@ -14,7 +14,7 @@ import { builtPageFolder } from '../server/system/installation.ts';
 import { containerWarning } from '../server/system/memory-limits.ts';
 import { describeFolderError } from '../server/system/system-errors.ts';
 import { ClusterFolder, heartbeatMsFor } from '../ops/supervisor/cluster-folder.ts';
-import { Supervisor } from '../ops/supervisor/supervisor.ts';
+import { NODE_RUNTIME_OPTIONS, Supervisor } from '../ops/supervisor/supervisor.ts';
 
 export async function runCluster(flags: ClusterFlags, terminal: Terminal): Promise<number> {
   const { stopped, signal } = onStopSignal();
@@ -56,11 +56,6 @@ export async function runCluster(flags: ClusterFlags, terminal: Terminal): Promi
 
 /** How long {@link LocalCluster.reportLeader} waits for the first leader. */
 const LEADER_TIMEOUT_MS = 30_000;
-/**
- * Nodes on one machine share its memory and its processors. So the young generation has half of its default size in megabytes, because the
- * objects of most requests are short-lived anyway. Each node collects its garbage in one thread, which takes less processor time than several.
- */
-const RUNTIME_OPTIONS = ['--max-semi-space-size=8', '--single-threaded-gc'];
 
 /** Runs the node processes and reports what happens to them. */
 class LocalCluster {
@@ -81,7 +76,7 @@ class LocalCluster {
     const { WHITEWATER_TOKEN: chosenToken = '' } = process.env;
     this.#token = chosenToken === '' ? folder.token : chosenToken;
     const [, program = ''] = process.argv;
-    const serveArgs = [...RUNTIME_OPTIONS, program, 'serve', `--config=${folder.configPath}`, '--supervised'];
+    const serveArgs = [...NODE_RUNTIME_OPTIONS, program, 'serve', `--config=${folder.configPath}`, '--supervised'];
     this.#supervisor = new Supervisor({
       argsOf: (node, joins) => [...serveArgs, `--id=${node}`, ...(joins || folder.hasGrown ? ['--join'] : [])],
       env: { WHITEWATER_NODES_IN_CONTAINER: String(folder.running.length) },

@@ -2,6 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { StorageError } from '../host/ports.ts';
 import type { NodeId } from '../raft/types.ts';
 import { checkExposure, readConfigFile } from '../server/config/read-config.ts';
+import { followParent } from '../server/node/hosting.ts';
 import { describeReplacement } from '../server/node/peer-disks.ts';
 import { SupervisedProcess } from '../server/node/supervised-process.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
@@ -28,6 +29,8 @@ export interface ServeFlags {
   readonly json?: true;
   /** The parent process is a supervisor. */
   readonly supervised?: true;
+  /** That parent is `whitewater host` or `whitewater join`. */
+  readonly hosted?: true;
 }
 
 /** Runs one node until it is asked to stop or fails. Resolves to the exit code. */
@@ -62,6 +65,7 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   const [url = ''] = urls;
   if (flags.json === true) terminal.out(`${JSON.stringify({ type: 'listening', node: id, url, urls })}\n`);
   else if (supervisor === undefined) terminal.out(`${id} listens at ${urls.join(' and ')}\n`);
+  const unfollow = supervisor && followParent(server.node, supervisor);
   supervisor?.reportListening(url);
   supervisor?.reportMembersOf(server.node);
   let code: number = EXIT.ok;
@@ -71,6 +75,7 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
     stop();
   });
   await stopped;
+  unfollow?.();
   const deadlineMs = performance.now() + MAX_CLOSE_MS;
   setInterval(() => {
     if (!server.node.isWriteOverdue && performance.now() < deadlineMs) return;
@@ -108,5 +113,14 @@ async function prepare(
   if (level !== '' && !logLevels.includes(level)) {
     return { error: `WHITEWATER_LOG_LEVEL must be one of ${logLevels.join(', ')}, but is ${JSON.stringify(level)}.` };
   }
-  return { config, id, joins: flags.join === true, ...tls, version, supervision, logger: createNodeLogger(id, level) };
+  return {
+    config,
+    id,
+    joins: flags.join === true,
+    ...tls,
+    version,
+    supervision,
+    isHosted: flags.hosted === true,
+    logger: createNodeLogger(id, level),
+  };
 }

@@ -167,6 +167,42 @@ export interface RealTime {
   /** The node that runs in this page, if any. */
   readonly member?: NodeId;
   readonly unsupported: UnsupportedCommands;
+  /** Set for a cluster of `whitewater host`. It is not part of `status()`, because it contains the invitation. */
+  readonly hosted?: HostedStatus;
+}
+
+/** A cluster of `whitewater host`, seen from this page. */
+export interface HostedStatus {
+  /** By node. A machine can run several. */
+  readonly devices: Readonly<Record<NodeId, Device>>;
+  readonly invitation: string;
+  /** This page has the secret of the host, and is connected to it. */
+  readonly isHost: boolean;
+  /** Only the host admits new nodes. */
+  readonly isHostReachable: boolean;
+  /** The host has started over, so it runs another cluster now. */
+  readonly hasEnded: boolean;
+  /** The host has stopped further joins. */
+  readonly isClosed: boolean;
+  readonly isSlowMotion: boolean;
+  /** The open pages, those with a node included. */
+  readonly pages: number;
+}
+
+/** A person has chosen `name`, so it is any printable text. */
+export type Device =
+  | { readonly name: string; readonly kind: 'tab' }
+  /** `isReachable`: its parent process answers this page, so its nodes can be killed and revived. */
+  | { readonly name: string; readonly kind: 'machine'; readonly isReachable: boolean };
+
+/** The actions that only a cluster of `whitewater host` has. They reject with a {@link ClusterError}. */
+export interface HostedControl {
+  /** Lengthens the latency and the timeouts of all nodes, for all pages. */
+  setSlowMotion(isOn: boolean): Promise<void>;
+  /** Stops further joins, or allows them again. Only for the host. */
+  setClosed(isClosed: boolean): Promise<void>;
+  /** Makes the host replace the cluster with a new one. Resolves to the address of the host's page for it. Only for the host. */
+  startOver(): Promise<string>;
 }
 
 /** A node of a real cluster. Unknown durations are undefined. */
@@ -457,14 +493,18 @@ export interface ClusterSwitcher {
   /** Shows the page's own cluster again. Rejects with a {@link ClusterError} if it is shown already. */
   detach(): Promise<void>;
   /** See {@link AttachedCluster}. */
-  join(voter: boolean): Promise<void>;
+  join(voter: boolean, name?: string): Promise<void>;
   leave(): Promise<void>;
+  /** Throws a {@link ClusterError} unless the page shows a cluster of `whitewater host`. */
+  hosted(): HostedControl;
 }
 
 /** A real cluster to which this page is attached. The page can run a node of it. */
 export interface AttachedCluster extends ClusterControl {
-  /** Starts a node in this page, and adds it to the cluster. Resolves to its name. */
-  join(voter: boolean): Promise<NodeId>;
+  /** Starts a node in this page, and adds it to the cluster. Resolves to its id. A hosted cluster shows `name` for the device. */
+  join(voter: boolean, name?: string): Promise<NodeId>;
+  /** Throws a {@link ClusterError} unless it is a cluster of `whitewater host`. */
+  hosted(): HostedControl;
   /** Removes that node from the cluster, and deletes it when that is committed. */
   leave(): Promise<void>;
 }

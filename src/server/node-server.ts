@@ -8,6 +8,7 @@ import { type ClusterConfig, requestsCertificates } from './config/cluster-confi
 import { ApiServer } from './api/api-server.ts';
 import { checkCaller, checkOrigin } from './api/guards.ts';
 import { createPageHandler, markServedPage } from './api/page.ts';
+import { mayDial } from './net/address-scope.ts';
 import { refuseUpgrade } from './net/problem.ts';
 import { ClusterNode } from './node/cluster-node.ts';
 import type { Supervision } from './node/supervised-process.ts';
@@ -32,6 +33,8 @@ export interface NodeServerOptions {
   readonly version: string;
   /** Undefined if the process is not supervised. */
   readonly supervision: Supervision | undefined;
+  /** True for a node of `whitewater host` or `whitewater join`. */
+  readonly isHosted?: boolean;
   readonly logger: FastifyBaseLogger;
 }
 
@@ -71,6 +74,8 @@ export class NodeServer {
   static async open(options: NodeServerOptions): Promise<NodeServer> {
     const { config, id, joins, tls, logger, version, supervision } = options;
     const { members, nodes, token } = config;
+    const isHosted = options.isHosted === true;
+    const ownHost = nodes.get(id)?.addresses[0].host ?? '';
     await restrictDataFolder(config.dataFolder, [PEER_SECRET]);
     const node = await ClusterNode.open({
       id,
@@ -83,11 +88,12 @@ export class NodeServer {
       tls,
       isSecretEnough: !requestsCertificates(config),
       faults: config.faults,
+      hosted: isHosted ? { mayDial: (address) => mayDial(ownHost, address) } : undefined,
       logger,
     });
     const clientSockets = new ClientSockets(node, config);
     const attachServer = new AttachServer({
-      node: new AttachableClusterNode(node, supervision),
+      node: new AttachableClusterNode(node, supervision, isHosted ? config.peerSecret : undefined),
       token,
       supervision,
     });

@@ -37,6 +37,7 @@ export const addServeCommand: AddCommand = (program, terminal, exit, version) =>
     .requiredOption('--id <node>', 'which node to run, such as n1')
     .option('--join', 'start without a cluster and wait for whitewater member add')
     .addOption(new Option('--supervised', 'exchange messages with whitewater cluster').hideHelp())
+    .addOption(new Option('--hosted', 'run as a node of whitewater host or join').hideHelp())
     .option('--json', 'print the addresses as JSON')
     .addHelpText('after', helpText(help))
     .action(async (flags: ServeFlags) => {

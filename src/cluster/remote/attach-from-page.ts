@@ -1,7 +1,9 @@
 import { type AttachedCluster, ClusterError } from '../cluster-control.ts';
 import { pageFrames } from '../run/clock.ts';
 import { attachAddress, createNonce } from '../../attach/attach-protocol.ts';
-import { readPageToken, savePageToken } from './served-page.ts';
+import { HostedLink } from './hosted-link.ts';
+import { browserSeats, readHostedAccess } from './hosted-page.ts';
+import { isHostedPage, readPageToken, savePageToken, servedAddress } from './served-page.ts';
 import { RemoteCluster } from './remote-cluster.ts';
 import { TabMember } from './tab-member.ts';
 import { array, parse, string } from 'valibot';
@@ -11,18 +13,22 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
   const parsed = attachAddress(text);
   if ('error' in parsed) throw new ClusterError(parsed.error);
   const { address } = parsed;
-  const knownToken = token ?? parsed.token ?? readPageToken(address);
+  const access = isHostedPage() && address === servedAddress() ? readHostedAccess() : undefined;
+  const openSocket = (url: string): WebSocket => new WebSocket(url);
+  const knownToken = access?.secret ?? token ?? parsed.token ?? readPageToken(address);
   const cluster = await RemoteCluster.attach({
     address,
     token: knownToken,
     frames: pageFrames,
-    openSocket: (url) => new WebSocket(url),
+    openSocket,
+    link: access && (await HostedLink.connect(access, openSocket)),
+    seats: browserSeats,
     nowUs: () => Math.floor((performance.timeOrigin + performance.now()) * 1_000),
     members: TabMember,
     // Browsers offer `crypto.randomUUID` only to pages of this machine and to those with TLS.
     clientName: `page-${createNonce()}`,
   });
-  if (knownToken !== undefined) savePageToken(address, knownToken);
+  if (knownToken !== undefined && access === undefined) savePageToken(address, knownToken);
   return cluster;
 }
 

@@ -12,21 +12,10 @@ import {
   TOKEN_PLACE,
   versionConflict,
 } from '../../attach/attach-protocol.ts';
+import { OPEN, type OpenSocket, type PageSocket } from '../../attach/page-socket.ts';
 import { tokenFor, type TokenSource } from '../../attach/token-source.ts';
 import { ClockOffset } from './clock-offset.ts';
 
-/** The parts of a WebSocket that a page uses. */
-export interface PageSocket {
-  readonly readyState: number;
-  send(text: string): void;
-  close(): void;
-  addEventListener(type: 'open' | 'close' | 'error', listener: () => void): void;
-  addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void;
-}
-
-export type OpenSocket = (url: string) => PageSocket;
-
-const OPEN = 1;
 /** Milliseconds between pings. The first ones come faster, so that the clock offset is known soon. */
 const PING_MS = 1_000;
 const FIRST_PINGS = 5;
@@ -83,6 +72,7 @@ export class NodeConnection {
   /** Events from before the first pong. Their times cannot be converted yet. */
   #earlyFrames: ContentFrame[] = [];
   #lastFrameUs = 0;
+  #lastPingUs = 0;
   #pingCount = 0;
   readonly #pingedUs = new Map<number, number>();
   #pingTimer: ReturnType<typeof setTimeout> | undefined;
@@ -182,6 +172,8 @@ export class NodeConnection {
       this.#ping();
     }
     if (!this.#isAttached) return this.#retry('the program at its address is not a node');
+    // Browsers slow down the timers of a hidden tab, and a node takes a silent tab for asleep.
+    if (this.#lastFrameUs - this.#lastPingUs > 2 * PING_MS * 1_000) this.#ping();
     if (frame.type === 'events') this.dropped += frame.dropped ?? 0;
     if (frame.type === 'events' && this.clock.aheadUs === undefined) this.#earlyFrames.push(frame);
     else this.#options.onFrame(frame);
@@ -227,6 +219,7 @@ export class NodeConnection {
       return this.#retry(`it has been silent for ${SILENCE_TIMEOUT_MS / 1_000} s`);
     }
     this.#pingCount += 1;
+    this.#lastPingUs = nowUs;
     // Pongs may never come, so their number is bounded.
     if (this.#pingedUs.size > FIRST_PINGS * 4) this.#pingedUs.clear();
     if (this.send({ type: 'ping', id: this.#pingCount })) this.#pingedUs.set(this.#pingCount, nowUs);

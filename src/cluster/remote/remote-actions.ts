@@ -4,6 +4,8 @@ import { CLIENTS, linksOfKeys } from '../../timeline/run/links.ts';
 import { changeWorld, type World } from '../../timeline/run/world.ts';
 import { ClusterError } from '../cluster-control.ts';
 import type { UnsupportedCommands } from '../../attach/attach-protocol.ts';
+import type { HostedLink } from './hosted-link.ts';
+import type { RemoteMember } from './remote-member.ts';
 import type { RemoteNodes } from './remote-nodes.ts';
 
 export const CANNOT_BE_REPLACED = 'A real cluster cannot be reset or replaced by a run. Detach first.';
@@ -61,12 +63,20 @@ function unsupportedKind(action: Action, unsupported: UnsupportedCommands): stri
   }
 }
 
+/** The ways to a node that need no running process. */
+interface Shortcuts {
+  readonly hosted?: HostedLink | undefined;
+  readonly member?: () => RemoteMember | undefined;
+}
+
 /** Sends actions to the real nodes that can do them. */
 export class RemoteActionDispatcher {
   readonly #nodes: RemoteNodes;
+  readonly #shortcuts: Shortcuts;
 
-  constructor(nodes: RemoteNodes) {
+  constructor(nodes: RemoteNodes, shortcuts: Shortcuts = {}) {
     this.#nodes = nodes;
+    this.#shortcuts = shortcuts;
   }
 
   /** Resolves when the action is done and the page shows it. Rejects with a {@link ClusterError}. */
@@ -75,10 +85,10 @@ export class RemoteActionDispatcher {
     switch (action.type) {
       case 'time-out-now':
       case 'snapshot':
-        return this.#nodes.execute(action.node, action);
+        return this.#execute(action.node, action);
       case 'transfer':
       case 'change-membership':
-        return this.#nodes.execute(action.from, action);
+        return this.#execute(action.from, action);
       case 'cut':
       case 'heal':
       case 'isolate':
@@ -91,8 +101,24 @@ export class RemoteActionDispatcher {
     }
   }
 
+  /** Any process passes an action on to a tab. It also tells the tab the disks of new members. */
+  async #execute(node: NodeId, action: Action): Promise<void> {
+    if (!this.#nodes.isInTab(node)) return this.#nodes.execute(node, action);
+    const member = this.#shortcuts.member?.();
+    if (member?.node === node && action.type !== 'change-membership') return member.act(action);
+    const through = this.#nodes.findConnected();
+    if (through === undefined)
+      throw new ClusterError(`${node} runs in a tab, and no process is connected that could pass this on.`);
+    return this.#nodes.execute(through, action);
+  }
+
   /** Any node passes the action to the supervisor. A node other than the target survives to answer. */
   async #controlProcess(action: Extract<Action, { readonly node: NodeId }>): Promise<void> {
+    if (isProcessAction(action)) {
+      // The tab or the machine reports the result.
+      if (this.#nodes.isInTab(action.node)) return this.#execute(action.node, action);
+      if ((await this.#shortcuts.hosted?.control(action)) === true) return;
+    }
     const through = this.#nodes.findConnected(action.node);
     if (through === undefined) {
       throw new ClusterError('No node is connected that could pass this on to the supervisor of the processes.');
@@ -122,7 +148,11 @@ export class RemoteActionDispatcher {
     const { links, quality } = action;
     const world = this.#world();
     const running = world.nodes.filter((id) => world.machines[id]?.status !== 'down');
-    if (links === undefined) await Promise.all(running.map((node) => this.#nodes.execute(node, action)));
+    const forAll = (from: NodeId): Action =>
+      this.#nodes.isInTab(from)
+        ? { ...action, links: world.nodes.flatMap((to) => (to === from ? [] : [{ from, to }])) }
+        : action;
+    if (links === undefined) await Promise.all(running.map((node) => this.#execute(node, forAll(node))));
     else await Promise.all(this.#tellSenders(links, (own) => ({ type: 'set-links', links: own, quality })));
   }
 
@@ -135,7 +165,7 @@ export class RemoteActionDispatcher {
     return [...new Set(links.map(({ from }) => from))].map(async (sender) => {
       const action = actionFor(links.filter(({ from }) => from === sender));
       if (world.machines[sender]?.status === 'down') this.#nodes.recordAction(action);
-      else await this.#nodes.execute(sender, action);
+      else await this.#execute(sender, action);
     });
   }
 

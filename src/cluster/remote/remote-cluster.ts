@@ -15,6 +15,8 @@ import {
   ClusterError,
   type ClusterStatus,
   type ClusterUpdate,
+  type HostedControl,
+  type HostedStatus,
   momentOf,
   NO_LEADER_TO_CHANGE,
 } from '../cluster-control.ts';
@@ -23,13 +25,16 @@ import { statusOf } from '../cluster-status.ts';
 import { RequestIds, type Undoable, UndoStack } from '../run/action-log.ts';
 import type { FrameSource } from '../run/clock.ts';
 import { CLOSED, ClusterBase, requirePossible } from '../run/cluster-base.ts';
-import type { OpenSocket } from './node-connection.ts';
+import type { OpenSocket } from '../../attach/page-socket.ts';
 import { CANNOT_BE_REPLACED, RemoteActionDispatcher, unsupportedReason } from './remote-actions.ts';
 import { type MemberFactory, RemoteMember } from './remote-member.ts';
 import { type ClusterIntroduction, RemoteNodes } from './remote-nodes.ts';
 import { RateMeter, RemoteView } from './remote-view.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { RemoteLoad } from './remote-load.ts';
+import { formatInvitation } from '../../attach/hosted/invitation.ts';
+import { HostedAttachment, type SeatMemory } from './hosted-attachment.ts';
+import type { HostedLink } from './hosted-link.ts';
 import { RemoteClerk } from './remote-clerk.ts';
 
 const NO_RUN = 'A real cluster has no run that could be replayed. Save its timeline instead.';
@@ -51,6 +56,9 @@ export interface RemoteClusterOptions {
   readonly clientName: string;
   /** Runs a node in this page. Left out if the page cannot. */
   readonly members?: MemberFactory;
+  /** Set for a cluster of `whitewater host`. The cluster closes it. */
+  readonly link?: HostedLink | undefined;
+  readonly seats?: SeatMemory;
   /** Draws the name of that node, from 0 to below 1. By default `Math.random`. */
   readonly random?: () => number;
 }
@@ -63,6 +71,7 @@ interface Attachment {
   readonly clerk: RemoteClerk;
   readonly load: RemoteLoad;
   readonly member: RemoteMember | undefined;
+  readonly hosted: HostedAttachment | undefined;
 }
 
 /**
@@ -87,10 +96,11 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   private constructor(options: RemoteClusterOptions) {
     super();
     this.#options = options;
-    const { address, token, openSocket, nowUs } = options;
+    const { address, token, openSocket, nowUs, link } = options;
     this.#nodes = new RemoteNodes({
       address,
       token,
+      hosted: link?.introduction,
       openSocket,
       nowUs,
       onEvents: (stream, events) => this.#takeEvents(stream, events),
@@ -106,7 +116,10 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       onNodesChanged: () => this.#updateClerk(),
       onProblem: (message) => this.notify('problem', message),
     });
-    this.#dispatcher = new RemoteActionDispatcher(this.#nodes);
+    this.#dispatcher = new RemoteActionDispatcher(this.#nodes, {
+      hosted: link,
+      member: () => this.#attachment?.member,
+    });
   }
 
   /** Attaches to a cluster by any of its nodes. Rejects with a {@link ClusterError} if that fails. */
@@ -119,12 +132,18 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       return cluster;
     } catch (error) {
       cluster.#nodes.close();
+      options.link?.close();
       throw error;
     }
   }
 
-  async join(voter: boolean): Promise<NodeId> {
+  async join(voter: boolean, name = ''): Promise<NodeId> {
     const member = this.#requireMember();
+    const seated = await this.#attached.hosted?.join(member, name);
+    if (seated !== undefined) {
+      if (voter) await retried(() => this.promote(seated));
+      return seated;
+    }
     this.#requireLeader();
     const node = await member.start();
     try {
@@ -143,14 +162,28 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     if (node === undefined) throw new ClusterError('This page is no member of the cluster.');
     await retried(() => this.removeNode(node));
     await member.end(() => this.catchUp());
+    this.#attached.hosted?.forget(node);
     this.emitClock();
+  }
+
+  hosted(): HostedControl {
+    const { link } = this.#options;
+    if (link === undefined) throw new ClusterError('Only a cluster of whitewater host can do that.');
+    return {
+      setSlowMotion: (isOn) => link.setSlowMotion(isOn),
+      setClosed: (isClosed) => link.setClosed(isClosed),
+      startOver: async () => {
+        const access = await link.startOver();
+        return formatInvitation(access, access.hostSecret);
+      },
+    };
   }
 
   async status(): Promise<ClusterStatus> {
     const { timeline, introduction, view } = this.#open;
     // It would skip breakpoints.
     if (view.playing && view.breakpoints.length === 0) view.catchUp();
-    return statusOf(timeline, this.clockStatus, 0, introduction.config);
+    return statusOf(timeline, this.#describeClock(undefined), 0, introduction.config);
   }
 
   async events(): Promise<readonly TimelineEvent[]> {
@@ -211,6 +244,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     this.#stopFrames();
     this.#attached.clerk.close();
     this.#attached.load.close();
+    this.#attached.hosted?.close();
     await this.#attached.member?.stop();
     this.#nodes.close();
     this.close();
@@ -265,6 +299,10 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   }
 
   protected get clockStatus(): ClockStatus {
+    return this.#describeClock(this.#options.link?.status);
+  }
+
+  #describeClock(hosted: HostedStatus | undefined): ClockStatus {
     const { view, introduction, member } = this.#attached;
     const { playing, speed, shownUs, behindUs } = view;
     return {
@@ -285,6 +323,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         rates: this.#rates.rates(shownUs),
         ...(member?.node !== undefined && { member: member.node }),
         unsupported: introduction.unsupported,
+        ...(hosted && { hosted }),
       },
     };
   }
@@ -292,7 +331,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   // --- Events and requests -------------------------------------------------------------------------------------------
 
   #start(introduction: ClusterIntroduction): void {
-    const { nowUs, frames, clientName, members, random } = this.#options;
+    const { nowUs, frames, clientName, members, random, link, seats } = this.#options;
     const { config } = introduction;
     const timeline = new Timeline(config);
     const sinceUs = (): number => nowUs() - this.#nodes.startedUs;
@@ -320,8 +359,21 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const load = new RemoteLoad((client) => createClerk(client, `${clientName}.${client}`), sinceUs);
     const onFailure = (message: string): void => this.notify('problem', message);
     const member =
-      members && new RemoteMember({ nodes: this.#nodes, introduction, factory: members, random, onFailure });
-    this.#attachment = { introduction, timeline, view, clerk, load, member };
+      members &&
+      new RemoteMember({
+        nodes: this.#nodes,
+        introduction,
+        factory: members,
+        random,
+        onFailure,
+        isHosted: link !== undefined,
+      });
+    const onProblem = (message: string): void => {
+      this.#problem = message;
+      onFailure(message);
+    };
+    const hosted = link && new HostedAttachment({ link, nodes: this.#nodes, member, seats, onProblem });
+    this.#attachment = { introduction, timeline, view, clerk, load, member, hosted };
     for (const [stream, events] of this.#early) view.merge.add(stream, events);
     this.#early = [];
     this.#stopFrames = frames(() => {
@@ -332,7 +384,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   /** If this page was a member before it was reloaded, starts the same node again. */
   async #restartMember(): Promise<void> {
-    const { member } = this.#attached;
+    const { member, hosted } = this.#attached;
+    if (hosted !== undefined) return hosted.returnToSeat();
     const node = member?.remembered;
     if (member === undefined || node === undefined) return;
     try {

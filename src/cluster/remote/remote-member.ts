@@ -5,8 +5,18 @@ import type { RunConfig } from '../../timeline/run/run.ts';
 import { leaderOf } from '../../timeline/view/selectors.ts';
 import { lastIndexOf, type View } from '../../timeline/view/view.ts';
 import { ClusterError } from '../cluster-control.ts';
-import { type ClusterIntroduction, NameTakenError, type RemoteNodes } from './remote-nodes.ts';
-import type { MemberPorts } from './tab-member.ts';
+import type { MemberAnswer } from '../../../workers/member-protocol.ts';
+import type { TabRequest, TabResult } from '../../attach/tab-requests.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { isLinkAction } from '../../host/fault-layer.ts';
+import { describe } from '../../timeline/describe/describe.ts';
+import { refusalSentence } from '../../timeline/describe/describe-membership.ts';
+import type { TimelineEvent } from '../../timeline/events/event.ts';
+import { type Action, isProcessAction } from '../../timeline/run/action.ts';
+import { linksOfKeys } from '../../timeline/run/links.ts';
+import type { Seat } from './hosted-link.ts';
+import { NameTakenError } from './name-claim.ts';
+import type { ClusterIntroduction, RemoteNodes } from './remote-nodes.ts';
 
 /** How long the cluster may take to remove a member, and how often to check, milliseconds. */
 const REMOVAL_TIMEOUT_MS = 8_000;
@@ -19,28 +29,44 @@ const MAX_NAME_DRAWS = 5;
 const RECLAIM_TIMEOUT_MS = 5_000;
 const RECLAIM_INTERVAL_MS = 250;
 
+export interface MemberPorts {
+  readonly onSend: (envelope: NodeEnvelope) => void;
+  readonly onEvents: (events: readonly TimelineEvent[]) => void;
+  readonly onFailure: (message: string) => void;
+}
+
 /** A node that runs in a page. */
 export interface PageMember {
   readonly node: NodeId;
   receive(envelope: NodeEnvelope): void;
   reportState(): void;
+  ask(request: TabRequest): Promise<MemberAnswer>;
+  setSlowMotion(isOn: boolean): void;
   /** The node can start again on the same database. */
   stop(): Promise<void>;
-  /** Stops the node and deletes its database. */
-  forget(): Promise<void>;
+}
+
+export interface MemberStart {
+  /** The node has run in this browser before. */
+  readonly isReturn: boolean;
+  /** The cluster has confirmed that no other page runs it, so a lock on it is left from a page that is gone or frozen. */
+  readonly mayTakeOver: boolean;
 }
 
 /** Runs nodes in this page. */
 export interface MemberFactory {
   /** The node of that cluster that this page ran before it was reloaded. */
   remembered(cluster: string): NodeId | undefined;
-  start(node: NodeId, cluster: string, config: RunConfig, ports: MemberPorts): Promise<PageMember>;
+  /** Deletes the database of a node that has stopped. */
+  forget(node: NodeId, cluster: string): Promise<void>;
+  start(node: NodeId, cluster: string, config: RunConfig, ports: MemberPorts, how?: MemberStart): Promise<PageMember>;
 }
 
 export interface RemoteMemberOptions {
   readonly nodes: RemoteNodes;
   readonly introduction: ClusterIntroduction;
   readonly factory: MemberFactory;
+  readonly isHosted?: boolean;
   readonly onFailure: (message: string) => void;
   /** Returns a number from 0 to below 1. Default: `Math.random`. */
   readonly random?: (() => number) | undefined;
@@ -49,24 +75,36 @@ export interface RemoteMemberOptions {
 /** Starts and stops the node in this page, and connects it to the other nodes. */
 export class RemoteMember {
   readonly #options: RemoteMemberOptions;
+  /** It stays here while the node is killed. */
+  #node: NodeId | undefined;
+  /** Undefined while the node is killed. */
   #member: PageMember | undefined;
   /** The current start; it never rejects. */
   #starting: Promise<unknown> | undefined;
+  /** The last action; it never rejects. They run one after the other. */
+  #acting: Promise<unknown> = Promise.resolve();
+  #isPaused = false;
+  #isSlowMotion = false;
 
   constructor(options: RemoteMemberOptions) {
     this.#options = options;
     options.nodes.onMemberMessage = (envelope) => this.#member?.receive(envelope);
-    options.nodes.onStateReportRequest = () => this.#member?.reportState();
+    options.nodes.onStateReportRequest = () => this.#report();
+    options.nodes.onTabRequest = (request) => this.#answer(request);
   }
 
   get node(): NodeId | undefined {
-    return this.#member?.node;
+    return this.#node;
   }
 
-  /** All clusters of `whitewater cluster` have the same name, and the log of one would corrupt another. */
+  get isStarted(): boolean {
+    return (this.#node ?? this.#starting) !== undefined;
+  }
+
+  /** All clusters of `whitewater cluster` have the same name, and the log of one would corrupt another. Hosted ones have random names. */
   get #cluster(): string {
-    const { nodes, introduction } = this.#options;
-    return nodes.clusterId ?? introduction.cluster;
+    const { nodes, introduction, isHosted } = this.#options;
+    return (isHosted === true ? undefined : nodes.clusterId) ?? introduction.cluster;
   }
 
   /** The node that this page ran before it was reloaded. */
@@ -75,41 +113,136 @@ export class RemoteMember {
   }
 
   /** Starts the remembered node, or a new one. The leader still has to add it to the cluster. */
-  async start(remembered?: NodeId): Promise<NodeId> {
-    if (this.#member !== undefined || this.#starting !== undefined) {
-      throw new ClusterError('This page is a member already.');
-    }
-    const starting = this.#start(remembered);
-    this.#starting = starting
-      .catch(() => undefined)
-      .finally(() => {
+  start(remembered?: NodeId): Promise<NodeId> {
+    const claim = (): Promise<NodeId> =>
+      remembered === undefined ? this.#claimNewName() : this.#reclaimName(remembered);
+    return this.#start(claim);
+  }
+
+  /** Starts a node of a hosted cluster. Rejects with a {@link NameTakenError} while another tab runs it. */
+  takeSeat({ node, key }: Seat, isReturn: boolean): Promise<NodeId> {
+    const { nodes } = this.#options;
+    const claim = (): Promise<NodeId> => nodes.join(node, key).then(() => node);
+    return this.#start(claim, { isReturn, mayTakeOver: nodes.findConnected() !== undefined });
+  }
+
+  setSlowMotion(isOn: boolean): void {
+    this.#isSlowMotion = isOn;
+    this.#member?.setSlowMotion(isOn);
+  }
+
+  /** Carries out an action on the node in this page, or on its links. Rejects with a {@link ClusterError}. */
+  async act(action: Action): Promise<void> {
+    const result = await this.#answer({ type: 'action', action });
+    if (result.type === 'refused') throw new ClusterError(result.reason);
+  }
+
+  #start(claim: () => Promise<NodeId>, how?: MemberStart): Promise<NodeId> {
+    if (this.isStarted) return Promise.reject(new ClusterError('This page is a member already.'));
+    const start = async (): Promise<NodeId> => {
+      try {
+        const node = await claim();
+        await this.#run(node, how);
+        this.#node = node;
+        return node;
+      } catch (error) {
+        this.#options.nodes.part();
+        throw error;
+      } finally {
         this.#starting = undefined;
-      });
+      }
+    };
+    const starting = start();
+    this.#starting = starting.catch(() => undefined);
     return starting;
   }
 
-  async #start(remembered: NodeId | undefined): Promise<NodeId> {
+  async #run(node: NodeId, how: MemberStart | undefined): Promise<void> {
     const { nodes, introduction, factory, onFailure } = this.#options;
-    try {
-      const node = remembered === undefined ? await this.#claimNewName() : await this.#reclaimName(remembered);
-      this.#member = await factory.start(node, this.#cluster, introduction.config, {
-        onSend: (envelope) => nodes.sendFromMember(envelope),
-        onEvents: (events) => nodes.addMemberEvents(node, events),
-        onFailure: (message) => {
-          onFailure(message);
-          nodes.recordAction({ type: 'crash', node, reason: message });
-        },
-      });
-      return node;
-    } catch (error) {
-      nodes.part();
-      throw error;
+    let hasReported = false;
+    const ports: MemberPorts = {
+      onSend: (envelope) => nodes.sendFromMember(envelope),
+      onEvents: (events) => {
+        if (!hasReported && nodes.world?.machines[node]?.status === 'down') this.#record({ type: 'revive', node });
+        hasReported = true;
+        nodes.addMemberEvents(node, events);
+      },
+      onFailure: (message) => {
+        onFailure(message);
+        nodes.recordAction({ type: 'crash', node, reason: message });
+      },
+    };
+    const member = await factory.start(node, this.#cluster, introduction.config, ports, how);
+    this.#member = member;
+    this.#isPaused = false;
+    member.setSlowMotion(this.#isSlowMotion);
+    for (const action of this.#listCuts(node)) await member.ask({ type: 'action', action });
+  }
+
+  /** Another page has attached, or has missed events. */
+  #report(): void {
+    const [node, { nodes }] = [this.#node, this.#options];
+    this.#member?.reportState();
+    if (node === undefined) return;
+    if (this.#member === undefined) nodes.announce({ type: 'kill', node });
+    else if (this.#isPaused) nodes.announce({ type: 'pause', node });
+    for (const action of this.#listCuts(node)) nodes.announce(action);
+  }
+
+  #listCuts(node: NodeId): readonly Action[] {
+    const links = linksOfKeys([...(this.#options.nodes.world?.cuts ?? [])]).filter(({ from }) => from === node);
+    return links.length === 0 ? [] : [{ type: 'cut', links }];
+  }
+
+  #answer(request: TabRequest): Promise<TabResult> {
+    const answered = this.#acting
+      .then(() => this.#carryOut(request))
+      .catch((error: unknown) => refuse(errorMessage(error)));
+    this.#acting = answered;
+    return answered;
+  }
+
+  async #carryOut(request: TabRequest): Promise<TabResult> {
+    const [node, member] = [this.#node, this.#member];
+    if (node === undefined) return refuse('The tab runs no node.');
+    const action = request.type === 'action' ? request.action : undefined;
+    const isStart = action?.type === 'revive' || action?.type === 'restart';
+    if (action?.type === 'revive' && member !== undefined) return refuse(`${node} runs already.`);
+    if (member !== undefined && (isStart || action?.type === 'kill')) {
+      this.#member = undefined;
+      await member.stop();
+      this.#record({ type: 'kill', node });
+    } else if (!isStart) return this.#askNode(node, request);
+    if (isStart) await this.#run(node, { isReturn: true, mayTakeOver: false });
+    return { type: 'done' };
+  }
+
+  async #askNode(node: NodeId, request: TabRequest): Promise<TabResult> {
+    const action = request.type === 'action' ? request.action : undefined;
+    const isOfLinks = action !== undefined && isLinkAction(action);
+    if (this.#member === undefined && !isOfLinks) return refuse(`${node} does not run.`);
+    if (this.#isPaused && !isOfLinks && action?.type !== 'resume') return refuse(`${node} is paused.`);
+    const answer = await this.#member?.ask(request);
+    if (answer?.type === 'membership-refused') return { ...refuse(refusalSentence(answer, node)), code: answer.reason };
+    if (answer?.type === 'transfer-refused') {
+      return {
+        ...refuse(`${describe({ atUs: 0, actor: node, event: { ...answer, rule: 'transfer' } }).text}.`),
+        code: answer.reason,
+      };
     }
+    if (action?.type === 'pause' || action?.type === 'resume') this.#isPaused = action.type === 'pause';
+    if (action !== undefined && (isOfLinks || isProcessAction(action))) this.#record(action);
+    return answer ?? { type: 'done' };
+  }
+
+  #record(action: Action): void {
+    this.#options.nodes.recordAction(action);
+    this.#options.nodes.announce(action);
   }
 
   /** Waits until the removal of the member is committed, then forgets the node. */
   async end(view: () => View): Promise<void> {
-    const node = this.#member?.node;
+    const node = this.#node;
     if (node === undefined) throw new ClusterError('This page is not a member.');
     const untilMs = performance.now() + REMOVAL_TIMEOUT_MS;
     while (!isRemoved(view(), node)) {
@@ -123,21 +256,23 @@ export class RemoteMember {
 
   /** Stops the node and deletes its data. */
   async forget(): Promise<void> {
-    const { nodes } = this.#options;
-    const member = this.#member;
-    this.#member = undefined;
-    await member?.forget();
+    const { nodes, factory } = this.#options;
+    const node = this.#node;
+    await this.stop();
+    if (node !== undefined) await factory.forget(node, this.#cluster);
     nodes.part();
     // Nodes that still count it as a member see it as down.
-    if (member !== undefined) nodes.recordAction({ type: 'kill', node: member.node });
+    if (node !== undefined) nodes.recordAction({ type: 'kill', node });
   }
 
   /** Stops the node. It can start again. */
   async stop(): Promise<void> {
     // Otherwise the new node would continue without its page.
-    await this.#starting;
-    await this.#member?.stop();
+    await Promise.all([this.#starting, this.#acting]);
+    const member = this.#member;
     this.#member = undefined;
+    this.#node = undefined;
+    await member?.stop();
   }
 
   /** If two pages draw the same name at the same moment, at least one of them draws again. */
@@ -168,6 +303,10 @@ export class RemoteMember {
       await wait(RECLAIM_INTERVAL_MS);
     }
   }
+}
+
+function refuse(reason: string): Extract<TabResult, { readonly type: 'refused' }> {
+  return { type: 'refused', reason };
 }
 
 function wait(milliseconds: number): Promise<void> {

@@ -1,7 +1,7 @@
 import { fromJsonMessage, toJsonMessage } from '../../host/link-message.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
-import type { Action } from '../../timeline/run/action.ts';
+import { type Action, isProcessAction } from '../../timeline/run/action.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import { linksOfKeys } from '../../timeline/run/links.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
@@ -10,7 +10,10 @@ import { changeWorld, initialWorld, nodeIds, withoutMachine, type World } from '
 import { ClusterError, type RealNode } from '../cluster-control.ts';
 import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from '../../attach/attach-protocol.ts';
 import { MemberEventRelay } from '../../attach/event-feed.ts';
-import { type ContentFrame, NodeConnection, type OpenSocket } from './node-connection.ts';
+import { NameClaim } from './name-claim.ts';
+import { type ContentFrame, NodeConnection } from './node-connection.ts';
+import type { OpenSocket } from '../../attach/page-socket.ts';
+import { describeLostTab, type TabRequest, type TabResult } from '../../attach/tab-requests.ts';
 import type { TokenSource } from '../../attach/token-source.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { mapMoments } from '../../attach/event-moments.ts';
@@ -22,11 +25,15 @@ const DISCONNECT_GRACE_MS = 400;
 /** How long to wait for connections, and how often to check, milliseconds. */
 const CONNECT_TIMEOUT_MS = 1_500;
 const POLL_MS = 10;
+/** A node that has refused a tab with a key may still be connected to its earlier page. */
+const REJOIN_MS = 1_000;
 
 export interface RemoteNodesOptions {
   /** `ws://host:port` of any node. */
   readonly address: string;
   readonly token: TokenSource;
+  /** Set for a hosted cluster. Its addresses then come from {@link RemoteNodes.setPlaces}, and `address` is not dialled. */
+  readonly hosted?: ClusterIntroduction | undefined;
   readonly openSocket: OpenSocket;
   /** The page's clock, microseconds since 1970. */
   readonly nowUs: () => number;
@@ -58,8 +65,10 @@ export class RemoteNodes {
   onMemberMessage: (envelope: NodeEnvelope) => void = () => undefined;
   /** Called when another page needs a state report of the node in this page. */
   onStateReportRequest: () => void = () => undefined;
+  /** Answers the requests of other pages and of commands for the node in this page. */
+  onTabRequest: (request: TabRequest) => Promise<TabResult> = () => Promise.resolve({ type: 'done' });
   readonly #options: RemoteNodesOptions;
-  readonly #firstConnection: NodeConnection;
+  readonly #firstConnection: NodeConnection | undefined;
   readonly #connections = new Map<NodeId, NodeConnection>();
   readonly #configurations = new Map<NodeId, Configuration>();
   readonly #facts = new Map<NodeId, readonly string[]>();
@@ -68,6 +77,7 @@ export class RemoteNodes {
   readonly #startedElsewhere = new Set<NodeId>();
   /** The node in this page. */
   #member: NodeId | undefined;
+  #memberKey: string | undefined;
   readonly #nameClaim = new NameClaim();
   readonly #eventRelay: MemberEventRelay;
   /** Nodes in other tabs that report events. */
@@ -100,7 +110,12 @@ export class RemoteNodes {
       send: (node, frame) => this.send(node, frame),
       requestStateReport: () => this.onStateReportRequest(),
     });
-    this.#firstConnection = this.#connect([options.address], undefined);
+    const { hosted } = options;
+    this.#firstConnection = hosted === undefined ? this.#connect([options.address], undefined) : undefined;
+    if (hosted === undefined) return;
+    this.#cluster = hosted.cluster;
+    this.world = initialWorld(hosted.config);
+    this.#resolveIntroduction(hosted);
   }
 
   status(): readonly RealNode[] {
@@ -125,6 +140,26 @@ export class RemoteNodes {
 
   isConnected(node: NodeId): boolean {
     return this.#connections.get(node)?.isReady ?? false;
+  }
+
+  /** Returns true for a node that runs in a tab, this one or another. */
+  isInTab(node: NodeId): boolean {
+    return node === this.#member || this.#isInOtherTab(node);
+  }
+
+  /** Connects to the nodes of a hosted cluster's machines, and drops those that are no longer among them. */
+  setPlaces(places: readonly { readonly id: NodeId; readonly address: string }[]): void {
+    for (const [id, connection] of this.#connections) {
+      const address = places.find((place) => place.id === id)?.address;
+      if (connection.address === `ws://${address}`) continue;
+      connection.close();
+      this.#connections.delete(id);
+      this.#endCommandsOf(id);
+      // Its machine has started it at another address, or has failed to join.
+      this.recordAction({ type: 'kill', node: id });
+    }
+    this.#addAddresses(places.map(({ id, address }) => ({ id, addresses: [address] })));
+    this.#removeFormerTabs();
   }
 
   /** Any connected node, if possible not `excluded`. */
@@ -169,7 +204,8 @@ export class RemoteNodes {
   }
 
   /** Announces the node in this page. Rejects with a NameTakenError if another node has its name. */
-  async join(node: NodeId): Promise<void> {
+  async join(node: NodeId, key?: string): Promise<void> {
+    this.#memberKey = key;
     this.#announceMember(node);
     try {
       await this.#nameClaim.waitForReplies(node, this.#connectedNodes());
@@ -193,6 +229,11 @@ export class RemoteNodes {
     this.send(through, { type: 'peer-message', messageId, to, message: toJsonMessage(message) });
   }
 
+  /** Tells the other pages of an action on the node in this page, or on its links. */
+  announce(action: Action): void {
+    this.#eventRelay.add([{ atUs: this.#options.nowUs(), actor: 'cluster', event: { type: 'action', action } }]);
+  }
+
   /** Takes events of the node in this page. Their times are the page's. */
   addMemberEvents(node: NodeId, events: readonly TimelineEvent[]): void {
     this.#addEvents(node, events);
@@ -202,7 +243,7 @@ export class RemoteNodes {
   close(): void {
     this.#isClosed = true;
     this.#eventRelay.close();
-    this.#firstConnection.close();
+    this.#firstConnection?.close();
     for (const connection of this.#connections.values()) connection.close();
     for (const id of this.#commands.keys()) this.#endCommand(id, new ClusterError('The page has detached.'));
   }
@@ -245,13 +286,10 @@ export class RemoteNodes {
       return this.#rejectIntroduction(new ClusterError(message));
     }
     if (node === undefined) return;
-    for (const [id, command] of this.#commands) {
-      if (command.node !== node) continue;
-      this.#endCommand(id, new ClusterError(`The connection to ${node} was lost, so the outcome is unknown.`));
-    }
+    this.#endCommandsOf(node);
     // The supervisor may report the reason soon, and the page may reconnect at once.
     setTimeout(() => {
-      const isExplained = this.#isClosed || connection.isReady || this.world?.machines[node]?.status === 'down';
+      const isExplained = this.#isClosed || this.isConnected(node) || this.world?.machines[node]?.status === 'down';
       const crash = { type: 'crash', node, reason: `${node} cannot be reached by this page: ${reason}.` } as const;
       if (!isExplained) this.recordAction(crash);
     }, DISCONNECT_GRACE_MS);
@@ -266,9 +304,14 @@ export class RemoteNodes {
         if (node !== undefined) this.#addEvents(node, frame.events, connection);
         return;
       case 'nodes':
-        return this.#addAddresses(frame.nodes);
+        return this.#options.hosted === undefined ? this.#addAddresses(frame.nodes) : undefined;
       case 'processes':
-        return this.#updateProcesses(frame);
+        // The parents of a hosted cluster know it sooner than their nodes.
+        return this.#options.hosted === undefined ? this.updateProcesses(frame.processes) : undefined;
+      case 'tab-request':
+        return void this.onTabRequest(frame.request).then((result) =>
+          connection.send({ type: 'tab-reply', id: frame.id, result }),
+        );
       case 'reply':
         if (node !== undefined) this.#options.onReply(node, frame);
         return;
@@ -285,6 +328,7 @@ export class RemoteNodes {
         return void this.#nameClaim.handleReply(node, frame.node, undefined);
       case 'join-refused':
         if (this.#nameClaim.handleReply(node, frame.node, frame.reason) || frame.node !== this.#member) return;
+        if (this.#memberKey !== undefined) return void setTimeout(() => this.#sendJoin(connection), REJOIN_MS);
         return this.#options.onProblem(`${node ?? 'A node'}: ${frame.reason}`);
       case 'command-done':
         return this.#endCommand(frame.id, undefined);
@@ -313,11 +357,16 @@ export class RemoteNodes {
     this.#connections.set(node, connection);
     const config = { ...frame.config, nodes: countInitialNodes(nodes.filter(({ isRemoved }) => isRemoved !== true)) };
     this.world ??= initialWorld(config);
-    this.#addAddresses(nodes);
+    if (this.#options.hosted === undefined) this.#addAddresses(nodes);
     if (this.world.machines[node]?.status === 'down') this.recordAction({ type: 'revive', node });
     this.#resolveIntroduction({ cluster, config, unsupported });
     this.#restoreCuts(node);
-    if (this.#member !== undefined) connection.send({ type: 'join', node: this.#member });
+    this.#sendJoin(connection);
+  }
+
+  #sendJoin(connection: NodeConnection): void {
+    if (this.#member !== undefined)
+      connection.send({ type: 'join', node: this.#member, key: this.#memberKey, takesRequests: true });
   }
 
   /** A restarted process has forgotten which of its links were cut. */
@@ -356,7 +405,7 @@ export class RemoteNodes {
     this.recordAction({ type: 'kill', node });
   }
 
-  #updateProcesses({ processes }: Frame<'processes'>): void {
+  updateProcesses(processes: Frame<'processes'>['processes']): void {
     for (const { node, status } of processes) {
       const known = this.world?.machines[node]?.status;
       if (known === undefined || known === status) continue;
@@ -395,9 +444,13 @@ export class RemoteNodes {
   /** Returns false if the action changes nothing. */
   #applyReportedAction(event: EventBody): boolean {
     if (event.type !== 'action' || this.world === undefined) return false;
+    const { action } = event;
+    // This page has recorded its own commands already.
+    if (isProcessAction(action) && !validateAction(this.world, action).possible) return false;
     const before = this.world;
     this.world = changeWorld(before, event.action, this.#nowUs());
-    if (event.action.type === 'crash' && this.#activeTabs.delete(event.action.node)) this.#removeFormerTabs();
+    if (action.type === 'crash' && this.#activeTabs.delete(action.node)) this.#removeFormerTabs();
+    if (action.type === 'pause' && this.#isInOtherTab(action.node)) this.#activeTabs.add(action.node);
     return this.world !== before;
   }
 
@@ -416,8 +469,9 @@ export class RemoteNodes {
       this.recordAction({ type: 'start-node', node });
       // An open tab reports events soon.
       setTimeout(() => {
-        if (!this.#isInOtherTab(node) || this.#activeTabs.has(node)) return;
-        this.recordAction({ type: 'crash', node, reason: `The tab that ran ${node} was closed.` });
+        const isDown = this.world?.machines[node]?.status === 'down';
+        if (!this.#isInOtherTab(node) || this.#activeTabs.has(node) || isDown) return;
+        this.recordAction({ type: 'crash', node, reason: describeLostTab(node) });
       }, DISCONNECT_GRACE_MS);
     }
   }
@@ -457,8 +511,17 @@ export class RemoteNodes {
 
   #announceMember(node: NodeId | undefined): void {
     this.#member = node;
-    const frame: PageFrame = node === undefined ? { type: 'leave' } : { type: 'join', node };
-    for (const connection of this.#connections.values()) connection.send(frame);
+    for (const connection of this.#connections.values()) {
+      if (node === undefined) connection.send({ type: 'leave' });
+      else this.#sendJoin(connection);
+    }
+  }
+
+  #endCommandsOf(node: NodeId): void {
+    for (const [id, command] of this.#commands) {
+      if (command.node !== node) continue;
+      this.#endCommand(id, new ClusterError(`The connection to ${node} was lost, so the outcome is unknown.`));
+    }
   }
 
   #endCommand(id: number, error: Error | undefined): void {
@@ -474,43 +537,4 @@ function countInitialNodes(nodes: readonly NodeAddress[]): number {
   const ids = new Set(nodes.map(({ id }) => id));
   const gap = nodeIds(ids.size).findIndex((id) => !ids.has(id));
   return gap === -1 ? ids.size : gap;
-}
-
-/** How long nodes may take to accept a name, milliseconds. Older nodes send no reply. */
-const REPLY_TIMEOUT_MS = 1_500;
-
-/** Another node has the name. */
-export class NameTakenError extends ClusterError {}
-
-/** Asks all connected nodes to accept the name of the node in this page. */
-class NameClaim {
-  #claim:
-    | {
-        readonly name: NodeId;
-        readonly waitingFor: Set<NodeId>;
-        readonly end: (refusal: string | undefined) => void;
-      }
-    | undefined;
-
-  /** Resolves when all nodes have accepted the name or the time is up. Rejects with a {@link NameTakenError}. */
-  async waitForReplies(name: NodeId, nodes: readonly NodeId[]): Promise<void> {
-    if (nodes.length === 0) return;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const refusal = await new Promise<string | undefined>((resolve) => {
-      this.#claim = { name, waitingFor: new Set(nodes), end: resolve };
-      timer = setTimeout(() => resolve(undefined), REPLY_TIMEOUT_MS);
-    });
-    clearTimeout(timer);
-    this.#claim = undefined;
-    if (refusal !== undefined) throw new NameTakenError(refusal);
-  }
-
-  /** `refusal` is undefined if the node accepts the name. Returns false if no claim waits for this reply. */
-  handleReply(node: NodeId | undefined, name: NodeId, refusal: string | undefined): boolean {
-    const claim = this.#claim;
-    if (node === undefined || claim?.name !== name) return false;
-    claim.waitingFor.delete(node);
-    if (refusal !== undefined || claim.waitingFor.size === 0) claim.end(refusal);
-    return true;
-  }
 }

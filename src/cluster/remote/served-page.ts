@@ -1,10 +1,32 @@
 import { readItem, writeItem } from '../browser/web-storage.ts';
-import { SERVED_PAGE_MARK } from '../../attach/served-page-mark.ts';
+import { HOSTED_PAGE_MARK, SERVED_PAGE_MARK } from '../../attach/served-page-mark.ts';
 import { splitFragment } from '../../attach/token-source.ts';
 
 /** Whether a node of a real cluster serves this page. */
 export function isServedPage(): boolean {
-  return document.querySelector(`meta[name="${SERVED_PAGE_MARK}"]`) !== null;
+  return document.querySelector(`meta[name="${SERVED_PAGE_MARK}"]`) !== null || isHostedPage();
+}
+
+/** Whether `whitewater host` or `whitewater join` serves this page. */
+export function isHostedPage(): boolean {
+  return document.querySelector(`meta[name="${HOSTED_PAGE_MARK}"]`) !== null;
+}
+
+/** These are in local storage, so that a closed tab returns through the bare address. */
+export const INVITATION_KEY = 'whitewater.invitation';
+export const HOST_SECRET_KEY = 'whitewater.host-secret';
+
+/** Moves the secrets behind `#join=` into the storage. Returns false if there are none. */
+function takeInvitationFromAddress(): boolean {
+  const fields = new URLSearchParams(location.hash.slice(1));
+  const [secret, hostSecret] = [fields.get('join'), fields.get('host')];
+  if (secret === null) return false;
+  history.replaceState(history.state, '', `${location.pathname}${location.search}`);
+  // The host may open its own invitation in the same browser.
+  if (hostSecret !== null || secret !== readItem('localStorage', INVITATION_KEY))
+    writeItem('localStorage', HOST_SECRET_KEY, hostSecret ?? '');
+  writeItem('localStorage', INVITATION_KEY, secret);
+  return true;
 }
 
 /** The address of the server of this page, such as `ws://127.0.0.1:4101`. Behind a proxy it ends with the path of the page's folder. */
@@ -30,6 +52,7 @@ export function savePageToken(address: string, token: string): void {
  * Returns false if there is no token.
  */
 export function takeTokenFromAddress(): boolean {
+  if (isHostedPage() && takeInvitationFromAddress()) return true;
   const { token, rest } = splitFragment(location.hash);
   if (token === undefined) return false;
   history.replaceState(history.state, '', `${location.pathname}${location.search}${rest === '' ? '' : `#${rest}`}`);

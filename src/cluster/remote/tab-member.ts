@@ -1,7 +1,10 @@
-import type { FromMember, ToMember } from '../../../workers/member-protocol.ts';
+import type { TabRequest } from '../../attach/tab-requests.ts';
+import { holdsLeases, takeLease } from '../browser/leases.ts';
+import { NameTakenError } from './name-claim.ts';
+import type { MemberPorts, MemberStart } from './remote-member.ts';
+import type { FromMember, MemberAnswer, ToMember } from '../../../workers/member-protocol.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { takeLock } from '../browser/locks.ts';
@@ -14,27 +17,21 @@ const STORAGE_PREFIX = 'whitewater.member.';
 
 const NO_STORAGE = 'This tab cannot be a member, because the browser blocks the storage for its log.';
 
-export interface MemberPorts {
-  readonly onSend: (envelope: NodeEnvelope) => void;
-  readonly onEvents: (events: readonly TimelineEvent[]) => void;
-  readonly onFailure: (message: string) => void;
-}
-
 /**
  * A member of a real cluster in this tab: a worker with an IndexedDB database. After a reload, the tab is the same node again. The
  * database survives the tab and the browser, but in most browsers its last writes do not survive a power failure.
  */
 export class TabMember {
   readonly node: NodeId;
-  readonly #cluster: string;
   readonly #worker: Worker;
   readonly #releaseLock: () => void;
   /** Resolves when the worker has closed the database, or has failed. */
   readonly #stopped: Promise<void>;
+  readonly #requests = new Map<number, (answer: MemberAnswer) => void>();
+  #requestCount = 0;
 
-  private constructor(node: NodeId, cluster: string, worker: Worker, releaseLock: () => void) {
+  private constructor(node: NodeId, worker: Worker, releaseLock: () => void) {
     this.node = node;
-    this.#cluster = cluster;
     this.#worker = worker;
     this.#releaseLock = releaseLock;
     this.#stopped = new Promise((resolve) => {
@@ -52,20 +49,26 @@ export class TabMember {
   }
 
   /** Rejects with a ClusterError if the node cannot start. */
-  static async start(node: NodeId, cluster: string, config: RunConfig, ports: MemberPorts): Promise<TabMember> {
+  static async start(
+    node: NodeId,
+    cluster: string,
+    config: RunConfig,
+    ports: MemberPorts,
+    how?: MemberStart,
+  ): Promise<TabMember> {
     const database = databaseName(cluster, node);
     if (!(await canUseIndexedDb())) throw new ClusterError(NO_STORAGE);
     // A duplicated tab remembers the same node.
-    const releaseLock = await takeLock(database).catch(() => {
+    const releaseLock = await lockDatabase(database, how?.mayTakeOver === true).catch(() => {
       throw new ClusterError(NO_STORAGE);
     });
-    if (releaseLock === undefined) throw new ClusterError(`${node} runs in another tab already.`);
-    const hasBegun = TabMember.remembered(cluster) === node;
+    if (releaseLock === undefined) throw new NameTakenError(`${node} runs in another tab already.`);
+    const hasBegun = how?.isReturn ?? TabMember.remembered(cluster) === node;
     const worker = new Worker(new URL('../../../workers/member-worker.ts', import.meta.url), {
       type: 'module',
       name: node,
     });
-    const member = new TabMember(node, cluster, worker, releaseLock);
+    const member = new TabMember(node, worker, releaseLock);
     try {
       await member.#start({ type: 'start', node, cluster, database, config, hasBegun }, ports);
     } catch (error) {
@@ -77,7 +80,20 @@ export class TabMember {
   }
 
   receive(envelope: NodeEnvelope): void {
-    this.#post({ type: 'receive', envelope });
+    // After a sleep, another tab may have changed the database. A node without input writes nothing.
+    if (holdsLeases()) this.#post({ type: 'receive', envelope });
+  }
+
+  ask(request: TabRequest): Promise<MemberAnswer> {
+    this.#requestCount += 1;
+    const id = this.#requestCount;
+    const answered = new Promise<MemberAnswer>((resolve) => this.#requests.set(id, resolve));
+    this.#post({ type: 'ask', id, request });
+    return answered;
+  }
+
+  setSlowMotion(isOn: boolean): void {
+    this.#post({ type: 'slow-motion', isOn });
   }
 
   reportState(): void {
@@ -90,10 +106,9 @@ export class TabMember {
     this.#terminate();
   }
 
-  async forget(): Promise<void> {
-    await this.stop();
-    writeItem('sessionStorage', STORAGE_PREFIX + this.#cluster, '');
-    await deleteDatabase(databaseName(this.#cluster, this.node));
+  static async forget(node: NodeId, cluster: string): Promise<void> {
+    writeItem('sessionStorage', STORAGE_PREFIX + cluster, '');
+    await deleteDatabase(databaseName(cluster, node));
   }
 
   /** Also reports a failure to start to `ports`, like later failures. */
@@ -109,6 +124,10 @@ export class TabMember {
         else if (data.type === 'events') ports.onEvents(data.events);
         else if (data.type === 'failed') fail(data.message);
         else if (data.type === 'started') resolve();
+        else if (data.type === 'answer') {
+          this.#requests.get(data.id)?.(data.answer);
+          this.#requests.delete(data.id);
+        }
       });
       this.#post(message);
     });
@@ -122,6 +141,15 @@ export class TabMember {
   #post(message: ToMember): void {
     this.#worker.postMessage(message);
   }
+}
+
+/** A web lock ends with its page. A lease outlives a page that a phone has closed without notice. */
+async function lockDatabase(database: string, mayTakeOver: boolean): Promise<(() => void) | undefined> {
+  const release = await takeLock(database);
+  return (
+    release ??
+    (mayTakeOver && !('locks' in navigator) ? takeLease(database, { ifAvailable: true, steal: true }) : undefined)
+  );
 }
 
 function databaseName(cluster: string, node: NodeId): string {

@@ -4,6 +4,7 @@ import type { NodeId } from '../../raft/types.ts';
 import {
   type ChildMessage,
   childMessageSchema,
+  type Hosting,
   type ParentMessage,
   type SupervisedNode,
   type Supervision,
@@ -14,6 +15,12 @@ import { errorMessage } from '../../base/errors.ts';
 
 /** Otherwise glibc keeps freed memory for each thread of a node, and keeps the large buffers of earlier snapshots. */
 const MALLOC_SETTINGS = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };
+
+/**
+ * Nodes on one machine share its memory and its processors. So the young generation has half of its default size in megabytes, because the
+ * objects of most requests are short-lived anyway. Each node collects its garbage in one thread, which takes less processor time than several.
+ */
+export const NODE_RUNTIME_OPTIONS: readonly string[] = ['--max-semi-space-size=8', '--single-threaded-gc'];
 
 /** These would override the cluster.yml that the supervisor has written for its nodes. */
 const UNSET_VARIABLES = {
@@ -36,6 +43,12 @@ export interface SupervisorOptions {
   readonly argsOf: (node: NodeId, joins: boolean) => readonly string[];
   /** Variables for nodes that run in Node.js, unless this process has them already. */
   readonly env?: NodeJS.ProcessEnv;
+  /** Further variables that the nodes must not get. */
+  readonly unset?: readonly string[];
+  /** Carries out the requests that come through nodes. Default: {@link Supervisor.control}. */
+  readonly control?: (verb: SupervisionVerb, node: NodeId) => Promise<void>;
+  /** The news for the nodes of a hosted cluster. Call {@link Supervisor.sendStates} when they change. */
+  readonly hosting?: () => Hosting;
   /** Left out: the nodes run in Node.js, and talk with the supervisor. */
   readonly program?: ForeignProgram;
   /** Adds a new node to the cluster's files. Rejects if that is impossible. */
@@ -150,6 +163,15 @@ export class Supervisor implements Supervision {
     return () => this.#listeners.delete(listener);
   }
 
+  sendStates(): void {
+    const states = this.states().map(({ pid, ...state }) => ({ ...state, ...(pid === undefined ? {} : { pid }) }));
+    const hosting = this.#options.hosting?.();
+    for (const running of this.#nodes.values()) {
+      // Messages to a paused process would pile up. It gets the states when it resumes.
+      if (running !== undefined && !running.isPaused) send(running.child, { type: 'states', states, hosting });
+    }
+  }
+
   /** Stops all processes. Kills those that take too long. */
   async stop(): Promise<void> {
     this.#isStopping = true;
@@ -169,7 +191,7 @@ export class Supervisor implements Supervision {
   }
 
   #spawn(node: NodeId, joins: boolean): RunningProcess {
-    const { argsOf, env, program, onOutput, onMembers, onEnded } = this.#options;
+    const { argsOf, env, unset = [], program, onOutput, onMembers, onEnded } = this.#options;
     const child = spawn(program?.path ?? process.execPath, argsOf(node, joins), {
       stdio: ['ignore', 'pipe', 'pipe', ...(program === undefined ? (['ipc'] as const) : [])],
       detached: true,
@@ -180,6 +202,7 @@ export class Supervisor implements Supervision {
         ...env,
         ...process.env,
         ...UNSET_VARIABLES,
+        ...Object.fromEntries(unset.map((name) => [name, undefined])),
       },
     });
     if (program !== undefined) signalAfterExit(child, 'KILL');
@@ -246,7 +269,7 @@ export class Supervisor implements Supervision {
     { id, verb, node }: Extract<ChildMessage, { readonly type: 'command' }>,
   ): Promise<void> {
     try {
-      await this.control(verb, node);
+      await (this.#options.control?.(verb, node) ?? this.control(verb, node));
       send(child, { type: 'done', id });
     } catch (error) {
       send(child, { type: 'refused', id, message: errorMessage(error) });
@@ -287,11 +310,7 @@ export class Supervisor implements Supervision {
   }
 
   #notify(): void {
-    const states = this.states().map(({ pid, ...state }) => ({ ...state, ...(pid === undefined ? {} : { pid }) }));
-    for (const running of this.#nodes.values()) {
-      // Messages to a paused process would pile up. It gets the states when it resumes.
-      if (running !== undefined && !running.isPaused) send(running.child, { type: 'states', states });
-    }
+    this.sendStates();
     for (const listener of this.#listeners) listener();
   }
 }

@@ -10,7 +10,11 @@ import type { RunConfig } from '../../timeline/run/run.ts';
 import type { ClusterNode } from '../node/cluster-node.ts';
 import type { ReplyListener } from '../node/pending-requests.ts';
 import { type Supervision, type SupervisionVerb, unsupportedVerbs } from '../node/supervised-process.ts';
-import type { FaultLayer } from '../peers/fault-layer.ts';
+import { describeSilentTab, type TabDirectory } from '../node/tab-directory.ts';
+import { deriveTabKey } from '../node/tab-key.ts';
+import { matchesToken } from '../config/token.ts';
+import { JOINS_ONLY } from '../../attach/hosted/invitation.ts';
+import { performerOf } from '../../attach/performer.ts';
 import type { OpenedLink } from '../peers/transport.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { snapshotRefusalMessage, transferRefusalMessage } from '../node/command-results.ts';
@@ -30,6 +34,10 @@ export interface AttachableNode {
   readonly unsupported: UnsupportedCommands;
   /** The measured round trips to its peers, if it knows them. */
   readonly roundTripsMs?: Readonly<Record<NodeId, number>>;
+  /** Left out if no tab can run a node. */
+  readonly tabs?: TabDirectory;
+  /** Left out unless tabs need keys. Returns a sentence if that is not the key of the node. */
+  readonly checkTabKey?: ((id: NodeId, key: string | undefined) => string | undefined) | undefined;
   /** The node's clock, microseconds since 1970. Events have its time. */
   nowUs(): number;
   /** All nodes of the cluster, this one too. */
@@ -53,6 +61,7 @@ export function outgoingLinks(node: Pick<AttachableNode, 'id' | 'peers'>): reado
 
 const NOT_SUPERVISED = 'Only processes that whitewater cluster has started can be started and stopped from here.';
 const NO_TABS = 'A tab can be a member only with whitewater cluster, or with faults: true in cluster.yml.';
+const NO_KEY = 'A tab joins this cluster through the invitation of its host.';
 const NO_FAULTS = 'This cluster was started without --faults, so its links cannot be changed.';
 
 /** A node of Whitewater, its outgoing links and the processes of its supervisor, for playgrounds. */
@@ -61,10 +70,18 @@ export class AttachableClusterNode implements AttachableNode {
   readonly cluster: string;
   readonly config: RunConfig;
   readonly unsupported: UnsupportedCommands;
+  readonly tabs: TabDirectory;
+  readonly checkTabKey: AttachableNode['checkTabKey'];
   readonly #node: ClusterNode;
   readonly #supervision: Supervision | undefined;
 
-  constructor(node: ClusterNode, supervision: Supervision | undefined) {
+  /** `hostedSecret` is the peer secret of a hosted cluster. */
+  constructor(node: ClusterNode, supervision: Supervision | undefined, hostedSecret?: string) {
+    this.tabs = node.tabs;
+    this.checkTabKey =
+      hostedSecret === undefined
+        ? undefined
+        : (id, key) => (matchesToken(key, deriveTabKey(hostedSecret, id)) ? undefined : NO_KEY);
     this.#node = node;
     this.#supervision = supervision;
     ({ id: this.id, cluster: this.cluster, config: this.config } = node);
@@ -75,6 +92,7 @@ export class AttachableClusterNode implements AttachableNode {
         processes: NOT_SUPERVISED,
         starts: 'No process can be started from here. Start one with whitewater serve.',
       }),
+      ...(hostedSecret !== undefined && { starts: JOINS_ONLY }),
       ...(node.faults === undefined && { links: NO_FAULTS }),
     };
   }
@@ -118,6 +136,8 @@ export class AttachableClusterNode implements AttachableNode {
   }
 
   async execute(action: Action): Promise<void> {
+    const performer = performerOf(action);
+    if (this.tabs.has(performer)) return this.#passToTab(performer, action);
     if (isProcessAction(action)) return this.#supervise(action.type, action.node);
     const node = this.#node;
     switch (action.type) {
@@ -146,16 +166,11 @@ export class AttachableClusterNode implements AttachableNode {
         throw new CommandRefusedError(refusalSentence({ ...result, change: action.change }, node.id));
       }
       case 'cut':
-        this.#changeLinks(action.links, (faults, to) => {
-          if (to !== undefined) faults.cut(to);
-        });
-        return;
       case 'heal':
-        this.#changeLinks(action.links, (faults, to) => faults.heal(to));
-        return;
       case 'set-links':
-        this.#changeLinks(action.links, (faults, to) => faults.setQuality(to, action.quality));
-        return;
+        if (node.faults === undefined) throw new CommandRefusedError(NO_FAULTS);
+        for (const { from } of action.links ?? []) this.#checkIsThisNode(from);
+        return node.faults.apply(action);
       default:
         throw new CommandRefusedError(`The action ${action.type} is not possible on a real cluster.`);
     }
@@ -182,16 +197,10 @@ export class AttachableClusterNode implements AttachableNode {
     }
   }
 
-  /** Without `links`, calls `change` once with `to` undefined, which means all of the node's links. */
-  #changeLinks(
-    links: readonly DirectedLink[] | undefined,
-    change: (faults: FaultLayer, to: NodeId | undefined) => void,
-  ): void {
-    const { faults } = this.#node;
-    if (faults === undefined) throw new CommandRefusedError(NO_FAULTS);
-    for (const { from } of links ?? []) this.#checkIsThisNode(from);
-    if (links === undefined) change(faults, undefined);
-    else for (const { to } of links) change(faults, to);
+  async #passToTab(tab: NodeId, action: Action): Promise<void> {
+    const result = await this.#node.actOnTab(tab, action);
+    if (result === undefined) throw new CommandRefusedError(describeSilentTab(tab));
+    if (result.type === 'refused') throw new CommandRefusedError(result.reason);
   }
 
   #checkIsThisNode(id: NodeId): void {

@@ -16,7 +16,10 @@ import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import { MAX_REPORT_CHARACTERS } from '../../host/state-report.ts';
 import type { ClientReply } from '../../kv/client-message.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { Action } from '../../timeline/run/action.ts';
+import { describeLostTab } from '../../attach/tab-requests.ts';
+import { performerOf } from '../../attach/performer.ts';
+import { isLinkAction } from '../../host/fault-layer.ts';
+import { type Action, isProcessAction } from '../../timeline/run/action.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import type { Supervision } from '../node/supervised-process.ts';
 import type { OpenedLink } from '../peers/transport.ts';
@@ -37,6 +40,8 @@ const REPORT_INTERVAL_MS = 250;
 /** The parts of a page's share beyond which it gets no events, and that a state report may use. */
 const FEED_PART = 1 / 16;
 const REPORT_PART = 1 / 8;
+/** A sleeping phone closes no connection. Its page pings once a second while it runs. */
+const TAB_SILENCE_MS = 4_000;
 const GOING_AWAY = 1001;
 const TRY_AGAIN_LATER = 1013;
 
@@ -74,7 +79,10 @@ export class AttachedPage {
   /** The node addresses that the page knows, as JSON. */
   #sentNodes = '';
   /** The node that runs in this page. `isReporting`: the page sends its events to this node, not to another one. */
-  #member: { readonly id: NodeId; readonly link: OpenedLink; isReporting: boolean } | undefined;
+  #member:
+    { readonly id: NodeId; readonly link: OpenedLink; readonly release: () => void; isReporting: boolean } | undefined;
+  /** Ends the connection of a tab with a key once it is silent, so that its node can return from a new page. */
+  #silenceTimer: NodeJS.Timeout | undefined;
 
   /**
    * `pages` are all attached pages of the node. `admit` adds this page to them when it has proved the token. It returns false if there
@@ -138,6 +146,7 @@ export class AttachedPage {
     }
     const frame = readFrame(pageFrameSchema, isBinary ? undefined : data.toString('utf8'));
     if (typeof frame === 'string') return this.#reject(frame);
+    this.#silenceTimer?.refresh();
     const isGreeting = frame.type === 'hello' || frame.type === 'proof';
     if (this.#isAttached === isGreeting) {
       return this.#reject(this.#isAttached ? 'Only the first frame may be hello.' : 'The first frame must be hello.');
@@ -161,7 +170,9 @@ export class AttachedPage {
       case 'report-state':
         return this.#requestReport();
       case 'join':
-        return this.#addMember(frame.node);
+        return this.#addMember(frame);
+      case 'tab-reply':
+        return this.#member && this.#node.tabs?.takeReply(this.#member.id, frame.id, frame.result);
       case 'leave':
         return this.#removeMember();
       case 'events':
@@ -250,7 +261,10 @@ export class AttachedPage {
   }
 
   /** Starts to relay messages for the node in this page. Its name must be free. */
-  #addMember(id: NodeId): void {
+  #addMember({ node: id, key, takesRequests }: Frame<'join'>): void {
+    const { tabs, checkTabKey } = this.#node;
+    const wrongKey = checkTabKey?.(id, key);
+    if (wrongKey !== undefined) return this.#send({ type: 'join-refused', node: id, reason: wrongKey });
     const hasAddress = this.#node.peers().some((peer) => peer.id === id && peer.addresses.length > 0);
     if (id === this.#node.id || hasAddress) {
       return this.#send({ type: 'join-refused', node: id, reason: `The cluster has a node ${id} already.` });
@@ -267,26 +281,38 @@ export class AttachedPage {
     };
     const link = this.#node.openLink(id, deliver);
     if (typeof link === 'string') return this.#send({ type: 'join-refused', node: id, reason: link });
-    this.#member = { id, link, isReporting: false };
+    const release =
+      takesRequests === true
+        ? tabs?.add(id, (asked, request) => this.#send({ type: 'tab-request', id: asked, request }))
+        : undefined;
+    this.#member = { id, link, release: release ?? (() => undefined), isReporting: false };
+    if (checkTabKey !== undefined) this.#silenceTimer = setTimeout(() => this.#socket.terminate(), TAB_SILENCE_MS);
     this.#send({ type: 'joined', node: id, clusterId: this.#node.clusterId });
   }
 
   #removeMember(): void {
     const member = this.#member;
     this.#member = undefined;
+    clearTimeout(this.#silenceTimer);
+    this.#silenceTimer = undefined;
     member?.link.close();
+    member?.release();
     if (member?.isReporting !== true) return;
-    const crash = { type: 'crash', node: member.id, reason: `The tab that ran ${member.id} was closed.` } as const;
+    const crash = { type: 'crash', node: member.id, reason: describeLostTab(member.id) } as const;
     for (const page of this.#otherPages()) page.sendEvents([this.#actionEvent(crash)]);
   }
 
-  /** A page may report only events of its own node, and no actions. */
+  /** A page may report only events of its own node, and the actions on that node and its links. */
   #relayMemberEvents(events: readonly TimelineEvent[]): void {
     const member = this.#member;
     if (member === undefined) return;
     member.isReporting = true;
-    const own = events.filter(
-      ({ actor, event }) => actor === member.id && event.type !== 'action' && event.type !== 'node-left',
+    const isOwnAction = (action: Action): boolean =>
+      performerOf(action) === member.id && (isProcessAction(action) || isLinkAction(action));
+    const own = events.filter(({ actor, event }) =>
+      event.type === 'action'
+        ? actor === 'cluster' && isOwnAction(event.action)
+        : actor === member.id && event.type !== 'node-left',
     );
     for (const page of this.#otherPages()) page.sendEvents(own);
   }
@@ -333,7 +359,8 @@ export class AttachedPage {
       await this.#node.execute(action);
       // The node acts in its next turn. Its events should reach the page before the reply.
       await nextTurn();
-      if (action.type === 'cut' || action.type === 'heal' || action.type === 'set-links') {
+      // A tab reports the changes of its own links.
+      if (isLinkAction(action) && (performerOf(action) ?? this.#node.id) === this.#node.id) {
         const event = this.#actionEvent({ ...action, links: action.links ?? outgoingLinks(this.#node) });
         for (const page of this.#pages) page.sendEvents([event]);
       }

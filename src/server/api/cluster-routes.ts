@@ -13,6 +13,8 @@ import { TurnQueue } from '../net/turn-queue.ts';
 import { parseJsonBody } from './request-body.ts';
 import { parseNodeId, readRequestOptions } from './request-options.ts';
 import { findRemoteLeader, forwardToLeader, redirectToLeader } from './leader-proxy.ts';
+import { describeSilentTab } from '../node/tab-directory.ts';
+import { findTabLeader, runOnTab } from './tab-leader.ts';
 import type { TlsCredentials } from '../config/tls-files.ts';
 import { formatHostPort } from '../config/addresses.ts';
 import { aliasConfiguration, aliasEntry, aliasStatus } from './field-aliases.ts';
@@ -25,6 +27,8 @@ const additionSchema = v.strictObject(
 const roleSchema = v.strictObject({ role }, 'must be an object');
 const votersSchema = v.strictObject({ voters: v.array(nodeIdSchema, 'must be a list') }, 'must be an object');
 const transferSchema = v.strictObject({ to: nodeIdSchema }, 'must be an object');
+
+const accepted = { type: 'accepted' } as const;
 
 interface NodeRoute {
   readonly Params: { readonly node: string };
@@ -40,6 +44,12 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
   app.get('/members', () => {
     requireMember(node);
     return describeMembers(node);
+  });
+  app.get<NodeRoute>('/members/:node/status', async ({ params }) => {
+    const tab = parseNodeId(params.node);
+    const result = await node.tabs?.ask(tab, { type: 'status' });
+    if (result?.type === 'status') return { ...result.status, peers: [] };
+    throw new Problem('not-ready', result?.type === 'refused' ? result.reason : describeSilentTab(tab));
   });
   app.get('/health', () => {
     requireRunning(node, 'not-ready');
@@ -64,14 +74,16 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
     return reply.type('application/json; charset=utf-8').send(encodeEntries(entries));
   });
 
-  /** Calls `start` if this node leads. Otherwise forwards the request to the leader, or redirects the client. */
+  /** Calls `start` if this node or a tab leads. Otherwise forwards the request to the leader, or redirects the client. */
   const runOnLeader = async (
     request: FastifyRequest,
     reply: FastifyReply,
-    start: () => Promise<FastifyReply>,
+    start: (tab?: NodeId) => Promise<FastifyReply>,
   ): Promise<FastifyReply> => {
     requireMember(node);
     if (node.status().role === 'leader') return start();
+    const tab = findTabLeader(node);
+    if (tab !== undefined) return start(tab);
     const leader = findRemoteLeader(node);
     if (leader === undefined) {
       throw new Problem(
@@ -84,11 +96,13 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
       : forwardToLeader(request, reply, leader, tls);
   };
   const change = (request: FastifyRequest, reply: FastifyReply, wanted: MembershipChange): Promise<FastifyReply> =>
-    runOnLeader(request, reply, async () => {
+    runOnLeader(request, reply, async (tab) => {
       const query = v.safeParse(forceSchema, request.query);
       if (!query.success) throw new Problem('bad-request', faultOf(query.issues, 'The query'));
       const isForced = query.output.force === 'true';
-      const result = await node.changeMembership({ ...wanted, ...(isForced && { force: true }) });
+      const forced: MembershipChange = isForced ? { ...wanted, force: true } : wanted;
+      if (tab !== undefined) await runOnTab(node, { type: 'change-membership', from: tab, change: forced });
+      const result = tab === undefined ? await node.changeMembership(forced) : accepted;
       if (result.type !== 'refused') return reply.code(202).send(describeMembers(node));
       const { reason } = result;
       const message = refusalSentence({ ...result, change: wanted }, node.id, (id) => nameWithAddress(node, id));
@@ -120,9 +134,10 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
     change(request, reply, { type: 'replace', node: parseNodeId(request.params.node) }),
   );
   app.post('/transfer', (request, reply) =>
-    runOnLeader(request, reply, async () => {
+    runOnLeader(request, reply, async (tab) => {
       const { to } = parseJsonBody(request.body, transferSchema);
-      const result = await node.transfer(to);
+      if (tab !== undefined) await runOnTab(node, { type: 'transfer', from: tab, to });
+      const result = tab === undefined ? await node.transfer(to) : accepted;
       if (result.type !== 'refused') return reply.code(202).send({ to });
       const { reason } = result;
       const message = transferRefusalMessage(reason, node.id, to);

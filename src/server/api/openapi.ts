@@ -181,6 +181,14 @@ const paths: Readonly<Record<string, Readonly<Record<string, Json>>>> = {
   '/members/{node}/replace': {
     post: change('Take a node in again with its new disk', {}, membership, inPath('node', node), force),
   },
+  '/members/{node}/status': {
+    get: query(
+      'The state of a member that runs in a browser tab',
+      json(object),
+      [...general, 'not-ready'],
+      inPath('node', node),
+    ),
+  },
   '/transfer': { post: change('Transfer leadership', body({ to: node }, 'to'), ['transfer-refused']) },
   '/snapshot': {
     post: query('Take a snapshot of this node and compact its log', json(object), [

@@ -11,7 +11,12 @@ import { membersOf, type NodeId } from '../../raft/types.ts';
 import type { ActorId, EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { PeerTls } from '../peers/dialer.ts';
-import { FaultLayer } from '../peers/fault-layer.ts';
+import { FaultLayer } from '../../host/fault-layer.ts';
+import type { Pace } from '../../host/hosted-config.ts';
+import { raftTimingOf } from '../../host/node-config.ts';
+import type { TabResult } from '../../attach/tab-requests.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import { TabDirectory } from './tab-directory.ts';
 import { isNodeName } from '../config/cluster-config.ts';
 import { Transport } from '../peers/transport.ts';
 import { ClusterAdmission } from './cluster-admission.ts';
@@ -61,6 +66,8 @@ export interface ClusterNodeOptions {
   readonly isSecretEnough?: boolean | undefined;
   /** Whether faults can be injected. Default: false. */
   readonly faults?: boolean | undefined;
+  /** Set for a cluster of `whitewater host`. Its tabs have proved their keys, so it trusts them like peers. */
+  readonly hosted?: { readonly mayDial: (address: string) => boolean } | undefined;
   readonly logger?: NodeLogger | undefined;
 }
 
@@ -82,6 +89,7 @@ export class ClusterNode {
   readonly startedMs = Date.now();
   /** Give it the upgrade requests on `/peer`. With TLS and without `isSecretEnough`, the HTTP server must request certificates. */
   readonly transport: Transport;
+  readonly tabs = new TabDirectory();
   readonly #logger: NodeLogger;
   readonly #disk: NodeDisk;
   readonly #peerDisks: PeerDisks;
@@ -105,6 +113,8 @@ export class ClusterNode {
   #requestCharacters = 0;
   /** The leader that got the forwarded requests. Undefined after its connection was replaced. */
   #askedLeader: NodeId | undefined;
+  /** Set once slow motion has changed it. */
+  #pace: Pace | undefined;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
   #closingDisk: Promise<void> | undefined;
@@ -144,12 +154,15 @@ export class ClusterNode {
       tls,
       faults: this.faults,
       logger: this.#logger,
+      mayDial: options.hosted?.mayDial,
       shouldDial: (peer) => this.#shouldDial(peer),
       objectTo: (peer) => peerDisks.objectTo(peer),
       onOutdated: () => this.#stopOutdated(),
       onDuplicate: (peer) => this.#stopDuplicate(peer),
       isAdmitted: (peer) => this.#admission.isAdmitted(peer),
       isMember: (member, memberDisk) => {
+        // A new node gets its first configuration from the leader, which may be that tab.
+        if (options.hosted !== undefined && this.tabs.has(member)) return disk.identity.clusterId !== undefined;
         const { configuration } = this.core;
         return membersOf(configuration).includes(member) && configuration.disks?.[member] === memberDisk;
       },
@@ -229,7 +242,9 @@ export class ClusterNode {
   #checkRoundTrip(peer: NodeId): void {
     const pingMs = this.transport.status().find(({ id }) => id === peer)?.roundTripMs;
     // Pings bypass injected latency. The way back is assumed to have the same.
-    const injectedMs = 2 * (this.faults?.qualityOf(peer)?.latency.meanMs ?? 0);
+    // Slow motion lengthens the timeouts too, so its latency is no reason for a warning.
+    const injectedMs =
+      2 * Math.max(0, (this.faults?.qualityOf(peer)?.latency.meanMs ?? 0) - (this.#pace?.latency.meanMs ?? 0));
     this.#warnings.recordRoundTrip(peer, pingMs === undefined ? undefined : pingMs + injectedMs);
     this.#warnings.checkRoundTrips(this.core.configuration.voters, performance.now());
   }
@@ -354,7 +369,7 @@ export class ClusterNode {
   /** The leader that this node hears. The core of a learner keeps a silent leader, because it starts no election. */
   get leader(): NodeId | undefined {
     const { leader, role, configuration, leaderContactUs = 0 } = this.core;
-    const isSilent = this.nowUs() - leaderContactUs > this.config.electionTimeoutMs.max * 1_000;
+    const isSilent = this.nowUs() - leaderContactUs > (this.#pace?.timing ?? this.config).electionTimeoutMs.max * 1_000;
     return role === 'follower' && isSilent && !configuration.voters.includes(this.id) ? undefined : leader;
   }
 
@@ -444,6 +459,24 @@ export class ClusterNode {
 
   transfer(to: NodeId): Promise<TransferResult> {
     return this.#commands.transfer(to);
+  }
+
+  /** Passes an action on to a node in a tab. Resolves to undefined if that does not answer. */
+  async actOnTab(tab: NodeId, action: Action): Promise<TabResult | undefined> {
+    // Only a process knows the disks of new nodes, from its handshakes.
+    const described =
+      action.type === 'change-membership' ? await this.#commands.describeFor(tab, action.change) : undefined;
+    if (described?.type === 'refused') return described;
+    return this.tabs.ask(tab, {
+      type: 'action',
+      action: described === undefined ? action : { type: 'change-membership', from: tab, change: described },
+    });
+  }
+
+  setPace(pace: Pace): void {
+    this.#pace = pace;
+    this.#eventLoop.push({ type: 'set-timing', timing: raftTimingOf(pace.timing) });
+    this.faults?.setQuality(undefined, { latency: pace.latency });
   }
 
   /** Makes the election timer expire now. */

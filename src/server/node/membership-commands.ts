@@ -4,6 +4,8 @@ import type { MembershipChange, MembershipRefusal } from '../../raft/membership-
 import { describeNodes, nodesIn } from '../../raft/named-nodes.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
 import { MAX_MEMBERS, membersOf, type NodeId } from '../../raft/types.ts';
+import type { TabResult } from '../../attach/tab-requests.ts';
+import { refusalSentence } from '../../timeline/describe/describe-membership.ts';
 import type { Transport } from '../peers/transport.ts';
 import type { CommandResult, TransferResult } from './command-results.ts';
 import { MAX_NEW_MEMBER_WAIT_MS } from '../config/limits.ts';
@@ -29,29 +31,42 @@ export class MembershipCommands {
   }
 
   async changeMembership(change: MembershipChange): Promise<CommandResult<MembershipRefusal>> {
-    if (nodesIn(change).length > MAX_MEMBERS) {
-      return { type: 'refused', reason: 'not-understood', leader: this.#core.leader };
-    }
-    const find = (node: NodeId): ReturnType<Transport['findNode']> =>
-      node === this.#id ? { diskId: this.#core.disk } : this.#transport.findNode(node);
-    // A node that leaves may run in another cluster by now, or not at all.
-    const isLeaving = change.type === 'remove' || change.type === 'demote';
-    if (this.#core.role === 'leader' && !isLeaving) {
-      const others = nodesIn(change).filter((node) => node !== this.#id);
-      const isForeign = await Promise.all(others.map((node) => this.#transport.contact(node)));
-      if (isForeign.includes(true)) return { type: 'refused', reason: 'other-cluster', leader: this.#id };
-      const absent = await this.#waitForNewNodes(change);
-      // The leader names the disk of a learner when it connects. An unnamed voter could pass for one that has lost its disk.
-      const votesAtOnce = change.type === 'set-voters' || (change.type === 'add-voter' && change.force === true);
-      if (votesAtOnce && absent.length > 0) return { type: 'refused', reason: 'not-connected', leader: this.#id };
-    }
-    // The names of disks enter the log, so they come from handshakes only, never from the caller.
-    const { disks: _disks, ...wanted } = change;
-    const described = describeNodes(wanted, find);
+    const described = await this.#describe(change, this.#core.role === 'leader');
+    if (typeof described === 'string') return { type: 'refused', reason: described, leader: this.#core.leader };
     const refusal = await this.#eventLoop().command({ type: 'change-membership', change: described });
     if (refusal?.type !== 'membership-refused') return { type: 'accepted' };
     const { reason, missing } = refusal;
     return { type: 'refused', reason, leader: this.#core.leader, ...(missing && { missing }) };
+  }
+
+  /** Adds what this node knows about the nodes of a change that a leader in a tab makes. */
+  async describeFor(
+    leader: NodeId,
+    change: MembershipChange,
+  ): Promise<MembershipChange | Extract<TabResult, { readonly type: 'refused' }>> {
+    const described = await this.#describe(change, true);
+    if (typeof described !== 'string') return described;
+    return { type: 'refused', code: described, reason: refusalSentence({ change, reason: described }, leader) };
+  }
+
+  async #describe(change: MembershipChange, isForLeader: boolean): Promise<MembershipChange | MembershipRefusal> {
+    if (nodesIn(change).length > MAX_MEMBERS) return 'not-understood';
+    const find = (node: NodeId): ReturnType<Transport['findNode']> =>
+      node === this.#id ? { diskId: this.#core.disk } : this.#transport.findNode(node);
+    // A node that leaves may run in another cluster by now, or not at all.
+    const isLeaving = change.type === 'remove' || change.type === 'demote';
+    if (isForLeader && !isLeaving) {
+      const others = nodesIn(change).filter((node) => node !== this.#id);
+      const isForeign = await Promise.all(others.map((node) => this.#transport.contact(node)));
+      if (isForeign.includes(true)) return 'other-cluster';
+      const absent = await this.#waitForNewNodes(change);
+      // The leader names the disk of a learner when it connects. An unnamed voter could pass for one that has lost its disk.
+      const votesAtOnce = change.type === 'set-voters' || (change.type === 'add-voter' && change.force === true);
+      if (votesAtOnce && absent.length > 0) return 'not-connected';
+    }
+    // The names of disks enter the log, so they come from handshakes only, never from the caller.
+    const { disks: _disks, ...wanted } = change;
+    return describeNodes(wanted, find);
   }
 
   async transfer(to: NodeId): Promise<TransferResult> {

@@ -4,6 +4,9 @@ import type { NodeId } from '../../raft/types.ts';
 import type { MembershipChange, MembershipRefusal } from '../../raft/membership-change.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
+import type { TabResult } from '../../attach/tab-requests.ts';
+import type { Action } from '../../timeline/run/action.ts';
+import type { TabDirectory } from './tab-directory.ts';
 import type { NodeStatus } from './node-status.ts';
 import { Problem, type ProblemType } from '../net/problem.ts';
 import type { CommandResult, SnapshotResult, TransferResult } from './command-results.ts';
@@ -35,6 +38,10 @@ export interface ServedNode {
   readonly isCatchingUp: boolean;
   /** Whether a write to its disk has not ended for seconds. */
   readonly isWriteOverdue: boolean;
+  /** The nodes in tabs that are connected to it. */
+  readonly tabs?: Pick<TabDirectory, 'has' | 'ask'>;
+  /** Resolves to undefined if the tab does not answer. */
+  actOnTab?(tab: NodeId, action: Action): Promise<TabResult | undefined>;
   status(): NodeStatus;
   /** Calls the listener once if the node fails. */
   onFailure(listener: () => void): void;

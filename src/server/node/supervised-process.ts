@@ -45,6 +45,13 @@ export const childMessageSchema = v.variant('type', [
   v.strictObject({ type: v.literal('command'), id: count, verb: v.picklist(supervisionVerbs), node }),
 ]);
 
+/** The news that the parent of a hosted cluster has for its nodes. */
+const hostingSchema = v.object({
+  addresses: v.array(v.object({ id: node, address: v.string() })),
+  isSlowMotion: v.boolean(),
+});
+export type Hosting = v.InferOutput<typeof hostingSchema>;
+
 const parentMessageSchema = v.variant('type', [
   v.strictObject({ type: v.literal('stop') }),
   v.strictObject({ type: v.literal('done'), id: count }),
@@ -52,6 +59,7 @@ const parentMessageSchema = v.variant('type', [
   v.strictObject({
     type: v.literal('states'),
     states: v.array(v.strictObject({ node, status: processStatus, pid: v.optional(v.number()) })),
+    hosting: v.optional(hostingSchema),
   }),
 ]);
 
@@ -69,6 +77,8 @@ interface PendingRequest {
 
 /** This process, as a child of a supervisor. It passes requests for the cluster's processes on to the supervisor. */
 export class SupervisedProcess implements Supervision {
+  /** Undefined unless the cluster is hosted. */
+  hosting: Hosting | undefined;
   readonly #pending = new Map<number, PendingRequest>();
   readonly #listeners = new Set<() => void>();
   #states: readonly SupervisedNode[] = [];
@@ -146,6 +156,7 @@ export class SupervisedProcess implements Supervision {
     else if (value.type === 'done') this.#takePending(value.id)?.resolve();
     else if (value.type === 'refused') this.#takePending(value.id)?.reject(new Error(value.message));
     else {
+      this.hosting = value.hosting;
       this.#states = value.states.map(({ node, status, pid }) => ({ node, status, pid }));
       for (const listener of this.#listeners) listener();
     }

@@ -7,7 +7,8 @@ import type { DiskId, NodeId } from '../../raft/types.ts';
 import { numberOf } from '../../timeline/run/world.ts';
 import { respondAndClose } from '../net/problem.ts';
 import { checkAlternativeNames, Dialer, type PeerTls, type DialFailure } from './dialer.ts';
-import { DelayedSends, type FaultLayer } from './fault-layer.ts';
+import type { FaultLayer } from '../../host/fault-layer.ts';
+import { DelayedSends } from './delayed-sends.ts';
 import { type Admission, encodeFrame, type Frame, type PeerAddressBook } from './frame.ts';
 import {
   acceptHeaders,
@@ -52,6 +53,8 @@ export interface TransportOptions {
   readonly isSecretEnough?: boolean | undefined;
   readonly faults: FaultLayer | undefined;
   readonly logger: NodeLogger;
+  /** Addresses for which it returns false are ignored. Left out: all are dialled. */
+  readonly mayDial?: ((address: string) => boolean) | undefined;
   /** Called repeatedly for each known node that is not connected. */
   readonly shouldDial: (id: NodeId) => boolean;
   /** Why this node refuses an authenticated peer, as a sentence. */
@@ -142,8 +145,10 @@ export class Transport {
   }
 
   /** Sets a peer's addresses and sends them to all other peers. */
-  setAddresses(id: NodeId, addresses: readonly string[]): void {
-    if (id === this.#options.id) return;
+  setAddresses(id: NodeId, given: readonly string[]): void {
+    const { id: own, mayDial } = this.#options;
+    const addresses = mayDial === undefined ? given : given.filter(mayDial);
+    if (id === own || (addresses.length === 0 && given.length > 0)) return;
     const link = this.#linkTo(id);
     if (link === undefined || link.dialer.addresses.join() === addresses.join()) return;
     link.dialer.setAddresses(addresses);

@@ -3,6 +3,7 @@ import {
   type ClusterControl,
   ClusterError,
   type ClusterSwitcher,
+  type HostedControl,
   loadChunk,
 } from '../../cluster/cluster-control.ts';
 
@@ -72,8 +73,12 @@ export class ClusterConnection implements ClusterSwitcher {
     await before.dispose();
   }
 
-  async join(voter: boolean): Promise<void> {
-    await this.#attached.join(voter);
+  async join(voter: boolean, name?: string): Promise<void> {
+    await this.#attached.join(voter, name);
+  }
+
+  hosted(): HostedControl {
+    return this.#attached.hosted();
   }
 
   async leave(): Promise<void> {

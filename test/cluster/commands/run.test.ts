@@ -36,7 +36,15 @@ test('attach does not repeat the token of an address that is pasted', async () =
     return done();
   };
   const address = 'http://127.0.0.1:4101/#token=secret';
-  const switcher = { attach, detach: done, join: done, leave: done, showFile: done, closeFile: done };
+  const switcher = {
+    attach,
+    detach: done,
+    join: done,
+    leave: done,
+    showFile: done,
+    closeFile: done,
+    hosted: () => expect.unreachable(),
+  };
   const said = await runCommand(control, { type: 'attach', address, token: undefined }, switcher);
   expect(attached).toEqual([address]);
   expect(said).toBe('Attached to the real cluster at http://127.0.0.1:4101/.');

@@ -1,4 +1,4 @@
-import type { PageSocket } from '../../../src/cluster/remote/node-connection.ts';
+import type { PageSocket } from '../../../src/attach/page-socket.ts';
 
 type MessageListener = (event: { readonly data: unknown }) => void;
 

@@ -15,9 +15,10 @@ it('a page that leaves its cluster while its own node starts waits for the start
   let begin = (): void => undefined;
   const stopped: string[] = [];
   const member = (node: string): PageMember =>
-    ({ node, stop: async () => void stopped.push(node) }) as unknown as PageMember;
+    ({ node, setSlowMotion: () => undefined, stop: async () => void stopped.push(node) }) as unknown as PageMember;
   const factory: MemberFactory = {
     remembered: () => 'n30',
+    forget: async () => undefined,
     start: (node) =>
       new Promise((resolve) => {
         begin = () => resolve(member(node));

@@ -95,13 +95,19 @@ describe('A page that is attached to nodes', () => {
         event.type === 'action' && event.action.type === 'crash' ? event.action.reason : [],
       );
     };
-    expect(await crashesWith({})).toEqual(['The tab that ran n2 was closed.']);
+    expect(await crashesWith({})).toEqual(['The tab that ran n2 was closed or is asleep.']);
     expect(await crashesWith({ others: { join: 'A page cannot run a member.' } })).toEqual([]);
   });
 
   it('does not bring its own node into a new cluster with the same name', async () => {
-    const member = { node: 'n130', stop: async () => undefined } as PageMember;
-    const attaching = attach({ members: { remembered: () => member.node, start: async () => member } });
+    const member = {
+      node: 'n130',
+      setSlowMotion: () => undefined,
+      stop: async () => undefined,
+    } as unknown as PageMember;
+    const attaching = attach({
+      members: { remembered: () => member.node, start: async () => member, forget: member.stop },
+    });
     const welcome = { type: 'welcome', cluster: 'c', node: 'n1', nodes: [n1], config: defaultRunConfig } as const;
     opened[0]?.socket.receive({ ...welcome, clusterId: 'old', unsupported: {} });
     await vi.advanceTimersByTimeAsync(1_000);

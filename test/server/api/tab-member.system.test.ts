@@ -1,11 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ClusterStatus, NodeStatus } from '../../../src/cluster/cluster-control.ts';
 import type { MemberFactory, PageMember } from '../../../src/cluster/remote/remote-member.ts';
-import type { MemberPorts } from '../../../src/cluster/remote/tab-member.ts';
-import { openMemoryStorage } from '../../../src/storage/memory-storage.ts';
-import type { RunConfig } from '../../../src/timeline/run/run.ts';
-import { MemberRuntime } from '../../../workers/member-runtime.ts';
 import { eventuallyStatus } from '../../support/eventually.ts';
+import { createMemoryMembers } from '../../support/memory-members.ts';
 import { AttachedNodes } from './attached-nodes.ts';
 
 /** Starts nodes that receive messages and never reply. That is enough for a learner. */
@@ -24,34 +21,16 @@ class SilentMembers implements MemberFactory {
       receive: () => undefined,
       reportState: () => undefined,
       stop: async () => undefined,
-      forget: async () => {
-        this.saved = undefined;
-        this.forgotten.push(node);
-      },
+      ask: async () => ({ type: 'done' }),
+      setSlowMotion: () => undefined,
     };
   }
-}
 
-/** Starts the node that a tab runs in its worker, but in this process and with a disk in memory. */
-const memoryMembers: MemberFactory = {
-  remembered: () => undefined,
-  async start(node: string, cluster: string, config: RunConfig, ports: MemberPorts): Promise<PageMember> {
-    const storage = await openMemoryStorage({ cluster, node });
-    const start = { type: 'start', node, cluster, database: '', config, hasBegun: false } as const;
-    const runtime = new MemberRuntime(start, storage, await storage.load(false), (message) => {
-      if (message.type === 'send') ports.onSend(message.envelope);
-      else if (message.type === 'events') ports.onEvents(message.events);
-      else if (message.type === 'failed') ports.onFailure(message.message);
-    });
-    return {
-      node,
-      receive: (envelope) => runtime.receive(envelope),
-      reportState: () => runtime.reportState(),
-      stop: () => runtime.stop(),
-      forget: () => runtime.stop(),
-    };
-  },
-};
+  async forget(node: string): Promise<void> {
+    this.saved = undefined;
+    this.forgotten.push(node);
+  }
+}
 
 /** Returns a source of random numbers that gives these in turn and then repeats the last one. */
 function replayNumbers(...numbers: readonly number[]): () => number {
@@ -113,7 +92,7 @@ describe('A node in a browser tab', () => {
 
   it('has the same state on pages that attached before it joined and on later ones', async () => {
     await nodes.startAll();
-    const own = await nodes.attach('n1', undefined, { members: memoryMembers });
+    const own = await nodes.attach('n1', undefined, { members: createMemoryMembers() });
     const other = await nodes.attach('n2');
     await eventuallyStatus(own, 'a node leads', ({ leader }) => leader !== undefined);
     await own.set('x', '1');
@@ -138,7 +117,7 @@ describe('A node in a browser tab', () => {
     await own.dispose();
     for (const page of [other, late]) {
       const closed = await eventuallyStatus(page, 'the node is down', (now) => findNode(now, node)?.status === 'down');
-      expect(findNode(closed, node)?.failure).toBe(`The tab that ran ${node} was closed.`);
+      expect(findNode(closed, node)?.failure).toBe(`The tab that ran ${node} was closed or is asleep.`);
     }
     const last = await nodes.attach('n2');
     await eventuallyStatus(last, 'a new page shows that it is down', (now) => findNode(now, node)?.status === 'down');

@@ -5,7 +5,7 @@ import { type AddressInfo, Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { FaultLayer, MAX_DELAYED } from '../../../src/server/peers/fault-layer.ts';
+import { FaultLayer, MAX_DELAYED } from '../../../src/host/fault-layer.ts';
 import { acceptHeaders, hasVerifiedCertificate } from '../../../src/server/peers/handshake.ts';
 import type { TransportOptions } from '../../../src/server/peers/transport.ts';
 import type { NodeId } from '../../../src/raft/types.ts';

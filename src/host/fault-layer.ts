@@ -1,9 +1,9 @@
-import { isDeepStrictEqual } from 'node:util';
-import { drawDelayUs } from '../../host/simulated/outbox.ts';
-import { chance, createRandom } from '../../raft/random.ts';
-import type { NodeId } from '../../raft/types.ts';
-import type { Delay, Lateness, LinkQuality } from '../../timeline/run/action.ts';
-import type { RunConfig } from '../../timeline/run/run.ts';
+import { drawDelayUs } from './simulated/outbox.ts';
+import { chance, createRandom } from '../raft/random.ts';
+import type { NodeId } from '../raft/types.ts';
+import type { Action, Delay, Lateness, LinkQuality } from '../timeline/run/action.ts';
+import type { RunConfig } from '../timeline/run/run.ts';
+import { isSameData } from '../timeline/run/world.ts';
 
 /** The most delayed messages. One more is lost. */
 export const MAX_DELAYED = 10_000;
@@ -11,6 +11,12 @@ export const MAX_DELAYED = 10_000;
 /** The fate of a message. It is sent once for each delay, in microseconds. */
 type FaultDecision =
   { readonly type: 'cut' | 'lost' } | { readonly type: 'sent'; readonly delaysUs: readonly number[] };
+
+export type LinkAction = Extract<Action, { readonly type: 'cut' | 'heal' | 'set-links' }>;
+
+export function isLinkAction(action: Action): action is LinkAction {
+  return action.type === 'cut' || action.type === 'heal' || action.type === 'set-links';
+}
 
 const noDelay: Delay = { meanMs: 0, spreadMs: 0 };
 const noFaults: LinkQuality = { latency: noDelay, loss: 0, duplication: 0 };
@@ -29,7 +35,7 @@ export class FaultLayer {
 
   constructor(seed: number, { network = noFaults, disk = noDelay }: Partial<Pick<RunConfig, 'network' | 'disk'>> = {}) {
     this.#random = createRandom(seed, 'faults');
-    this.#network = isDeepStrictEqual(network, noFaults) ? noFaults : network;
+    this.#network = isSameData(network, noFaults) ? noFaults : network;
     this.#disk = disk;
   }
 
@@ -56,6 +62,15 @@ export class FaultLayer {
     }
     this.#network = { ...this.#network, ...quality };
     for (const [id, own] of this.#links) this.#links.set(id, { ...own, ...quality });
+  }
+
+  /** All links in the action must be those of this node. Without links, it is about all of them. */
+  apply(action: LinkAction): void {
+    for (const to of action.links?.map((link) => link.to) ?? [undefined]) {
+      if (action.type === 'heal') this.heal(to);
+      else if (action.type === 'set-links') this.setQuality(to, action.quality);
+      else if (to !== undefined) this.cut(to);
+    }
   }
 
   /** The nodes to which the links are cut. */
@@ -86,25 +101,5 @@ export class FaultLayer {
   #drawExtraUs(lateness: Lateness | undefined): number | undefined {
     if (lateness === undefined || !chance(this.#random, lateness.chance)) return undefined;
     return drawDelayUs(this.#random, lateness.delay, 0);
-  }
-}
-
-/** The messages that a fault layer delays. */
-export class DelayedSends {
-  readonly #timers = new Set<NodeJS.Timeout>();
-
-  add(delayUs: number, send: () => void): 'sent' | 'lost' {
-    if (this.#timers.size >= MAX_DELAYED) return 'lost';
-    const timer = setTimeout(() => {
-      this.#timers.delete(timer);
-      send();
-    }, delayUs / 1_000);
-    this.#timers.add(timer);
-    return 'sent';
-  }
-
-  clear(): void {
-    for (const timer of this.#timers) clearTimeout(timer);
-    this.#timers.clear();
   }
 }

@@ -1,0 +1,181 @@
+import { createNonce, readFrame } from '../attach-protocol.ts';
+import { OPEN, type OpenSocket, type PageSocket } from '../page-socket.ts';
+import {
+  type CallerFrame,
+  MACHINE_PATH,
+  MACHINE_VERSION,
+  type MachineRequest,
+  type MachineState,
+  type ParentFrame,
+  parentFrameSchema,
+  proveSecret,
+} from './machine-protocol.ts';
+
+const PING_MS = 1_000;
+const SILENCE_TIMEOUT_MS = 4_000;
+const RETRY_MS = 700;
+/** A machine that has refused the caller is asked again only this often. */
+const REJECTED_RETRY_MS = 10_000;
+
+/** `secret`: the machine runs another cluster. `version`: it runs another release, or another program. */
+export type MachineLoss = 'unreachable' | 'secret' | 'version';
+
+export interface MachineConnectionOptions {
+  /** `host:port`. */
+  readonly address: string;
+  readonly secret: string;
+  readonly hostSecret?: string | undefined;
+  readonly isPage: boolean;
+  readonly openSocket: OpenSocket;
+  /** `isFirst` after each new connection. */
+  readonly onState: (state: MachineState, isFirst: boolean) => void;
+  readonly onLost?: (loss: MachineLoss, address: string) => void;
+}
+
+/** A machine has refused a request, or has not answered it. */
+export class MachineError extends Error {
+  override readonly name = 'MachineError';
+  readonly isRefusal: boolean;
+
+  constructor(message: string, isRefusal: boolean) {
+    super(message);
+    this.isRefusal = isRefusal;
+  }
+}
+
+/** A connection to the parent process of a machine, from a page or another machine. It reconnects until it is closed. */
+export class MachineConnection {
+  /** The state or the loss with which the first attempt ends. */
+  readonly first: Promise<MachineState | MachineLoss>;
+  /** Undefined while it is not connected. */
+  state: MachineState | undefined;
+  /** The machine has accepted the secret of the host. */
+  isHost = false;
+  readonly #options: MachineConnectionOptions;
+  readonly #requests = new Map<number, { resolve: (result: unknown) => void; reject: (error: Error) => void }>();
+  #settleFirst: (result: MachineState | MachineLoss) => void = () => undefined;
+  #socket: PageSocket | undefined;
+  #nonce = '';
+  #expectedProof: string | undefined;
+  #isWelcome = false;
+  #requestCount = 0;
+  /** Counts pings instead of time, because a page that slept would otherwise blame the machine. */
+  #silentPings = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(options: MachineConnectionOptions) {
+    this.#options = options;
+    this.first = new Promise((resolve) => (this.#settleFirst = resolve));
+    this.#open();
+  }
+
+  get address(): string {
+    return this.#options.address;
+  }
+
+  /** Rejects with a {@link MachineError}. */
+  request(request: MachineRequest): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      if (!this.#isWelcome) return reject(new MachineError(`The machine at ${this.address} is unreachable.`, false));
+      this.#requestCount += 1;
+      this.#requests.set(this.#requestCount, { resolve, reject });
+      this.#send({ type: 'request', id: this.#requestCount, request });
+    });
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+    const socket = this.#socket;
+    this.#socket = undefined;
+    this.#isWelcome = false;
+    this.state = undefined;
+    socket?.close();
+    const lost = new MachineError(`The connection to the machine at ${this.address} was lost.`, false);
+    for (const { reject } of this.#requests.values()) reject(lost);
+    this.#requests.clear();
+    this.#settleFirst('unreachable');
+  }
+
+  #open(): void {
+    const socket = this.#options.openSocket(`ws://${this.address}${MACHINE_PATH}`);
+    this.#socket = socket;
+    this.#nonce = createNonce();
+    this.#expectedProof = undefined;
+    this.#silentPings = 0;
+    socket.addEventListener('open', () => {
+      if (this.#socket === socket)
+        this.#send({ type: 'hello', version: MACHINE_VERSION, nonce: this.#nonce, isPage: this.#options.isPage });
+    });
+    socket.addEventListener('message', ({ data }) => {
+      if (this.#socket !== socket) return;
+      const frame = readFrame(parentFrameSchema, data);
+      if (typeof frame === 'string') this.#lose('version');
+      else this.#receive(frame);
+    });
+    socket.addEventListener('close', () => {
+      if (this.#socket === socket) this.#lose('unreachable');
+    });
+    // A close event follows each error. Node.js throws without a listener.
+    socket.addEventListener('error', () => undefined);
+    this.#timer = setTimeout(() => this.#ping(), PING_MS);
+  }
+
+  #receive(frame: ParentFrame): void {
+    const { secret, hostSecret, onState } = this.#options;
+    if (frame.type === 'rejected') return this.#lose(frame.cause === 'secret' ? 'secret' : 'version');
+    if (frame.type === 'challenge') {
+      const nonces = { pageNonce: this.#nonce, nodeNonce: frame.nonce };
+      this.#expectedProof = proveSecret(secret, 'node', nonces);
+      const hostProof = hostSecret === undefined ? undefined : proveSecret(hostSecret, 'page', nonces);
+      return this.#send({ type: 'proof', proof: proveSecret(secret, 'page', nonces), hostProof });
+    }
+    if (frame.type === 'welcome') {
+      this.#isWelcome = frame.proof === this.#expectedProof;
+      this.isHost = frame.isHost;
+    }
+    if (!this.#isWelcome) return this.#lose('secret');
+    this.#silentPings = 0;
+    if (frame.type === 'state') {
+      const isFirst = this.state === undefined;
+      this.state = frame.state;
+      this.#settleFirst(frame.state);
+      onState(frame.state, isFirst);
+    } else if (frame.type === 'done' || frame.type === 'refused') {
+      const request = this.#requests.get(frame.id);
+      this.#requests.delete(frame.id);
+      if (frame.type === 'done') request?.resolve(frame.result);
+      else request?.reject(new MachineError(frame.reason, true));
+    }
+  }
+
+  #ping(): void {
+    this.#silentPings += 1;
+    if (this.#silentPings * PING_MS > SILENCE_TIMEOUT_MS) return this.#lose('unreachable');
+    if (this.#isWelcome) this.#send({ type: 'ping' });
+    this.#timer = setTimeout(() => this.#ping(), PING_MS);
+  }
+
+  #lose(loss: MachineLoss): void {
+    this.#settleFirst(loss);
+    this.close();
+    const waitMs = loss === 'unreachable' ? RETRY_MS : REJECTED_RETRY_MS;
+    this.#timer = setTimeout(() => this.#open(), waitMs * (0.75 + Math.random() / 2));
+    this.#options.onLost?.(loss, this.address);
+  }
+
+  #send(frame: CallerFrame): void {
+    if (this.#socket?.readyState === OPEN) this.#socket.send(JSON.stringify(frame));
+  }
+}
+
+/** Says why the machine of an invitation cannot be used. */
+export function describeLoss(loss: MachineLoss, address: string): string {
+  switch (loss) {
+    case 'unreachable':
+      return `No host answers at ${address}: it has stopped, a firewall blocks the port, or this network keeps its clients apart, as many guest networks do.`;
+    case 'secret':
+      return `The invitation is old or mistyped: the host at ${address} runs another cluster, so ask for its current invitation.`;
+    case 'version':
+      return `The host at ${address} runs another version of Whitewater, so install the same version on all machines.`;
+  }
+}

@@ -1,0 +1,85 @@
+import { isIP } from 'node:net';
+import { type Command, InvalidArgumentError } from 'commander';
+import { cleanName, MAX_HOSTED_NODES, MAX_NAME_LENGTH } from '../../attach/hosted/roster.ts';
+import { DEFAULT_PORT } from '../../ops/supervisor/cluster-folder.ts';
+import { MAX_PORT, parseHostPort } from '../../server/config/addresses.ts';
+import { helpText } from '../help-text.ts';
+import { parseUpTo } from '../option-parsers.ts';
+import type { HostFlags, JoinFlags } from '../run-machine.ts';
+import type { AddCommand } from '../terminal.ts';
+
+const ports = 'The page is at --port. The nodes listen 100 above it, so a firewall must allow both.';
+
+const hostHelp = `
+It prints an invitation as a link, as a QR code and as a line for whitewater join. Phones and browsers need only the link. On any page you can kill, revive and partition the nodes.
+
+The cluster is for experiments. Anyone with the invitation can write to, join and break it, and its traffic is not encrypted.
+
+${ports} The next start continues the same cluster, with the same secret. To get a new one, choose Start over on your page.
+
+Output with --json, one line per event:
+  {"type":"hosting","invitation":"…","page":"…","nodes":[…],"folder":"…"}    page: the host's own
+  {"type":"joined","node":"n2","name":"…","role":"voter"}
+  {"error":"…"}
+
+Exit codes:
+  0  stopped by Ctrl-C
+  2  invalid option, address, folder or port`;
+
+const joinHelp = `
+Put the invitation in quotes. With - it is read from standard input, so that other users of this machine cannot see it.
+
+The node catches up and becomes a voter. The same command later brings back the same node, also from a new address and without the host. ${ports}
+
+Output with --json: {"type":"joined","node":"n2","name":"…","isNew":true,"url":"…","page":"…","folder":"…"}. On failure: {"error":"…"}.
+
+Exit codes:
+  0  stopped by Ctrl-C
+  1  the host has refused: an old invitation, another version, a full cluster, or it cannot reach this machine
+  2  invalid invitation, option, address, folder or port
+  5  the host does not answer`;
+
+/** `whitewater host` and `whitewater join`: a cluster between machines. */
+export const addMachineCommands: AddCommand = (program, terminal, exit, version) => {
+  const host = program
+    .command('host')
+    .description('Start a cluster for experiments that other machines and phones can join')
+    .option('--nodes <count>', 'number of nodes on this machine (default: 1)', parseUpTo(MAX_HOSTED_NODES))
+    .option('--no-open', 'do not open the browser');
+  addMachineOptions(host, hostHelp).action(async (flags: HostFlags) => {
+    const { runHost } = await import('../run-machine.ts');
+    exit(await runHost(flags, version, terminal));
+  });
+  const join = program.command('join <invitation>').description('Add a node on this machine to the cluster of a host');
+  addMachineOptions(join, joinHelp).action(async (invitation: string, flags: JoinFlags) => {
+    const { runJoin } = await import('../run-machine.ts');
+    exit(await runJoin(invitation, flags, version, terminal));
+  });
+};
+
+function addMachineOptions(command: Command, help: string): Command {
+  return command
+    .option('--name <text>', 'name of this machine on the stage (default: its host name)', parseName)
+    .option('--address <ip>', 'IP address of this machine (default: the one in the local network)', parseOwnAddress)
+    .option(
+      '--port <port>',
+      `port of the page (default: as before, or the first free one from ${DEFAULT_PORT})`,
+      parseUpTo(MAX_PORT),
+    )
+    .option('--data <folder>', 'data folder (default: whitewater/machines in ~/.local/state)')
+    .option('--json', 'print events as JSON')
+    .addHelpText('after', helpText(help));
+}
+
+function parseName(text: string): string {
+  const name = cleanName(text);
+  if (name !== '' && name === text.trim()) return name;
+  throw new InvalidArgumentError(`It must have 1 to ${MAX_NAME_LENGTH} printable characters.`);
+}
+
+function parseOwnAddress(text: string): string {
+  const bare = text.replace(/^\[(.*)\]$/, '$1');
+  const host = isIP(bare) === 0 ? undefined : parseHostPort(isIP(bare) === 6 ? `[${bare}]:1` : `${bare}:1`)?.host;
+  if (host !== undefined && host !== '0.0.0.0' && host !== '::') return host;
+  throw new InvalidArgumentError('It must be one IP address of this machine, such as 192.168.1.20.');
+}

@@ -1,0 +1,202 @@
+import { hostname } from 'node:os';
+import { join, resolve } from 'node:path';
+import { renderUnicodeCompact } from 'uqr';
+import { formatInvitation, parseInvitation, TRUST_WARNING } from '../attach/hosted/invitation.ts';
+import { cleanName, findGuest, type Roster } from '../attach/hosted/roster.ts';
+import { decodeText } from '../base/decode-text.ts';
+import { errorMessage } from '../base/errors.ts';
+import { GuestMachine } from '../ops/machine/guest.ts';
+import { Host } from '../ops/machine/host.ts';
+import { MachineStartError } from '../ops/machine/machine-folder.ts';
+import type { Machine } from '../ops/machine/machine.ts';
+import { MembersClient } from '../ops/machine/members-client.ts';
+import { chooseNetwork, listNetworks } from '../ops/machine/own-address.ts';
+import { parseHostPort } from '../server/config/addresses.ts';
+import { codeOf, describeFolderError } from '../server/system/system-errors.ts';
+import { LocalTokens, stateFolder } from './local-tokens.ts';
+import { openBrowser } from './open-browser.ts';
+import { onStopSignal } from './signals.ts';
+import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from './terminal.ts';
+
+interface MachineFlags extends OutputOptions {
+  readonly name?: string;
+  readonly address?: string;
+  readonly port?: number;
+  readonly data?: string;
+}
+
+export interface HostFlags extends MachineFlags {
+  readonly nodes?: number;
+  /** False with `--no-open`. */
+  readonly open: boolean;
+}
+
+export type JoinFlags = MachineFlags;
+
+const MAX_INVITATION_BYTES = 4_096;
+const TWO_VOTERS = 'The cluster has 2 voters and needs both. With a third, it survives the loss of one.';
+
+/** `whitewater host`. Resolves to the exit code. */
+export async function runHost(flags: HostFlags, release: string, terminal: Terminal): Promise<number> {
+  const chosen = flags.address === undefined ? chooseNetwork(listNetworks()) : { host: flags.address };
+  if ('error' in chosen) return reportError(terminal, flags, chosen.error, EXIT.invalid);
+  if (chosen.note !== undefined) terminal.note(`${chosen.note}\n`);
+  const session = new MachineRun(flags, terminal);
+  let members: MembersClient | undefined;
+  const host = new Host({
+    ...session.options,
+    name: flags.name ?? nameThisMachine(),
+    host: chosen.host,
+    nodes: flags.nodes,
+    release,
+    onRoster: (roster, before) => {
+      if (printArrivals(terminal, flags, roster, before)) void warnOfTwoVoters(members, terminal);
+    },
+    onStarted: async (machine, folder) => {
+      const page = printInvitation(terminal, flags, machine, folder);
+      if (members === undefined && flags.open && process.stdout.isTTY) openBrowser(page);
+      members = new MembersClient(machine, chosen.host);
+      await session.saveToken(machine);
+    },
+  });
+  return session.run(
+    () => host.start(),
+    () => host.stop(),
+  );
+}
+
+/** `whitewater join`. Resolves to the exit code. */
+export async function runJoin(text: string, flags: JoinFlags, release: string, terminal: Terminal): Promise<number> {
+  const invitation = parseInvitation(text === '-' ? await readInvitation(terminal) : text);
+  if ('error' in invitation) return reportError(terminal, flags, invitation.error, EXIT.invalid);
+  const session = new MachineRun(flags, terminal);
+  const guest = new GuestMachine({
+    ...session.options,
+    invitation,
+    isDefaultData: flags.data === undefined,
+    name: flags.name,
+    defaultName: nameThisMachine(),
+    host: flags.address,
+    release,
+  });
+  const start = async (): Promise<void> => {
+    terminal.progress(`Joining the cluster at ${invitation.address} …`);
+    const { machine, folder, isNew } = await guest.start();
+    const { id: node = '', name = '', address = '', nodes: [own] = [] } = machine.place ?? {};
+    const page = formatInvitation({ address, secret: machine.secret });
+    await session.saveToken(machine);
+    const lines = [
+      isNew ? `${name} has joined as ${node}, and votes.` : `${name} is back as ${node}.`,
+      `The page on this machine: ${page}`,
+      TRUST_WARNING,
+      `Data: ${folder}. Press Ctrl-C to stop. The same command brings ${node} back.`,
+    ];
+    const url = `http://${own?.address ?? address}`;
+    printResult(terminal, flags, { type: 'joined', node, name, isNew, url, page, folder }, `${lines.join('\n')}\n`);
+    await warnOfTwoVoters(new MembersClient(machine, parseHostPort(address)?.host ?? ''), terminal);
+  };
+  return session.run(start, () => guest.stop());
+}
+
+/** The parts that both commands share, from the start to Ctrl-C. */
+class MachineRun {
+  readonly options;
+  readonly #flags: MachineFlags;
+  readonly #terminal: Terminal;
+  readonly #tokens = new LocalTokens();
+
+  constructor(flags: MachineFlags, terminal: Terminal) {
+    this.#flags = flags;
+    this.#terminal = terminal;
+    this.options = {
+      data: flags.data === undefined ? join(stateFolder(), 'machines') : resolve(flags.data),
+      port: flags.port,
+      program: process.argv[1] ?? '',
+      onNote: (note: string): void => terminal.note(`${note}\n`),
+    };
+  }
+
+  async run(start: () => Promise<void>, stop: () => Promise<void>): Promise<number> {
+    const { stopped } = onStopSignal();
+    try {
+      await Promise.race([stopped, start()]);
+      await stopped;
+      return EXIT.ok;
+    } catch (error) {
+      if (error instanceof MachineStartError) {
+        const codes = { invalid: EXIT.invalid, refused: EXIT.no, unreachable: EXIT.unavailable };
+        return reportError(this.#terminal, this.#flags, error.message, codes[error.kind]);
+      }
+      if (codeOf(error) === undefined) throw error;
+      return reportError(this.#terminal, this.#flags, describeFolderError(this.options.data, error), EXIT.invalid);
+    } finally {
+      await stop();
+      await this.#tokens.clear();
+    }
+  }
+
+  /** Lets the other commands of this user find the cluster. */
+  async saveToken({ place, secret }: Machine): Promise<void> {
+    try {
+      await this.#tokens.saveHosted(`http://${place?.address ?? ''}`, secret);
+    } catch (error) {
+      this.#terminal.note(
+        `Other commands need --url INVITATION, because the secret could not be saved: ${errorMessage(error)}\n`,
+      );
+    }
+  }
+}
+
+/** Returns the address of the host's own page. */
+function printInvitation(
+  terminal: Terminal,
+  flags: HostFlags,
+  { place, secret, hostSecret }: Machine,
+  folder: string,
+): string {
+  const invited = { address: place?.address ?? '', secret };
+  const [invitation, page] = [formatInvitation(invited), formatInvitation(invited, hostSecret)];
+  const lines = [
+    'Join from a phone or a browser on this network:',
+    renderUnicodeCompact(invitation, { border: 2 }),
+    `  ${invitation}`,
+    '',
+    'Or from a terminal on another machine:',
+    `  whitewater join '${invitation}'`,
+    '',
+    TRUST_WARNING,
+    '',
+    `Your own page can also stop joins and start over. Do not share it:\n  ${page}`,
+    `Data: ${folder}. Press Ctrl-C to stop.`,
+  ];
+  const nodes = place?.nodes.map(({ id, address }) => ({ node: id, url: `http://${address}` }));
+  printResult(terminal, flags, { type: 'hosting', invitation, page, nodes, folder }, `${lines.join('\n')}\n`);
+  return page;
+}
+
+/** Returns true if a device has joined. */
+function printArrivals(terminal: Terminal, flags: OutputOptions, { list }: Roster, before: Roster): boolean {
+  const arrived = list.guests.filter(
+    ({ id, state }) => state === 'member' && findGuest(before.list, id)?.state !== 'member',
+  );
+  for (const { id: node, name, publicKey } of arrived) {
+    const role = publicKey === undefined ? 'learner' : 'voter';
+    printResult(terminal, flags, { type: 'joined', node, name, role }, `${name} has joined as ${node}, a ${role}.\n`);
+  }
+  return arrived.some(({ publicKey }) => publicKey !== undefined);
+}
+
+async function warnOfTwoVoters(client: MembersClient | undefined, terminal: Terminal): Promise<void> {
+  const roles = [...((await client?.read())?.roles.values() ?? [])];
+  if (roles.filter((role) => role === 'voter').length === 2 && !roles.includes('joining'))
+    terminal.note(`${TWO_VOTERS}\n`);
+}
+
+async function readInvitation(terminal: Terminal): Promise<string> {
+  if (process.stdin.isTTY) terminal.note('Paste the invitation, then press Enter and Ctrl-D.\n');
+  return decodeText(await terminal.readInput(MAX_INVITATION_BYTES)).text;
+}
+
+function nameThisMachine(): string {
+  return cleanName(hostname().split('.')[0] ?? '') || 'machine';
+}

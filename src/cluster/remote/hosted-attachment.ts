@@ -1,0 +1,110 @@
+import { cleanName, listMachines } from '../../attach/hosted/roster.ts';
+import type { MachineState } from '../../attach/hosted/machine-protocol.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { paceOf } from '../../host/hosted-config.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { HostedLink, Seat } from './hosted-link.ts';
+import type { RemoteMember } from './remote-member.ts';
+import { NameTakenError } from './name-claim.ts';
+import type { RemoteNodes } from './remote-nodes.ts';
+
+/** The nodes notice within 4 s that an earlier page of a tab is gone. */
+const RETURN_ATTEMPTS = 12;
+const RETURN_INTERVAL_MS = 500;
+
+/** Keeps the seats of this browser in one cluster, also while its tabs are closed. */
+export interface SeatMemory {
+  read(cluster: string): readonly Seat[];
+  write(cluster: string, seats: readonly Seat[]): void;
+}
+
+interface HostedAttachmentOptions {
+  readonly link: HostedLink;
+  readonly nodes: RemoteNodes;
+  /** Undefined if this page cannot run a node. */
+  readonly member: RemoteMember | undefined;
+  readonly seats: SeatMemory | undefined;
+  readonly onProblem: (message: string) => void;
+}
+
+/** Makes a page follow the roster of a hosted cluster, and gives its tab a seat there. */
+export class HostedAttachment {
+  readonly #options: HostedAttachmentOptions;
+  readonly #cluster: string;
+  #isSlowMotion = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isClosed = false;
+
+  constructor(options: HostedAttachmentOptions) {
+    const { link } = options;
+    this.#options = options;
+    this.#cluster = link.introduction.cluster;
+    link.onState = (state) => this.#follow(state);
+    for (const state of link.states) this.#follow(state);
+  }
+
+  /** Makes the node of this tab a learner. It starts one unless it has one that was removed. */
+  async join(member: RemoteMember, name: string): Promise<NodeId> {
+    const { link } = this.#options;
+    clearTimeout(this.#timer);
+    const own = this.#seats.find(({ node }) => node === member.node);
+    const seat = own ?? (await link.admitTab(cleanName(name) || 'Browser'));
+    if (own === undefined) await member.takeSeat(seat, false);
+    try {
+      await link.enrolTab(seat);
+    } catch (error) {
+      await member.forget();
+      this.forget(seat.node);
+      throw error;
+    }
+    if (own === undefined) this.#options.seats?.write(this.#cluster, [...this.#seats, seat]);
+    return seat.node;
+  }
+
+  forget(node: NodeId): void {
+    this.#options.seats?.write(
+      this.#cluster,
+      this.#seats.filter((seat) => seat.node !== node),
+    );
+  }
+
+  /** Runs a node of this browser that no other tab runs. Resolves after the first attempt; the others follow by themselves. */
+  async returnToSeat(attemptsLeft = RETURN_ATTEMPTS): Promise<void> {
+    const { member, onProblem } = this.#options;
+    for (const seat of this.#seats) {
+      if (member === undefined || member.isStarted || this.#isClosed) return;
+      try {
+        await member.takeSeat(seat, true);
+        return;
+      } catch (error) {
+        if (error instanceof NameTakenError) continue;
+        return onProblem(errorMessage(error));
+      }
+    }
+    if (attemptsLeft === 0 || this.#seats.length === 0) return;
+    this.#timer = setTimeout(() => void this.returnToSeat(attemptsLeft - 1), RETURN_INTERVAL_MS);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#options.link.close();
+  }
+
+  get #seats(): readonly Seat[] {
+    return this.#options.seats?.read(this.#cluster) ?? [];
+  }
+
+  #follow({ processes }: MachineState): void {
+    const { link, nodes, member } = this.#options;
+    nodes.setPlaces(listMachines(link.roster).flatMap((place) => place.nodes));
+    nodes.updateProcesses(processes);
+    const { isOn } = link.roster.slowMotion;
+    if (isOn === this.#isSlowMotion) return;
+    this.#isSlowMotion = isOn;
+    const { timing, latency } = paceOf(isOn);
+    nodes.recordAction({ type: 'set-timing', nodes: undefined, ...timing });
+    nodes.recordAction({ type: 'set-links', links: undefined, quality: { latency } });
+    member?.setSlowMotion(isOn);
+  }
+}

@@ -1,0 +1,188 @@
+import * as v from 'valibot';
+import { formatInvitation, type Invitation, JOINS_ONLY } from '../../attach/hosted/invitation.ts';
+import { describeLoss, type MachineConnection, MachineError } from '../../attach/hosted/machine-connection.ts';
+import { MachineMesh } from '../../attach/hosted/machine-mesh.ts';
+import {
+  admittedTabSchema,
+  type MachineRequest,
+  type MachineState,
+  startedOverSchema,
+} from '../../attach/hosted/machine-protocol.ts';
+import { findMachineOf, HOST_ID, listMachines, mergeRosters, type Roster } from '../../attach/hosted/roster.ts';
+import type { OpenSocket } from '../../attach/page-socket.ts';
+import { hostedSettings } from '../../host/hosted-config.ts';
+import { defaultRun } from '../../host/real-node-config.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { Action, processVerbs } from '../../timeline/run/action.ts';
+import { ClusterError, type Device, type HostedStatus } from '../cluster-control.ts';
+import type { ClusterIntroduction } from './remote-nodes.ts';
+
+export interface HostedAccess extends Invitation {
+  readonly hostSecret?: string | undefined;
+}
+
+/** The node of a tab, and the key with which it returns. */
+export type Seat = v.InferOutput<typeof admittedTabSchema>;
+
+const NO_HOST = 'The host is unreachable, and only the host can do that.';
+
+/** A page's connections to the parent processes of a hosted cluster. They know the devices, and start and stop the nodes. */
+export class HostedLink {
+  /** Called after each change of the roster, and with the processes of each machine. */
+  onState: (state: MachineState) => void = () => undefined;
+  readonly #access: HostedAccess;
+  readonly #mesh: MachineMesh;
+  #known: { readonly cluster: string; readonly roster: Roster } | undefined;
+  #status: HostedStatus | undefined;
+  #hasEnded = false;
+
+  private constructor(access: HostedAccess, openSocket: OpenSocket) {
+    this.#access = access;
+    this.#mesh = new MachineMesh({
+      secret: access.secret,
+      hostSecret: access.hostSecret,
+      isPage: true,
+      openSocket,
+      onState: (state) => this.#takeState(state),
+      onLost: (loss, address) => {
+        this.#hasEnded ||= loss === 'secret' && address === this.#hostAddress;
+        this.#status = undefined;
+      },
+    });
+    this.#mesh.setAddresses([access.address]);
+  }
+
+  /** Rejects with a {@link ClusterError} if the machine at that address does not accept the secret. */
+  static async connect(access: HostedAccess, openSocket: OpenSocket): Promise<HostedLink> {
+    const link = new HostedLink(access, openSocket);
+    const first = (await link.#mesh.connections[0]?.first) ?? 'unreachable';
+    if (typeof first !== 'string') return link;
+    link.close();
+    throw new ClusterError(describeLoss(first, access.address));
+  }
+
+  get roster(): Roster {
+    return this.#connected.roster;
+  }
+
+  /** The page knows the cluster even while all its nodes are down. */
+  get introduction(): ClusterIntroduction {
+    const config = { ...defaultRun, ...hostedSettings, nodes: 1 };
+    return { cluster: this.#connected.cluster, config, unsupported: { starts: JOINS_ONLY } };
+  }
+
+  /** The latest states of the reachable machines. */
+  get states(): readonly MachineState[] {
+    return this.#mesh.connections.flatMap(({ state }) => state ?? []);
+  }
+
+  /** The same object until something changes. */
+  get status(): HostedStatus {
+    this.#status ??= this.#describe();
+    return this.#status;
+  }
+
+  /** Returns false if no machine runs the node. Rejects with a {@link ClusterError}. */
+  async control({
+    type: verb,
+    node,
+  }: Extract<Action, { readonly type: (typeof processVerbs)[number] }>): Promise<boolean> {
+    const owner = findMachineOf(this.roster, node);
+    if (owner === undefined) return false;
+    const unreachable = `${owner.name} is unreachable, so ${node} cannot be changed from here. Check its network, and that whitewater still runs there.`;
+    await ask(this.#mesh.find(owner.id), { type: 'control', verb, node }, unreachable);
+    return true;
+  }
+
+  async admitTab(name: string): Promise<Seat> {
+    return v.parse(admittedTabSchema, await this.#askHost({ type: 'admit-tab', name }));
+  }
+
+  async enrolTab(seat: Seat): Promise<void> {
+    await this.#askHost({ type: 'enrol-tab', ...seat });
+  }
+
+  /** All machines are told, because they may not reach each other. */
+  async setSlowMotion(isOn: boolean): Promise<void> {
+    const roster = { ...this.roster, slowMotion: { isOn, version: this.roster.slowMotion.version + 1 } };
+    const asked = this.#mesh.connections.map((connection) => ask(connection, { type: 'sync', roster }, ''));
+    await Promise.any(asked).catch(() => {
+      throw new ClusterError('This page reaches no machine of the cluster.');
+    });
+  }
+
+  async setClosed(isClosed: boolean): Promise<void> {
+    await this.#askHost({ type: 'close-joins', isClosed });
+  }
+
+  /** Resolves to the access to the new cluster. */
+  async startOver(): Promise<HostedAccess> {
+    return { address: this.#hostAddress, ...v.parse(startedOverSchema, await this.#askHost({ type: 'start-over' })) };
+  }
+
+  close(): void {
+    this.#mesh.close();
+  }
+
+  get #connected(): { readonly cluster: string; readonly roster: Roster } {
+    if (this.#known === undefined) throw new ClusterError('No machine has introduced its cluster yet.');
+    return this.#known;
+  }
+
+  get #hostAddress(): string {
+    return this.#known?.roster.places.find(({ id }) => id === HOST_ID)?.address ?? this.#access.address;
+  }
+
+  #askHost(request: MachineRequest): Promise<unknown> {
+    return ask(this.#mesh.find(HOST_ID), request, NO_HOST);
+  }
+
+  #takeState(state: MachineState): void {
+    const isFirst = this.#known === undefined;
+    const roster = mergeRosters(this.#known?.roster ?? state.roster, state.roster);
+    this.#known = { cluster: state.cluster, roster };
+    this.#status = undefined;
+    // The page may know its first machine by another name, such as localhost.
+    const first = this.#mesh.connections.find(({ address }) => address === this.#access.address);
+    const alias = isFirst ? state.machine : first?.state?.machine;
+    this.#mesh.setAddresses(
+      listMachines(roster).map(({ id, address }) => (id === alias ? this.#access.address : address)),
+    );
+    this.onState(state);
+  }
+
+  #describe(): HostedStatus {
+    const { roster } = this;
+    const devices: Record<NodeId, Device> = {};
+    for (const { id, name, publicKey } of roster.list.guests)
+      if (publicKey === undefined) devices[id] = { name, kind: 'tab' };
+    for (const { id, name, nodes } of listMachines(roster)) {
+      for (const node of nodes)
+        devices[node.id] = { name, kind: 'machine', isReachable: this.#mesh.find(id) !== undefined };
+    }
+    const host = this.#mesh.find(HOST_ID);
+    return {
+      devices,
+      invitation: formatInvitation({ address: this.#hostAddress, secret: this.#access.secret }),
+      isHost: host?.isHost === true,
+      isHostReachable: host !== undefined,
+      hasEnded: this.#hasEnded && host === undefined,
+      isClosed: roster.list.isClosed,
+      isSlowMotion: roster.slowMotion.isOn,
+      pages: Math.max(1, ...this.states.map(({ pages }) => pages)),
+    };
+  }
+}
+
+async function ask(
+  connection: MachineConnection | undefined,
+  request: MachineRequest,
+  unreachable: string,
+): Promise<unknown> {
+  if (connection === undefined) throw new ClusterError(unreachable);
+  try {
+    return await connection.request(request);
+  } catch (error) {
+    throw error instanceof MachineError ? new ClusterError(error.message) : error;
+  }
+}

@@ -1,0 +1,205 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  findGuest,
+  type Guest,
+  type GuestList,
+  MAX_GUESTS,
+  MAX_HOSTED_NODES,
+  type Place,
+} from '../../attach/hosted/roster.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { matchesToken } from '../../server/config/token.ts';
+import { mayDial } from '../../server/net/address-scope.ts';
+import { HttpClient } from '../../server/net/http-client.ts';
+import { deriveTabKey } from '../../server/node/tab-key.ts';
+import { numberOf } from '../../timeline/run/world.ts';
+import type { Machine } from './machine.ts';
+import { MembersClient } from './members-client.ts';
+import { isSigned, nextVersion, signPart } from './signatures.ts';
+
+const POLL_MS = 50;
+const SWEEP_MS = 500;
+/** A join fails after so long without a leader that accepts it. Time in the queue behind other joins does not count. */
+const MAX_REFUSED_MS = 6_000;
+const MAX_JOIN_MS = 60_000;
+const REACH_TIMEOUT_MS = 3_000;
+
+const CLOSED = 'The host has stopped further joins.';
+
+/** The host's part: it gives each new device an id, makes its node a member, and removes what a failed join has left. */
+export class Admission {
+  readonly #machine: Machine;
+  readonly #members: MembersClient;
+  readonly #ownHost: string;
+  readonly #release: string;
+  /** The guests whose joins go on, each until its signal aborts. */
+  readonly #joins = new Map<NodeId, AbortSignal>();
+  readonly #stopped = new AbortController();
+
+  /** `release` names the version of this program. */
+  constructor(machine: Machine, ownHost: string, release: string) {
+    this.#machine = machine;
+    this.#members = new MembersClient(machine, ownHost);
+    this.#ownHost = ownHost;
+    this.#release = release;
+    void this.#keepSweeping();
+  }
+
+  get #list(): GuestList {
+    return this.#machine.roster.list;
+  }
+
+  async admitMachine(name: string, publicKey: string, release: string, signal: AbortSignal): Promise<unknown> {
+    if (release !== this.#release) {
+      throw new Error(
+        `The host runs Whitewater ${this.#release}, and this machine another version, so install the same one on both.`,
+      );
+    }
+    const node = await this.#admit({ name, publicKey }, signal);
+    return { node, peerSecret: this.#machine.saved.peerSecret, roster: this.#machine.roster };
+  }
+
+  async admitTab(name: string, signal: AbortSignal): Promise<unknown> {
+    const node = await this.#admit({ name }, signal);
+    return { node, key: deriveTabKey(this.#machine.saved.peerSecret, node) };
+  }
+
+  /** Also serves a machine that returns. It stays as it is while it is a member. */
+  async enrol(place: Place, signal: AbortSignal): Promise<void> {
+    const { id, nodes } = place;
+    const guest = findGuest(this.#list, id);
+    const [node] = nodes;
+    if (guest === undefined || !isSigned(place, guest.publicKey) || node?.id !== id || nodes.length > 1) {
+      throw new Error(`The host does not know this machine as ${id}. Use another --data to join as a new node.`);
+    }
+    this.#machine.merge({ ...this.#machine.roster, places: [place] });
+    if (guest.state === 'member' && (await this.#members.read())?.roles.has(id) !== false) return;
+    if (guest.state !== 'joining') await this.#requireRoom();
+    await this.#join(id, 'voter', signal, () => this.#requireReachable(node.address));
+  }
+
+  async enrolTab(node: NodeId, key: string, signal: AbortSignal): Promise<void> {
+    const guest = findGuest(this.#list, node);
+    const isTab = guest !== undefined && guest.publicKey === undefined;
+    if (!isTab || !matchesToken(key, deriveTabKey(this.#machine.saved.peerSecret, node)))
+      throw new Error(`The host does not know this tab as ${node}.`);
+    if (guest.state !== 'joining') await this.#requireRoom();
+    await this.#join(node, 'learner', signal, () => Promise.resolve());
+  }
+
+  async setClosed(isClosed: boolean): Promise<void> {
+    await this.#changeList({ isClosed });
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+  }
+
+  async #admit(device: Pick<Guest, 'name' | 'publicKey'>, signal: AbortSignal): Promise<NodeId> {
+    await this.#requireRoom();
+    const { guests } = this.#list;
+    if (guests.length >= MAX_GUESTS)
+      throw new Error(`${MAX_GUESTS} devices have joined this cluster, so the host has to start over.`);
+    const id = `n${1 + Math.max(...[...this.#machine.saved.nodes, ...guests.map((guest) => guest.id)].map(numberOf))}`;
+    this.#joins.set(id, AbortSignal.any([signal, AbortSignal.timeout(MAX_JOIN_MS)]));
+    // Saved before the answer, so that no id is given twice.
+    await this.#changeList({ guests: [...guests, { id, ...device, state: 'joining' }] });
+    return id;
+  }
+
+  /** No `await` may follow its last check before the guest is on the list, or two joins could take one place. */
+  async #requireRoom(): Promise<void> {
+    const before = this.#list.guests.filter(({ state }) => state === 'joining');
+    const members = await this.#members.read();
+    const { guests, isClosed } = this.#list;
+    if (isClosed) throw new Error(CLOSED);
+    const joining = [...before, ...guests.filter(({ state }) => state === 'joining')].map(({ id }) => id);
+    if (new Set([...(members?.roles.keys() ?? []), ...joining]).size >= MAX_HOSTED_NODES) {
+      throw new Error(`The cluster is full: it has ${MAX_HOSTED_NODES} nodes, so one has to be removed first.`);
+    }
+  }
+
+  async #requireReachable(address: string): Promise<void> {
+    const client = new HttpClient({ urls: [`http://${address}`], timeoutMs: REACH_TIMEOUT_MS, keepAlive: false });
+    const response = mayDial(this.#ownHost, address)
+      ? await client.send({ method: 'GET', path: '/health' }).catch(() => undefined)
+      : undefined;
+    client.close();
+    if (response?.status === 200) return;
+    throw new Error(
+      `The host cannot reach this machine at ${address}: a firewall blocks that port, or the address is in another network.`,
+    );
+  }
+
+  async #join(id: NodeId, role: 'voter' | 'learner', signal: AbortSignal, check: () => Promise<void>): Promise<void> {
+    const ended = new AbortController();
+    const going = AbortSignal.any([signal, ended.signal, this.#stopped.signal, AbortSignal.timeout(MAX_JOIN_MS)]);
+    this.#joins.set(id, going);
+    try {
+      await this.#setState(id, 'joining');
+      await check();
+      await this.#addMember(id, role, going);
+      await this.#setState(id, 'member');
+    } finally {
+      ended.abort();
+    }
+  }
+
+  async #addMember(id: NodeId, role: 'voter' | 'learner', signal: AbortSignal): Promise<void> {
+    let progressMs = performance.now();
+    while (!signal.aborted) {
+      const members = await this.#members.read();
+      const present = members?.roles.get(id);
+      if (present === role || present === 'voter') return;
+      const refusal = present === undefined ? await this.#members.add(id, role) : undefined;
+      if (members?.hasLeader === true && refusal?.isBusy !== false) progressMs = performance.now();
+      if (performance.now() - progressMs > MAX_REFUSED_MS) {
+        const noLeader =
+          'The cluster has no leader that could add a node, so a majority of its voters must return first.';
+        throw new Error(members?.hasLeader === true && refusal !== undefined ? refusal.detail : noLeader);
+      }
+      await delay(POLL_MS);
+    }
+    throw new Error(`${id} has not caught up with the cluster within ${MAX_JOIN_MS / 1_000} s.`);
+  }
+
+  async #keepSweeping(): Promise<void> {
+    const { signal } = this.#stopped;
+    while (!signal.aborted) {
+      for (const { id, state } of this.#list.guests) {
+        // A folder that cannot be written is reported elsewhere.
+        if (state === 'joining' && !this.#isJoining(id)) await this.#settle(id).catch(() => undefined);
+      }
+      await delay(SWEEP_MS, undefined, { signal }).catch(() => undefined);
+    }
+  }
+
+  #isJoining(id: NodeId): boolean {
+    return this.#joins.get(id)?.aborted === false;
+  }
+
+  /** A node that has got its vote stays, because the cluster may need it for a majority. Only a leader knows that a node is no member. */
+  async #settle(id: NodeId): Promise<void> {
+    const members = await this.#members.read();
+    if (members?.hasLeader !== true || this.#isJoining(id)) return;
+    const role = members.roles.get(id);
+    if (role === undefined || role === 'voter') await this.#setState(id, role === undefined ? 'left' : 'member');
+    else await this.#members.remove(id);
+  }
+
+  async #setState(id: NodeId, state: Guest['state']): Promise<void> {
+    if (findGuest(this.#list, id)?.state === state) return;
+    await this.#changeList({
+      guests: this.#list.guests.map((guest) => (guest.id === id ? { ...guest, state } : guest)),
+    });
+  }
+
+  #changeList(change: Partial<GuestList>): Promise<void> {
+    const { roster, key } = this.#machine.saved;
+    this.#machine.merge({
+      ...roster,
+      list: signPart({ ...roster.list, ...change, version: nextVersion(roster.list) }, key),
+    });
+    return this.#machine.save();
+  }
+}

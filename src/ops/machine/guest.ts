@@ -1,0 +1,179 @@
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+import * as v from 'valibot';
+import type { Invitation } from '../../attach/hosted/invitation.ts';
+import { describeLoss, MachineConnection, MachineError } from '../../attach/hosted/machine-connection.ts';
+import { admittedMachineSchema, type MachineRequest } from '../../attach/hosted/machine-protocol.ts';
+import { findGuest, HOST_ID, listMachines } from '../../attach/hosted/roster.ts';
+import { parseHostPort } from '../../server/config/addresses.ts';
+import { mayDial, scopeOf } from '../../server/net/address-scope.ts';
+import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
+import { MachineFolder, MachineStartError, nameCluster, type SavedMachine } from './machine-folder.ts';
+import { MachineServer } from './machine-server.ts';
+import { Machine, type MachineOptions, openMachineSocket } from './machine.ts';
+import { chooseNetwork, describePublic, findSourceAddress, listNetworks } from './own-address.ts';
+import { createMachineKey } from './signatures.ts';
+
+/** So many nodes of one cluster can join from one machine without `--data`. */
+const MAX_DEFAULT_FOLDERS = 25;
+
+export interface GuestOptions extends Pick<MachineOptions, 'program' | 'onNote' | 'onRoster'> {
+  readonly invitation: Invitation;
+  readonly data: string;
+  /** If true, a second command with the same invitation gets the next folder, and so another node. */
+  readonly isDefaultData: boolean;
+  /** Undefined: as before, or `defaultName`. */
+  readonly name: string | undefined;
+  readonly defaultName: string;
+  readonly host: string | undefined;
+  readonly port: number | undefined;
+  readonly release: string;
+}
+
+export interface Joined {
+  readonly machine: Machine;
+  readonly folder: string;
+  /** False if the node was a member before. */
+  readonly isNew: boolean;
+}
+
+/** The machine of `whitewater join`. */
+export class GuestMachine {
+  readonly #options: GuestOptions;
+  #folder: MachineFolder | undefined;
+  #server: MachineServer | undefined;
+  #hostConnection: MachineConnection | undefined;
+  #machine: Machine | undefined;
+  #isStopped = false;
+
+  constructor(options: GuestOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when a new node votes, or when an earlier one runs again. Rejects with a {@link MachineStartError}. */
+  async start(): Promise<Joined> {
+    const { invitation, port, defaultName } = this.#options;
+    const folder = await this.#lockFolder();
+    this.#folder = folder;
+    const found = await folder.read();
+    const place = found?.roster.places.find(({ id }) => id === found.id);
+    const isNew = found === undefined || findGuest(found.roster.list, found.id)?.state !== 'member';
+    const host = await this.#chooseHost();
+    const server = await MachineServer.listen(
+      { host, port: port ?? parseHostPort(place?.address ?? '')?.port ?? DEFAULT_PORT },
+      port === undefined,
+    );
+    this.#server = server;
+    const connection = new MachineConnection({
+      ...invitation,
+      isPage: false,
+      openSocket: openMachineSocket,
+      onState: () => undefined,
+    });
+    this.#hostConnection = connection;
+    // A member does not wait for the host, which may be gone for good.
+    if (isNew) await this.#requireHost(connection);
+    const name = this.#options.name ?? place?.name ?? defaultName;
+    const saved = found ?? (await this.#askForId(connection, name));
+    if (this.#isStopped) throw new MachineStartError('invalid', 'The join was interrupted.');
+    const machine = new Machine({ ...this.#options, folder, saved, server, name, seed: invitation.address });
+    this.#machine = machine;
+    await machine.start();
+    if (isNew) await this.#enrol(connection, machine);
+    else await this.#return(connection, machine);
+    connection.close();
+    return { machine, folder: folder.path, isNew };
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#hostConnection?.close();
+    this.#server?.close();
+    await this.#machine?.stop();
+    await this.#folder?.close();
+  }
+
+  async #lockFolder(): Promise<MachineFolder> {
+    const { data, invitation, isDefaultData } = this.#options;
+    for (let count = 1; ; count += 1) {
+      const folder = await MachineFolder.lock(
+        join(data, `${nameCluster(invitation.secret)}-guest${count === 1 ? '' : `-${count}`}`),
+      );
+      if (typeof folder !== 'string') return folder;
+      if (!isDefaultData || count === MAX_DEFAULT_FOLDERS) throw new MachineStartError('invalid', folder);
+    }
+  }
+
+  /** By default the address from which this machine reaches the host. */
+  async #chooseHost(): Promise<string> {
+    const { invitation, host: given } = this.#options;
+    const target = parseHostPort(invitation.address)?.host ?? '';
+    if (isIP(target) === 0)
+      throw new MachineStartError('invalid', `The invitation must have the host’s IP address, not the name ${target}.`);
+    const source = given ?? (await findSourceAddress(target));
+    const chosen = source === undefined ? chooseNetwork(listNetworks()) : { host: source };
+    if ('error' in chosen) throw new MachineStartError('unreachable', chosen.error);
+    const { host } = chosen;
+    if (given === undefined && scopeOf(host) === 'public') throw new MachineStartError('invalid', describePublic(host));
+    if (mayDial(host, invitation.address)) return host;
+    throw new MachineStartError(
+      'invalid',
+      `The host at ${target} is not in a local network of ${host}, so this machine does not connect to it.`,
+    );
+  }
+
+  async #requireHost(connection: MachineConnection): Promise<void> {
+    const first = await connection.first;
+    if (typeof first === 'string')
+      throw new MachineStartError(first === 'unreachable' ? first : 'refused', describeLoss(first, connection.address));
+    if (first.machine === HOST_ID) return;
+    const host = listMachines(first.roster).find(({ id }) => id === HOST_ID);
+    throw new MachineStartError(
+      'refused',
+      `Only the host admits nodes, so use its address ${host?.address ?? ''} in the invitation.`,
+    );
+  }
+
+  async #askForId(connection: MachineConnection, name: string): Promise<SavedMachine> {
+    const { invitation, release } = this.#options;
+    const key = createMachineKey();
+    const answer = v.safeParse(
+      admittedMachineSchema,
+      await ask(connection, { type: 'admit-machine', name, publicKey: key.publicKey, release }),
+    );
+    if (!answer.success) throw new MachineStartError('refused', describeLoss('version', connection.address));
+    const { node, peerSecret, roster } = answer.output;
+    return { version: 1, id: node, nodes: [node], secret: invitation.secret, peerSecret, key, roster };
+  }
+
+  async #enrol(connection: MachineConnection, machine: Machine): Promise<void> {
+    const { place } = machine;
+    if (place !== undefined) await ask(connection, { type: 'enrol', place });
+    if (connection.state !== undefined) machine.merge(connection.state.roster);
+  }
+
+  /** The host takes the node back if it was removed meanwhile. */
+  async #return(connection: MachineConnection, machine: Machine): Promise<void> {
+    const answers = machine.mesh.connections.map(({ first }) => first);
+    const isAnswer = (first: Awaited<MachineConnection['first']>): boolean => typeof first !== 'string';
+    const first = await connection.first;
+    if (typeof first !== 'string') return first.machine === HOST_ID ? this.#enrol(connection, machine) : undefined;
+    const { address } = connection;
+    // The host has started over, but the other machines may have gone on without it.
+    if (first !== 'unreachable' && !(await Promise.all(answers)).some(isAnswer))
+      throw new MachineStartError('refused', describeLoss(first, address));
+    this.#options.onNote(
+      `The host at ${address} does not answer, so this node looks for the members that it remembers.`,
+    );
+  }
+}
+
+async function ask(connection: MachineConnection, request: MachineRequest): Promise<unknown> {
+  try {
+    return await connection.request(request);
+  } catch (error) {
+    if (error instanceof MachineError)
+      throw new MachineStartError(error.isRefusal ? 'refused' : 'unreachable', error.message);
+    throw error;
+  }
+}

@@ -1,0 +1,261 @@
+import { WebSocket } from 'ws';
+import { MachineMesh } from '../../attach/hosted/machine-mesh.ts';
+import {
+  type MachineRequest,
+  type MachineState,
+  MAX_MACHINE_FRAME_BYTES,
+} from '../../attach/hosted/machine-protocol.ts';
+import {
+  findGuest,
+  findMachineOf,
+  listMachines,
+  mergeRosters,
+  type Place,
+  type Roster,
+} from '../../attach/hosted/roster.ts';
+import type { PageSocket } from '../../attach/page-socket.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { byteCount } from '../../base/text.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { formatHostPort, type HostPort, parseHostPort } from '../../server/config/addresses.ts';
+import { mayDial } from '../../server/net/address-scope.ts';
+import type { SupervisionVerb } from '../../server/node/supervised-process.ts';
+import { describeSilentTab } from '../../server/node/tab-directory.ts';
+import { NODE_RUNTIME_OPTIONS, Supervisor } from '../supervisor/supervisor.ts';
+import { joinsOnly, type MachineFolder, MachineStartError, nameCluster, type SavedMachine } from './machine-folder.ts';
+import type { HostedMachine, MachineServer } from './machine-server.ts';
+import type { Caller } from './machine-session.ts';
+import { choosePort, NODE_PORT_OFFSET } from './node-ports.ts';
+import { isSigned, nextVersion, signPart } from './signatures.ts';
+
+/** The leader keeps the store within a sixteenth of this. A parent does not rely on that, because another machine may lead. */
+const MAX_NODE_BYTES = 256 * 1_048_576;
+const DISK_CHECK_MS = 2_000;
+
+/** The requests that only the host answers. */
+export type HostRequest = Exclude<MachineRequest, { readonly type: 'control' | 'sync' }>;
+
+export interface MachineOptions {
+  readonly folder: MachineFolder;
+  readonly saved: SavedMachine;
+  readonly server: MachineServer;
+  readonly name: string;
+  /** The file of the command `whitewater`. */
+  readonly program: string;
+  /** A sentence for the person at this machine. */
+  readonly onNote: (text: string) => void;
+  readonly onRoster?: (roster: Roster, before: Roster) => void;
+  readonly handleAsHost?: (request: HostRequest, caller: Caller) => Promise<unknown>;
+  /** The address of the host in the invitation. The roster may have an older one. */
+  readonly seed?: string;
+}
+
+export function openMachineSocket(url: string): PageSocket {
+  const socket = new WebSocket(url, { maxPayload: MAX_MACHINE_FRAME_BYTES, perMessageDeflate: false });
+  // Without the closing handshake, which would keep the process alive for 30 s if a cable was pulled.
+  return Object.assign(socket, { close: () => socket.terminate() });
+}
+
+/** The parent process on one machine of a hosted cluster. It starts and signals its own nodes, and keeps the roster. */
+export class Machine implements HostedMachine {
+  readonly mesh: MachineMesh;
+  readonly #options: MachineOptions;
+  readonly #supervisor: Supervisor;
+  #saved: SavedMachine;
+  #diskTimer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(options: MachineOptions) {
+    const { folder, saved, server, program, onNote } = options;
+    this.#options = options;
+    this.#saved = saved;
+    const serveArgs = [
+      ...NODE_RUNTIME_OPTIONS,
+      program,
+      'serve',
+      `--config=${folder.configPath}`,
+      '--supervised',
+      '--hosted',
+    ];
+    this.#supervisor = new Supervisor({
+      argsOf: (node) => [...serveArgs, `--id=${node}`, ...(joinsOnly(this.#saved) ? ['--join'] : [])],
+      unset: ['WHITEWATER_TOKEN', 'WHITEWATER_PEER_SECRET'],
+      control: (verb, node) => this.#route(verb, node),
+      hosting: () => ({
+        addresses: listMachines(this.roster).flatMap(({ nodes }) => nodes),
+        isSlowMotion: this.roster.slowMotion.isOn,
+      }),
+      onOutput: (_node, text) => onNote(text.trimEnd()),
+      onEnded: (node, how) => onNote(`${node} ended (${how}). Revive it on the page.`),
+    });
+    this.#supervisor.subscribe(() => server.sendState());
+    this.mesh = new MachineMesh({
+      secret: saved.secret,
+      isPage: false,
+      openSocket: openMachineSocket,
+      onState: ({ machine, roster }, isFirst) => {
+        this.merge(roster);
+        // The other machine may have only an old address of this one.
+        if (isFirst)
+          this.mesh
+            .find(machine)
+            ?.request({ type: 'sync', roster: this.roster })
+            .catch(() => undefined);
+      },
+    });
+  }
+
+  get saved(): SavedMachine {
+    return this.#saved;
+  }
+
+  get roster(): Roster {
+    return this.#saved.roster;
+  }
+
+  get secret(): string {
+    return this.#saved.secret;
+  }
+
+  get hostSecret(): string | undefined {
+    return this.#saved.hostSecret;
+  }
+
+  get place(): Place | undefined {
+    return this.roster.places.find(({ id }) => id === this.#saved.id);
+  }
+
+  /** Resolves when its nodes listen. */
+  async start(): Promise<void> {
+    const { nodes } = this.#saved;
+    await this.#placeNodes(nodes);
+    this.#options.server.serve(this);
+    this.#diskTimer = setInterval(() => void this.#limitDisks(), DISK_CHECK_MS);
+    try {
+      await Promise.all(nodes.map((node) => this.#supervisor.launch(node)));
+    } catch (error) {
+      throw new MachineStartError('invalid', errorMessage(error));
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    clearInterval(this.#diskTimer);
+    this.mesh.close();
+    await this.#supervisor.stop();
+  }
+
+  state(): Omit<MachineState, 'pages'> {
+    const processes = this.#supervisor.states().map(({ node, status }) => ({ node, status }));
+    return { cluster: nameCluster(this.secret), machine: this.#saved.id, roster: this.roster, processes };
+  }
+
+  findNode(): HostPort | undefined {
+    const running = this.#supervisor.states().find(({ status }) => status === 'up');
+    return parseHostPort(this.place?.nodes.find(({ id }) => id === running?.node)?.address ?? '');
+  }
+
+  async handle(request: MachineRequest, caller: Caller): Promise<unknown> {
+    if (request.type === 'control') return this.#control(request.verb, request.node);
+    if (request.type === 'sync') return this.merge(request.roster);
+    const { handleAsHost } = this.#options;
+    if (handleAsHost === undefined) throw new Error('This machine is not the host. Use the invitation of the host.');
+    return handleAsHost(request, caller);
+  }
+
+  /** Takes the parts of a roster that are newer and signed, and passes them on. */
+  merge(other: Roster): void {
+    const { folder, server, onNote, onRoster } = this.#options;
+    const before = this.roster;
+    const roster = mergeRosters(before, other, isSigned);
+    if (roster === before || this.#isStopped) return;
+    this.#saved = { ...this.#saved, roster };
+    folder
+      .write(this.#saved)
+      .catch((error: unknown) => onNote(`The members could not be saved: ${errorMessage(error)}`));
+    this.#connect();
+    this.#supervisor.sendStates();
+    server.sendState();
+    onRoster?.(roster, before);
+  }
+
+  /** Resolves when the roster is on the disk. */
+  save(): Promise<void> {
+    return this.#options.folder.write(this.#saved);
+  }
+
+  #connect(): void {
+    const { server, seed } = this.#options;
+    const others = listMachines(this.roster).filter(({ id }) => id !== this.#saved.id);
+    const addresses = [...others.map(({ address }) => address), ...(seed === undefined ? [] : [seed])];
+    const own = formatHostPort(server.address);
+    this.mesh.setAddresses(addresses.filter((address) => address !== own && mayDial(server.address.host, address)));
+  }
+
+  /** Finds free ports for these nodes, which are down, and signs the new place of the machine. */
+  async #placeNodes(starting: readonly NodeId[]): Promise<void> {
+    const { server, name } = this.#options;
+    const { host, port } = server.address;
+    const nodes: Place['nodes'] = [];
+    for (const [at, id] of this.#saved.nodes.entries()) {
+      const known = this.place?.nodes.find((node) => node.id === id);
+      if (known !== undefined && !starting.includes(id)) nodes.push(known);
+      else
+        nodes.push({
+          id,
+          address: formatHostPort({ host, port: await choosePort({ host, port: port + NODE_PORT_OFFSET + at }) }),
+        });
+    }
+    const place = {
+      id: this.#saved.id,
+      name,
+      address: formatHostPort(server.address),
+      nodes,
+      version: nextVersion(this.place),
+    };
+    this.merge({ ...this.roster, places: [signPart(place, this.#saved.key)] });
+    await this.save();
+  }
+
+  /** A request that came through one of its nodes can be for another machine. */
+  async #route(verb: SupervisionVerb, node: NodeId): Promise<void> {
+    const owner = findMachineOf(this.roster, node);
+    const isTab = owner === undefined && findGuest(this.roster.list, node)?.state === 'member';
+    if (isTab) throw new Error(describeSilentTab(node));
+    if (owner === undefined) throw new Error(`No machine runs ${node}. A new node joins with whitewater join.`);
+    // `whitewater member add` asks for a start when it takes back a removed node.
+    if (verb === 'start') return;
+    if (owner.id === this.#saved.id) return this.#control(verb, node);
+    const connection = this.mesh.find(owner.id);
+    if (connection === undefined) throw new Error(`${owner.name}, the machine of ${node}, is unreachable.`);
+    await connection.request({ type: 'control', verb, node });
+  }
+
+  async #control(verb: Exclude<SupervisionVerb, 'start'>, node: NodeId): Promise<void> {
+    if (!this.#saved.nodes.includes(node)) throw new Error(`${node} does not run on this machine.`);
+    const isDown = this.#supervisor.states().some((state) => state.node === node && state.status === 'down');
+    if (isDown && (verb === 'revive' || verb === 'restart')) {
+      if (await this.#isTooLarge(node)) throw new Error(describeTooLarge(node));
+      // Another program may have taken its port meanwhile.
+      await this.#placeNodes([node]);
+    }
+    await this.#supervisor[verb](node);
+  }
+
+  async #isTooLarge(node: NodeId): Promise<boolean> {
+    return (await this.#options.folder.measure(node)) > MAX_NODE_BYTES;
+  }
+
+  async #limitDisks(): Promise<void> {
+    for (const { node, status } of this.#supervisor.states()) {
+      if (status === 'down' || !(await this.#isTooLarge(node))) continue;
+      this.#options.onNote(describeTooLarge(node));
+      // It may have ended meanwhile.
+      await this.#supervisor.kill(node).catch(() => undefined);
+    }
+  }
+}
+
+function describeTooLarge(node: NodeId): string {
+  return `${node} stays down, because its data has outgrown the ${byteCount(MAX_NODE_BYTES)} that a machine lends to a cluster.`;
+}

@@ -1,0 +1,102 @@
+import * as v from 'valibot';
+import { listMachines } from '../../attach/hosted/roster.ts';
+import type { NodeId } from '../../raft/types.ts';
+import { mayDial } from '../../server/net/address-scope.ts';
+import { HttpClient, type HttpRequest, type HttpResponse } from '../../server/net/http-client.ts';
+import type { Machine } from './machine.ts';
+
+const TIMEOUT_MS = 4_000;
+
+const membersSchema = v.object({
+  leader: v.nullable(v.string()),
+  members: v.array(v.object({ node: v.string(), role: v.string() })),
+});
+const problemSchema = v.object({ detail: v.string(), reason: v.optional(v.string()) });
+
+export interface Members {
+  readonly hasLeader: boolean;
+  /** `voter`, `learner`, `joining` or `leaving`, by node. */
+  readonly roles: ReadonlyMap<NodeId, string>;
+}
+
+/** Why the cluster has not changed its members. `isBusy`: another change is in progress. */
+export interface ChangeRefusal {
+  readonly detail: string;
+  readonly isBusy: boolean;
+}
+
+/** Reads and changes the members through the HTTP API of any node of the cluster, those of this machine first. */
+export class MembersClient {
+  readonly #machine: Machine;
+  readonly #ownHost: string;
+
+  constructor(machine: Machine, ownHost: string) {
+    this.#machine = machine;
+    this.#ownHost = ownHost;
+  }
+
+  /** Undefined if no node answers. */
+  async read(): Promise<Members | undefined> {
+    const response = await this.#send({ method: 'GET', path: '/members' });
+    const parsed = parse(membersSchema, response);
+    return (
+      parsed && {
+        hasLeader: parsed.leader !== null,
+        roles: new Map(parsed.members.map(({ node, role }) => [node, role])),
+      }
+    );
+  }
+
+  add(node: NodeId, role: 'voter' | 'learner'): Promise<ChangeRefusal | undefined> {
+    return this.#change({ method: 'POST', path: '/members', body: JSON.stringify({ node, role }) });
+  }
+
+  remove(node: NodeId): Promise<ChangeRefusal | undefined> {
+    return this.#change({ method: 'DELETE', path: `/members/${node}` });
+  }
+
+  async #change(request: HttpRequest): Promise<ChangeRefusal | undefined> {
+    const response = await this.#send(request);
+    if (response?.status === 202) return undefined;
+    const { detail = 'No node of the cluster answers.', reason } = parse(problemSchema, response) ?? {};
+    return { detail, isBusy: reason === 'change-pending' };
+  }
+
+  async #send(request: HttpRequest): Promise<HttpResponse | undefined> {
+    const { roster, secret, mesh, saved } = this.#machine;
+    // The request contains the secret, so it goes only to nodes whose parents have proved it and say that they run.
+    const states = [this.#machine.state(), ...mesh.connections.flatMap(({ state }) => state ?? [])];
+    const running = states.flatMap(({ processes }) =>
+      processes.flatMap(({ node, status }) => (status === 'up' ? [node] : [])),
+    );
+    const urls = listMachines(roster)
+      .filter(
+        ({ id }) => id === saved.id || roster.list.guests.some((guest) => guest.id === id && guest.state === 'member'),
+      )
+      .flatMap(({ nodes }) => nodes)
+      .filter(({ id, address }) => running.includes(id) && mayDial(this.#ownHost, address))
+      .map(({ address }) => `http://${address}`);
+    const client = new HttpClient({
+      urls,
+      token: secret,
+      timeoutMs: TIMEOUT_MS,
+      keepAlive: false,
+      prefersReadyNode: true,
+    });
+    return client
+      .send(request)
+      .catch(() => undefined)
+      .finally(() => client.close());
+  }
+}
+
+function parse<Output>(
+  schema: v.GenericSchema<unknown, Output>,
+  response: HttpResponse | undefined,
+): Output | undefined {
+  try {
+    return v.parse(schema, JSON.parse(response?.body ?? ''));
+  } catch {
+    return undefined;
+  }
+}
