@@ -1,4 +1,4 @@
-import type { ClusterControl } from '../../src/cluster/cluster-control.ts';
+import type { ClusterControl, ClusterUpdate } from '../../src/cluster/cluster-control.ts';
 import { EngineCluster } from '../../src/cluster/run/engine-cluster.ts';
 import type { RestoredRun, SubstituteRun } from '../../src/cluster/run/engine.ts';
 import { restoreCluster } from '../../src/cluster/run/restore.ts';
@@ -34,6 +34,7 @@ interface SimulatedPage {
 export async function openPage(
   journal: RunJournal,
   restoring: (saved: SavedRun) => Promise<RestoredRun | SubstituteRun> = restore,
+  onUpdate?: (update: ClusterUpdate) => void,
 ): Promise<SimulatedPage> {
   let draw: ((wallMs: number) => void) | undefined;
   let wallMs = 0;
@@ -53,6 +54,7 @@ export async function openPage(
   });
   const notices: string[] = [];
   cluster.subscribe((update) => {
+    onUpdate?.(update);
     if (update.type === 'notice') notices.push(update.message);
   });
   await cluster.status();

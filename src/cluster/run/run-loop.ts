@@ -403,14 +403,20 @@ export class RunLoop {
     if (saved.remark === undefined) this.#journal.resume(run.actions.length);
     // The journal gets the format of this version, so that the remark appears only once.
     else await this.#journal.begin({ cluster, run, recording: saved.recording, actions: actionLog.slice(0) });
-    const session = this.#createSession({ cluster, engine, actionLog, timeline, replay: Replay.resume(saved) });
+    const replay = Replay.resume(saved, engine.nowUs);
+    const session = this.#createSession({ cluster, engine, actionLog, timeline, replay });
     await session.writeDown();
-    this.#become(session);
+    // The task lasts until the power is back, so that the screen never shows the stopped nodes as a fault to repair.
+    this.#become(session, 'restoring');
     for (const message of [saved.remark, remark]) if (message !== undefined) this.notify('info', message);
     const { length } = timeline;
-    if (powerReturn !== undefined) {
-      await session.perform(powerReturn);
-      await session.writeDown();
+    try {
+      if (powerReturn !== undefined) {
+        await session.perform(powerReturn);
+        await session.writeDown();
+      }
+    } finally {
+      this.setBusy(undefined);
     }
     const difference = restored.compare(timeline.slice(length));
     if (difference !== undefined) this.notify('problem', difference);

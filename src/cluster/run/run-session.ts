@@ -204,11 +204,12 @@ export class Replay {
   }
 
   /** The replay that was in progress when the page was closed, if any. */
-  static resume({ recording, marks }: SavedRun): Replay | undefined {
+  static resume({ recording, marks }: SavedRun, nowUs: number): Replay | undefined {
     if (recording === undefined) return undefined;
     let next = 0;
     for (const { replays } of marks.values()) next = Math.max(next, (replays ?? -1) + 1);
-    return new Replay(recording, next);
+    const replay = new Replay(recording, next);
+    return replay.isOver(nowUs) ? undefined : replay;
   }
 
   get actionsLeft(): number {

@@ -115,7 +115,7 @@ function continueReplay(saved: SavedRun, restored: RestoredRun): Pick<Substitute
   });
   if (restored.powerReturn !== undefined) actions.push({ atUs, action: restored.powerReturn });
   const { actions: recorded = [], untilUs = 0 } = saved.recording ?? {};
-  for (const later of recorded.slice(recorded.length - (Replay.resume(saved)?.actionsLeft ?? 0))) {
+  for (const later of recorded.slice(recorded.length - (Replay.resume(saved, saved.run.untilUs)?.actionsLeft ?? 0))) {
     actions.push({ atUs: Math.max(atUs, later.atUs), action: later.action });
   }
   return { recording: { actions, untilUs: Math.max(atUs, untilUs) }, atUs };

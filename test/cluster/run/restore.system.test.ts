@@ -166,6 +166,28 @@ async function timedActions(cluster: ClusterControl): Promise<readonly (readonly
   return (await cluster.run()).actions.map(({ atUs, action }) => [atUs / 1_000, action.type] as const);
 }
 
+describe('A page that is reloaded', () => {
+  it('is restoring until its nodes have their power again', async () => {
+    const journal = new MemoryJournal();
+    await (await openPage(journal)).cluster.kill('n1');
+    const tasks: unknown[] = [];
+    await openPage(journal, undefined, (update) => {
+      const hasReturn = update.type === 'events' && update.events.some(({ event }) => event.type === 'started');
+      if (hasReturn) tasks.push(update.clock.task);
+    });
+    expect(tasks).toContain('restoring');
+  });
+
+  it('does not resume a replay that has reached its end', async () => {
+    const journal = new MemoryJournal();
+    const before = await openPage(journal);
+    await before.cluster.load({ ...(await recorded()), untilUs: 300_000 });
+    await before.cluster.advanceTo(300);
+    const { cluster } = await openPage(journal);
+    expect((await cluster.status()).clock.replay).toBeUndefined();
+  });
+});
+
 describe('A page that is reloaded during a replay', () => {
   it('performs the remaining actions at their times, and then ends the replay', async () => {
     const journal = new MemoryJournal();
