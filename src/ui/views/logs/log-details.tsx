@@ -1,5 +1,6 @@
 import { leaderOf, operationOf } from '../../../timeline/view/selectors.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
+import { tellsStorage } from '../../state/tells-storage.ts';
 import { describeConfiguration } from '../../../timeline/describe/describe-membership.ts';
 import { describeOperation } from '../../../timeline/describe/describe-message.ts';
 import type { Entry } from '../../../raft/types.ts';
@@ -19,9 +20,12 @@ export interface LogPlace {
 }
 
 export function PlaceDetails({ place: { node, index } }: { readonly place: LogPlace }) {
-  const words = useThrottledSelector(({ view, config }) =>
-    (index === 0 ? explainProgress(view, config, node) : explainPlace(view, node, index)).join('\n'),
-  );
+  const words = useThrottledSelector((playground) => {
+    const { view, config } = playground;
+    const lines =
+      index === 0 ? explainProgress(view, config, node) : explainPlace(view, node, index, tellsStorage(playground));
+    return lines.join('\n');
+  });
   const [head, ...rest] = words.split('\n');
   return (
     <>
@@ -34,7 +38,7 @@ export function PlaceDetails({ place: { node, index } }: { readonly place: LogPl
 }
 
 /** Describes one entry in the log of one node, line by line. */
-export function explainPlace(view: View, nodeId: string, index: number): readonly string[] {
+export function explainPlace(view: View, nodeId: string, index: number, hasStorage = true): readonly string[] {
   const node = view.nodes[nodeId];
   if (node === undefined) return [];
   const entry = entryAt(node, index);
@@ -50,7 +54,7 @@ export function explainPlace(view: View, nodeId: string, index: number): readonl
   }
   const lines = [`Entry ${index} of term ${entry.term}: ${commandOf(entry)}`, describeCommit(view, entry)];
   const durable = index <= node.durableIndex ? `On the disk of ${nodeId}` : `Not yet on the disk of ${nodeId}`;
-  lines.push(`${durable}${index <= node.lastApplied ? ', applied' : ''}.`);
+  if (hasStorage) lines.push(`${durable}${index <= node.lastApplied ? ', applied' : ''}.`);
   if (gone !== undefined && gone.term !== entry.term) {
     lines.push(`It replaced an entry of term ${gone.term}: ${commandOf(gone)}.`);
   }

@@ -13,6 +13,8 @@ import { RoleMark, roleWord } from './role-mark.tsx';
 import { cellId } from './use-log-pointing.tsx';
 import { pluralize } from '../../../base/text.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
+import { usePlayground } from '../../state/hooks.ts';
+import { tellsStorage } from '../../state/tells-storage.ts';
 import { findEntryProminence, isNodePointed } from '../pointing.ts';
 
 /** How long an overwritten entry stays to be seen, in virtual microseconds. */
@@ -30,6 +32,7 @@ interface LogRowsProps {
 export function LogRows({ view, window, active, showsProgress }: LogRowsProps) {
   const leader = view.nodes[leaderOf(view) ?? ''];
   const { point } = useEmphasis();
+  const hasStorage = usePlayground(tellsStorage);
   const staysStruck = window.isPlain || point.length > 0;
   return view.world.nodes.map((id) => {
     const node = view.nodes[id];
@@ -46,6 +49,7 @@ export function LogRows({ view, window, active, showsProgress }: LogRowsProps) {
         committed={status === 'down' ? view.committed : undefined}
         isGone={isRemoved(view, id)}
         showsProgress={showsProgress}
+        showsDisk={hasStorage}
         leaderTerm={known && leader?.term}
         matchIndex={known?.matchIndex}
         nextIndex={known?.nextIndex}
@@ -65,6 +69,7 @@ interface LogRowProps {
   readonly committed: View['committed'] | undefined;
   /** The node was removed from the cluster. */
   readonly isGone: boolean;
+  readonly showsDisk: boolean;
   readonly showsProgress: boolean;
   /** The leader's progress for this node, if it is drawn. Separate values, so that `memo` can compare them. */
   readonly leaderTerm: number | undefined;
@@ -89,7 +94,7 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
         log={node.log}
         overwritten={node.overwritten}
         commitIndex={node.commitIndex}
-        durableIndex={node.durableIndex}
+        durableIndex={props.showsDisk ? node.durableIndex : Infinity}
         committed={props.committed}
         window={window}
         struck={props.struck}

@@ -1,6 +1,7 @@
 import { useMemo, useState } from 'react';
 import { usePlayground } from '../../state/hooks.ts';
 import { isBusy } from '../../state/busy.ts';
+import { tellsStorage } from '../../state/tells-storage.ts';
 import { StateGrid } from './state-grid.tsx';
 import { StoreComparison } from './store-comparison.ts';
 import { summarizeStores } from './store-summary.ts';
@@ -14,6 +15,7 @@ export function StatePanel() {
   const view = usePacedView();
   const scale = useTypeScale();
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['keys']);
+  const hasStorage = usePlayground(tellsStorage);
   const [comparison] = useState(() => new StoreComparison());
   const isPlaying = usePlayground(({ clock, playback }) => playback?.isPlaying ?? clock.playing);
   const all = comparison.of(view, isPlaying);
@@ -26,7 +28,7 @@ export function StatePanel() {
   const summary =
     hasKeys && prefix !== ''
       ? `${rows.keys.length} of ${pluralize(all.keys.length, 'key')} start with “${prefix}”.`
-      : (untold ?? summarizeStores(all, view));
+      : (untold ?? (hasKeys || hasStorage ? summarizeStores(all, view) : 'This file does not tell the keys.'));
   return (
     <section className="panel state" aria-label="Data">
       {hasKeys && <StateGrid key={scale} scale={scale} view={view} rows={rows} prefix={prefix} setPrefix={setPrefix} />}

@@ -16,6 +16,7 @@ export function nodeFacts(
   nowUs: number,
   present: Configuration,
   rule: MajorityRule = majorityOf,
+  hasStorage = true,
 ): readonly string[] {
   const role = roleText(node, machine);
   const isDown = machine?.status === 'down';
@@ -29,14 +30,16 @@ export function nodeFacts(
   if (node.transferTo !== undefined) lines.push(`Transfers its leadership to ${node.transferTo}.`);
   if (node.role === 'follower') {
     const voted = node.votedFor === undefined ? '' : `Voted for ${node.votedFor}. `;
-    lines.push(node.leader === undefined ? `${voted}Knows no leader yet.` : `Follows ${node.leader}.`);
+    // Such a file does not tell whom a node follows either.
+    const leaderless = hasStorage ? 'Knows no leader yet.' : 'The file does not tell whom it follows.';
+    lines.push(node.leader === undefined ? `${voted}${leaderless}` : `Follows ${node.leader}.`);
   }
   const hasElectionTimer =
     node.halted === undefined && !node.isRemoved && node.role !== 'leader' && isVoter(node.configuration, node.id);
   if (hasElectionTimer && node.deadlineUs > nowUs) {
     lines.push(`Election timer: ${timeLeft(node.deadlineUs, nowUs)} left (§5.2).`);
   }
-  return [...lines, ...leaseFacts(node, machine, nowUs), logFact(node), ...snapshotFacts(node)];
+  return [...lines, ...leaseFacts(node, machine, nowUs), logFact(node, hasStorage), ...snapshotFacts(node)];
 }
 
 function votesFact(node: NodeView, rule: MajorityRule): string {
@@ -55,9 +58,10 @@ function votesFact(node: NodeView, rule: MajorityRule): string {
   return `${votes.length === 0 ? pluralize(granted.length, unit) : describeTallies(votes, unit)}.${answers}`;
 }
 
-function logFact(node: NodeView): string {
+function logFact(node: NodeView, hasStorage: boolean): string {
   const { durableIndex, commitIndex, lastApplied } = node;
   if (!tellsLog(node)) return `Committed ${commitIndex}.`;
+  if (!hasStorage) return `Log up to ${lastIndexOf(node)}, committed ${commitIndex}.`;
   return `Log up to ${lastIndexOf(node)}, on disk up to ${durableIndex}, committed ${commitIndex}, applied ${lastApplied}.`;
 }
 

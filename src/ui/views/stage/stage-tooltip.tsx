@@ -6,6 +6,7 @@ import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { describeClick } from './click-hints.ts';
 import type { Target } from './geometry.ts';
+import { tellsStorage } from '../../state/tells-storage.ts';
 import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
 import { findMajorityRule, membershipNow, nodeLabel } from '../../narration/node-status.ts';
@@ -89,7 +90,14 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
       const node = view.nodes[target.node];
       if (node === undefined) return [];
       const machine = view.world.machines[node.id];
-      const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view), findMajorityRule(config));
+      const facts = nodeFacts(
+        node,
+        machine,
+        shownUs,
+        presentConfiguration(view),
+        findMajorityRule(config),
+        tellsStorage(playground),
+      );
       return [node.id, ...facts, ...describeChance(playground, node.id), ...diskSpeedFacts(node.id, view.world)];
     }
     case 'message': {
