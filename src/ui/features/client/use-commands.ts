@@ -44,9 +44,10 @@ export function useCommands(onRun: (command: Command) => void): Commands {
       if (command.type === 'help') return;
       if (command.type === 'fuzz' || command.type === 'runs') return actions.show(command.type);
       if (command.type === 'branch') {
-        const { timeline, cursor } = store.getState();
+        const { timeline, cursor, clock } = store.getState();
+        const atUs = command.atUs === undefined ? undefined : Math.min(command.atUs, clock.nowUs);
         const index = command.atUs === undefined ? cursor : timeline.indexAt(command.atUs);
-        return actions.branch({ index: index ?? timeline.length - 1 });
+        return actions.branch({ index: index ?? timeline.length - 1, ...(atUs !== undefined && { atUs }) });
       }
       // These let the present cluster go on, so the screen returns to it.
       if (command.type === 'play' || command.type === 'step') actions.rewind(undefined);
