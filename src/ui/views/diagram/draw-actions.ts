@@ -1,6 +1,6 @@
 import { outagesIn } from '../../../timeline/view/view.ts';
 import { fontOf, heightOfLine, type Label, placeNames, SPACE_PX } from './labels.ts';
-import { isBroken, kindOfMark } from './marks.ts';
+import { isBroken } from './marks.ts';
 import type { Pen } from './pen.ts';
 
 /** Between nearer lines the lanes could not be seen. */
@@ -17,7 +17,7 @@ export function drawActions(pen: Pen, labels: readonly Label[]): void {
       const place = Math.round(x(mark.atUs));
       if (mark !== subject && place < lastX + 2) continue;
       lastX = place;
-      const isLong = kindOfMark(mark) === 'action' && (mark === subject || place >= longX + LINE_GAP_PX);
+      const isLong = 'action' in mark && (mark === subject || place >= longX + LINE_GAP_PX);
       if (isLong) longX = place;
       const bottom = isLong ? lanes.bottom : lanes.top;
       context.fillStyle = isBroken(mark) ? palette.broken : palette.inkSoft;

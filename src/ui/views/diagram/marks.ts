@@ -25,10 +25,10 @@ const faults: ReadonlySet<Action['type']> = new Set([
 ]);
 
 /** In the order in which a label names them. */
-const kinds = ['violation', 'action', 'write'] as const;
+const kinds = ['violation', 'action', 'crash', 'write'] as const;
 
 export function kindOfMark(mark: Mark): (typeof kinds)[number] {
-  if ('action' in mark) return 'action';
+  if ('action' in mark) return mark.action.type === 'crash' ? 'crash' : 'action';
   return 'description' in mark ? 'violation' : 'write';
 }
 
@@ -57,7 +57,13 @@ export function nameMarks(marks: readonly Mark[]): readonly { readonly name: str
     const same = marks.filter((mark) => kindOfMark(mark) === kind);
     const [first] = same;
     if (first === undefined) return [];
-    return [{ name: same.length === 1 ? nameMark(first) : pluralize(same.length, kind), first }];
+    return [
+      {
+        name:
+          same.length === 1 ? nameMark(first) : pluralize(same.length, kind, kind === 'crash' ? 'crashes' : undefined),
+        first,
+      },
+    ];
   });
 }
 

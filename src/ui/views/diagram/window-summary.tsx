@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
 import type { Timeline } from '../../../timeline/timeline.ts';
-import { usePlayground } from '../../state/hooks.ts';
+import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { summarizeWindow } from './describe-window.ts';
 import { countMilestones } from './diagram-canvas.ts';
 import type { TimeWindowStore } from './time-window.ts';
@@ -11,17 +11,26 @@ interface WindowSummaryProps {
 }
 
 const SUMMARY_DELAY_MS = 600;
+/** While the clock plays, the window may never rest, or rest for long. */
+const REFRESH_MS = 2_000;
 
 /** Describes the window to screen readers once it has stopped moving. It does not interrupt them while it follows the run. */
 export function WindowSummary({ timeline, timeWindow }: WindowSummaryProps) {
   const [summary, setSummary] = useState<{ timeline: Timeline; text: string; isQuiet: boolean }>();
   const milestones = usePlayground(() => countMilestones(timeline));
+  const isPlaying = usePlayground(({ clock }) => clock.playing);
+  const store = usePlaygroundStore();
   useEffect(() => {
+    const describe = (isQuiet: boolean): void => {
+      const { liveTimeline, clock } = store.getState();
+      const endUs = Math.max(timeline.view.atUs, timeline === liveTimeline ? clock.nowUs : 0);
+      setSummary({ timeline, text: summarizeWindow(timeline.outline, timeWindow.getState(), endUs), isQuiet });
+    };
     const describeLater = (isQuiet: boolean): ReturnType<typeof setTimeout> =>
-      setTimeout(() => {
-        const text = summarizeWindow(timeline.outline, timeWindow.getState(), timeline.view.atUs);
-        setSummary({ timeline, text, isQuiet });
-      }, SUMMARY_DELAY_MS);
+      setTimeout(() => describe(isQuiet), SUMMARY_DELAY_MS);
+    const refresh = isPlaying
+      ? setInterval(() => timeWindow.getState().follows && describe(true), REFRESH_MS)
+      : undefined;
     let timer = describeLater(true);
     const unsubscribe = timeWindow.subscribe((shown, before) => {
       clearTimeout(timer);
@@ -30,8 +39,9 @@ export function WindowSummary({ timeline, timeWindow }: WindowSummaryProps) {
     return () => {
       unsubscribe();
       clearTimeout(timer);
+      clearInterval(refresh);
     };
-  }, [timeline, timeWindow, milestones]);
+  }, [store, timeline, timeWindow, milestones, isPlaying]);
   return (
     <p className="visually-hidden" role="status" aria-live={summary?.isQuiet === false ? 'polite' : 'off'}>
       {summary?.timeline === timeline && summary.text}
