@@ -29,6 +29,12 @@ export function findReload(situation: Facts): number | undefined {
   return last?.action.type === 'power-return' && isReloadAt(situation, last.atUs) ? last.atUs : undefined;
 }
 
+/** Returns true between the power failure of a reload and the return of the power. */
+export function isWithinReload(situation: Facts): boolean {
+  const last = findLastAction(situation);
+  return last?.action.type === 'power-failure' && isReloadAt(situation, last.atUs);
+}
+
 /** A reload takes the power from the clients too, and it returns at the same moment. No fault of a person or the fuzzer does that. */
 export function isReloadAt({ timeline }: Pick<Facts, 'timeline'>, atUs: number): boolean {
   const { actions } = timeline.outline;

@@ -2,7 +2,7 @@ import type { Tallies } from '../../base/tally.ts';
 import type { LogPlace, NodeId } from '../../raft/types.ts';
 import { isLinkCut } from '../run/links.ts';
 import { losesAll } from '../run/world.ts';
-import { type MessageView, type NodeView, type RequestView, termAt, type View } from '../view/view.ts';
+import { type MessageView, type NodeView, type RequestView, tellsLog, termAt, type View } from '../view/view.ts';
 import { accountOf, isStandstill } from './account.ts';
 import { countCopies, isCommitted, isReplaced } from './copies.ts';
 import { findLeaders } from './leaders.ts';
@@ -28,8 +28,8 @@ export interface RequestAccount {
 export type Stage =
   /** No log has it. `node` is the one that the client asks. */
   | { readonly type: 'sent'; readonly node: NodeId | undefined; readonly delay: Delay | undefined }
-  /** `node` is the leader that has the entry, or else the one that appended it. */
-  | { readonly type: 'logged'; readonly node: NodeId; readonly need: Need }
+  /** `node` is the leader that has the entry, or else the one that appended it. `missingOn` is a working leader without it. */
+  | { readonly type: 'logged'; readonly node: NodeId; readonly need: Need; readonly missingOn: NodeId | undefined }
   /** The client does not know it yet. */
   | { readonly type: 'committed'; readonly isReplyInFlight: boolean }
   | { readonly type: 'answered' }
@@ -65,6 +65,8 @@ export type Need =
 export interface Resend {
   readonly from: NodeId;
   readonly to: NodeId;
+  /** `to` has appended the request to its log, so it was no follower. */
+  readonly isTaken: boolean;
   readonly cause: 'no-answer' | 'leadership-lost' | undefined;
   /** The moment of the last attempt. */
   readonly atUs: number;
@@ -136,10 +138,14 @@ function findStage(
   if (entry === undefined) {
     return { type: 'sent', node: request.forwardedTo ?? request.node, delay: findDelay(situation, request) };
   }
-  const holders = findLeaders(situation).flatMap(({ id }) => view.nodes[id] ?? []);
+  const leaders = findLeaders(situation);
+  const holders = leaders.flatMap(({ id }) => view.nodes[id] ?? []);
   const leader = holders.find((node) => termAt(node, entry.index) === entry.term);
   const node = leader?.id ?? trail?.entries.find((one) => one === entry)?.leader ?? '';
-  return { type: 'logged', node, need: findNeed(situation, entry, copies, leader) };
+  const working = view.nodes[leaders.find(({ state }) => state === 'working')?.id ?? ''];
+  const isMissing = working !== undefined && tellsLog(working) && termAt(working, entry.index) !== entry.term;
+  const missingOn = isMissing ? working.id : undefined;
+  return { type: 'logged', node, need: findNeed(situation, entry, copies, leader), missingOn };
 }
 
 function findNeed(situation: Situation, entry: LogPlace, copies: Tallies, leader: NodeView | undefined): Need {
@@ -205,7 +211,8 @@ function findResend({ origin }: Situation, { attempts, entries }: Trail): Resend
   const first = knowsReplies ? (accepted ?? doubtful[0]) : accepted;
   if (first === undefined || last === undefined) return undefined;
   const cause = first.answer === undefined ? 'no-answer' : 'leadership-lost';
-  return { from: first.node, to: last.node, cause: knowsReplies ? cause : undefined, atUs: last.atUs };
+  const isTaken = entries.some(({ leader }) => leader === last.node);
+  return { from: first.node, to: last.node, isTaken, cause: knowsReplies ? cause : undefined, atUs: last.atUs };
 }
 
 /** Returns true if the client has given up, no log has the request any more, and other entries were committed in its place. */

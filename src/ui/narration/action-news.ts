@@ -70,7 +70,7 @@ function nameQuorum(situation: Situation): string {
     .join(' and ');
 }
 
-function tellReturn({ view }: Situation, id: NodeId, leader: NodeId): CaptionText | undefined {
+function tellReturn({ view, origin }: Situation, id: NodeId, leader: NodeId): CaptionText | undefined {
   const node = view.nodes[id];
   if (node?.halted !== undefined) {
     return { text: `${id} refuses to start, because it cannot trust its state.`, why: [node.halted] };
@@ -83,7 +83,15 @@ function tellReturn({ view }: Situation, id: NodeId, leader: NodeId): CaptionTex
     return { text: `${id} is back with another disk, so it does not count.`, why: [] };
   }
   if (!canTalk(view.world, id, leader)) return { text: `${id} is back, but cut off from the leader.`, why: [] };
-  const isBehind = node.leader !== leader || node.commitIndex < (view.nodes[leader]?.commitIndex ?? 0);
+  const lacksCommits = node.commitIndex < (view.nodes[leader]?.commitIndex ?? 0);
+  // Another author's program need not tell which leader a node follows.
+  if (origin === 'program' && node.leader === undefined && !lacksCommits) {
+    return {
+      text: `${id} is back${node.commitIndex > 0 ? ', and has committed as much as the leader' : ''}.`,
+      why: [],
+    };
+  }
+  const isBehind = node.leader !== leader || lacksCommits;
   const state = isBehind
     ? 'It waits for the leader to send what it has missed.'
     : `It follows ${leader} and has what it missed.`;

@@ -7,6 +7,7 @@ import { type Narrated, situationOf } from './narrated.ts';
 import { type CaptionText, cite, type News } from './news.ts';
 import { tellProblem } from './problem-words.ts';
 import { tellOverwrite, tellRequest } from './request-news.ts';
+import { tellTask } from './task-words.ts';
 import { tellViolation } from './violation-words.ts';
 
 const RELOAD = 'Reloading the page restarted the nodes, like a power failure.';
@@ -17,6 +18,8 @@ const RELOAD_RULE =
 export function captionOf(narrated: Narrated): CaptionText {
   const { view, clock, challenge } = narrated;
   if (clock.file?.invariants.length === 0) return { text: 'The nodes of this file send each other messages.', why: [] };
+  const task = tellTask(narrated);
+  if (task !== undefined) return { text: task.text, why: [] };
   const situation = situationOf(narrated);
   const { violation, problem, leaders } = accountOf(situation);
   if (violation !== undefined) return tellViolation(violation);

@@ -11,6 +11,7 @@ import type { View } from '../../timeline/view/view.ts';
 import { findCandidates } from './election-news.ts';
 import { type Narrated, situationOf } from './narrated.ts';
 import { nameProblem } from './problem-words.ts';
+import { tellTask } from './task-words.ts';
 import { countWord, nameViolation } from './violation-words.ts';
 
 /** The state of the cluster, as a title and one line below it. */
@@ -33,6 +34,8 @@ export function headlineOf(narrated: Narrated, hide: readonly Detail[] = []): He
 function describeState(narrated: Narrated): HeadlineText {
   const { view, shownUs, clock } = narrated;
   if (clock.task === 'going-back') return say('Going back…');
+  const task = tellTask(narrated);
+  if (task !== undefined) return say(task.title);
   if (clock.file?.invariants.length === 0) return say('Messages only', 'This file says nothing about roles.');
   if (shownUs >= (clock.file?.examFailure?.atUs ?? Infinity) && clock.nowUs > 0) {
     return say('The exam fails here', 'The card of the file has the rule.', true);

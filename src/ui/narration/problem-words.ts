@@ -61,7 +61,7 @@ function countVoters(loss: QuorumLoss): string {
   const { counted, tally, set } = loss;
   const voters = `${tally.count} of ${tally.voters} ${set === undefined ? '' : `${set} `}${tally.voters === 1 ? 'voter' : 'voters'}`;
   const needed = `${neededIn(tally)} needed`;
-  if (isByLoss(loss)) return `with 100 % loss, a node reaches only ${voters}, ${needed}`;
+  if (isByLoss(loss)) return `100 % loss: ${voters} in reach, ${needed}`;
   if (counted === 'connected') return `no node reaches more than ${voters}, ${needed}`;
   // A node that lost its disk may run, but does not count.
   return `${voters} ${nodesWith(loss, 'lost-disk').length > 0 ? 'able to vote' : 'running'}, ${needed}`;

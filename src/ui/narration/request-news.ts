@@ -1,5 +1,6 @@
 import { neededIn } from '../../base/tally.ts';
 import { capitalize, pluralize, shown } from '../../base/text.ts';
+import type { OperationResult } from '../../kv/command.ts';
 import { isCommitted } from '../../timeline/account/copies.ts';
 import { isQuorum } from '../../timeline/account/quorum.ts';
 import { accountOfRequest, type RequestAccount, type Stage } from '../../timeline/account/request.ts';
@@ -48,18 +49,24 @@ export function tellRequest(situation: Situation): News | undefined {
   }
   if (operation.type === 'get') return tellRead(request);
   const account = accountOfRequest(situation, request);
-  const { resend } = account;
+  const { resend, stage } = account;
   if (resend === undefined || outcome?.type === 'unknown') return tellWrite(situation, request, account, label);
-  const { from, to, cause } = resend;
+  const { from, to, isTaken, cause } = resend;
   const reason = {
     'no-answer': `${from} did not answer, so you`,
     'leadership-lost': `${from} lost its leadership, so you`,
     unknown: 'You',
   };
-  const { atUs, text, why } = tellWrite(situation, request, account, 'it');
+  // The first attempt is the news while its entry is stuck on the node that took it.
+  const isStuck = stage.type === 'logged' && stage.node === from && (stage.need === 'reach' || stage.need === 'leader');
+  const { atUs, text, why } = tellWrite(situation, request, account, isStuck ? label : 'it');
+  // The client also tries followers. Their names would read as the node that commits the write.
+  const namesTarget = to !== from && (stage.type === 'logged' ? stage.node === to : isTaken || stage.type === 'sent');
   return {
     atUs: Math.max(atUs, resend.atUs),
-    text: `${reason[cause ?? 'unknown']} sent ${label} again${to === from ? '' : ` to ${to}`}. ${text}`,
+    text: isStuck
+      ? `${text} You ${cause === 'no-answer' ? 'got no answer, and ' : ''}sent it again.`
+      : `${reason[cause ?? 'unknown']} sent ${label} again${namesTarget ? ` to ${to}` : ''}. ${text}`,
     why: [
       ...why,
       'A client numbers its commands. If one reaches the log twice, only its first entry has an effect (§8).',
@@ -74,7 +81,7 @@ function tellWrite(situation: Situation, request: RequestView, account: RequestA
   const rule = cite('commit-majority');
   if (outcome?.type === 'committed') {
     const { result, index } = outcome;
-    const text = result.type === 'ok' ? describeCommit(account) : `changed nothing: ${describeResult(result)}.`;
+    const text = result.type === 'ok' ? describeCommit(account) : describeRefusal(operation.key, result);
     return { atUs: endedUs, text: `${subject} ${text}`, why: [`It is entry ${index} of the log.`, ...rule] };
   }
   switch (stage.type) {
@@ -104,6 +111,11 @@ function tellWrite(situation: Situation, request: RequestView, account: RequestA
       };
     }
   }
+}
+
+function describeRefusal(key: string, result: Exclude<OperationResult, { readonly type: 'ok' }>): string {
+  if (result.type !== 'mismatch') return `changed nothing. ${result.message}`;
+  return `changed nothing, because ${shown(key)} ${result.actual === undefined ? 'does not exist' : `is ${shown(result.actual)}`}.`;
 }
 
 function tellLogged(

@@ -64,7 +64,7 @@ function describePending({ stage, copies }: RequestAccount): string {
     return describeDelay(stage) ?? (stage.node === undefined ? 'is on its way' : `waits for ${stage.node}`);
   }
   if (stage.type !== 'logged') return '';
-  const { node, need } = stage;
+  const { node, need, missingOn } = stage;
   switch (need) {
     case 'copies':
     case 'reach':
@@ -75,13 +75,15 @@ function describePending({ stage, copies }: RequestAccount): string {
     case 'replies':
       return `is on a majority; ${node} waits for the replies`;
     case 'own-term':
-      return 'is on a majority, but from an earlier term, so it is not safe yet';
+      return 'is not safe yet: on a majority, but from an earlier term';
     case 'copies-and-own-term':
-      return `is on ${node}, but from an earlier term, so it is not safe yet`;
+      return `is not safe yet: on ${node}, but from an earlier term`;
     case 'lease':
       return `is on a majority; ${node} waits for an earlier lease to end`;
     case 'leader':
-      return `is in a log, and waits for a leader`;
+      return missingOn === undefined
+        ? 'is in a log, and waits for a leader'
+        : `is in a log, but not in that of the leader ${missingOn}`;
   }
 }
 

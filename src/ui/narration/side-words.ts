@@ -3,14 +3,15 @@ import { listed } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { judgeSides } from '../../timeline/account/account.ts';
 import { chanceOf } from '../../timeline/account/elections.ts';
+import { isQuorum } from '../../timeline/account/quorum.ts';
 import { findViolation } from '../../timeline/account/violation.ts';
 import { type Narrated, situationOf } from './narrated.ts';
 import { nameNodes, verbFor } from './news.ts';
 
 /** The title of an island. */
 export interface SideText {
-  /** It names only the size of the side if its progress is unknown. */
-  readonly verdict: 'Can commit' | 'Cannot commit' | 'Majority' | 'Minority' | 'No majority';
+  /** It names only the size of the side if its progress is unknown. `Has a quorum`: no majority, but enough for a broken rule. */
+  readonly verdict: 'Can commit' | 'Cannot commit' | 'Majority' | 'Has a quorum' | 'Minority' | 'No majority';
   /** `3 of 5`: its running voters, in a joint configuration among the set that has too few. */
   readonly count: string;
 }
@@ -21,7 +22,8 @@ export function describeSide(narrated: Narrated, node: NodeId, isGuided: boolean
   const { voters: tallies = [], progress } = judgeSides(situation).find(({ nodes }) => nodes.includes(node)) ?? {};
   const short = tallies.filter(({ count, voters }) => count < majorityOf(voters)).at(-1);
   const { count = 0, voters = 0 } = short ?? tallies.at(-1) ?? {};
-  const lack = count > 0 && 2 * count === voters ? 'No majority' : 'Minority';
+  const share = count > 0 && 2 * count === voters ? 'No majority' : 'Minority';
+  const lack = isQuorum(tallies) ? 'Has a quorum' : share;
   const size = short === undefined && voters > 0 ? 'Majority' : lack;
   const verdicts = { can: 'Can commit', cannot: 'Cannot commit', unknown: size } as const;
   const isSilent = isGuided || findViolation(situation) !== undefined;

@@ -1,5 +1,5 @@
 import { listed } from '../../base/text.ts';
-import type { Violation } from '../../timeline/account/violation.ts';
+import type { Damage, Violation } from '../../timeline/account/violation.ts';
 import type { CaptionText } from './news.ts';
 
 /** Returns the title and the detail of the headline. */
@@ -22,13 +22,19 @@ export function nameViolation({ found, damage }: Violation): readonly [title: st
   }
 }
 
-export function tellViolation(violation: Violation): CaptionText {
-  const { found } = violation;
-  if (found === undefined) return { text: nameViolation(violation)[1], why: [] };
-  return {
-    text: found.description,
-    why: [`This violates “${found.property}”. After a violation, no write is known to be safe.`],
-  };
+/** A plain sentence if the moment shows the damage, and otherwise the words of the check. */
+export function tellViolation({ found, damage }: Violation): CaptionText {
+  const text = damage === undefined ? (found?.description ?? '') : describeDamage(damage);
+  if (found === undefined) return { text, why: [] };
+  const rule = `This violates “${found.property}”. After a violation, no write is known to be safe.`;
+  return { text, why: damage === undefined ? [rule] : [`The first failed check: ${found.description}`, rule] };
+}
+
+function describeDamage(damage: Damage): string {
+  const nodes = listed(damage.nodes);
+  return damage.type === 'two-commits'
+    ? `${nodes} have committed different entries at index ${damage.index}. In Raft, all nodes commit the same entries.`
+    : `${nodes} lead in the same term. In Raft, a term has at most one leader.`;
 }
 
 export function countWord(count: number): string {

@@ -40,7 +40,8 @@ describe('With a broken rule', () => {
     expect(wordsOf(after('split 1 2 | 3 4; timeout 3; wait 200ms; y=3 on 1; wait 200ms', broken))).toMatchObject({
       headline: 'Both sides have committed entry 2: n1 and n3 have different entries there, which Raft forbids.',
       request: 'was committed.',
-      islands: ['No majority', 'No majority'],
+      caption: 'n1 and n3 have committed different entries at index 2. In Raft, all nodes commit the same entries.',
+      islands: ['Has a quorum', 'Has a quorum'],
     });
   });
 });
@@ -77,9 +78,50 @@ it('the caption tells that the client sent a write again', () => {
   );
 });
 
+it('the caption names no follower as the target of a write that was sent again', () => {
+  expect(wordsOf(after('disk 2000; x=1; until answered')).caption).toMatch(/so you sent x=1 again\. It is safe/);
+});
+
+it('the caption tells first what became of a write on a stuck leader, and then that it was sent again', () => {
+  expect(wordsOf(after('split 1 2 | 3 4 5; timeout 3; wait 100ms; a=1; wait 410ms', manual)).caption).toBe(
+    'n1 took a=1, but cannot commit it: it has 2 copies, and needs 3. You got no answer, and sent it again.',
+  );
+});
+
+it('a write does not wait for a leader while one leads that lacks it', () => {
+  const steps = 'split 1 | 2 3 4 5; a=1 on 1; wait 50ms; kill 1; timeout 2; wait 100ms';
+  expect(wordsOf(after(steps, manual)).request).toBe('is in a log, but not in that of the leader n2');
+});
+
+it('a failed comparison names the value of the key', () => {
+  expect(wordsOf(after('x=1; until answered; cas x 5 6; until answered')).caption).toBe(
+    'cas x changed nothing, because x is 1.',
+  );
+});
+
+it.each([
+  ['restoring', 'Restarting…'],
+  ['fast-forwarding', 'Fast-forwarding…'],
+] as const)('the headline names the task %s while no node has started', (task, title) => {
+  const narrated = narrateEvents([], defaultRunConfig, 0);
+  expect(headlineOf({ ...narrated, clock: { ...narrated.clock, task } }).title).toBe(title);
+});
+
+it('a node of a trace that has caught up is not said to wait', () => {
+  const narrated = after('kill 4; x=1; wait 200ms; revive 4; wait 300ms');
+  const { view, clock } = narrated;
+  const nodes = { ...view.nodes, n4: { ...view.nodes['n4'], leader: undefined } };
+  const traced = {
+    ...narrated,
+    view: { ...view, nodes },
+    clock: { ...clock, program: { name: 'raft.ts', invariants: [] } },
+  } as Narrated;
+  expect(captionOf(traced).text).toBe('n4 is back, and has committed as much as the leader.');
+});
+
 it('total loss is named, with its remedy', () => {
   expect(wordsOf(after('loss 100; wait 800ms'))).toMatchObject({
-    headline: 'No quorum: With 100 % loss, a node reaches only 1 of 5 voters, 3 needed.',
+    headline: 'No quorum: 100 % loss: 1 of 5 voters in reach, 3 needed.',
     caption: 'Links lose all their messages, so nothing new can commit. Set the loss to 0 %.',
   });
 });
@@ -110,6 +152,10 @@ it('the caption tells that a reload has restarted the nodes', () => {
   expect(captionOf(narrateEvents(events, defaultRunConfig, 1_010_000)).text).toMatch(
     /^Reloading the page restarted the nodes/,
   );
+  const narrated = narrateEvents(events, defaultRunConfig, 1_000_000);
+  const failure = narrated.timeline.outline.actions[0]?.index ?? 0;
+  const between = { ...narrated, view: narrated.timeline.viewAfter(failure) };
+  expect(wordsOf(between).caption).toBe('The nodes restart from their disks, as after a power failure.');
 });
 
 it('a new node is told from learner to voter', () => {

@@ -1,8 +1,10 @@
-import { describeSide } from '../../narration/side-words.ts';
+import { describeSide, type SideText } from '../../narration/side-words.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import type { Island } from './geometry.ts';
 import { titleBox } from './layout.ts';
 import { selectTurn, WORD_INTERVAL_MS } from './word-pace.ts';
+
+const strongVerdicts: ReadonlySet<SideText['verdict']> = new Set(['Can commit', 'Majority', 'Has a quorum']);
 
 /** One side of a partition, and whether it can commit new writes. */
 export function IslandMark({ island, isGuided }: { readonly island: Island; readonly isGuided: boolean }) {
@@ -18,12 +20,15 @@ export function IslandMark({ island, isGuided }: { readonly island: Island; read
     WORD_INTERVAL_MS,
     selectTurn,
   );
+  // A narrow island has its verdict on two lines.
+  const lines = width > 68 && width <= 108 ? verdict.split(/ (?=\S+$)/) : [width > 108 ? verdict : count];
   return (
-    <g className="island" data-majority={verdict === 'Can commit' || verdict === 'Majority' ? '' : undefined}>
+    <g className="island" data-majority={strongVerdicts.has(verdict) ? '' : undefined}>
       <rect x={x} y={y} width={width} height={height} rx={Math.min(24, width / 4, height / 4)} />
       {titleBox(island) !== undefined && width > 48 && (
-        <text x={x + width / 2} y={y + 24}>
-          <tspan className="island-verdict">{width > 108 ? verdict : count}</tspan>
+        <text x={x + width / 2} y={y + (lines.length > 1 ? 19 : 24)}>
+          <tspan className="island-verdict">{lines[0]}</tspan>
+          {lines.length > 1 && <tspan className="island-verdict" x={x + width / 2} dy={15}>{` ${lines[1]}`}</tspan>}
           {width > 170 && <tspan dx={8}>{count}</tspan>}
         </text>
       )}
