@@ -120,9 +120,9 @@ export class MemberRuntime {
     else if (action.type === 'pause') this.#gate.pause();
     else if (action.type === 'resume') this.#gate.resume();
     else if (action.type === 'time-out-now') loop.push({ type: 'time-out-now' });
-    else if (action.type === 'snapshot')
+    else if (action.type === 'snapshot') {
       loop.runInTurn({ run: () => loop.driver.takeSnapshot(nowUs()), abandon: () => undefined });
-    else throw new Error(`The action ${action.type} is not possible on a node in a tab.`);
+    } else throw new Error(`The action ${action.type} is not possible on a node in a tab.`);
     return undefined;
   }
 

@@ -33,7 +33,7 @@ addEventListener('message', ({ data }: MessageEvent<ToMember>) => {
   else if (data.type === 'receive') runtime?.receive(data.envelope);
   else if (data.type === 'report-state') runtime?.reportState();
   else if (data.type === 'slow-motion') runtime?.setSlowMotion(data.isOn);
-  else if (data.type === 'ask')
+  else if (data.type === 'ask') {
     void runtime?.ask(data.request).then((answer) => post({ type: 'answer', id: data.id, answer }));
-  else void stop();
+  } else void stop();
 });

@@ -188,8 +188,9 @@ function printArrivals(terminal: Terminal, flags: OutputOptions, { list }: Roste
 
 async function warnOfTwoVoters(client: MembersClient | undefined, terminal: Terminal): Promise<void> {
   const roles = [...((await client?.read())?.roles.values() ?? [])];
-  if (roles.filter((role) => role === 'voter').length === 2 && !roles.includes('joining'))
+  if (roles.filter((role) => role === 'voter').length === 2 && !roles.includes('joining')) {
     terminal.note(`${TWO_VOTERS}\n`);
+  }
 }
 
 async function readInvitation(terminal: Terminal): Promise<string> {

@@ -19,8 +19,14 @@ export class RunningCommand {
   out = '';
   note = '';
 
-  constructor(args: readonly string[], env: NodeJS.ProcessEnv = {}, input: string | Uint8Array = '', cwd?: string) {
-    this.child = spawn(process.execPath, [program, ...args], { cwd, env: { ...withoutSettings(), ...env } });
+  constructor(
+    args: readonly string[],
+    env: NodeJS.ProcessEnv = {},
+    input: string | Uint8Array = '',
+    cwd?: string,
+    [file, ...before]: readonly [string, ...string[]] = [process.execPath, program],
+  ) {
+    this.child = spawn(file, [...before, ...args], { cwd, env: { ...withoutSettings(), ...env } });
     this.child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       this.out += text;
     });

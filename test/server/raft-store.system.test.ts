@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { copyFile, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { copyFile, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { builtinModules } from 'node:module';
 import type { AddressInfo } from 'node:net';
@@ -15,6 +15,7 @@ import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../src/serv
 import { NodeDisk } from '../../src/server/disk/node-disk.ts';
 import { Transport } from '../../src/server/peers/transport.ts';
 import { eventually } from '../support/eventually.ts';
+import { installPackage } from '../support/installed-package.ts';
 import { reservePorts } from '../support/free-ports.ts';
 
 const run = promisify(execFile);
@@ -37,23 +38,8 @@ interface LockFile {
   >;
 }
 
-/** Installs the package in the folder of another program, as npm does. */
-async function installPacked(): Promise<void> {
-  // The command builds itself.
-  await run(process.execPath, [join(root, 'bin/whitewater.mjs'), '--version'], { cwd: root });
-  const { stdout } = await run('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', folder], {
-    cwd: root,
-  });
-  const [{ filename } = { filename: '' }] = JSON.parse(stdout) as readonly { readonly filename: string }[];
-  await run('tar', ['-xzf', filename], { cwd: folder });
-  await mkdir(join(folder, 'node_modules'));
-  await rename(join(folder, 'package'), join(folder, 'node_modules/whitewater'));
-  // The only dependency that is not in the bundle. npm would download it.
-  await symlink(join(root, 'node_modules/classic-level'), join(folder, 'node_modules/classic-level'));
-}
-
 describe('The npm package', () => {
-  beforeAll(installPacked);
+  beforeAll(async () => void (await installPackage(folder)));
 
   it('runs the example of the documentation', async () => {
     await copyFile(join(root, 'docs/library/embedding-example.mjs'), join(folder, 'example.mjs'));

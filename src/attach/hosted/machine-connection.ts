@@ -103,8 +103,9 @@ export class MachineConnection {
     this.#expectedProof = undefined;
     this.#silentPings = 0;
     socket.addEventListener('open', () => {
-      if (this.#socket === socket)
+      if (this.#socket === socket) {
         this.#send({ type: 'hello', version: MACHINE_VERSION, nonce: this.#nonce, isPage: this.#options.isPage });
+      }
     });
     socket.addEventListener('message', ({ data }) => {
       if (this.#socket !== socket) return;

@@ -23,8 +23,9 @@ export class MachineMesh {
       this.#connections.delete(address);
     }
     for (const address of addresses) {
-      if (!this.#connections.has(address))
+      if (!this.#connections.has(address)) {
         this.#connections.set(address, new MachineConnection({ ...this.#options, address }));
+      }
     }
   }
 

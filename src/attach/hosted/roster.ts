@@ -85,8 +85,9 @@ export function mergeRosters(own: Roster, other: Roster, isSigned: SignatureChec
     if (
       place.version <= (places.get(place.id)?.version ?? -1) ||
       !isSigned(place, findGuest(list, place.id)?.publicKey)
-    )
+    ) {
       continue;
+    }
     places.set(place.id, place);
     hasNews = true;
   }

@@ -78,7 +78,7 @@ export class HostedAttachment {
         return;
       } catch (error) {
         if (error instanceof NameTakenError) continue;
-        return onProblem(errorMessage(error));
+        return void onProblem(errorMessage(error));
       }
     }
     if (attemptsLeft === 0 || this.#seats.length === 0) return;

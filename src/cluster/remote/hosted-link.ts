@@ -154,11 +154,13 @@ export class HostedLink {
   #describe(): HostedStatus {
     const { roster } = this;
     const devices: Record<NodeId, Device> = {};
-    for (const { id, name, publicKey } of roster.list.guests)
+    for (const { id, name, publicKey } of roster.list.guests) {
       if (publicKey === undefined) devices[id] = { name, kind: 'tab' };
+    }
     for (const { id, name, nodes } of listMachines(roster)) {
-      for (const node of nodes)
+      for (const node of nodes) {
         devices[node.id] = { name, kind: 'machine', isReachable: this.#mesh.find(id) !== undefined };
+      }
     }
     const host = this.#mesh.find(HOST_ID);
     return {

@@ -10,10 +10,11 @@ import { HOST_SECRET_KEY, INVITATION_KEY } from './served-page.ts';
 /** Throws a {@link ClusterError} if this browser has no whole invitation for the machine that serves the page. */
 export function readHostedAccess(): HostedAccess {
   const [secret = '', hostSecret = ''] = [INVITATION_KEY, HOST_SECRET_KEY].map((key) => readItem('localStorage', key));
-  if (secret === '')
+  if (secret === '') {
     throw new ClusterError(
       'This cluster needs an invitation. Scan its code, or open the whole link that whitewater host prints.',
     );
+  }
   if (!isSecret(secret)) throw new ClusterError(CUT_OFF);
   return {
     address: `${location.hostname}:${location.port === '' ? 80 : location.port}`,

@@ -56,6 +56,8 @@ export class NodeConnection {
   node: NodeId | undefined;
   /** When the page was last attached, on the page's clock, microseconds since 1970. */
   attachedUs = 0;
+  /** When it last lost the node after that. Infinity if it never has. */
+  lostUs = Infinity;
   /** Events that the node did not send because there were too many. */
   dropped = 0;
   /** The round trips that the node has measured to its peers. */
@@ -235,6 +237,7 @@ export class NodeConnection {
     clearTimeout(this.#pingTimer);
     const socket = this.#socket;
     this.#socket = undefined;
+    if (this.#isAttached) this.lostUs = this.#options.nowUs();
     this.#isAttached = false;
     this.#earlyFrames = [];
     this.#pingedUs.clear();

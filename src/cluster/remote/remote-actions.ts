@@ -107,8 +107,9 @@ export class RemoteActionDispatcher {
     const member = this.#shortcuts.member?.();
     if (member?.node === node && action.type !== 'change-membership') return member.act(action);
     const through = this.#nodes.findConnected();
-    if (through === undefined)
+    if (through === undefined) {
       throw new ClusterError(`${node} runs in a tab, and no process is connected that could pass this on.`);
+    }
     return this.#nodes.execute(through, action);
   }
 

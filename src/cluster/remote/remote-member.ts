@@ -13,7 +13,7 @@ import { describe } from '../../timeline/describe/describe.ts';
 import { refusalSentence } from '../../timeline/describe/describe-membership.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { type Action, isProcessAction } from '../../timeline/run/action.ts';
-import { linksOfKeys } from '../../timeline/run/links.ts';
+import { linkKey, linksOfKeys } from '../../timeline/run/links.ts';
 import type { Seat } from './hosted-link.ts';
 import { NameTakenError } from './name-claim.ts';
 import type { ClusterIntroduction, RemoteNodes } from './remote-nodes.ts';
@@ -186,6 +186,10 @@ export class RemoteMember {
     if (node === undefined) return;
     if (this.#member === undefined) nodes.announce({ type: 'kill', node });
     else if (this.#isPaused) nodes.announce({ type: 'pause', node });
+    const open = (nodes.world?.nodes ?? []).filter(
+      (to) => to !== node && nodes.world?.cuts.has(linkKey(node, to)) === false,
+    );
+    if (open.length > 0) nodes.announce({ type: 'heal', links: open.map((to) => ({ from: node, to })) });
     for (const action of this.#listCuts(node)) nodes.announce(action);
   }
 

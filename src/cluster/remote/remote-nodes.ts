@@ -197,7 +197,7 @@ export class RemoteNodes {
 
   /** Applies an action of the world to the timeline, unless it would change nothing. */
   recordAction(action: Action): void {
-    if (this.world === undefined || !validateAction(this.world, action).possible) return;
+    if (this.world === undefined || !isNews(this.world, action)) return;
     const atUs = this.#nowUs();
     this.world = changeWorld(this.world, action, atUs);
     this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event: { type: 'action', action } }]);
@@ -360,19 +360,25 @@ export class RemoteNodes {
     if (this.#options.hosted === undefined) this.#addAddresses(nodes);
     if (this.world.machines[node]?.status === 'down') this.recordAction({ type: 'revive', node });
     this.#resolveIntroduction({ cluster, config, unsupported });
-    this.#restoreCuts(node);
+    this.#restoreCuts(node, connection);
     this.#sendJoin(connection);
   }
 
   #sendJoin(connection: NodeConnection): void {
-    if (this.#member !== undefined)
+    if (this.#member !== undefined) {
       connection.send({ type: 'join', node: this.#member, key: this.#memberKey, takesRequests: true });
+    }
   }
 
-  /** A restarted process has forgotten which of its links were cut. */
-  #restoreCuts(node: NodeId): void {
+  /** A restarted process has forgotten which of its links were cut. A page that lost all nodes, as in a sleep, may have missed a heal. */
+  #restoreCuts(node: NodeId, { lostUs }: NodeConnection): void {
     const links = linksOfKeys([...(this.world?.cuts ?? [])]).filter(({ from }) => from === node);
     if (links.length === 0) return;
+    const hasKeptWatch = [...this.#connections].some(
+      ([id, other]) => id !== node && other.isReady && other.attachedUs < lostUs,
+    );
+    // The node reports the cuts that it still has.
+    if (!hasKeptWatch) return this.recordAction({ type: 'heal', links });
     this.execute(node, { type: 'cut', links }).catch((error: unknown) => this.#options.onProblem(errorMessage(error)));
   }
 
@@ -408,7 +414,7 @@ export class RemoteNodes {
   updateProcesses(processes: Frame<'processes'>['processes']): void {
     for (const { node, status } of processes) {
       const known = this.world?.machines[node]?.status;
-      if (known === undefined || known === status) continue;
+      if (known === undefined || (known === status && status !== 'down')) continue;
       if (status === 'down') this.recordAction({ type: 'kill', node });
       else if (status === 'paused') this.recordAction({ type: 'pause', node });
       else if (known === 'paused') this.recordAction({ type: 'resume', node });
@@ -446,7 +452,7 @@ export class RemoteNodes {
     if (event.type !== 'action' || this.world === undefined) return false;
     const { action } = event;
     // This page has recorded its own commands already.
-    if (isProcessAction(action) && !validateAction(this.world, action).possible) return false;
+    if (isProcessAction(action) && !isNews(this.world, action)) return false;
     const before = this.world;
     this.world = changeWorld(before, event.action, this.#nowUs());
     if (action.type === 'crash' && this.#activeTabs.delete(action.node)) this.#removeFormerTabs();
@@ -530,6 +536,14 @@ export class RemoteNodes {
     if (error === undefined) command?.resolve();
     else command?.reject(error);
   }
+}
+
+/** A kill is also news for a node that the page has only found unreachable. */
+function isNews(world: World, action: Action): boolean {
+  return (
+    (action.type === 'kill' && world.machines[action.node]?.failure !== undefined) ||
+    validateAction(world, action).possible
+  );
 }
 
 /** How many nodes have the names n1, n2, ... without a gap. A timeline starts with these. */

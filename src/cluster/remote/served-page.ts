@@ -23,8 +23,9 @@ function takeInvitationFromAddress(): boolean {
   if (secret === null) return false;
   history.replaceState(history.state, '', `${location.pathname}${location.search}`);
   // The host may open its own invitation in the same browser.
-  if (hostSecret !== null || secret !== readItem('localStorage', INVITATION_KEY))
+  if (hostSecret !== null || secret !== readItem('localStorage', INVITATION_KEY)) {
     writeItem('localStorage', HOST_SECRET_KEY, hostSecret ?? '');
+  }
   writeItem('localStorage', INVITATION_KEY, secret);
   return true;
 }

@@ -81,8 +81,9 @@ export class Admission {
   async enrolTab(node: NodeId, key: string, signal: AbortSignal): Promise<void> {
     const guest = findGuest(this.#list, node);
     const isTab = guest !== undefined && guest.publicKey === undefined;
-    if (!isTab || !matchesToken(key, deriveTabKey(this.#machine.saved.peerSecret, node)))
+    if (!isTab || !matchesToken(key, deriveTabKey(this.#machine.saved.peerSecret, node))) {
       throw new Error(`The host does not know this tab as ${node}.`);
+    }
     if (guest.state !== 'joining') await this.#requireRoom();
     await this.#join(node, 'learner', signal, () => Promise.resolve());
   }
@@ -98,8 +99,9 @@ export class Admission {
   async #admit(device: Pick<Guest, 'name' | 'publicKey'>, signal: AbortSignal): Promise<NodeId> {
     await this.#requireRoom();
     const { guests } = this.#list;
-    if (guests.length >= MAX_GUESTS)
+    if (guests.length >= MAX_GUESTS) {
       throw new Error(`${MAX_GUESTS} devices have joined this cluster, so the host has to start over.`);
+    }
     const id = `n${1 + Math.max(...[...this.#machine.saved.nodes, ...guests.map((guest) => guest.id)].map(numberOf))}`;
     this.#joins.set(id, AbortSignal.any([signal, AbortSignal.timeout(MAX_JOIN_MS)]));
     // Saved before the answer, so that no id is given twice.

@@ -108,8 +108,9 @@ export class GuestMachine {
   async #chooseHost(): Promise<string> {
     const { invitation, host: given } = this.#options;
     const target = parseHostPort(invitation.address)?.host ?? '';
-    if (isIP(target) === 0)
+    if (isIP(target) === 0) {
       throw new MachineStartError('invalid', `The invitation must have the host’s IP address, not the name ${target}.`);
+    }
     const source = given ?? (await findSourceAddress(target));
     const chosen = source === undefined ? chooseNetwork(listNetworks()) : { host: source };
     if ('error' in chosen) throw new MachineStartError('unreachable', chosen.error);
@@ -124,8 +125,9 @@ export class GuestMachine {
 
   async #requireHost(connection: MachineConnection): Promise<void> {
     const first = await connection.first;
-    if (typeof first === 'string')
+    if (typeof first === 'string') {
       throw new MachineStartError(first === 'unreachable' ? first : 'refused', describeLoss(first, connection.address));
+    }
     if (first.machine === HOST_ID) return;
     const host = listMachines(first.roster).find(({ id }) => id === HOST_ID);
     throw new MachineStartError(
@@ -160,8 +162,9 @@ export class GuestMachine {
     if (typeof first !== 'string') return first.machine === HOST_ID ? this.#enrol(connection, machine) : undefined;
     const { address } = connection;
     // The host has started over, but the other machines may have gone on without it.
-    if (first !== 'unreachable' && !(await Promise.all(answers)).some(isAnswer))
+    if (first !== 'unreachable' && !(await Promise.all(answers)).some(isAnswer)) {
       throw new MachineStartError('refused', describeLoss(first, address));
+    }
     this.#options.onNote(
       `The host at ${address} does not answer, so this node looks for the members that it remembers.`,
     );
@@ -172,8 +175,9 @@ async function ask(connection: MachineConnection, request: MachineRequest): Prom
   try {
     return await connection.request(request);
   } catch (error) {
-    if (error instanceof MachineError)
+    if (error instanceof MachineError) {
       throw new MachineStartError(error.isRefusal ? 'refused' : 'unreachable', error.message);
+    }
     throw error;
   }
 }

@@ -46,7 +46,13 @@ export class Host {
   }
 
   /** Continues the cluster in the data folder, or creates one. Rejects with a {@link MachineStartError}. */
-  async start(): Promise<void> {
+  start(): Promise<void> {
+    const started = this.#start();
+    this.#change = started.catch(() => undefined).finally(() => (this.#change = undefined));
+    return started;
+  }
+
+  async #start(): Promise<void> {
     const { data, host, port, nodes } = this.#options;
     await makeFolder(data);
     const current = (await readIfPresent(join(data, CURRENT_FILE)))?.trim();
@@ -100,8 +106,9 @@ export class Host {
   }
 
   async #handle(admission: Admission, request: HostRequest, { isHost, signal }: Caller): Promise<unknown> {
-    if (request.type === 'admit-machine')
+    if (request.type === 'admit-machine') {
       return admission.admitMachine(request.name, request.publicKey, request.release, signal);
+    }
     if (request.type === 'admit-tab') return admission.admitTab(request.name, signal);
     if (request.type === 'enrol') return admission.enrol(request.place, signal);
     if (request.type === 'enrol-tab') return admission.enrolTab(request.node, request.key, signal);
@@ -113,8 +120,9 @@ export class Host {
   #startOver(): Pick<SavedMachine, 'secret' | 'hostSecret'> {
     const { data, name, onNote } = this.#options;
     const [server, before] = [this.#server, this.#running];
-    if (server === undefined || before === undefined || this.#change !== undefined)
+    if (server === undefined || before === undefined || this.#change !== undefined) {
       throw new Error('The host is starting over already.');
+    }
     const saved = createCluster(name, before.machine.saved.nodes.length);
     const replace = async (): Promise<void> => {
       const folder = await lock(join(data, nameCluster(saved.secret)));

@@ -122,8 +122,9 @@ export class MachineServer {
 
 function describeListenError(error: unknown, address: HostPort): string {
   const code = codeOf(error);
-  if (code === 'EADDRNOTAVAIL')
+  if (code === 'EADDRNOTAVAIL') {
     return `This machine does not have the address ${address.host}. Choose another --address.`;
+  }
   const problem = code === 'EADDRINUSE' ? 'is in use' : `cannot be opened (${String(code)})`;
   return `The port ${formatHostPort(address)} ${problem}. Choose another --port.`;
 }

@@ -96,11 +96,12 @@ export class Machine implements HostedMachine {
       onState: ({ machine, roster }, isFirst) => {
         this.merge(roster);
         // The other machine may have only an old address of this one.
-        if (isFirst)
+        if (isFirst) {
           this.mesh
             .find(machine)
             ?.request({ type: 'sync', roster: this.roster })
             .catch(() => undefined);
+        }
       },
     });
   }
@@ -157,7 +158,7 @@ export class Machine implements HostedMachine {
 
   async handle(request: MachineRequest, caller: Caller): Promise<unknown> {
     if (request.type === 'control') return this.#control(request.verb, request.node);
-    if (request.type === 'sync') return this.merge(request.roster);
+    if (request.type === 'sync') return void this.merge(request.roster);
     const { handleAsHost } = this.#options;
     if (handleAsHost === undefined) throw new Error('This machine is not the host. Use the invitation of the host.');
     return handleAsHost(request, caller);
@@ -200,11 +201,12 @@ export class Machine implements HostedMachine {
     for (const [at, id] of this.#saved.nodes.entries()) {
       const known = this.place?.nodes.find((node) => node.id === id);
       if (known !== undefined && !starting.includes(id)) nodes.push(known);
-      else
+      else {
         nodes.push({
           id,
           address: formatHostPort({ host, port: await choosePort({ host, port: port + NODE_PORT_OFFSET + at }) }),
         });
+      }
     }
     const place = {
       id: this.#saved.id,

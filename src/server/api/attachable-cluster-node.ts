@@ -170,7 +170,7 @@ export class AttachableClusterNode implements AttachableNode {
       case 'set-links':
         if (node.faults === undefined) throw new CommandRefusedError(NO_FAULTS);
         for (const { from } of action.links ?? []) this.#checkIsThisNode(from);
-        return node.faults.apply(action);
+        return void node.faults.apply(action);
       default:
         throw new CommandRefusedError(`The action ${action.type} is not possible on a real cluster.`);
     }

@@ -74,6 +74,18 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
     return reply.type('application/json; charset=utf-8').send(encodeEntries(entries));
   });
 
+  addLeaderRoutes(app, node, tls);
+  app.post('/snapshot', async () => {
+    requireRunning(node);
+    const result = await node.takeSnapshot();
+    if (result.type === 'taken') return { node: node.id, index: result.index };
+    const { reason } = result;
+    throw new Problem('snapshot-refused', snapshotRefusalMessage(reason, node.id), { reason });
+  });
+}
+
+/** The changes that only the leader can make. */
+function addLeaderRoutes(app: FastifyInstance, node: ServedNode, tls: TlsCredentials | undefined): void {
   /** Calls `start` if this node or a tab leads. Otherwise forwards the request to the leader, or redirects the client. */
   const runOnLeader = async (
     request: FastifyRequest,
@@ -144,13 +156,6 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
       throw new Problem('transfer-refused', message, { reason });
     }),
   );
-  app.post('/snapshot', async () => {
-    requireRunning(node);
-    const result = await node.takeSnapshot();
-    if (result.type === 'taken') return { node: node.id, index: result.index };
-    const { reason } = result;
-    throw new Problem('snapshot-refused', snapshotRefusalMessage(reason, node.id), { reason });
-  });
 }
 
 /** The first entries, up to {@link MAX_LISTED_ENTRY_BYTES} of JSON. A buffer keeps an unread response out of the heap. */

@@ -106,7 +106,7 @@ describe('A page that is attached to nodes', () => {
       stop: async () => undefined,
     } as unknown as PageMember;
     const attaching = attach({
-      members: { remembered: () => member.node, start: async () => member, forget: member.stop },
+      members: { remembered: () => member.node, start: async () => member, forget: async () => undefined },
     });
     const welcome = { type: 'welcome', cluster: 'c', node: 'n1', nodes: [n1], config: defaultRunConfig } as const;
     opened[0]?.socket.receive({ ...welcome, clusterId: 'old', unsupported: {} });

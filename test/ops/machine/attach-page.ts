@@ -1,0 +1,43 @@
+import { WebSocket } from 'ws';
+import { parseInvitation } from '../../../src/attach/hosted/invitation.ts';
+import type { SeatMemory } from '../../../src/cluster/remote/hosted-attachment.ts';
+import { HostedLink, type Seat } from '../../../src/cluster/remote/hosted-link.ts';
+import { RemoteCluster } from '../../../src/cluster/remote/remote-cluster.ts';
+import type { MemberFactory } from '../../../src/cluster/remote/remote-member.ts';
+import { createMemoryMembers } from '../../support/memory-members.ts';
+
+const openSocket = (url: string): WebSocket => new WebSocket(url);
+
+/** The storage that the tabs of one browser share. */
+export interface BrowserProfile {
+  readonly members: MemberFactory;
+  readonly seats: SeatMemory;
+}
+
+export function createProfile(): BrowserProfile {
+  let saved: readonly Seat[] = [];
+  return {
+    members: createMemoryMembers(),
+    seats: { read: () => saved, write: (_cluster, seats) => void (saved = seats) },
+  };
+}
+
+/** Attaches as a page does that opens this link, but in this process. */
+export async function attachPage(link: string, profile = createProfile()): Promise<RemoteCluster> {
+  const invitation = parseInvitation(link);
+  if ('error' in invitation) throw new Error(invitation.error);
+  const hostSecret = /&host=(\w+)/.exec(link)?.[1];
+  return RemoteCluster.attach({
+    ...profile,
+    address: `ws://${invitation.address}`,
+    token: invitation.secret,
+    link: await HostedLink.connect({ ...invitation, hostSecret }, openSocket),
+    openSocket,
+    frames: (callback) => {
+      const timer = setInterval(() => callback(performance.now()), 20);
+      return () => clearInterval(timer);
+    },
+    nowUs: () => Math.floor((performance.timeOrigin + performance.now()) * 1_000),
+    clientName: `page-${crypto.randomUUID()}`,
+  });
+}

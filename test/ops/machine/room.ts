@@ -1,0 +1,86 @@
+import { mkdtempSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type CommandResult, program, RunningCommand } from '../../cli/run-whitewater.ts';
+import { eventually } from '../../support/eventually.ts';
+import { reservePorts } from '../../support/free-ports.ts';
+
+/** The machines of one hosted cluster. Each has a name, and a home folder of its own. */
+export class Room {
+  readonly folder = mkdtempSync(join(tmpdir(), 'whitewater-room-'));
+  readonly commands = new Map<string, RunningCommand>();
+  invitation = '';
+  hostPage = '';
+  /** The command that starts `whitewater` on a machine. Without it, all machines are this one, on loopback. */
+  launcherOf: ((machine: string) => readonly [string, ...string[]]) | undefined;
+  readonly #ports = new Map<string, number>();
+
+  async host(...args: readonly string[]): Promise<void> {
+    const { invitation, page } = await this.#waitFor(
+      await this.start('lectern', ['host', '--no-open', ...args]),
+      'hosting',
+    );
+    [this.invitation, this.hostPage] = [String(invitation), String(page)];
+  }
+
+  /** Resolves to the id of its node. */
+  async join(machine: string, ...args: readonly string[]): Promise<string> {
+    const { node } = await this.#waitFor(await this.start(machine, ['join', this.invitation, ...args]), 'joined');
+    return String(node);
+  }
+
+  /** Starts `host` or `join`, and does not wait for it. */
+  async start(machine: string, args: readonly string[], input = ''): Promise<RunningCommand> {
+    const port = this.#ports.get(machine) ?? (await reservePorts(1));
+    this.#ports.set(machine, port);
+    const place = this.launcherOf === undefined ? ['--address=127.0.0.1', `--port=${port}`] : [];
+    const [verb = '', ...rest] = args;
+    const command = this.#spawn(machine, [verb, '--json', `--name=${machine}`, ...place, ...rest], input);
+    this.commands.set(machine, command);
+    return command;
+  }
+
+  /** Runs another command as the user of that machine. */
+  run(machine: string, ...args: readonly string[]): Promise<CommandResult> {
+    return this.#spawn(machine, args, '').ended;
+  }
+
+  /** The role of each member, as a machine sees it. Empty if it gets no answer. */
+  async readRoles(machine: string): Promise<Readonly<Record<string, string>>> {
+    const { members = [] } = JSON.parse((await this.run(machine, 'member', 'list', '--json')).out) as {
+      members?: { node: string; role: string }[];
+    };
+    return Object.fromEntries(members.map(({ node, role }) => [node, role]));
+  }
+
+  /** Repeats a command until it succeeds, because an election may be in progress. */
+  runUntilDone(machine: string, ...args: readonly string[]): Promise<string> {
+    return eventually(`${args.join(' ')} succeeds`, async () => {
+      const { code, out } = await this.run(machine, ...args);
+      return code === 0 ? out : undefined;
+    });
+  }
+
+  async stop(machine: string, signal: NodeJS.Signals = 'SIGINT'): Promise<void> {
+    await this.commands.get(machine)?.end(signal);
+    this.commands.delete(machine);
+  }
+
+  async end(): Promise<void> {
+    await Promise.all([...this.commands.keys()].map((machine) => this.stop(machine)));
+    await rm(this.folder, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  #spawn(machine: string, args: readonly string[], input: string): RunningCommand {
+    const launcher = this.launcherOf?.(machine) ?? [process.execPath, program];
+    return new RunningCommand(args, { XDG_STATE_HOME: join(this.folder, machine) }, input, undefined, launcher);
+  }
+
+  async #waitFor(command: RunningCommand, type: string): Promise<Readonly<Record<string, unknown>>> {
+    const isOver = (): boolean => command.out.includes(`"type":"${type}"`) || command.child.exitCode !== null;
+    await eventually(`the command prints ${type}`, () => isOver() || undefined);
+    if (command.child.exitCode !== null) throw new Error(`The command has failed: ${(await command.ended).note}`);
+    return command.waitForFact(type);
+  }
+}

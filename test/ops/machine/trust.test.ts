@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest';
+import { CUT_OFF, parseInvitation } from '../../../src/attach/hosted/invitation.ts';
+import { cleanName, mergeRosters, type Roster } from '../../../src/attach/hosted/roster.ts';
+import { chooseNetwork } from '../../../src/ops/machine/own-address.ts';
+import { createMachineKey, isSigned, signPart } from '../../../src/ops/machine/signatures.ts';
+import { mayDial } from '../../../src/server/net/address-scope.ts';
+
+describe('An invitation', () => {
+  const secret = '0123456789abcdef0123456789abcdef';
+  const link = `http://10.0.0.1:4101/#join=${secret}`;
+
+  it.each([
+    link,
+    ` ${link}\r\n`,
+    `'${link}'`,
+    `“${link}”`,
+    `<${link}>`,
+    `whitewater join '${link}'`,
+    link.slice(7),
+    `${link}&host=${secret}`,
+  ])('is read from %j', (text) => expect(parseInvitation(text)).toEqual({ address: '10.0.0.1:4101', secret }));
+
+  it.each([link.slice(0, -1), 'http://10.0.0.1:4101/', `${link}…`])('is called incomplete as %j', (text) => {
+    expect(parseInvitation(text)).toEqual({ error: CUT_OFF });
+  });
+});
+
+it('a name loses what could control a terminal or reverse the text around it', () => {
+  expect(cleanName(' \u001b[2Jlab\n\u202e07 <b>')).toBe('[2Jlab  07 <b>');
+  expect(Array.from(cleanName('🐳'.repeat(50)))).toHaveLength(40);
+});
+
+it.each([
+  ['192.168.1.2', '10.0.0.1:4101', true],
+  ['192.168.1.2', '203.0.113.1:4101', false],
+  ['192.168.1.2', '127.0.0.1:4101', false],
+  ['192.168.1.2', '[::ffff:7f00:1]:4101', false],
+  ['192.168.1.2', '169.254.1.1:4101', false],
+  ['192.168.1.2', 'node.example:4101', false],
+  ['127.0.0.1', '127.0.0.1:4101', true],
+  ['127.0.0.1', '10.0.0.1:4101', false],
+  ['203.0.113.2', '203.0.113.1:4101', true],
+  ['203.0.113.2', '127.0.0.1:4101', false],
+])('a machine at %s dials %s: %s', (own, address, expected) => {
+  expect(mayDial(own, address)).toBe(expected);
+});
+
+describe('The choice of a network', () => {
+  it('prefers a real local one, and names the others', () => {
+    const networks = [
+      { name: 'docker0', host: '172.17.0.1' },
+      { name: 'eth0', host: '203.0.113.2' },
+      { name: 'wlan0', host: '192.168.1.2' },
+    ];
+    expect(chooseNetwork(networks)).toEqual({
+      host: '192.168.1.2',
+      note: 'Using 192.168.1.2 (wlan0). This machine also has 172.17.0.1 (docker0) and 203.0.113.2 (eth0); choose with --address.',
+    });
+  });
+
+  it('never takes a public address', () => {
+    expect(chooseNetwork([{ name: 'eth0', host: '203.0.113.2' }])).toHaveProperty(
+      'error',
+      expect.stringContaining('add --address 203.0.113.2'),
+    );
+  });
+});
+
+describe('A roster', () => {
+  const [host, guest] = [createMachineKey(), createMachineKey()];
+  const guests = [host, guest].map(
+    ({ publicKey }, at) => ({ id: `n${at + 1}`, name: 'lab', publicKey, state: 'member' }) as const,
+  );
+  const roster: Roster = {
+    list: signPart({ guests, isClosed: true, version: 1 }, host),
+    places: [],
+    slowMotion: { isOn: false, version: 0 },
+  };
+  const place = { id: 'n2', name: 'lab', address: '10.0.0.2:4101', nodes: [], version: 1 };
+
+  it('takes the place of a machine only with its signature, and only if it is newer', () => {
+    expect(mergeRosters(roster, { ...roster, places: [signPart(place, host)] }, isSigned)).toBe(roster);
+    const moved = mergeRosters(roster, { ...roster, places: [signPart({ ...place, version: 2 }, guest)] }, isSigned);
+    expect(moved.places).toHaveLength(1);
+    expect(mergeRosters(moved, { ...roster, places: [signPart(place, guest)] }, isSigned)).toBe(moved);
+  });
+
+  it('is opened for joins only by the host', () => {
+    const opened = { guests, isClosed: false, version: 2 };
+    expect(mergeRosters(roster, { ...roster, list: signPart(opened, guest) }, isSigned)).toBe(roster);
+    expect(mergeRosters(roster, { ...roster, list: signPart(opened, host) }, isSigned).list.isClosed).toBe(false);
+  });
+});
