@@ -125,6 +125,8 @@ export const nodeFrameSchema = v.variant(
       nodes,
       config: configSchema,
       unsupported,
+      /** Whether members can be tabs, also if none can join through this node now. Left out: true if one can join. */
+      hasTabs: v.exactOptional(v.boolean()),
       /** The node's proof of the token, if the cluster has one. */
       proof: v.exactOptional(hex),
     }),

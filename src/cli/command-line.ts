@@ -7,6 +7,7 @@ import { addClusterCommand } from './commands/cluster-command.ts';
 import { addCompletionCommand } from './commands/completion-command.ts';
 import { addDumpCommand } from './commands/dump-command.ts';
 import { addExportCommand } from './commands/export-command.ts';
+import { addInitCommand } from './commands/init-command.ts';
 import { addKvCommands } from './commands/kv-commands.ts';
 import { addLabCommand } from './commands/lab-command.ts';
 import { addMachineCommands } from './commands/machine-commands.ts';
@@ -27,7 +28,7 @@ import { addBackupCommand } from './commands/backup-command.ts';
 const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
   'Play with a simulated cluster:': [addPlayCommand],
   'Run a cluster between machines:': [addMachineCommands],
-  'Run nodes:': [addClusterCommand, addServeCommand],
+  'Run nodes:': [addClusterCommand, addInitCommand, addServeCommand],
   'Read and write keys:': [addKvCommands, addShellCommand],
   'Inspect and manage a cluster:': [
     addStatusCommand,

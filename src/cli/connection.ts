@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { parseInvitation } from '../attach/hosted/invitation.ts';
 import type { TokenSource } from '../attach/token-source.ts';
 import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from '../server/net/http-client.ts';
+import type { ConfiguredAccess } from './configured-access.ts';
 import { findHostedMachines, findLocalNodes, findLocalToken } from './local-tokens.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
 import { DEFAULT_PORT } from '../ops/supervisor/cluster-folder.ts';
@@ -18,6 +19,8 @@ import type { TlsCredentials } from '../server/config/tls-files.ts';
 /** Options of every command that sends requests to a cluster. */
 export interface ConnectionFlags {
   readonly url?: string;
+  /** The content of the file that `--config` names. */
+  readonly configured?: ConfiguredAccess | { readonly error: string };
   readonly tokenFile?: string;
   readonly ca?: string;
   readonly cert?: string;
@@ -48,6 +51,7 @@ export function addConnectionOptions(command: Command, json: string, notes = '')
         '--url <addresses>',
         `node addresses, separated by commas (default: WHITEWATER_URL, or the cluster at ${DEFAULT_URL})`,
       )
+      .option('--config <file>', 'cluster.yml that gives the addresses, the token and the CA, unless other options do')
       // There is no option for the token itself, because other users of the machine can read command lines.
       .option(
         '--token-file <file>',
@@ -56,6 +60,7 @@ export function addConnectionOptions(command: Command, json: string, notes = '')
       .option('--ca <file>', 'CA certificate (PEM); addresses without a scheme then use https')
       .option('--cert <file>', 'client certificate (PEM), instead of a token')
       .option('--key <file>', 'private key of the client certificate (PEM)')
+      .hook('preAction', loadConfig)
       .addHelpText(
         'after',
         helpText(`${notes}\nOutput with --json: ${json} On failure: {"error":"…"}.\n${connectionHelp}`),
@@ -63,8 +68,25 @@ export function addConnectionOptions(command: Command, json: string, notes = '')
   );
 }
 
+async function loadConfig(command: Command): Promise<void> {
+  const path: unknown = command.getOptionValue('config');
+  if (typeof path !== 'string') return;
+  // Commands without the option start faster without the YAML parser.
+  const { readConfiguredAccess } = await import('./configured-access.ts');
+  command.setOptionValue('configured', await readConfiguredAccess(path));
+}
+
+/** Throws a CommandError if the file of `--config` is invalid. */
+function requireValidConfig({ configured }: ConnectionFlags): ConfiguredAccess | undefined {
+  if (configured !== undefined && 'error' in configured) throw new CommandError(configured.error, EXIT.invalid);
+  return configured;
+}
+
 /** An address without a scheme uses TLS if the flags name certificates. */
-export function parseUrls({ url, ca, cert }: ConnectionFlags): readonly string[] {
+export function parseUrls(flags: ConnectionFlags): readonly string[] {
+  const configured = requireValidConfig(flags);
+  const { url, ca = configured?.ca, cert } = flags;
+  if (url === undefined && configured !== undefined) return configured.urls;
   const text = url ?? process.env['WHITEWATER_URL'];
   if (text === undefined) return findDefaultUrls();
   const scheme = (ca ?? cert) === undefined ? 'http' : 'https';
@@ -87,7 +109,7 @@ function findDefaultUrls(): readonly string[] {
 /** The secret of an invitation that is given as the URL, or that of this user's machine at that URL. It holds for all members. */
 function findHostedToken(flags: ConnectionFlags): string | undefined {
   const [first] = parseUrls(flags);
-  const invitation = parseInvitation(flags.url ?? process.env['WHITEWATER_URL'] ?? '');
+  const invitation = parseInvitation(flags.url ?? (flags.configured ? '' : process.env['WHITEWATER_URL']) ?? '');
   return 'secret' in invitation ? invitation.secret : findHostedMachines().find(({ url }) => url === first)?.token;
 }
 
@@ -144,7 +166,8 @@ export async function readAccess(flags: ConnectionFlags, urls = parseUrls(flags)
     const problem = invalidUrl === undefined ? 'No node address is given' : `${invalidUrl} is not a node address`;
     throw new CommandError(`${problem}. Example: ${DEFAULT_URL}`, EXIT.invalid);
   }
-  const { tokenFile, ca, cert, key } = flags;
+  const configured = requireValidConfig(flags);
+  const { tokenFile, ca = configured?.ca, cert, key } = flags;
   const plainUrl = (ca ?? cert) === undefined ? undefined : urls.find((url) => url.startsWith('http:'));
   if (plainUrl !== undefined) {
     throw new CommandError(
@@ -170,7 +193,8 @@ export async function readAccess(flags: ConnectionFlags, urls = parseUrls(flags)
   } catch (error) {
     throw new CommandError(`The files of --ca, --cert and --key are invalid: ${errorMessage(error)}.`, EXIT.invalid);
   }
-  return { urls, token: token === '' ? (findHostedToken(flags) ?? findLocalToken) : token, tls };
+  if (token !== '') return { urls, token, tls };
+  return { urls, token: configured?.token ?? findHostedToken(flags) ?? findLocalToken, tls };
 }
 
 async function readText(path: string): Promise<string> {
@@ -204,7 +228,7 @@ export async function withClient(
     return (await run(client)) ?? EXIT.ok;
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    const isDefault = (flags.url ?? process.env['WHITEWATER_URL']) === undefined;
+    const isDefault = (flags.url ?? flags.configured ?? process.env['WHITEWATER_URL']) === undefined;
     const isAbsent = isDefault && error.cause instanceof NoResponseError && error.cause.wasNeverSent;
     const advice = isAbsent ? ' Start a cluster with whitewater cluster, or name a node with --url.' : '';
     return reportError(terminal, flags, error.message + advice, error.code);
@@ -253,7 +277,7 @@ export function responseError(client: HttpClient, response: HttpResponse, { meth
     const certificate = client.url.startsWith('https:')
       ? '. Unless the cluster has both token and peerSecret, --cert and --key work too'
       : '';
-    const message = `${problem} is in cluster.yml. Set WHITEWATER_TOKEN or use --token-file${certificate}.`;
+    const message = `${problem} is in cluster.yml. Name that file with --config, set WHITEWATER_TOKEN or use --token-file${certificate}.`;
     return new UnauthorizedError(message);
   }
   if (typeof detail === 'string') return new CommandError(detail, exitCodeOf(status));

@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { StorageError } from '../host/ports.ts';
 import type { NodeId } from '../raft/types.ts';
+import { DEFAULT_CONFIG } from '../server/config/cluster-config.ts';
 import { checkExposure, readConfigFile } from '../server/config/read-config.ts';
 import { followParent } from '../server/node/hosting.ts';
 import { describeReplacement } from '../server/node/peer-disks.ts';
@@ -8,6 +10,7 @@ import { SupervisedProcess } from '../server/node/supervised-process.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
 import { ListenError, NodeServer, type NodeServerOptions } from '../server/node-server.ts';
 import { errorMessage } from '../base/errors.ts';
+import { checkListenName, findOwnNode } from './own-node.ts';
 import { onStopSignal } from './signals.ts';
 import { createNodeLogger, logLevels } from '../server/system/node-logger.ts';
 import { readTlsFiles } from '../server/config/tls-files.ts';
@@ -24,7 +27,8 @@ const MAX_CLOSE_MS = 60_000;
 /** The options of `whitewater serve`. */
 export interface ServeFlags {
   readonly config: string;
-  readonly id: NodeId;
+  readonly id?: NodeId;
+  readonly faults?: true;
   readonly join?: true;
   readonly json?: true;
   /** The parent process is a supervisor. */
@@ -48,7 +52,7 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   };
   const prepared = await prepare(flags, version, supervisor);
   if ('error' in prepared) return failToStart(prepared.error);
-  const { config, id, tls } = prepared;
+  const { config, id, tls, logger } = prepared;
   let server: NodeServer;
   try {
     server = await NodeServer.open(prepared);
@@ -64,7 +68,10 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   const urls = (config.nodes.get(id)?.addresses ?? []).map((address) => `${scheme}://${formatHostPort(address)}`);
   const [url = ''] = urls;
   if (flags.json === true) terminal.out(`${JSON.stringify({ type: 'listening', node: id, url, urls })}\n`);
-  else if (supervisor === undefined) terminal.out(`${id} listens at ${urls.join(' and ')}\n`);
+  else if (supervisor === undefined) {
+    terminal.out(`${id} listens at ${urls.join(' and ')}\n${describePage(url, config.token, flags.config)}`);
+  }
+  void checkListenName(config, id).then((warning) => warning !== undefined && logger.warn({}, warning));
   const unfollow = supervisor && followParent(server.node, supervisor);
   supervisor?.reportListening(url);
   supervisor?.reportMembersOf(server.node);
@@ -93,15 +100,29 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   return code;
 }
 
+/** Says how to open a page that needs a token. The token itself goes only to a terminal, because other output ends up in logs. */
+function describePage(url: string, token: string | undefined, path: string): string {
+  if (token === undefined) return '';
+  // Containers get their secrets from variables, and Docker logs even the output to a terminal.
+  const isFromVariable = token === process.env['WHITEWATER_TOKEN'];
+  if (process.stdout.isTTY && !isFromVariable) return `Open its page: ${url}/#token=${encodeURIComponent(token)}\n`;
+  return `Its page at that address asks for the token, which is in ${isFromVariable ? 'WHITEWATER_TOKEN' : path}.\n`;
+}
+
 async function prepare(
   flags: ServeFlags,
   version: string,
   supervision: SupervisedProcess | undefined,
 ): Promise<NodeServerOptions | { readonly error: string }> {
-  const { id } = flags;
-  const read = await readConfigFile(flags.config, process.env);
-  if ('error' in read) return read;
+  const read = await readConfigFile(flags.config, process.env, flags.faults && { faults: true });
+  if ('error' in read) {
+    const isMissing = flags.config === DEFAULT_CONFIG && !existsSync(flags.config);
+    return isMissing ? { error: `${read.error} Write one with whitewater init, or name one with --config.` } : read;
+  }
   const { config } = read;
+  const own = flags.id === undefined ? await findOwnNode(config, flags.config) : { id: flags.id };
+  if ('error' in own) return own;
+  const { id } = own;
   if (!config.nodes.has(id)) {
     return { error: `${flags.config} has no node ${id}. Its nodes are ${[...config.nodes.keys()].join(', ')}.` };
   }

@@ -71,6 +71,9 @@ export class ClusterError extends Error {
   }
 }
 
+/** A node has refused to attach, because the token is missing or wrong. */
+export class TokenError extends ClusterError {}
+
 /** What a notice is about, if that is not the whole run. `page` holds for all runs of the page, such as a lack of storage. */
 export type ClusterNoticeCause =
   | { readonly type: 'page' }

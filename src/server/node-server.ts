@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { FastifyBaseLogger } from 'fastify';
 import { ATTACH_PATH } from '../attach/attach-protocol.ts';
@@ -76,6 +78,7 @@ export class NodeServer {
     const { members, nodes, token } = config;
     const isHosted = options.isHosted === true;
     const ownHost = nodes.get(id)?.addresses[0].host ?? '';
+    await checkHosts(id, nodes.get(id)?.listenAddresses ?? []);
     await restrictDataFolder(config.dataFolder, [PEER_SECRET]);
     const node = await ClusterNode.open({
       id,
@@ -166,6 +169,21 @@ async function readPeerSecret({ peerSecret, tls, dataFolder }: ClusterConfig): P
 
 /** A node cannot listen at one of its addresses. */
 export class ListenError extends Error {}
+
+/** Rejects with a {@link ListenError} if an address belongs to another machine, so that a wrong id creates no data folder. */
+async function checkHosts(id: NodeId, addresses: readonly HostPort[]): Promise<void> {
+  for (const address of addresses) {
+    // Any port will do. For a second process of the same node, the lock of the folder gives the clearer error.
+    const probe = createServer((socket) => socket.destroy());
+    try {
+      await once(probe.listen(0, address.host), 'listening');
+      probe.close();
+    } catch (error) {
+      const message = listenErrorMessage(error, id, [address]);
+      if (message !== undefined) throw new ListenError(message, { cause: error });
+    }
+  }
+}
 
 /** Returns undefined for other errors. */
 function listenErrorMessage(error: unknown, id: NodeId, addresses: readonly HostPort[]): string | undefined {

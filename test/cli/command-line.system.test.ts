@@ -68,7 +68,7 @@ describe('An invalid command', () => {
     [
       'get secret --url WEBSERVER',
       2,
-      'The cluster requires a token. It is in cluster.yml. Set WHITEWATER_TOKEN or use --token-file.',
+      'The cluster requires a token. It is in cluster.yml. Name that file with --config, set WHITEWATER_TOKEN or use --token-file.',
     ],
     ['get a --token-file FOLDER/tls.yml --url WEBSERVER', 2, 'FOLDER/tls.yml has no valid token'],
     ['get a --ca FOLDER/tls.yml --url WEBSERVER', 2, 'FOLDER/tls.yml contains no certificate (PEM).'],
@@ -76,7 +76,7 @@ describe('An invalid command', () => {
     [
       'get secret --token-file FOLDER/token --url WEBSERVER',
       2,
-      'The token is wrong. The right one is in cluster.yml. Set WHITEWATER_TOKEN or use --token-file.',
+      'The token is wrong. The right one is in cluster.yml. Name that file with --config, set WHITEWATER_TOKEN or use --token-file.',
     ],
     ['put a b --url https://WEBSERVER', 5, 'https://WEBSERVER does not respond'],
   ])('"whitewater %s" exits with %i and one message', async (line, code, message) => {
@@ -143,7 +143,10 @@ describe('The help', () => {
 
   it.each([
     'play',
+    'host',
+    'join',
     'cluster',
+    'init',
     'serve',
     'put',
     'get',

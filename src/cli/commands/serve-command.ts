@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { DEFAULT_CONFIG } from '../../server/config/cluster-config.ts';
 import { environmentVariables } from '../../server/config/read-config.ts';
 import type { ServeFlags } from '../serve.ts';
 import type { AddCommand } from '../terminal.ts';
@@ -9,12 +10,9 @@ const variables = Object.entries(environmentVariables)
   .join('\n');
 
 const help = `
-The configuration is a YAML file, the same for all nodes. docs/reference/cluster-yml.md describes all fields. Example:
-  nodes:
-    n1: 10.0.0.1:4101
-    n2: 10.0.0.2:4101
-    n3: 10.0.0.3:4101
-  data: /var/lib/whitewater
+The configuration is a YAML file, the same for all nodes. whitewater init writes one, and docs/reference/cluster-yml.md describes all fields. Example:
+  whitewater init 10.0.0.1 10.0.0.2 10.0.0.3    once; then copy cluster.yml to each machine
+  whitewater serve                              on each machine
 
 Environment variables override the file:
 ${variables}
@@ -33,8 +31,9 @@ export const addServeCommand: AddCommand = (program, terminal, exit, version) =>
   program
     .command('serve')
     .description('Run one node of a cluster, with its HTTP API and the playground')
-    .requiredOption('--config <file>', 'configuration of the cluster')
-    .requiredOption('--id <node>', 'which node to run, such as n1')
+    .option('--config <file>', 'configuration of the cluster', DEFAULT_CONFIG)
+    .option('--id <node>', 'which node to run, such as n1 (default: the one with an address of this machine)')
+    .option('--faults', 'allow clients to cut and slow links, and tabs to be members, like faults: true')
     .option('--join', 'start without a cluster and wait for whitewater member add')
     .addOption(new Option('--supervised', 'exchange messages with whitewater cluster').hideHelp())
     .addOption(new Option('--hosted', 'run as a node of whitewater host or join').hideHelp())

@@ -43,8 +43,8 @@ export interface NodeConnectionOptions {
   readonly onFrame: (frame: ContentFrame) => void;
   /** The connection was lost or could not be opened. `reason` is a clause. */
   readonly onLost: (reason: string) => void;
-  /** The node refuses this page for good. `reason` is a sentence. */
-  readonly onRejected: (reason: string) => void;
+  /** The node refuses this page for good. `reason` is a sentence. `needsToken`: the node has asked for a token and got no valid one. */
+  readonly onRejected: (reason: string, needsToken: boolean) => void;
   /** Whether the node is known to be paused, which explains its silence. */
   readonly isPaused: () => boolean;
 }
@@ -156,7 +156,8 @@ export class NodeConnection {
           : `The server at ${this.address} is not a Whitewater node, or a version that this page cannot read.`,
       );
     }
-    if (frame.type === 'rejected') return this.#reject(frame.reason);
+    if (frame.type === 'rejected')
+      return this.#reject(frame.reason, !this.#isAttached && this.#expectedProof !== undefined);
     if (frame.type === 'turned-away') return this.#reject(versionConflict(ATTACH_VERSION, 1));
     if (frame.type === 'pong') return this.#handlePong(frame);
     if (frame.type === 'challenge') return this.#prove(frame);
@@ -189,7 +190,7 @@ export class NodeConnection {
     if (token === undefined) {
       // The token of a node that has just started may not be saved yet.
       if (this.#options.requiresProof()) return this.#retry('the token for its address is unknown');
-      return this.#reject(`This cluster requires a token. It is ${TOKEN_PLACE}`);
+      return this.#reject(`This cluster requires a token. It is ${TOKEN_PLACE}`, true);
     }
     const attempt = { node, pageNonce: this.#nonce, nodeNonce };
     this.#expectedProof = proveToken(token, 'node', attempt);
@@ -228,9 +229,9 @@ export class NodeConnection {
     this.#schedulePing();
   }
 
-  #reject(reason: string): void {
+  #reject(reason: string, needsToken = false): void {
     this.close();
-    this.#options.onRejected(reason);
+    this.#options.onRejected(reason, needsToken);
   }
 
   #disconnect(): void {

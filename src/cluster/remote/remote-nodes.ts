@@ -7,7 +7,7 @@ import { linksOfKeys } from '../../timeline/run/links.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import { validateAction } from '../../timeline/input/validate-action.ts';
 import { changeWorld, initialWorld, nodeIds, withoutMachine, type World } from '../../timeline/run/world.ts';
-import { ClusterError, type RealNode } from '../cluster-control.ts';
+import { ClusterError, type RealNode, TokenError } from '../cluster-control.ts';
 import type { NodeAddress, NodeFrame, PageFrame, UnsupportedCommands } from '../../attach/attach-protocol.ts';
 import { MemberEventRelay } from '../../attach/event-feed.ts';
 import { NameClaim } from './name-claim.ts';
@@ -93,7 +93,7 @@ export class RemoteNodes {
   clusterId: string | undefined;
   /** Whether a node has proved that it knows the token. */
   #hasProof = false;
-  /** Whether pages can run nodes of this cluster. */
+  /** Whether members of this cluster can be tabs. One may remain from a time when the nodes accepted tabs. */
   #hasTabs = true;
   #isClosed = false;
 
@@ -269,8 +269,8 @@ export class RemoteNodes {
         if (!this.#isClosed) this.#handleFrame(connection, expected, frame);
       },
       onLost: (reason) => this.#handleLoss(connection, expected, reason),
-      onRejected: (reason) => {
-        if (this.world === undefined) this.#rejectIntroduction(new ClusterError(reason));
+      onRejected: (reason, needsToken) => {
+        if (this.world === undefined) this.#rejectIntroduction(new (needsToken ? TokenError : ClusterError)(reason));
         else this.#options.onProblem(`${expected ?? connection.node ?? connection.address}: ${reason}`);
       },
       isPaused: () => this.world?.machines[connection.node ?? expected ?? '']?.status === 'paused',
@@ -353,7 +353,7 @@ export class RemoteNodes {
     this.clusterId = clusterId ?? this.clusterId;
     this.#cluster = cluster;
     this.#hasProof ||= frame.proof !== undefined;
-    this.#hasTabs = unsupported.others?.['join'] === undefined;
+    this.#hasTabs = frame.hasTabs ?? unsupported.others?.['join'] === undefined;
     this.#connections.set(node, connection);
     const config = { ...frame.config, nodes: countInitialNodes(nodes.filter(({ isRemoved }) => isRemoved !== true)) };
     this.world ??= initialWorld(config);

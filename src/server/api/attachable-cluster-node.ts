@@ -60,9 +60,11 @@ export function outgoingLinks(node: Pick<AttachableNode, 'id' | 'peers'>): reado
 }
 
 const NOT_SUPERVISED = 'Only processes that whitewater cluster has started can be started and stopped from here.';
-const NO_TABS = 'A tab can be a member only with whitewater cluster, or with faults: true in cluster.yml.';
+const NO_TABS =
+  'A tab can be a member only if the nodes run with --faults, or with faults: true in their configuration.';
 const NO_KEY = 'A tab joins this cluster through the invitation of its host.';
-const NO_FAULTS = 'This cluster was started without --faults, so its links cannot be changed.';
+const NO_FAULTS =
+  'This cluster was started without --faults, so its links cannot be changed. Restart all nodes with --faults, or with faults: true in their configuration.';
 
 /** A node of Whitewater, its outgoing links and the processes of its supervisor, for playgrounds. */
 export class AttachableClusterNode implements AttachableNode {
@@ -74,6 +76,7 @@ export class AttachableClusterNode implements AttachableNode {
   readonly checkTabKey: AttachableNode['checkTabKey'];
   readonly #node: ClusterNode;
   readonly #supervision: Supervision | undefined;
+  readonly #acceptsTabs: boolean;
 
   /** `hostedSecret` is the peer secret of a hosted cluster. */
   constructor(node: ClusterNode, supervision: Supervision | undefined, hostedSecret?: string) {
@@ -85,7 +88,9 @@ export class AttachableClusterNode implements AttachableNode {
     this.#node = node;
     this.#supervision = supervision;
     ({ id: this.id, cluster: this.cluster, config: this.config } = node);
-    const others = unsupportedVerbs();
+    // Raft trusts its members. So a page may be one only where the token may break the cluster anyway.
+    this.#acceptsTabs = supervision !== undefined || node.faults !== undefined;
+    const others = { ...unsupportedVerbs(), ...(!this.#acceptsTabs && { join: NO_TABS }) };
     this.unsupported = {
       ...(Object.keys(others).length > 0 && { others }),
       ...(supervision === undefined && {
@@ -127,8 +132,7 @@ export class AttachableClusterNode implements AttachableNode {
   }
 
   openLink(id: NodeId, deliver: (envelope: NodeEnvelope) => void): OpenedLink | string {
-    // Raft trusts its members. So a page may be one only where the token may break the cluster anyway.
-    if (this.#supervision === undefined && this.#node.faults === undefined) return NO_TABS;
+    if (!this.#acceptsTabs) return NO_TABS;
     return this.#node.transport.openLink(id, undefined, (envelope) => {
       const disk = envelope.from === this.id ? this.#node.core.disk : envelope.disk;
       deliver({ ...envelope, disk });

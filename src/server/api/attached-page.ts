@@ -216,7 +216,8 @@ export class AttachedPage {
     this.#sentNodes = JSON.stringify(nodes);
     const { cluster, clusterId, id, config, unsupported } = node;
     const proven = proof !== undefined && { proof };
-    this.#send({ type: 'welcome', cluster, clusterId, node: id, nodes, config, unsupported, ...proven });
+    const hasTabs = node.tabs !== undefined;
+    this.#send({ type: 'welcome', cluster, clusterId, node: id, nodes, config, unsupported, hasTabs, ...proven });
     this.#sendProcesses();
     this.#unsubscribe = [
       node.subscribe((events) => {

@@ -15,6 +15,9 @@ import {
 import { formatHostPort, type HostPorts, parseHostPort } from './addresses.ts';
 import { mustHave } from '../../base/must-have.ts';
 
+/** The file that `init` writes and `serve` reads, unless `--config` names another. */
+export const DEFAULT_CONFIG = 'cluster.yml';
+
 const NODE_NAME = /^n[1-9]\d{0,5}$/;
 
 export function isNodeName(value: unknown): value is NodeId {

@@ -27,8 +27,15 @@ export type ReadConfig = { readonly config: ClusterConfig } | { readonly error: 
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
+/** The fields that options of a command override. */
+type Overrides = Pick<ClusterFile, 'faults'>;
+
 /** Reads cluster.yml. Environment variables override its fields. */
-export async function readConfigFile(path: string, environment: Environment): Promise<ReadConfig> {
+export async function readConfigFile(
+  path: string,
+  environment: Environment,
+  overrides: Overrides = {},
+): Promise<ReadConfig> {
   let text: string;
   try {
     const file = await open(path);
@@ -42,20 +49,27 @@ export async function readConfigFile(path: string, environment: Environment): Pr
   } catch (error) {
     return { error: describeReadError(path, error) };
   }
-  return parseConfig(text, path, environment);
+  return parseConfig(text, path, environment, overrides);
 }
 
 /** The fields in which a number is a text, such as `cluster: 2024`. */
 const textFields: ReadonlySet<unknown> = new Set(['cluster', 'data', 'token', 'peerSecret', 'tls']);
 
 /** Parses the text of cluster.yml. `path` is used in messages, and as the base of relative paths. */
-export function parseConfig(text: string, path: string, environment: Environment): ReadConfig {
+export function parseConfig(
+  text: string,
+  path: string,
+  environment: Environment,
+  overrides: Overrides = {},
+): ReadConfig {
   const refuse = (faults: readonly YamlFault[]): ReadConfig => ({
     error: listFaults(faults, ({ line, column, message }) => `${path}:${line}:${column}: ${message}`),
   });
   const file = readYaml(text, ([field]) => textFields.has(field));
   if ('faults' in file) return refuse(file.faults);
-  const read = validate(file.value ?? {}, dirname(resolve(path)), environment);
+  const value = file.value ?? {};
+  const isMap = isRecord(value) && !Array.isArray(value);
+  const read = validate(isMap ? { ...value, ...overrides } : value, dirname(resolve(path)), environment);
   if (!('faults' in read)) return file.warnings.length > 0 ? refuse(file.warnings) : read;
   const faults = read.faults.map(({ keys, isKey = false, message }) => ({ ...file.positionOf(keys, isKey), message }));
   return refuse([...file.warnings, ...faults]);

@@ -199,7 +199,9 @@ describe('AttachServer', () => {
     await expect(cluster.kill('n1')).rejects.toThrow('Only processes that whitewater cluster has started');
     await expect(cluster.setLinks({ loss: 0.5 })).rejects.toThrow('This cluster was started without --faults');
     await expect(cluster.addNode()).rejects.toThrow(/Start one with whitewater serve|No leader/);
-    expect((await cluster.status()).nodes[0]?.status).toBe('up');
+    const status = await cluster.status();
+    expect(status.nodes[0]?.status).toBe('up');
+    expect(status.clock.real?.unsupported.others?.['join']).toContain('--faults');
   });
 });
 

@@ -1,0 +1,105 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { eventually } from '../../support/eventually.ts';
+import { reservePorts } from '../../support/free-ports.ts';
+import { type CommandResult, program, RunningCommand } from '../run-whitewater.ts';
+import { hasTerminal } from '../typed-shell.ts';
+
+let folder: string;
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'whitewater-init-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+});
+
+function run(args: readonly string[], input = '', env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
+  return new RunningCommand(args, env, input, folder).ended;
+}
+
+/** Returns the token. */
+async function init(count: number): Promise<string> {
+  const first = await reservePorts(count);
+  const hosts = Array.from({ length: count }, (_, at) => `127.0.0.1:${first + at}`);
+  expect((await run(['init', ...hosts])).code).toBe(0);
+  return /^token: '(\w+)'/m.exec(await readFile(join(folder, 'cluster.yml'), 'utf8'))?.[1] ?? '';
+}
+
+async function serve(...args: readonly string[]): Promise<RunningCommand> {
+  const node = new RunningCommand(['serve', ...args], {}, '', folder);
+  onTestFinished(async () => void (await node.end()));
+  await eventually('the node listens', () => (node.out.endsWith('\n') ? true : undefined));
+  return node;
+}
+
+const config = ['--config', 'cluster.yml'];
+
+describe('A cluster from whitewater init', () => {
+  it('starts with serve alone, answers commands with --config, and logs no secret', async () => {
+    const token = await init(1);
+    const node = await serve();
+    expect(node.out).toMatch(/^n1 listens at \S+\nIts page .* asks for the token, which is in cluster.yml.\n$/);
+    expect((await run(['put', 'x', '5', ...config])).code).toBe(0);
+    // The option wins over the variable.
+    const read = await run(['get', 'x', ...config], '', { WHITEWATER_URL: 'no address' });
+    expect(read).toEqual({ code: 0, out: '5\n', note: '' });
+    expect((await run(['get', 'x', ...config], '', { WHITEWATER_TOKEN: 'wrong' })).note).toMatch(/^The token is wrong/);
+    const { out, note } = await node.end();
+    expect(out + note).not.toContain(token);
+  });
+
+  it('refuses a partition until its nodes run with --faults', async () => {
+    const token = await init(2);
+    const cut = async (): Promise<CommandResult> => {
+      expect((await run(['put', 'x', '5', ...config])).code).toBe(0);
+      return run(['shell', ...config], 'cut n1 n2\n');
+    };
+    const nodes = await Promise.all([serve('--id=n1'), serve('--id=n2')]);
+    expect((await cut()).note).toContain('Restart all nodes with --faults');
+    await Promise.all(nodes.map((node) => node.end()));
+    await appendFile(join(folder, 'cluster.yml'), 'disk: { meanMs: 1, spreadMs: 0 }\n');
+    const [first] = await Promise.all([serve('--id=n1', '--faults', '--json'), serve('--id=n2', '--faults')]);
+    expect(await cut()).toMatchObject({ code: 0 });
+    expect(first.out).not.toContain(token);
+  });
+
+  it.runIf(hasTerminal)('shows the page with its token on a terminal', async () => {
+    const token = await init(1);
+    const child = spawn('script', ['-qec', `exec '${process.execPath}' '${program}' serve`, '/dev/null'], {
+      cwd: folder,
+    });
+    onTestFinished(async () => {
+      child.stdin.write('\u0003');
+      await once(child, 'close');
+    });
+    let shown = '';
+    child.stdout.setEncoding('utf8').on('data', (text: string) => (shown += text));
+    expect(await eventually('the address is shown', () => /\/#token=(\w+)\s/.exec(shown)?.[1])).toBe(token);
+  });
+});
+
+describe('whitewater serve', () => {
+  it('points to init if there is no cluster.yml', async () => {
+    expect(await run(['serve'])).toMatchObject({ code: 2, note: expect.stringContaining('whitewater init') });
+  });
+
+  it('names the candidates if several nodes have addresses of this machine', async () => {
+    await writeFile(join(folder, 'cluster.yml'), 'nodes: { n1: 127.0.0.1:1, n2: 192.0.2.1:1, n3: 127.0.0.1:2 }');
+    expect(await run(['serve'])).toMatchObject({
+      code: 2,
+      note: 'n1 (127.0.0.1:1) and n3 (127.0.0.1:2) have addresses of this machine, so choose one with --id.\n',
+    });
+  });
+
+  it('leaves no data folder if the id belongs to another machine', async () => {
+    // The node fails before it connects to anything.
+    await run(['init', '192.0.2.1']);
+    expect(await run(['serve', '--id', 'n1'])).toMatchObject({
+      code: 2,
+      note: 'n1 cannot listen at 192.0.2.1:4101: this machine does not have that address.\n',
+    });
+    expect(await readdir(folder)).toEqual(['cluster.yml']);
+  });
+});
