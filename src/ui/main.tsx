@@ -9,13 +9,13 @@ import { startTransition, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { type AttachedCluster, type ClusterControl, hasRun, type RunControl } from '../cluster/cluster-control.ts';
 import { REPORT_PAGE_MARK, WATCH_PAGE_MARK } from '../attach/served-page-mark.ts';
-import { isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
+import { isHostedPage, isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';
 import { recall, remember } from './widgets/memory.ts';
 import { type WiredPlayground, wirePlayground } from './state/playground.ts';
-import { showFailure } from './shell/failure.ts';
-import { loadChallengeOpener, loadFileOpener } from './shell/registry.ts';
+import { showFailure, showSentence } from './shell/failure.ts';
+import { loadChallengeOpener, loadFileOpener, ShareDialog } from './shell/registry.ts';
 import { openPlace, placeInAddress, startPlaces } from './state/places.ts';
 import { startPresenting } from './state/presenting.ts';
 import { startTheme } from './widgets/theme.ts';
@@ -128,7 +128,29 @@ async function startServed(): Promise<void> {
     actions.notify('problem', error instanceof Error ? error.message : String(error));
     actions.show('attach');
   }
+  await preloadParts();
+}
+
+/** Shows the cluster of `whitewater host` that serves this page, or why the invitation does not work. */
+async function startHosted(): Promise<void> {
+  const { attachFromPage } = await import('../cluster/remote/attach-from-page.ts');
+  let real: AttachedCluster;
   try {
+    real = await attachFromPage(servedAddress());
+  } catch (error) {
+    showSentence(error instanceof Error ? error.message : String(error));
+    // Another invitation differs only behind the #.
+    addEventListener('hashchange', () => location.reload());
+    return;
+  }
+  start(real, { real });
+  await preloadParts();
+}
+
+/** The node that serves this page can be killed at any time. The export comes first, because it saves what the page has seen. */
+async function preloadParts(): Promise<void> {
+  try {
+    await ShareDialog.load();
     const { cachePageFiles } = await import('../cluster/remote/attach-from-page.ts');
     await cachePageFiles();
   } catch {
@@ -165,7 +187,8 @@ async function startPage(): Promise<void> {
   const openedBefore = recall('link', 'sessionStorage') ?? '';
   if (new URLSearchParams(location.search).has('embed')) {
     await (await import('./shell/embed.tsx')).startEmbed(reactRoot);
-  } else if (isServedPage()) await startServed();
+  } else if (isHostedPage()) await startHosted();
+  else if (isServedPage()) await startServed();
   else if (document.querySelector(`meta[name="${REPORT_PAGE_MARK}"]`) !== null) startReports();
   else if (location.hash.startsWith('#run=')) await startLinked('address');
   else if (recall('challenge', 'sessionStorage') && !location.hash.startsWith('#story=')) {

@@ -13,13 +13,19 @@ import type { Action } from '../../timeline/run/action.ts';
 import { linksAmong } from '../../timeline/run/links.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
 import { entryAt, lastIndexOf, type NodeView } from '../../timeline/view/view.ts';
+import type { NameNode } from './devices.ts';
+import { UNREACHABLE_MEANING } from './event-words.ts';
 import { type CaptionText, cite, nameNodes, type News, verbFor } from './news.ts';
 
 /** Tells what the last action means for a cluster that has a leader. */
-export function tellAction(situation: Situation, leader: Leader): News | undefined {
+export function tellAction(situation: Situation, leader: Leader, name: NameNode): News | undefined {
   const last = findLastAction(situation);
   if (last === undefined) return undefined;
   const { action, atUs } = last;
+  if (action.type === 'crash' && situation.origin === 'real') {
+    const text = `${name(action.node)} is unreachable. The others go on, because ${nameQuorum(situation)} are enough.`;
+    return { atUs, text, why: [action.reason, UNREACHABLE_MEANING] };
+  }
   const told = tellEffect(situation, action, leader.id);
   return {
     atUs,

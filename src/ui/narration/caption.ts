@@ -2,6 +2,7 @@ import { accountOf } from '../../timeline/account/account.ts';
 import { findReload } from '../../timeline/account/recent-actions.ts';
 import { hasLostMembers, presentConfiguration } from '../../timeline/view/membership.ts';
 import { tellAction } from './action-news.ts';
+import { describeReturns, listAbsences, namesIn } from './devices.ts';
 import { tellElection, tellInterruption, tellLeaderless } from './election-news.ts';
 import { type Narrated, situationOf } from './narrated.ts';
 import { type CaptionText, cite, type News } from './news.ts';
@@ -27,6 +28,13 @@ export function captionOf(narrated: Narrated): CaptionText {
     const lost = 'No running node knows the members, because its disk is new. So none starts an election.';
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };
   }
+  const hosted = clock.real?.hosted;
+  const name = namesIn(hosted);
+  const loss = problem?.type === 'no-quorum' ? problem : problem?.type === 'unseen' ? problem.loss : undefined;
+  const absences = hosted && loss?.counted === 'running' ? listAbsences(view, hosted, loss) : [];
+  if (loss !== undefined && absences.some(({ remedy }) => remedy === 'open-tab' || remedy === 'reach-machine')) {
+    return { text: `This page reaches no majority. ${describeReturns(loss, name)}`, why: cite('majority') };
+  }
   const reloadUs = findReload(situation);
   const isAfterReload = reloadUs !== undefined && (view.requests.last()?.submittedUs ?? -1) < reloadUs;
   const trouble = problem && tellProblem(situation, problem, challenge === undefined);
@@ -39,13 +47,13 @@ export function captionOf(narrated: Narrated): CaptionText {
       leader === undefined ? 'They elect a leader again.' : `${leader.id} leads now, and they apply their logs again.`;
     return { text: `${RELOAD} ${next}`, why: [RELOAD_RULE] };
   }
-  if (leader === undefined) return tellLeaderless(situation, leaders);
+  if (leader === undefined) return tellLeaderless(situation, leaders, name);
   const all: readonly (News | undefined)[] = [
-    tellElection(situation, leaders),
+    tellElection(situation, leaders, name),
     tellInterruption(view),
     tellOverwrite(view),
     tellRequest(situation),
-    tellAction(situation, leader),
+    tellAction(situation, leader, name),
     trouble && problem.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined,
   ];
   const latest = all.reduce(

@@ -8,6 +8,7 @@ import { rulesIn, type Situation } from '../../timeline/account/situation.ts';
 import { isUnseen } from '../../timeline/account/unseen.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
+import type { NameNode } from './devices.ts';
 import { type CaptionText, cite, nameNodes, type News } from './news.ts';
 import { tallyVotes } from './node-status.ts';
 
@@ -23,7 +24,7 @@ export function findCandidates(situation: Situation): readonly NodeView[] {
 }
 
 /** The caption while no leader has a majority. */
-export function tellLeaderless(situation: Situation, leaders: readonly Leader[]): CaptionText {
+export function tellLeaderless(situation: Situation, leaders: readonly Leader[], name: NameNode): CaptionText {
   const { view } = situation;
   const [first, ...others] = findCandidates(situation);
   if (first !== undefined) return tellCampaign(situation, first, others);
@@ -38,13 +39,13 @@ export function tellLeaderless(situation: Situation, leaders: readonly Leader[])
     return { text: `The nodes have started, and none of them leads. ${next}`, why };
   }
   const status = view.world.machines[former]?.status;
-  if (isUnseen(situation, former)) return { text: `The leader ${former} has stopped answering. ${next}`, why };
+  if (isUnseen(situation, former)) return { text: `The leader ${name(former)} has stopped answering. ${next}`, why };
   if (status !== 'up') {
-    return { text: `The leader ${former} is ${status ?? 'gone'}, so its heartbeats have stopped. ${next}`, why };
+    return { text: `The leader ${name(former)} is ${status ?? 'gone'}, so its heartbeats have stopped. ${next}`, why };
   }
   switch (leaders.find(({ id }) => id === former)?.state) {
     case 'stuck':
-      return { text: `The leader ${former} gets no answer from a majority any more. ${next}`, why };
+      return { text: `The leader ${name(former)} gets no answer from a majority any more. ${next}`, why };
     case 'outvoted':
       return {
         text: `Too many nodes are in a later term than the leader ${former}, so they reject its entries.`,
@@ -110,13 +111,17 @@ function explainRefusals(view: View, candidate: NodeView): readonly string[] {
 }
 
 /** The leader of a program need not commit anything before it gets a write, so its first commit does not end an outage. */
-export function tellElection({ view, origin }: Situation, leaders: readonly Leader[]): News | undefined {
+export function tellElection(
+  { view, origin }: Situation,
+  leaders: readonly Leader[],
+  name: NameNode,
+): News | undefined {
   const change = view.leaderChanges.at(-1);
   if (change === undefined) return undefined;
   const { leader, term, electedUs: atUs, lostUs, committedUs } = change;
   const old = leaders.find(({ id, state }) => state === 'old' && view.world.machines[id]?.status === 'up');
   if (old !== undefined) {
-    const text = `${leader} won the election for term ${term}. ${old.id} has not heard of it, and still believes that it leads.`;
+    const text = `${name(leader)} won the election for term ${term}. ${name(old.id)} has not heard of it, and still believes that it leads.`;
     return { atUs, text, why: cite('commit-majority', 'higher-term'), change, oldLeader: old.id };
   }
   if (lostUs === 0) {
@@ -126,7 +131,12 @@ export function tellElection({ view, origin }: Situation, leaders: readonly Lead
       world.nodes.length === 1
         ? 'It needed only its own vote.'
         : `Its heartbeats keep the timers of ${hearers} from running out.`;
-    return { atUs, text: `${leader} won the election. ${rest}`, why: cite('majority', 'election-timeout'), change };
+    return {
+      atUs,
+      text: `${name(leader)} won the election. ${rest}`,
+      why: cite('majority', 'election-timeout'),
+      change,
+    };
   }
   const isSame = view.leaderChanges.at(-2)?.leader === leader;
   const cause = change.noQuorumUs === undefined ? (isSame ? 'The election' : 'The change of leader') : 'A lost quorum';
@@ -136,7 +146,7 @@ export function tellElection({ view, origin }: Situation, leaders: readonly Lead
       : ` ${cause} stopped all writes for ${durationOf(committedUs - lostUs)}.`;
   return {
     atUs,
-    text: `${leader} won the election for term ${term}.${cost}`,
+    text: `${name(leader)} won the election for term ${term}.${cost}`,
     why: cite('majority', 'log-behind'),
     change,
   };

@@ -1,5 +1,7 @@
 import { describe, type EventDescription } from '../../timeline/describe/describe.ts';
 import type { ActorId, TimelineEvent } from '../../timeline/events/event.ts';
+import { describeAction } from '../../timeline/describe/describe-action.ts';
+import type { Action } from '../../timeline/run/action.ts';
 import type { View } from '../../timeline/view/view.ts';
 
 /** The client that sends the requests of the person at the screen. */
@@ -8,11 +10,22 @@ export const OWN_CLIENT: ActorId = 'c1';
 interface Wording {
   /** In an opened file the clients and the actions are not those of the person. */
   readonly isFile: boolean;
+  /** In a real cluster a crash means only that the page cannot reach the node. */
+  readonly isReal?: boolean;
   /** The view just before the event, with which some texts say more. */
   readonly before?: View | undefined;
 }
 
 /** Describes an event as the screen does: the person is "you". Exported files keep the ids of {@link describe}. */
-export function describeOnScreen(timed: TimelineEvent, { isFile, before }: Wording): EventDescription {
-  return describe(timed, before, isFile ? undefined : OWN_CLIENT);
+export function describeOnScreen(timed: TimelineEvent, { isFile, isReal, before }: Wording): EventDescription {
+  const description = describe(timed, before, isFile ? undefined : OWN_CLIENT);
+  const { event } = timed;
+  if (isReal !== true || event.type !== 'action' || event.action.type !== 'crash') return description;
+  return { ...description, text: describeActionOnScreen(event.action, true), why: UNREACHABLE_MEANING };
+}
+
+export const UNREACHABLE_MEANING = 'A node that does not answer can be down, or only cut off from this page.';
+
+export function describeActionOnScreen(action: Action, isReal: boolean): string {
+  return isReal && action.type === 'crash' ? `${action.node} becomes unreachable` : describeAction(action);
 }

@@ -8,6 +8,7 @@ import { hasBrokenRules, type Situation } from '../../timeline/account/situation
 import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
 import { hasLostMembers, obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';
 import type { View } from '../../timeline/view/view.ts';
+import { type NameNode, namesIn } from './devices.ts';
 import { findCandidates } from './election-news.ts';
 import { type Narrated, situationOf } from './narrated.ts';
 import { nameProblem } from './problem-words.ts';
@@ -45,13 +46,21 @@ function describeState(narrated: Narrated): HeadlineText {
   const { violation, problem, leaders } = account;
   if (violation !== undefined) return say(...nameViolation(violation), true);
   if (presentConfiguration(view).voters.length === 0) return say(hasLostMembers(view) ? 'No members' : 'Starting');
+  const name = namesIn(clock.real?.hosted);
   const named = problem && nameProblem(problem);
   if (named !== undefined) return say(...named, problem?.type !== 'unseen' || problem.loss !== undefined);
   const leader = leaders.find(({ state }) => state === 'working');
-  return leader === undefined ? describeLeaderless(situation, account) : describeLeader(situation, account, leader);
+  return leader === undefined
+    ? describeLeaderless(situation, account, name)
+    : describeLeader(situation, account, leader, name);
 }
 
-function describeLeader(situation: Situation, { leaders, problem }: Account, { id, term }: Leader): HeadlineText {
+function describeLeader(
+  situation: Situation,
+  { leaders, problem }: Account,
+  { id, term }: Leader,
+  name: NameNode,
+): HeadlineText {
   const { view, origin } = situation;
   const working = leaders.filter(({ state }) => state === 'working').map((leader) => leader.id);
   if (working.length > 1) {
@@ -66,7 +75,7 @@ function describeLeader(situation: Situation, { leaders, problem }: Account, { i
     const keepsRules = origin !== 'program' && !hasBrokenRules(situation);
     return say(
       `${countWord(leaders.length)} leaders, one majority`,
-      keepsRules ? `Only ${id} can commit new writes.` : `A majority follows only ${id}.`,
+      keepsRules ? `Only ${name(id)} can commit new writes.` : `A majority follows only ${id}.`,
     );
   }
   if (problem?.type === 'snapshot-loop') {
@@ -76,7 +85,7 @@ function describeLeader(situation: Situation, { leaders, problem }: Account, { i
   const tallies = tally(situation, configuration, (voter) => obstacleOf(view, configuration, voter, id) === undefined);
   const [reach = { count: 0, voters: 0 }, incoming] = tallies;
   const region = view.world.regions?.nodes[id];
-  const title = region === undefined ? `${id} is the leader` : `${id} leads from ${region}`;
+  const title = region === undefined ? `${name(id)} is the leader` : `${id} leads from ${region}`;
   if (incoming !== undefined) {
     return say(
       title,
@@ -90,7 +99,7 @@ function describeLeader(situation: Situation, { leaders, problem }: Account, { i
   );
 }
 
-function describeLeaderless(situation: Situation, { leaders, problem }: Account): HeadlineText {
+function describeLeaderless(situation: Situation, { leaders, problem }: Account, name: NameNode): HeadlineText {
   const { view, nowUs } = situation;
   const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
   const wait = `${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
@@ -99,7 +108,7 @@ function describeLeaderless(situation: Situation, { leaders, problem }: Account)
   const [crowned] = leaders;
   if (crowned !== undefined) {
     const isPaused = view.world.machines[crowned.id]?.status === 'paused';
-    const trouble = isPaused ? `The leader ${crowned.id} is paused` : `${crowned.id} has lost its majority`;
+    const trouble = isPaused ? `The leader ${name(crowned.id)} is paused` : `${name(crowned.id)} has lost its majority`;
     if (isElecting) return say('Electing a new leader', `${trouble}.`);
     return say(trouble, `No working leader for ${wait}.`);
   }

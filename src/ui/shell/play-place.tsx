@@ -1,4 +1,4 @@
-import { useEffect, useMemo } from 'react';
+import { Activity, useEffect, useMemo, useState } from 'react';
 import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
@@ -8,18 +8,54 @@ import {
   DIAGRAM_ID,
   DiagramPanel,
   FileCard,
+  HostedCard,
+  InvitePanel,
+  JoinDialog,
+  NodeTabs,
   ProgramCard,
   RealCard,
   WriteBox,
 } from './registry.ts';
+import { useMedia } from '../widgets/use-media.ts';
 import { Splitter } from './splitter.tsx';
 import { StageArea } from './stage-area.tsx';
 import './play.css';
 
 const SideTabs = lazyPart('The panels', async () => (await import('./side-tabs.tsx')).SideTabs);
 
+interface PlayProps {
+  readonly playground: WiredPlayground;
+}
+
+/** A phone that runs a node of a hosted cluster shows either that node or the cluster. */
+export function PlayPlace({ playground }: PlayProps) {
+  const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
+  const hasNode = usePlayground(({ clock }) => clock.real?.member !== undefined) && isHosted;
+  const hasTabs = useMedia('(max-width: 819px)') && hasNode;
+  const [showsNode, setShowsNode] = useState(true);
+  return (
+    <>
+      {isHosted && <JoinDialog />}
+      {hasTabs && (
+        <NodeTabs showsLoadFailure showsNode={showsNode} onChoose={setShowsNode}>
+          <WriteBox showsLoadFailure />
+        </NodeTabs>
+      )}
+      <Activity mode={hasTabs && showsNode ? 'hidden' : 'visible'}>
+        <WholeCluster playground={playground} isHosted={isHosted} showsNode={hasNode && !hasTabs} />
+      </Activity>
+    </>
+  );
+}
+
+interface HostedProps {
+  readonly isHosted: boolean;
+  /** True if the node of this tab is shown beside the stage. */
+  readonly showsNode: boolean;
+}
+
 /** The stage, the write box and the logs beside it, and time below both. */
-export function PlayPlace({ playground }: { readonly playground: WiredPlayground }) {
+function WholeCluster({ playground, isHosted, showsNode }: PlayProps & HostedProps) {
   const { store, panelStore } = playground;
   const panels = useMemo(() => ({ ...playground, drawnStore: panelStore }), [playground, panelStore]);
   const maximized = usePlayground(({ maximized: id }) =>
@@ -37,13 +73,14 @@ export function PlayPlace({ playground }: { readonly playground: WiredPlayground
       <StageArea />
       <PlaygroundContext value={panels}>
         <div className="side">
-          <Guide />
+          <Guide isHosted={isHosted} showsNode={showsNode} />
           <div className="side-client">
             <WriteBox showsLoadFailure />
           </div>
           <div className="side-panels">
             <SideTabs showsLoadFailure />
           </div>
+          {isHosted && <InvitePanel />}
           <Splitter track="side" />
         </div>
       </PlaygroundContext>
@@ -63,7 +100,7 @@ export function PlayPlace({ playground }: { readonly playground: WiredPlayground
 }
 
 /** The card of a story, of a challenge, of a program, of a real cluster or of an opened file. */
-function Guide() {
+function Guide({ isHosted, showsNode }: HostedProps) {
   const isOpened = usePlayground(({ opened }) => opened !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
@@ -72,7 +109,8 @@ function Guide() {
     <div className="side-guide">
       {isProgram && <ProgramCard />}
       {isOpened && <ChallengeCard />}
-      {isFile ? <FileCard /> : isReal && <RealCard />}
+      {isHosted && <HostedCard showsNode={showsNode} />}
+      {isFile ? <FileCard /> : isReal && !showsNode && <RealCard />}
     </div>
   );
 }

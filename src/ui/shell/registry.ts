@@ -71,6 +71,16 @@ export const FileCard = lazyPart(
   async () => (await import('../features/inspect/file-card.tsx')).FileCard,
 );
 
+// Parts of a cluster of `whitewater host`.
+
+const loadHosted = () => import('../features/hosted/hosted-parts.ts');
+
+export const HostedTools = lazyPart('The tools', async () => (await loadHosted()).HostedTools);
+export const HostedCard = lazyPart('The card of the cluster', async () => (await loadHosted()).HostedCard);
+export const InvitePanel = lazyPart('The invitation', async () => (await loadHosted()).InvitePanel);
+export const JoinDialog = lazyPart('The form to join', async () => (await loadHosted()).JoinDialog);
+export const NodeTabs = lazyPart('The node of this tab', async () => (await loadHosted()).NodeTabs);
+
 // Parts of the clock.
 
 export const ClockBar = lazyPart('The clock', async () => (await import('../features/clock/clock-bar.tsx')).ClockBar);
@@ -85,6 +95,11 @@ interface Overlay {
   /** The requests that open it. */
   readonly requests: readonly ScreenRequest[];
 }
+
+export const ShareDialog = lazyPart(
+  'The form to share and export',
+  async () => (await import('../features/share/share-dialog.tsx')).ShareDialog,
+);
 
 /** Dialogs, which load when a person asks for them. */
 export const dialogs: readonly Overlay[] = [
@@ -118,10 +133,11 @@ export const dialogs: readonly Overlay[] = [
     requests: ['break-rules'],
   },
   {
-    Part: lazyPart(
-      'The form to share and export',
-      async () => (await import('../features/share/share-dialog.tsx')).ShareDialog,
-    ),
+    Part: lazyPart('The help', async () => (await import('../features/help/host-dialog.tsx')).HostDialog),
+    requests: ['how-to-host'],
+  },
+  {
+    Part: ShareDialog,
     requests: ['export', 'export-events', 'record-story', 'picture'],
   },
 ];

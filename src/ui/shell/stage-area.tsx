@@ -5,7 +5,7 @@ import { recall, remember } from '../widgets/memory.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
 import { usePresenting } from '../state/presenting.ts';
-import { Invitation, StageTools } from './registry.ts';
+import { HostedTools, Invitation, StageTools } from './registry.ts';
 import { findWatchableSpeed, placementOf, stageViewOf } from '../state/stage-view.ts';
 
 const StageSwitch = lazyPart('The switch to the map', async () => (await import('./stage-switch.tsx')).StageSwitch);
@@ -14,6 +14,7 @@ const StageSwitch = lazyPart('The switch to the map', async () => (await import(
 export function StageArea() {
   const isPresenting = usePresenting();
   const view = usePlayground(stageViewOf);
+  const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   useRememberedChoice();
   useWatchableSpeed();
   return (
@@ -22,7 +23,7 @@ export function StageArea() {
       renderTools={(ring, shape) => (
         <>
           <StageTools />
-          <StageSwitch isNarrow={shape === 'narrow'} />
+          {isHosted ? <HostedTools /> : <StageSwitch isNarrow={shape === 'narrow'} />}
           {ring && !isPresenting && <Invitation scene={ring} />}
         </>
       )}

@@ -1,4 +1,6 @@
 import { ArrowLeft } from 'lucide-react';
+import { pluralize } from '../../base/text.ts';
+import { countDevices } from '../narration/devices.ts';
 import { Button } from '../widgets/button.tsx';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { openPlace, usePlace } from '../state/places.ts';
@@ -8,13 +10,16 @@ import { returnToOwnCluster } from '../state/runs/own-cluster.ts';
 /** Describes the page, or what is special about the cluster: it is from a link, a story, a file or a program, it is real, or it breaks rules. */
 export function Tagline() {
   const title = usePlayground(
-    ({ opened, challenge, clock: { file, real, program } }) =>
+    ({ opened, challenge, view, clock: { file, real, program } }) =>
       // Alone, a title such as "No leader" would read as the state of the cluster.
       (opened !== undefined && challenge !== undefined ? `Challenge: ${opened}` : opened) ??
       (file ?? program)?.name ??
+      (real?.hosted && `A real cluster on ${pluralize(countDevices(real.hosted, view.world.nodes), 'device')}`) ??
       (real && `Real cluster at ${real.address.replace(/^wss?:\/\//, '')}`),
   );
   const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
+  // A guest of a hosted cluster has no cluster of its own to go back to. The card of the cluster has Detach.
+  const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const place = usePlace();
   // Learn, Build and Lab show other clusters than that of Play.
   if ((place !== 'play' && place !== 'inspect') || (title === undefined && sabotages.length === 0)) {
@@ -32,7 +37,7 @@ export function Tagline() {
           <SabotageMark names={sabotages} placeholder={<span className="one-line">Broken on purpose</span>} />
         </span>
       )}
-      {title !== undefined && <BackButton />}
+      {title !== undefined && !isHosted && <BackButton />}
     </p>
   );
 }

@@ -9,6 +9,8 @@ export async function copyField(field: HTMLTextAreaElement | HTMLInputElement | 
     // Pages from other machines have no clipboard without HTTPS.
     field.focus();
     field.select();
+    // oxlint-disable-next-line typescript/no-deprecated
+    if ('execCommand' in document && document.execCommand('copy')) return;
     throw new Error(`The browser does not let this page copy. The text is selected: press ${commandKey('C')}.`, {
       cause: error,
     });

@@ -3,6 +3,7 @@ import { leaderOf } from '../../timeline/view/selectors.ts';
 import { Button } from '../widgets/button.tsx';
 import { yieldToEventLoop } from '../../cluster/run/engine.ts';
 import { useActions, usePlaygroundStore, useShown } from './hooks.ts';
+import { describeLoadFailure } from './load-failure.ts';
 import type { ScreenRequest } from './store.ts';
 
 interface LoadingProps {
@@ -35,7 +36,6 @@ export function lazyPart<Props extends object>(
   name: string,
   fetchPart: () => Promise<FunctionComponent<Props>>,
 ): LazyPart<Props> {
-  const failure = `${name} could not be loaded from the server of this page: try again, or reload the page.`;
   let Loaded: FunctionComponent<Props> | undefined;
   let loading: Promise<void> | undefined;
   const load = (): Promise<void> => {
@@ -66,7 +66,7 @@ export function lazyPart<Props extends object>(
       setFailed(showsLoadFailure);
       setRequest(undefined);
       if (!isAwaited) return;
-      actions.notify('problem', failure);
+      actions.notify('problem', describeLoadFailure(name));
       onLoadFailed?.();
     });
     useEffect(() => {
@@ -92,7 +92,7 @@ export function lazyPart<Props extends object>(
     if (hasFailed) {
       return (
         <div className="load-failure" role="alert">
-          <p>{failure}</p>
+          <p>{describeLoadFailure(name)}</p>
           <Button onClick={() => setFailed(false)}>Try again</Button>
         </div>
       );

@@ -1,5 +1,7 @@
 import { listed } from '../../base/text.ts';
-import { ClusterError, type ClusterNoticeCause, loadChunk } from '../../cluster/cluster-control.ts';
+import { ChunkLoadError, ClusterError, type ClusterNoticeCause, loadChunk } from '../../cluster/cluster-control.ts';
+import { isServedPage } from '../../cluster/remote/served-page.ts';
+import { describeLoadFailure } from './load-failure.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { leaderOf } from '../../timeline/view/selectors.ts';
@@ -44,7 +46,8 @@ export class NoticeBoard {
 
   /** Shows the message of an error for as long as it is true. */
   readonly fail = (error: unknown): void => {
-    const message = errorMessage(error);
+    const isServerGone = error instanceof ChunkLoadError && isServedPage();
+    const message = isServerGone ? describeLoadFailure('A part of this page') : errorMessage(error);
     const { liveTimeline } = this.#store.getState();
     const failure = { type: 'failure', actionCount: liveTimeline.outline.actions.length } as const;
     const refused = error instanceof ClusterError ? error.refused : undefined;

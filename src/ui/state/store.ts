@@ -222,6 +222,8 @@ export type JumpKind = 'election' | 'fault' | 'commit' | 'violation';
 /** Parts of the screen that others can open: buttons and the command palette open the same dialogs. */
 export type ScreenRequest =
   | 'attach'
+  | 'join-as-node'
+  | 'how-to-host'
   | 'new-cluster'
   | 'new-cluster-cities'
   | 'new-cluster-table'

@@ -1,6 +1,7 @@
 import { ArrowRight, Pin } from 'lucide-react';
 import { useMemo } from 'react';
 import { compareViews, type NodeChanges } from '../../../timeline/analysis/changes.ts';
+import { describeActionOnScreen } from '../../narration/event-words.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import { initialView } from '../../../timeline/view/fold.ts';
 import { termColor, type TermHues } from '../../../timeline/view/term-hues.ts';
@@ -99,6 +100,7 @@ function NodeRow({ node, changes, hues }: NodeChanges & { readonly hues: TermHue
 /** The actions between the two moments. A crash is a failure of this machine, not an action of the person. */
 function Done({ before, after }: { readonly before: View; readonly after: View }) {
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const done = timeline.outline.actions.filter(({ index }) => index >= before.eventCount && index < after.eventCount);
   const crashes = done.filter(({ action }) => action.type === 'crash');
   const own = done.filter(({ action }) => action.type !== 'crash');
@@ -108,7 +110,7 @@ function Done({ before, after }: { readonly before: View; readonly after: View }
     <>
       {own.length > 0 && <p>{`You: ${more > 0 ? `${countOf(more)} actions, then ` : ''}${names.join(', then ')}.`}</p>}
       {crashes.slice(-MAX_LISTED).map(({ index, action }) => (
-        <p key={index}>{`${capitalize(describeAction(action))}.`}</p>
+        <p key={index}>{`${capitalize(describeActionOnScreen(action, isReal))}.`}</p>
       ))}
     </>
   );

@@ -19,6 +19,7 @@ export function StageTools() {
   const actions = useActions();
   const isCutting = usePlayground(({ cutting }) => cutting !== undefined);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const [hasLegend, setLegend] = useState(false);
   useShown('legend', () => setLegend(true));
   const side = useMedia('(max-width: 740px)') ? 'top' : 'right';
@@ -65,7 +66,7 @@ export function StageTools() {
         <Tool icon={Zap} label="Faults" title="Faults of the network, the disks and the timeouts" />,
         <FaultItems />,
       )}
-      {menu(<Tool icon={Plus} label="Add" title="Add a node" />, <MemberItems />)}
+      {!isHosted && menu(<Tool icon={Plus} label="Add" title="Add a node" />, <MemberItems />)}
       <Popover.Root open={hasLegend} onOpenChange={setLegend}>
         <Popover.Anchor className="fault-form-anchor" />
         <Popover.Portal>

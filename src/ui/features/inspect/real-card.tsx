@@ -16,7 +16,7 @@ const INTERVAL_MS = 1_000;
 
 /** Names the real cluster and its rates. Its nodes, and joining it with this tab, are one click away. */
 export function RealCard() {
-  const { attempt, clusters } = useActions();
+  const { attempt, clusters, show } = useActions();
   const real = useThrottledSelector(({ clock }) => clock.real, INTERVAL_MS);
   const warning = useThrottledSelector(
     ({ liveTimeline: { view }, config, clock }) =>
@@ -30,10 +30,15 @@ export function RealCard() {
     <GuideCard
       className="real"
       icon={Server}
-      title={`Cluster ${real.cluster}`}
+      title={real.hosted === undefined ? `Cluster ${real.cluster}` : 'Real cluster'}
       aria-label="Real cluster"
       tools={
         <>
+          {real.hosted !== undefined && real.member === undefined && (
+            <Button look="quiet" title="Run a node of this cluster in this tab" onClick={() => show('join-as-node')}>
+              Run a node
+            </Button>
+          )}
           <Details real={real} />
           <Button look="quiet" onClick={() => attempt(() => clusters.detach())}>
             Detach
@@ -101,7 +106,7 @@ function Details({ real }: { readonly real: RealTime }) {
             </tbody>
           </table>
           {tlsReason !== undefined && <p className="note">{tlsReason}</p>}
-          <Membership real={real} />
+          {real.hosted === undefined && <Membership real={real} />}
         </Popover.Content>
       </Popover.Portal>
     </Popover.Root>
@@ -118,11 +123,12 @@ function Membership({ real }: { readonly real: RealTime }) {
       </div>
     );
   }
+  if (reason !== undefined) return <p className="note">{reason}</p>;
   return (
     <div className="guide-buttons" role="group" aria-label="Join with this tab">
-      <p className="note">{reason ?? 'This tab can run a node of the cluster.'}</p>
+      <p className="note">This tab can run a node of the cluster.</p>
       {[false, true].map((voter) => (
-        <Button key={String(voter)} disabled={reason !== undefined} onClick={() => attempt(() => clusters.join(voter))}>
+        <Button key={String(voter)} onClick={() => attempt(() => clusters.join(voter))}>
           {voter ? 'Join as a voter' : 'Join as a learner'}
         </Button>
       ))}

@@ -98,13 +98,27 @@ export function limitOf(action: Action, { real, file, program }: Limits): string
 }
 
 /** Why the action is impossible for one of its nodes, or undefined. */
-function reasonOfNodes(action: Action, { nodes }: RealTime): string | undefined {
+function reasonOfNodes(action: Action, real: RealTime): string | undefined {
+  const { nodes } = real;
+  const absence = isProcessAction(action) ? describeAbsence(action.node, real) : undefined;
+  if (absence !== undefined) return absence;
   const isChanged = changedBy(action);
   const changed = nodes.filter(({ id }) => isChanged(id));
   const removed = action.type === 'revive' && changed.find(({ isRemoved }) => isRemoved);
   if (removed) return `${removed.id} was removed for good. Add a new node instead.`;
   const other = changed.find(({ isRemoved, isStartedElsewhere }) => isStartedElsewhere && isRemoved !== true);
   return other && `Another program has started ${other.id}. Its process and its links cannot be changed from here.`;
+}
+
+/** Undefined unless the device of the node is out of reach, so that nothing there can start or stop it. */
+function describeAbsence(node: NodeId, { nodes, hosted, member }: RealTime): string | undefined {
+  const device = hosted?.devices[node];
+  if (device?.kind === 'machine') {
+    return device.isReachable ? undefined : `${device.name} is unreachable, so ${node} cannot be changed from here.`;
+  }
+  const found = nodes.find(({ id }) => id === node);
+  const isClosedTab = found?.isConnected === false && found.address === undefined && found.facts === undefined;
+  return isClosedTab && node !== member ? `The tab of ${node} is closed or asleep. Open it again.` : undefined;
 }
 
 /** Tells of which nodes the action changes the process or a link. */

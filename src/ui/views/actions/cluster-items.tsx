@@ -1,5 +1,6 @@
 import { DropdownMenu } from 'radix-ui';
 import { FIXED_CLUSTER, programLimitOf } from '../../../exam/browser/program-limits.ts';
+import { hasRun } from '../../../cluster/cluster-control.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
 import { shownDelay } from '../../../timeline/describe/words.ts';
 import { isSameData, type Machine, nextNode, noDelay } from '../../../timeline/run/world.ts';
@@ -17,6 +18,7 @@ export function MemberItems() {
   const store = usePlaygroundStore();
   const view = usePlayground((playground) => playground.view);
   const unsupported = usePlayground(({ clock }) => limitOf({ type: 'start-node', node: nextNode(view.world) }, clock));
+  const isOwn = usePlayground(({ clock }) => hasRun(clock));
   const fixed = usePlayground(({ clock }) => clock.program && FIXED_CLUSTER);
   return (
     <>
@@ -38,6 +40,7 @@ export function MemberItems() {
         isDisabled={fixed !== undefined}
         onSelect={() => actions.show('new-cluster')}
       />
+      {isOwn && <Item label="Real machines and phones…" onSelect={() => actions.show('how-to-host')} />}
     </>
   );
 }

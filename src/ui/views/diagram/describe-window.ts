@@ -1,8 +1,8 @@
-import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { describeMarkedAction } from './marks.ts';
 import { type NodeSpan, type Outline, spanAt } from '../../../timeline/view/outline.ts';
 import type { Lanes } from './lanes.ts';
 import type { TimeWindow } from './time-window.ts';
-import { capitalize, durationOf, listed, pluralize, secondsOf } from '../../../base/text.ts';
+import { durationOf, listed, pluralize, secondsOf } from '../../../base/text.ts';
 
 /** `n3 is a candidate in term 4, from 1.143 s for 190 ms`. */
 function describeSpan(node: string, { role, term, status, fromUs, toUs }: NodeSpan): string {
@@ -32,7 +32,7 @@ export function summarizeWindow(outline: Outline, { fromUs, toUs }: TimeWindow, 
   const actions = outline.actions.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
   const named = actions
     .slice(0, MAX_NAMED)
-    .map(({ action, atUs }) => `${capitalize(describeAction(action))} at ${secondsOf(atUs)} s.`);
+    .map(({ action, atUs }) => `${describeMarkedAction(action)} at ${secondsOf(atUs)} s.`);
   return [
     `From ${secondsOf(fromUs)} s to ${secondsOf(untilUs)} s.`,
     leaders.length === 0 ? 'No leader.' : `${pluralize(leaders.length, 'leader')}: ${listed(names)}.`,

@@ -6,7 +6,7 @@ const marks = [
   { name: 'replaced', meaning: 'An old leader that has been replaced', path: 'M5 7H23' },
   { name: 'candidate', meaning: 'A candidate', path: 'M0 7H28' },
   { name: 'follower', meaning: 'A follower', path: 'M0 7H28' },
-  { name: 'crash', meaning: 'A crash. The gap lasts until the restart.', path: 'M10 3l8 8M18 3l-8 8' },
+  { name: 'crash', meaning: 'A node stops, or becomes unreachable, until the gap ends.', path: 'M10 3l8 8M18 3l-8 8' },
   { name: 'paused', meaning: 'A paused node', path: 'M0 7H28' },
   { name: 'split', meaning: 'A split network, with its borders', path: 'M0 7H28' },
   { name: 'outage', meaning: 'No write could commit', path: 'M0 7H28' },

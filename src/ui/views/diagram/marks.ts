@@ -76,11 +76,16 @@ export function nameMark(mark: Mark): string {
   }
   if (action.type === 'heal' && action.links === undefined) return 'Heal';
   if (action.type === 'set-load') return action.load === undefined ? 'Stop the load' : 'Start a load';
-  return capitalize(describeAction(action));
+  return describeMarkedAction(action);
+}
+
+/** The words for a crash also hold for a real node, which may only be out of the page's reach. */
+export function describeMarkedAction(action: ActionMark['action']): string {
+  return action.type === 'crash' ? `${action.node} stops answering` : capitalize(describeAction(action));
 }
 
 /** The full name in a list of marks. */
 export function describeMark(mark: Mark): string {
-  if ('action' in mark) return capitalize(describeAction(mark.action));
+  if ('action' in mark) return describeMarkedAction(mark.action);
   return 'text' in mark ? `Write: ${mark.text}` : `Violation: ${mark.description}`;
 }

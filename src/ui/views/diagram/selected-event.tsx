@@ -23,9 +23,10 @@ interface SelectedEventProps {
 export function SelectedEvent({ trace, onSelect }: SelectedEventProps) {
   const timeline = usePlayground((playground) => playground.timeline);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const event = timeline.at(trace.index);
   if (event === undefined) return null;
-  const { text, why = '', section } = describeOnScreen(event, { isFile });
+  const { text, why = '', section } = describeOnScreen(event, { isFile, isReal });
   const change = leaderChangeAt(timeline.view, event);
   return (
     <div className="diagram-selected">
@@ -51,6 +52,7 @@ const transport: ReadonlySet<string> = new Set(['message', 'disk', 'timer']);
 function Causes({ trace: { index: selected, causes, consequences }, onSelect }: SelectedEventProps) {
   const timeline = usePlayground((playground) => playground.timeline);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const { timeWindow } = useRunDiagram();
   const [isOpen, setOpen] = useState(false);
   const atUs = timeline.at(selected)?.atUs ?? 0;
@@ -81,7 +83,7 @@ function Causes({ trace: { index: selected, causes, consequences }, onSelect }: 
             <li key={index}>
               <Button look="quiet" onClick={() => onSelect(index)}>
                 <span className="note">{`${durationOf(atUs - cause.atUs)} earlier`}</span>
-                <span>{describeOnScreen(cause, { isFile }).text}</span>
+                <span>{describeOnScreen(cause, { isFile, isReal }).text}</span>
               </Button>
             </li>
           ))}

@@ -1,5 +1,5 @@
 import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react';
-import { describeAction } from '../../../timeline/describe/describe-action.ts';
+import { describeMarkedAction } from './marks.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
@@ -8,7 +8,7 @@ import { LeaderChangeCost } from '../events/leader-change.tsx';
 import { describePlace } from './describe-window.ts';
 import type { DiagramCanvas } from './diagram-canvas.ts';
 import { MergedMarksTip } from './merged-marks.tsx';
-import { capitalize, countOf, secondsOf } from '../../../base/text.ts';
+import { countOf, secondsOf } from '../../../base/text.ts';
 
 /** How near to a mark the mouse must be. */
 export const REACH_PX = 7;
@@ -19,6 +19,7 @@ const MAX_LISTED = 4;
 /** Explains the mark, the lane or the moment under the pointer. */
 export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObject<DiagramCanvas | undefined>) {
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const [tip, setTip] = useState<TipContent>();
   const waiting = useRef<ReturnType<typeof setTimeout>>(undefined);
   const hide = (): void => {
@@ -38,7 +39,7 @@ export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObj
       const content =
         index === undefined
           ? explainPlace(whole, canvas, x, y)
-          : explainMark({ timeline, whole, canvas, isFile }, index, x, y);
+          : explainMark({ timeline, whole, canvas, isFile, isReal }, index, x, y);
       if (content === undefined) return;
       // Above the lanes, unless they are so tall that the tip would be far from the pointer.
       const top = y < 160 ? clientY - y : clientY - 4;
@@ -53,15 +54,16 @@ interface Pointed {
   readonly whole: Timeline;
   readonly canvas: DiagramCanvas;
   readonly isFile: boolean;
+  readonly isReal: boolean;
 }
 
 /** The outline also knows the actions and violations whose events are dropped. */
 function explainMark(pointed: Pointed, index: number, x: number, y: number): ReactNode {
-  const { timeline, whole, canvas, isFile } = pointed;
+  const { timeline, whole, canvas, isFile, isReal } = pointed;
   const { outline } = whole;
   const merged = canvas.findMerged(index);
   if (merged !== undefined && y < (canvas.lanes?.top ?? 0)) return <MergedMarksTip marks={merged} />;
-  const event = explainEvent(timeline, index, isFile);
+  const event = explainEvent(timeline, index, isFile, isReal);
   const violation = outline.violations.find((mark) => mark.index === index);
   const request = canvas.describeRequest(index);
   const [fromUs, toUs] = [canvas.momentAt(x - REACH_PX), canvas.momentAt(x + REACH_PX)];
@@ -75,7 +77,7 @@ function explainMark(pointed: Pointed, index: number, x: number, y: number): Rea
       {request !== undefined && <strong>{request}</strong>}
       {event}
       {actions.slice(0, MAX_LISTED).map(({ index: key, action, atUs }) => (
-        <span key={key}>{`${capitalize(describeAction(action))} at ${secondsOf(atUs)} s.`}</span>
+        <span key={key}>{`${describeMarkedAction(action)} at ${secondsOf(atUs)} s.`}</span>
       ))}
       {actions.length > MAX_LISTED && <span>{`And ${countOf(actions.length - MAX_LISTED)} more.`}</span>}
     </>

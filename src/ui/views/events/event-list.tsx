@@ -83,6 +83,7 @@ function EventRows({ index, from, to }: EventRowsProps) {
   const timeline = usePlayground((playground) => playground.timeline);
   const cursor = usePlayground((playground) => playground.cursor);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const rows = Array.from({ length: Math.max(0, to - from) }, (_, place) => {
     const position = index.at(from + place);
     const event = position === undefined ? undefined : timeline.at(position);
@@ -98,6 +99,7 @@ function EventRows({ index, from, to }: EventRowsProps) {
         color={colorOf(event, timeline)}
         isShown={position === cursor}
         isFile={isFile}
+        isReal={isReal}
       />
     );
   });

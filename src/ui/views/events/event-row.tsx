@@ -33,12 +33,13 @@ interface EventRowProps {
   /** True if the screen shows the cluster just after this event. */
   readonly isShown: boolean;
   readonly isFile: boolean;
+  readonly isReal: boolean;
 }
 
 /** One event of the list. Its text wraps. */
 export const EventRow = memo(function EventRow(props: EventRowProps) {
-  const { event, leaderChange, position, row, color, isShown, isFile } = props;
-  const { text, section } = describeOnScreen(event, { isFile });
+  const { event, leaderChange, position, row, color, isShown, isFile, isReal } = props;
+  const { text, section } = describeOnScreen(event, { isFile, isReal });
   const isMain = isMainEvent(event);
   const isBroken = isFailure(event.event);
   const Icon = isBroken ? CircleX : isMain ? (icons[event.event.type] ?? CircleAlert) : Dot;

@@ -8,11 +8,11 @@ import { LeaderChangeCost } from './leader-change.tsx';
 import { secondsOf } from '../../../base/text.ts';
 
 /** The full text of an event with its reason, for a tooltip. Undefined if the timeline dropped it. */
-export function explainEvent(timeline: Timeline, position: number, isFile: boolean): ReactNode {
+export function explainEvent(timeline: Timeline, position: number, isFile: boolean, isReal = false): ReactNode {
   const event = timeline.at(position);
   if (event === undefined) return undefined;
   const before = position > timeline.first ? timeline.viewAfter(position - 1) : undefined;
-  const description = describeOnScreen(event, { isFile, before });
+  const description = describeOnScreen(event, { isFile, isReal, before });
   const change = leaderChangeAt(timeline.view, event);
   return (
     <>

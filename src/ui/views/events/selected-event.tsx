@@ -37,9 +37,10 @@ function Explanation({ position, isListed }: { readonly position: number; readon
   const actions = useActions();
   const timeline = usePlayground((playground) => playground.timeline);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const event = timeline.at(position);
   if (event === undefined) return null;
-  const description = describeOnScreen(event, { isFile });
+  const description = describeOnScreen(event, { isFile, isReal });
   const change = leaderChangeAt(timeline.view, event);
   const cause = causeOf(timeline, position);
   const causing = cause === undefined ? undefined : timeline.at(cause);
@@ -62,7 +63,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
         <p className="explained-cause">
           <span className="note">Cause: </span>
           <Button look="link" className="cause" title="Show this event" onClick={() => actions.rewind(cause)}>
-            {describeOnScreen(causing, { isFile }).text}
+            {describeOnScreen(causing, { isFile, isReal }).text}
           </Button>
         </p>
       )}

@@ -26,8 +26,11 @@ export interface Island extends Box {
 /** The layout of the stage: one ring, or in a partition one for each side. */
 export interface Scene {
   readonly nodeRadius: number;
-  /** The content of a label: role and commit index, the role alone, the commit index alone, only its number, or nothing. */
-  readonly labels: 'full' | 'role' | 'brief' | 'number' | 'none';
+  /**
+   * The content of a label: role and commit index, the role alone, the commit index alone, only its number, or nothing. In a hosted
+   * cluster: device and role, the same in small type, or the device alone.
+   */
+  readonly labels: 'full' | 'role' | 'brief' | 'number' | 'none' | 'device' | 'small-device' | 'device-name';
   readonly nodes: readonly NodePlace[];
   readonly clients: readonly (Point & { readonly id: string })[];
   readonly places: ReadonlyMap<string, Point>;

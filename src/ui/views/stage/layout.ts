@@ -28,6 +28,8 @@ export interface Room {
   readonly client: Point;
   /** True in a story, where the label of a node is its role alone. */
   readonly isGuided?: boolean;
+  /** True in a hosted cluster, where the label of a node names its device. */
+  readonly hasDevices?: boolean;
 }
 
 /** A room in which nothing but the clients stands beside the nodes. */
@@ -60,6 +62,12 @@ const nodeSizes = [
   ...sizesOf('number', [20, 18, 16, 15]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
+const deviceSizes = [
+  ...sizesOf('device', [42, 38, 34, 30, 27, SMALL_RADIUS]),
+  ...sizesOf('small-device', [30, 27, SMALL_RADIUS, 20]),
+  ...sizesOf('device-name', [20, 18, 16, 14]),
+  ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
+];
 const guidedSizes = [
   ...sizesOf('role', [42, 38, 34, 30, 27, SMALL_RADIUS, 22, 20, 18, 16]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
@@ -86,7 +94,8 @@ export function layOut(
   const arrange = (size: NodeSize): Arrangement | undefined =>
     sides.length < 2 ? arrangeRing(nodes, room.box, covered, size) : arrangeIslands(nodes, sides, room.clear, size);
   const findBest = (): NodeSize & Arrangement => {
-    for (const size of [...(room.isGuided === true ? guidedSizes : nodeSizes), SMALLEST]) {
+    const sizes = room.hasDevices === true ? deviceSizes : nodeSizes;
+    for (const size of [...(room.isGuided === true ? guidedSizes : sizes), SMALLEST]) {
       const fitting = arrange(size);
       if (fitting !== undefined) return { ...size, ...fitting };
     }

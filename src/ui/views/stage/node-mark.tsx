@@ -1,4 +1,4 @@
-import { Crown, Power, TriangleAlert } from 'lucide-react';
+import { Crown, Power, TriangleAlert, WifiOff } from 'lucide-react';
 import { type CSSProperties, memo, useState } from 'react';
 import { describeTallies, type Tallies } from '../../../base/tally.ts';
 import type { NodeId } from '../../../raft/types.ts';
@@ -24,6 +24,8 @@ import { JointHalves, RimMarks } from './rim-marks.tsx';
 import { capitalize } from '../../../base/text.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { findNodeProminence } from '../pointing.ts';
+import { describeSilence, findDevice } from '../../narration/devices.ts';
+import { DeviceLabel } from './device-label.tsx';
 
 interface NodeMarkProps {
   readonly scene: Scene;
@@ -61,6 +63,8 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   const isSelected = usePlayground(({ selection }) => selection?.type === 'node' && selection.node === id);
   const hue = usePlayground(({ view }) => termColor(node?.term ?? 0, view.termHues));
   const config = usePlayground((playground) => playground.config);
+  const silence = usePlayground((playground) => describeSilence(playground, id));
+  const device = usePlayground(({ clock }) => findDevice(clock, id));
   if (node === undefined) return null;
   const status = shownStatusOf(node, machine, hide);
   const role = hide.includes('roles') ? undefined : node.role;
@@ -76,6 +80,9 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       : status === 'follower' || isEnded
         ? (membershipWord(membership) ?? status)
         : status;
+  const shownWord = status === 'running' ? '' : status === 'paused' && role === 'leader' ? 'paused leader' : word;
+  const state = silence === undefined ? capitalize(shownWord) : 'Unreachable';
+  const symbol = status === 'down' || status === 'halted' ? status : role === 'leader' ? 'leader' : undefined;
   return (
     <g
       className="node"
@@ -84,6 +91,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       data-prominence={prominence}
       data-membership={membership}
       data-trouble={trouble}
+      data-unreachable={silence === undefined ? undefined : ''}
       transform={`translate(${place.x} ${place.y})`}
       style={{ '--hue': hue } as CSSProperties}
       data-node={id}
@@ -93,7 +101,8 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       role="button"
     >
       <desc>
-        {nodeLabel(node, machine, membership, hide) +
+        {(silence === undefined ? nodeLabel(node, machine, membership, hide) : `${id}, unreachable ${silence}`) +
+          (device === undefined ? '' : `, on ${device.name}`) +
           (votes.length === 0 ? '' : `, ${describeTallies(votes, unit)}`) +
           (trouble === undefined || hide.includes('commits') ? '' : ', cannot commit new writes')}
       </desc>
@@ -115,7 +124,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
         id={id}
         radius={radius}
         hasSymbol={isLarge || ((scene.isGuided || scene.signs !== undefined) && radius >= 15)}
-        symbol={status === 'down' || status === 'halted' ? status : role === 'leader' ? 'leader' : undefined}
+        symbol={silence === undefined ? symbol : 'unreachable'}
       />
       {radius >= 13 && !hide.includes('terms') && <TermBadge term={node.term} radius={radius} />}
       <RimMarks node={node} machine={machine} isNewDisk={membership === 'new-disk'} radius={radius} />
@@ -125,13 +134,24 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
               <VoteBadge votes={votes} unit={unit} radius={radius} maxWidth={badgeRoom(scene, place)} />
             )
           : status !== 'down' && <WriteBadge id={id} radius={radius} maxWidth={badgeRoom(scene, place)} />)}
-      <NodeLabel
-        scene={scene}
-        place={place}
-        word={status === 'running' ? '' : status === 'paused' && role === 'leader' ? 'Paused leader' : capitalize(word)}
-        // The disk of a dead node does not hold its commit index.
-        commit={status === 'down' || hide.includes('commits') ? undefined : node.commitIndex}
-      />
+      {scene.labels.includes('device') ? (
+        <DeviceLabel
+          scene={scene}
+          place={place}
+          name={device?.name ?? id}
+          kind={device?.kind ?? 'machine'}
+          state={silence !== undefined && scene.labels === 'device' ? `${state} ${silence}` : state}
+        />
+      ) : (
+        <NodeLabel
+          scene={scene}
+          place={place}
+          word={state}
+          silence={silence}
+          // The disk of a dead node does not hold its commit index.
+          commit={status === 'down' || hide.includes('commits') ? undefined : node.commitIndex}
+        />
+      )}
     </g>
   );
 });
@@ -148,7 +168,7 @@ function VoteFill({ votes, radius }: { readonly votes: Tallies; readonly radius:
   );
 }
 
-const symbols = { leader: Crown, down: Power, halted: TriangleAlert };
+const symbols = { leader: Crown, down: Power, halted: TriangleAlert, unreachable: WifiOff };
 
 interface NodeFaceProps {
   readonly id: NodeId;
@@ -181,10 +201,12 @@ interface NodeLabelProps {
   readonly place: NodePlace;
   readonly word: string;
   readonly commit: number | undefined;
+  /** How long the node has been unreachable, in words. */
+  readonly silence: string | undefined;
 }
 
 /** Role and commit index, outside of the ring where no message flies. */
-const NodeLabel = memo(function NodeLabel({ scene, place, word, commit }: NodeLabelProps) {
+const NodeLabel = memo(function NodeLabel({ scene, place, word, commit, silence }: NodeLabelProps) {
   if (scene.labels === 'none') return null;
   const { labelAt } = place;
   const box = labelBox({ ...place, x: 0, y: 0 }, scene);
@@ -226,14 +248,15 @@ const NodeLabel = memo(function NodeLabel({ scene, place, word, commit }: NodeLa
       </text>
     );
   }
+  const detail = commit === undefined ? silence : `commit ${commit}`;
   return (
     <g textAnchor={textAnchor}>
-      <text className="node-role" x={x} y={box.y + (commit === undefined && labelAt !== 'below' ? 23 : 14)}>
+      <text className="node-role" x={x} y={box.y + (detail === undefined && labelAt !== 'below' ? 23 : 14)}>
         {word}
       </text>
-      {commit !== undefined && (
+      {detail !== undefined && (
         <text className="node-commit" x={x} y={box.y + 32}>
-          {`commit ${commit}`}
+          {detail}
         </text>
       )}
     </g>

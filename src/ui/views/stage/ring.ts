@@ -19,6 +19,9 @@ const labelSizes = {
   brief: { width: 62, height: 14 },
   number: { width: 34, height: 12 },
   none: { width: 0, height: 0 },
+  device: { width: 136, height: 36 },
+  'small-device': { width: 92, height: 31 },
+  'device-name': { width: 72, height: 15 },
 };
 
 /** The room that the timer and the badges need around a node: a write at its top, and its term at its bottom. */
@@ -98,7 +101,7 @@ export function placeOnRing(
     return ids.map((id) => ({ id, ...center, y: center.y - labelSizes[size.labels].height / 3, labelAt: 'below' }));
   }
   const labelAt = ({ x, y }: Point, stretch: number): NodePlace['labelAt'] => {
-    const isFew = count < MANY && (size.labels === 'full' || size.labels === 'role');
+    const isFew = count < MANY && ['full', 'role', 'device', 'small-device'].includes(size.labels);
     if (labelling === 'beside' && (isFew || Math.abs(x) > 0.5 * stretch * Math.abs(y))) {
       return x < -0.01 ? 'left' : 'right';
     }

@@ -11,6 +11,7 @@ import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
 import { findMajorityRule, membershipNow, nodeLabel } from '../../narration/node-status.ts';
 import { describeChance } from '../../narration/side-words.ts';
+import { describeSilence, findDevice, isUnreachable } from '../../narration/devices.ts';
 import { nameMessage } from './pointed-messages.ts';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 
@@ -90,6 +91,12 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
       const node = view.nodes[target.node];
       if (node === undefined) return [];
       const machine = view.world.machines[node.id];
+      const device = findDevice(playground.clock, node.id);
+      const title = device === undefined ? node.id : `${node.id} on ${device.name}`;
+      const silence = describeSilence(playground, node.id);
+      if (silence !== undefined) {
+        return [title, `Unreachable ${silence}.`, machine?.failure ?? '', 'This page cannot tell whether it runs.'];
+      }
       const facts = nodeFacts(
         node,
         machine,
@@ -98,7 +105,7 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
         findMajorityRule(config),
         tellsStorage(playground),
       );
-      return [node.id, ...facts, ...describeChance(playground, node.id), ...diskSpeedFacts(node.id, view.world)];
+      return [title, ...facts, ...describeChance(playground, node.id), ...diskSpeedFacts(node.id, view.world)];
     }
     case 'message': {
       const found = view.messages.get(target.messageId);
@@ -108,7 +115,7 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
         sent: [],
         lost: ['The network loses it.'],
         cut: ['Lost: the link is cut.'],
-        down: [`Lost: ${to} is down.`],
+        down: [isUnreachable(playground, to) ? `${to} is unreachable.` : `Lost: ${to} is down.`],
       };
       return [`${from} → ${to}`, `${describeMessage(message, from, to)}.`, ...outcomes[delivery]];
     }

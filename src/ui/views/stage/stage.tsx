@@ -47,11 +47,13 @@ export function Stage({ renderTools, prefersMap = false, isGuided = false, hasHe
   const zoom = isGuided ? findGuidedZoom(size.width, size.height, typeScale) : size.width < 600 ? 1 : typeScale;
   const conditions = useLinkConditions();
   const hasChips = !isGuided && conditions.length > 0;
+  const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const room = useMemo(() => {
     if (size.width === 0) return undefined;
     const inner = [size.width / zoom, size.height / zoom] as const;
-    return isGuided ? guidedRoomOf(...inner, hasHeadline) : roomOf(...inner, hasTools, shape, hasChips);
-  }, [size, zoom, shape, hasTools, isGuided, hasHeadline, hasChips]);
+    if (isGuided) return guidedRoomOf(...inner, hasHeadline);
+    return { ...roomOf(...inner, hasTools, shape, hasChips), hasDevices };
+  }, [size, zoom, shape, hasTools, isGuided, hasHeadline, hasChips, hasDevices]);
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
   const scene = useScene(isMap ? undefined : room);
   const mode = isGuided ? 'guided' : hasTools ? 'free' : 'inert';

@@ -1,0 +1,64 @@
+import { TriangleAlert } from 'lucide-react';
+import { useStore } from 'zustand';
+import type { HostedStatus } from '../../../cluster/cluster-control.ts';
+import { findQuorumLoss } from '../../../timeline/account/quorum-loss.ts';
+import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import { describeReturns, listAbsences, namesIn } from '../../narration/devices.ts';
+import { situationOf } from '../../narration/narrated.ts';
+import { useThrottledSelector } from '../../state/hooks.ts';
+import { GuideCard } from '../../widgets/guide-card.tsx';
+import { hostedScreen, useHosted } from './hosted-state.ts';
+import { HAS_ENDED, remedyWords } from './hosted-words.ts';
+import { OwnNode } from './own-node.tsx';
+import { StartOverButton } from './start-over-button.tsx';
+
+/** The trouble of a hosted cluster, and the node of this tab. */
+export function HostedCard({ showsNode }: { readonly showsNode: boolean }) {
+  const hosted = useHosted();
+  if (hosted === undefined) return null;
+  return (
+    <>
+      <Trouble hosted={hosted} />
+      {showsNode && <OwnNode hosted={hosted} />}
+    </>
+  );
+}
+
+const INTERVAL_MS = 500;
+
+/** Says which devices must return. A partition needs no card, because the stage offers to heal it. */
+export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
+  const { isStartingOver } = useStore(hostedScreen);
+  const playground = useThrottledSelector((now) => now, INTERVAL_MS);
+  if (isStartingOver) return <GuideCard icon={TriangleAlert} title="The new cluster starts…" role="status" />;
+  if (hosted.hasEnded) {
+    return (
+      <GuideCard className="hosted-trouble" icon={TriangleAlert} title="This cluster has ended" role="status">
+        <p>{HAS_ENDED}</p>
+      </GuideCard>
+    );
+  }
+  const { view } = playground.liveTimeline;
+  const hasVoters = presentConfiguration(view).voters.length > 0;
+  const loss = hasVoters ? findQuorumLoss(situationOf({ ...playground, view })) : undefined;
+  // Without obstacles the missing nodes have only not reported yet.
+  if (loss?.counted !== 'running' || loss.obstacles.size === 0) return null;
+  const name = namesIn(hosted);
+  return (
+    <GuideCard
+      className="hosted-trouble"
+      icon={TriangleAlert}
+      title={`No majority: ${describeReturns(loss, name)}`}
+      aria-label="No majority"
+      tools={hosted.isHost && <StartOverButton />}
+    >
+      <ul>
+        {listAbsences(view, hosted, loss).map(({ id, remedy }) => (
+          <li key={id}>
+            <b>{name(id)}:</b> {remedyWords[remedy]}
+          </li>
+        ))}
+      </ul>
+    </GuideCard>
+  );
+}

@@ -1,0 +1,71 @@
+import { majorityOf } from '../../../base/majority.ts';
+import { pluralize } from '../../../base/text.ts';
+import type { HostedStatus } from '../../../cluster/cluster-control.ts';
+import { type Configuration, membersOf, type NodeId } from '../../../raft/types.ts';
+import type { View } from '../../../timeline/view/view.ts';
+import type { Absence, NameNode } from '../../narration/devices.ts';
+import { membershipNow } from '../../narration/node-status.ts';
+
+type Devices = Pick<HostedStatus, 'devices'>;
+
+/** Undefined if the machines alone are still a majority once this tab votes too. */
+export function warnOfPromotion({ devices }: Devices, voters: readonly NodeId[]): string | undefined {
+  const machines = voters.filter((id) => devices[id]?.kind === 'machine').length;
+  if (machines >= majorityOf(voters.length + 1)) return undefined;
+  const hasOtherTabs = machines < voters.length;
+  const cause = hasOtherTabs ? 'too many tabs close or sleep' : 'this tab closes or sleeps';
+  return `The machines alone would be no majority: if ${cause}, the cluster stops.`;
+}
+
+/** `5 voters, 1 learner, 12 watching`. A page that runs a node does not count as watching. */
+export function countParticipants(
+  { devices, pages }: Pick<HostedStatus, 'devices' | 'pages'>,
+  configuration: Configuration,
+  isOpen: (tab: NodeId) => boolean,
+): string {
+  const { voters, learners } = configuration;
+  const tabs = membersOf(configuration).filter((id) => devices[id]?.kind === 'tab' && isOpen(id));
+  return [
+    pluralize(voters.length, 'voter'),
+    ...(learners.length === 0 ? [] : [pluralize(learners.length, 'learner')]),
+    `${Math.max(0, pages - tabs.length)} watching`,
+  ].join(', ');
+}
+
+export const HAS_ENDED = 'The host has started a new cluster. Ask for its new invitation.';
+
+/** Undefined if a node can join. */
+export function explainNoJoins({ hasEnded, isHostReachable, isClosed }: HostedStatus): string | undefined {
+  if (hasEnded) return HAS_ENDED;
+  if (!isHostReachable) return 'The host is unreachable, so no new node can join.';
+  return isClosed ? 'The host has stopped further joins.' : undefined;
+}
+
+export const remedyWords: Readonly<Record<Absence['remedy'], string>> = {
+  'open-tab': 'Its tab is closed or asleep. Open the same address again, in the same browser.',
+  'reach-machine': 'It is unreachable. Check its network, or run its whitewater command again.',
+  revive: 'Its node is down. Revive it.',
+  resume: 'Its node is paused. Resume it.',
+  other: 'Its node cannot vote. Point at it on the stage for the reason.',
+};
+
+/** Tells the owner of a node what that node does and believes. */
+export function describeOwnNode(view: View, id: NodeId, name: NameNode): readonly [title: string, detail: string] {
+  const [node, machine] = [view.nodes[id], view.world.machines[id]];
+  if (node === undefined || machine === undefined) return ['Your node starts', 'It reads its disk.'];
+  if (node.halted !== undefined) return ['Your node has halted', node.halted];
+  if (machine.status === 'down') return ['Your node is down', machine.failure ?? 'Its log is still on its disk.'];
+  if (machine.status === 'paused') return ['Your node is paused', 'Messages to it wait.'];
+  const membership = membershipNow(view, id);
+  if (membership === 'removed') return ['You were removed', 'Your node is no longer a member.'];
+  if (membership === 'outsider' || membership === 'starting') return ['You are joining', 'The leader adds your node.'];
+  const { role, term, leader, votedFor } = node;
+  if (role === 'leader') return ['You are the leader', `You won the election for term ${term}.`];
+  if (role === 'candidate') return ['You ask for votes', `You are a candidate in term ${term}.`];
+  if (role === 'pre-candidate') return ['You hear no leader', 'You ask whether the others would vote for you.'];
+  const title = leader === undefined ? 'You know no leader' : `You follow ${name(leader)}`;
+  if (membership === 'learner' || membership === 'joining') return [title, 'You are a learner, so you have no vote.'];
+  if (votedFor === undefined) return [title, `You have not voted in term ${term}.`];
+  const choice = votedFor === leader ? 'it' : votedFor === id ? 'yourself' : name(votedFor);
+  return [title, `You voted for ${choice} in term ${term}.`];
+}

@@ -1,0 +1,89 @@
+import { Check, Copy, X } from 'lucide-react';
+import { useEffect, useRef, useState } from 'react';
+import { useStore } from 'zustand';
+import type { HostedStatus } from '../../../cluster/cluster-control.ts';
+import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import { copyField } from '../../state/copy-field.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
+import { Button, IconButton } from '../../widgets/button.tsx';
+import { countDevices } from '../../narration/devices.ts';
+import { hostedScreen, useHosted } from './hosted-state.ts';
+import { countParticipants, explainNoJoins } from './hosted-words.ts';
+import { InvitationCode } from './invitation-code.tsx';
+import { StartOverButton } from './start-over-button.tsx';
+
+/** Covers the side panel while it is open. It opens by itself for a host that is alone. */
+export function InvitePanel() {
+  const hosted = useHosted();
+  const { isInviting } = useStore(hostedScreen);
+  const isAlone = hosted?.isHost === true && countDevices(hosted, Object.keys(hosted.devices)) === 1;
+  const unusedInvitation = isAlone ? hosted.invitation : undefined;
+  useEffect(() => {
+    if (unusedInvitation !== undefined) hostedScreen.setState({ isInviting: true });
+  }, [unusedInvitation]);
+  return isInviting && hosted !== undefined ? <OpenPanel hosted={hosted} /> : null;
+}
+
+function close(): void {
+  hostedScreen.setState({ isInviting: false });
+  document.querySelector<HTMLElement>('.invite-button')?.focus();
+}
+
+function OpenPanel({ hosted }: { readonly hosted: HostedStatus }) {
+  const { attempt, clusters } = useActions();
+  const { isStartingOver } = useStore(hostedScreen);
+  const counts = usePlayground(({ liveTimeline: { view } }) =>
+    countParticipants(hosted, presentConfiguration(view), (id) => view.world.machines[id]?.failure === undefined),
+  );
+  const hasTwoVoters = usePlayground(({ liveTimeline }) => presentConfiguration(liveTimeline.view).voters.length === 2);
+  const { invitation, isHost, isClosed, hasEnded } = hosted;
+  const obstacle = isStartingOver ? 'The new cluster starts…' : explainNoJoins(hosted);
+  return (
+    <section className="invite-panel" aria-label="Join this cluster">
+      <div className="invite-head">
+        <h2>Join this cluster</h2>
+        <IconButton icon={X} label="Close the invitation" onClick={close} />
+      </div>
+      <p className={obstacle === undefined ? 'note' : 'hosted-warning'} role="status">
+        {obstacle ?? 'With a phone or a browser on this network:'}
+      </p>
+      {!hasEnded && !isStartingOver && (
+        <>
+          <InvitationCode invitation={invitation} />
+          <p className="note">Or as a process on another machine:</p>
+          <JoinLine key={invitation} line={`whitewater join '${invitation}'`} />
+          <p className="note">
+            Anyone with this code controls the cluster, and its traffic is not encrypted. Use it for experiments.
+          </p>
+          {hasTwoVoters && <p className="hosted-warning">Two voters need both. With a third, one can fail.</p>}
+        </>
+      )}
+      <div className="invite-foot">
+        <p>{counts}</p>
+        {isHost && (
+          <Button onClick={() => attempt(() => clusters.hosted().setClosed(!isClosed))}>
+            {isClosed ? 'Allow joins' : 'Stop further joins'}
+          </Button>
+        )}
+        {(isHost || isStartingOver) && <StartOverButton />}
+      </div>
+    </section>
+  );
+}
+
+function JoinLine({ line }: { readonly line: string }) {
+  const { attempt } = useActions();
+  const field = useRef<HTMLTextAreaElement>(null);
+  const [isCopied, setCopied] = useState(false);
+  return (
+    <div className="join-line">
+      <textarea ref={field} readOnly rows={2} aria-label="Command to join" spellCheck={false} value={line} />
+      <IconButton
+        icon={isCopied ? Check : Copy}
+        label={isCopied ? 'Copied' : 'Copy the command'}
+        onClick={() => attempt(() => copyField(field.current).then(() => setCopied(true)))}
+        onPointerLeave={() => setCopied(false)}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,151 @@
+import { Bandage, Play, Power, Unplug } from 'lucide-react';
+import { type CSSProperties, type ReactNode, useId, useRef } from 'react';
+import type { HostedStatus } from '../../../cluster/cluster-control.ts';
+import { runCommand } from '../../../cluster/commands/run.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { presentConfiguration } from '../../../timeline/view/membership.ts';
+import { termColor } from '../../../timeline/view/term-hues.ts';
+import { lastIndexOf } from '../../../timeline/view/view.ts';
+import { namesIn } from '../../narration/devices.ts';
+import { membershipNow } from '../../narration/node-status.ts';
+import { shortenCommand } from '../../narration/shorten.ts';
+import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
+import { itemOfKey } from '../../views/actions/action-list.ts';
+import { entryBrief, isCommitted } from '../../views/logs/log-details.tsx';
+import { listNodeButtons } from '../../views/stage/click-hints.ts';
+import { Button } from '../../widgets/button.tsx';
+import { useBoxSize } from '../../widgets/use-box-size.ts';
+import { describeOwnNode, warnOfPromotion } from './hosted-words.ts';
+import { LargeNode } from './large-node.tsx';
+
+interface OwnNodeProps {
+  readonly hosted: HostedStatus;
+  /** The write box, unless the page has it elsewhere. */
+  readonly children?: ReactNode;
+}
+
+/** The node that runs in this tab: its state, its log, and the actions on it. */
+export function OwnNode({ hosted, children }: OwnNodeProps) {
+  const id = usePlayground(({ clock }) => clock.real?.member);
+  const [title, detail] = useThrottledSelector(({ view }) =>
+    id === undefined ? '' : describeOwnNode(view, id, namesIn(hosted)).join('\n'),
+  ).split('\n');
+  if (id === undefined) return null;
+  return (
+    <section className="own-node" aria-label="Your node">
+      <div className="own-words">
+        <h2>{title}</h2>
+        <p>{detail}</p>
+      </div>
+      <LargeNode id={id} />
+      <OwnLog id={id} />
+      {children !== undefined && <div className="own-write">{children}</div>}
+      <FaultButtons id={id} />
+      <MemberButtons id={id} hosted={hosted} />
+    </section>
+  );
+}
+
+/** The width of an entry with its gap, and the letters that fit into it. hosted.css has the same. */
+const ENTRY_PX = 76;
+const ENTRY_LETTERS = 7;
+
+/** The last entries that fit. A bar follows the last committed one. */
+function OwnLog({ id }: { readonly id: NodeId }) {
+  const box = useRef<HTMLDivElement>(null);
+  const { width } = useBoxSize(box);
+  const view = useThrottledSelector((playground) => playground.view);
+  const node = view.nodes[id];
+  const isDown = view.world.machines[id]?.status === 'down';
+  const entries = node?.log.takeLast(Math.max(1, Math.floor((width - 4) / ENTRY_PX))).toArray() ?? [];
+  const first = entries[0]?.index ?? 1;
+  return (
+    <div ref={box} className="own-log">
+      <p className="note">Your log{node !== undefined && first > 1 && `, entries ${first} to ${lastIndexOf(node)}`}</p>
+      <ol aria-label="Your log" start={first}>
+        {node !== undefined &&
+          entries.map((entry) => {
+            const isSafe = isCommitted(entry, node.commitIndex, isDown ? view.committed : undefined);
+            const brief = entryBrief(entry, { base: node.base, log: node.log, firstVoters: undefined });
+            return (
+              <li
+                key={entry.index}
+                title={`Entry ${entry.index} of term ${entry.term}, ${isSafe ? 'committed' : 'not committed'}: ${brief}`}
+                data-committed={isSafe ? '' : undefined}
+                data-commit-index={entry.index === node.commitIndex && !isDown ? '' : undefined}
+                style={{ '--hue': termColor(entry.term, view.termHues) } as CSSProperties}
+              >
+                {shortenCommand(brief, ENTRY_LETTERS)}
+              </li>
+            );
+          })}
+      </ol>
+    </div>
+  );
+}
+
+const icons = { Kill: Power, Revive: Power, Isolate: Unplug, Reconnect: Bandage, Pause: Play, Resume: Play };
+
+function FaultButtons({ id }: { readonly id: NodeId }) {
+  const actions = useActions();
+  const store = usePlaygroundStore();
+  const world = usePlayground(({ view }) => view.world);
+  const act = (key: string): void => {
+    const { view, clock } = store.getState();
+    const item = itemOfKey(view, id, key, clock);
+    if (item?.reason !== undefined) actions.notify('info', item.reason);
+    else if (item !== undefined) actions.act(item.action);
+  };
+  const buttons = listNodeButtons({ world }, id).filter(({ label }) => label !== 'Pause');
+  return (
+    <div className="own-faults large-buttons">
+      {buttons.map(({ key, label }, place) => (
+        // The key stays when the label changes, so that the button keeps the focus.
+        <Button
+          key={'KIP'[place]}
+          icon={icons[label]}
+          className={label === 'Kill' ? 'harmful' : ''}
+          onClick={() => act(key)}
+        >
+          {label === 'Reconnect' ? 'Heal' : label}
+        </Button>
+      ))}
+    </div>
+  );
+}
+
+function MemberButtons({ id, hosted }: { readonly id: NodeId; readonly hosted: HostedStatus }) {
+  const { attempt, change, clusters } = useActions();
+  const warningId = useId();
+  const membership = usePlayground(({ view }) => membershipNow(view, id));
+  const warning = usePlayground(({ view }) => warnOfPromotion(hosted, presentConfiguration(view).voters));
+  const promotion = { type: 'membership', change: { type: 'promote', node: id } } as const;
+  return (
+    <div className="own-membership">
+      {membership === 'learner' && (
+        <Button
+          aria-describedby={warning && warningId}
+          onClick={() => attempt(() => change(promotion, (control) => runCommand(control, promotion)))}
+        >
+          Become a voter
+        </Button>
+      )}
+      {membership === 'removed' ? (
+        <Button onClick={() => attempt(() => clusters.join(false))}>Join again</Button>
+      ) : (
+        <Button
+          look="quiet"
+          title="Remove your node, and delete its data"
+          onClick={() => attempt(() => clusters.leave())}
+        >
+          Leave
+        </Button>
+      )}
+      {membership === 'learner' && warning !== undefined && (
+        <p id={warningId} className="hosted-warning">
+          {warning}
+        </p>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,79 @@
+import { neededIn } from '../../base/tally.ts';
+import { listed } from '../../base/text.ts';
+import type { ClockStatus, Device, HostedStatus } from '../../cluster/cluster-control.ts';
+import type { NodeId } from '../../raft/types.ts';
+import type { QuorumLoss } from '../../timeline/account/quorum-loss.ts';
+import type { View } from '../../timeline/view/view.ts';
+import type { Narrated } from './narrated.ts';
+import { shortenMiddle } from './shorten.ts';
+
+/** Gives the name by which a sentence calls a node. */
+export type NameNode = (id: NodeId) => string;
+
+/** A headline with a longer name would not fit on a phone. */
+const MAX_NAME_LETTERS = 18;
+
+export function findDevice({ real }: Pick<ClockStatus, 'real'>, id: NodeId): Device | undefined {
+  return real?.hosted?.devices[id];
+}
+
+/** A node has the name of its device, unless another node has the same. */
+export function namesIn(hosted: Pick<HostedStatus, 'devices'> | undefined): NameNode {
+  const devices = hosted?.devices ?? {};
+  return (id) => {
+    const name = devices[id]?.name;
+    const isShared = Object.entries(devices).some(([other, device]) => other !== id && device.name === name);
+    return name === undefined || isShared ? id : shortenMiddle(name, MAX_NAME_LETTERS);
+  };
+}
+
+/** Counts the devices of these nodes. The nodes of one machine count once. */
+export function countDevices({ devices }: Pick<HostedStatus, 'devices'>, nodes: readonly NodeId[]): number {
+  const keys = nodes.flatMap((id) => {
+    const device = devices[id];
+    return device === undefined ? [] : [device.kind === 'tab' ? id : `machine ${device.name}`];
+  });
+  return Math.max(1, new Set(keys).size);
+}
+
+/** Returns true for a real node with which the page has lost contact. It may well be running. */
+export function isUnreachable({ view, clock: { real } }: Pick<Narrated, 'view' | 'clock'>, id: NodeId): boolean {
+  const machine = view.world.machines[id];
+  return real !== undefined && real.member !== id && machine?.status === 'down' && machine.failure !== undefined;
+}
+
+/** `for 6 s`. Undefined unless the node is unreachable. */
+export function describeSilence(narrated: Narrated, id: NodeId): string | undefined {
+  if (!isUnreachable(narrated, id)) return undefined;
+  const { timeline, view, shownUs } = narrated;
+  const loss = timeline.outline.actions
+    .filter(({ index, action }) => index < view.eventCount && action.type === 'crash' && action.node === id)
+    .at(-1);
+  const seconds = Math.max(1, Math.floor((shownUs - (loss?.atUs ?? 0)) / 1_000_000));
+  if (seconds < 100) return `for ${seconds} s`;
+  return seconds < 6_000 ? `for ${Math.floor(seconds / 60)} min` : `for ${Math.floor(seconds / 3_600)} h`;
+}
+
+/** A voter that does not count, and what brings it back. */
+export interface Absence {
+  readonly id: NodeId;
+  readonly remedy: 'open-tab' | 'reach-machine' | 'revive' | 'resume' | 'other';
+}
+
+export function listAbsences(view: View, { devices }: Pick<HostedStatus, 'devices'>, loss: QuorumLoss): Absence[] {
+  return [...loss.obstacles].map(([id, obstacle]) => {
+    const device = devices[id];
+    const isSilent = view.world.machines[id]?.failure !== undefined;
+    if (device?.kind === 'tab' && isSilent) return { id, remedy: 'open-tab' };
+    if (isSilent || (device?.kind === 'machine' && !device.isReachable)) return { id, remedy: 'reach-machine' };
+    return { id, remedy: obstacle === 'down' ? 'revive' : obstacle === 'paused' ? 'resume' : 'other' };
+  });
+}
+
+/** `lab-07 must return.` or `1 of lab-07 and Blue phone must return.` */
+export function describeReturns({ tally, obstacles }: QuorumLoss, name: NameNode): string {
+  const missing = neededIn(tally) - tally.count;
+  const ids = [...obstacles.keys()];
+  if (ids.length > 4) return `${missing} of the ${ids.length} missing voters must return.`;
+  return `${missing < ids.length ? `${missing} of ` : ''}${listed(ids.map(name))} must return.`;
+}

@@ -1,0 +1,62 @@
+import { Laptop, Smartphone } from 'lucide-react';
+import { memo } from 'react';
+import type { Device } from '../../../cluster/cluster-control.ts';
+import { shortenMiddle } from '../../narration/shorten.ts';
+import type { NodePlace, Scene } from './geometry.ts';
+import { labelBox } from './ring.ts';
+
+interface DeviceLabelProps extends Pick<Device, 'name' | 'kind'> {
+  readonly scene: Scene;
+  readonly place: NodePlace;
+  /** The role of the node, or why it has none. */
+  readonly state: string;
+}
+
+/** Estimates the width of a bold text in em. Measuring it would force a layout. */
+function estimateWidth(text: string): number {
+  const widthOf = (letter: string): number => {
+    if (/[ijlftrI1 .,:'’]/.test(letter)) return 0.33;
+    if (/[mwMW@…]|[^\u0020-\u052F]/u.test(letter)) return 0.95;
+    return /[A-Z]/.test(letter) ? 0.7 : 0.6;
+  };
+  return Array.from(text).reduce((sum, letter) => sum + widthOf(letter), 0);
+}
+
+/** The name of the device that runs a node, and below it the state of the node if there is room. */
+export const DeviceLabel = memo(function DeviceLabel({ scene, place, name, kind, state }: DeviceLabelProps) {
+  const box = labelBox({ ...place, x: 0, y: 0 }, scene);
+  const { labelAt } = place;
+  const size = scene.labels === 'device' ? 14 : 12;
+  const iconRoom = size + 6;
+  let shown = name;
+  for (let letters = name.length - 1; letters > 2 && estimateWidth(shown) * size > box.width - iconRoom; letters -= 1) {
+    shown = shortenMiddle(name, letters);
+  }
+  const width = estimateWidth(shown) * size + iconRoom;
+  const x = labelAt === 'left' ? box.x + box.width : labelAt === 'right' ? box.x : 0;
+  const start = labelAt === 'right' ? x : -width / 2;
+  const Icon = kind === 'tab' ? Smartphone : Laptop;
+  return (
+    <g className="device-label" fontSize={size}>
+      <Icon x={labelAt === 'left' ? x - size - 1 : start} y={box.y + 1} size={size + 1} />
+      <text
+        className="device-name"
+        textAnchor={labelAt === 'left' ? 'end' : 'start'}
+        x={labelAt === 'left' ? x - iconRoom : start + iconRoom}
+        y={box.y + size}
+      >
+        {shown}
+      </text>
+      {scene.labels !== 'device-name' && (
+        <text
+          className="node-role"
+          textAnchor={labelAt === 'left' ? 'end' : labelAt === 'right' ? 'start' : 'middle'}
+          x={x}
+          y={box.y + 2 * size + 4}
+        >
+          {state}
+        </text>
+      )}
+    </g>
+  );
+});
