@@ -101,6 +101,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       address,
       token,
       hosted: link?.introduction,
+      hasParent: (node) =>
+        link?.states.some(({ processes }) => processes.some((process) => process.node === node)) === true,
       openSocket,
       nowUs,
       onEvents: (stream, events) => this.#takeEvents(stream, events),

@@ -22,6 +22,8 @@ type Frame<Type extends NodeFrame['type']> = Extract<NodeFrame, { readonly type:
 
 /** How long a node may be disconnected before it is shown as crashed, milliseconds. */
 const DISCONNECT_GRACE_MS = 400;
+/** So many times longer if its parent process can still tell whether it has ended. */
+const MAX_PARENT_WAITS = 10;
 /** How long to wait for connections, and how often to check, milliseconds. */
 const CONNECT_TIMEOUT_MS = 1_500;
 const POLL_MS = 10;
@@ -34,6 +36,8 @@ export interface RemoteNodesOptions {
   readonly token: TokenSource;
   /** Set for a hosted cluster. Its addresses then come from {@link RemoteNodes.setPlaces}, and `address` is not dialled. */
   readonly hosted?: ClusterIntroduction | undefined;
+  /** Returns true while the page is connected to the parent process of that node. */
+  readonly hasParent?: (node: NodeId) => boolean;
   readonly openSocket: OpenSocket;
   /** The page's clock, microseconds since 1970. */
   readonly nowUs: () => number;
@@ -197,7 +201,7 @@ export class RemoteNodes {
 
   /** Applies an action of the world to the timeline, unless it would change nothing. */
   recordAction(action: Action): void {
-    if (this.world === undefined || !isNews(this.world, action)) return;
+    if (this.world === undefined || !validateAction(this.world, action).possible) return;
     const atUs = this.#nowUs();
     this.world = changeWorld(this.world, action, atUs);
     this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event: { type: 'action', action } }]);
@@ -288,11 +292,13 @@ export class RemoteNodes {
     if (node === undefined) return;
     this.#endCommandsOf(node);
     // The supervisor may report the reason soon, and the page may reconnect at once.
-    setTimeout(() => {
-      const isExplained = this.#isClosed || this.isConnected(node) || this.world?.machines[node]?.status === 'down';
-      const crash = { type: 'crash', node, reason: `${node} cannot be reached by this page: ${reason}.` } as const;
-      if (!isExplained) this.recordAction(crash);
-    }, DISCONNECT_GRACE_MS);
+    const judge = (waitsLeft: number): void => {
+      if (this.#isClosed || this.isConnected(node) || this.world?.machines[node]?.status === 'down') return;
+      if (waitsLeft > 0 && this.#options.hasParent?.(node) === true)
+        setTimeout(() => judge(waitsLeft - 1), DISCONNECT_GRACE_MS);
+      else this.recordAction({ type: 'crash', node, reason: `${node} cannot be reached by this page: ${reason}.` });
+    };
+    setTimeout(() => judge(MAX_PARENT_WAITS), DISCONNECT_GRACE_MS);
   }
 
   #handleFrame(connection: NodeConnection, expected: NodeId | undefined, frame: ContentFrame): void {
@@ -414,7 +420,7 @@ export class RemoteNodes {
   updateProcesses(processes: Frame<'processes'>['processes']): void {
     for (const { node, status } of processes) {
       const known = this.world?.machines[node]?.status;
-      if (known === undefined || (known === status && status !== 'down')) continue;
+      if (known === undefined || known === status) continue;
       if (status === 'down') this.recordAction({ type: 'kill', node });
       else if (status === 'paused') this.recordAction({ type: 'pause', node });
       else if (known === 'paused') this.recordAction({ type: 'resume', node });
@@ -452,7 +458,7 @@ export class RemoteNodes {
     if (event.type !== 'action' || this.world === undefined) return false;
     const { action } = event;
     // This page has recorded its own commands already.
-    if (isProcessAction(action) && !isNews(this.world, action)) return false;
+    if (isProcessAction(action) && !validateAction(this.world, action).possible) return false;
     const before = this.world;
     this.world = changeWorld(before, event.action, this.#nowUs());
     if (action.type === 'crash' && this.#activeTabs.delete(action.node)) this.#removeFormerTabs();
@@ -536,14 +542,6 @@ export class RemoteNodes {
     if (error === undefined) command?.resolve();
     else command?.reject(error);
   }
-}
-
-/** A kill is also news for a node that the page has only found unreachable. */
-function isNews(world: World, action: Action): boolean {
-  return (
-    (action.type === 'kill' && world.machines[action.node]?.failure !== undefined) ||
-    validateAction(world, action).possible
-  );
 }
 
 /** How many nodes have the names n1, n2, ... without a gap. A timeline starts with these. */

@@ -224,10 +224,7 @@ export function smallestLatencyUs(world: World): number {
 export function changeWorld(world: World, action: Action, atUs: number): World {
   switch (action.type) {
     case 'kill':
-      // A page can learn that a real node which it could not reach is down.
-      return withMachine(world, action.node, (machine) =>
-        machine.failure === undefined ? stopped(machine) : { ...machine, status: 'down', failure: undefined },
-      );
+      return withMachine(world, action.node, stopped);
     case 'crash':
       return withMachine(world, action.node, (machine) =>
         machine.status === 'down' && machine.failure === action.reason ? machine : crashed(machine, action.reason),

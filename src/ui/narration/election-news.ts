@@ -124,7 +124,7 @@ export function tellElection(
     const text = `${name(leader)} won the election for term ${term}. ${name(old.id)} has not heard of it, and still believes that it leads.`;
     return { atUs, text, why: cite('commit-majority', 'higher-term'), change, oldLeader: old.id };
   }
-  if (lostUs === 0) {
+  if (lostUs === 0 && view.leaderChanges.length === 1) {
     const { world } = view;
     const hearers = world.nodes.every((id) => canPass(world, leader, id)) ? 'the others' : 'the nodes that it reaches';
     const rest =
