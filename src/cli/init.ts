@@ -104,7 +104,11 @@ async function createFile(path: string, text: string): Promise<string | undefine
   try {
     const file = await open(path, 'wx', PRIVATE_FILE);
     isCreated = true;
-    await file.writeFile(text).finally(() => file.close());
+    try {
+      await file.writeFile(text);
+    } finally {
+      await file.close();
+    }
     return undefined;
   } catch (error) {
     // Half a file would make the next attempt fail.

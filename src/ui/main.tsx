@@ -7,7 +7,13 @@ import './widgets/controls.css';
 import './widgets/panel.css';
 import { startTransition, StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
-import { type AttachedCluster, type ClusterControl, hasRun, type RunControl } from '../cluster/cluster-control.ts';
+import {
+  type AttachedCluster,
+  type ClusterControl,
+  hasRun,
+  type RunControl,
+  TokenError,
+} from '../cluster/cluster-control.ts';
 import { REPORT_PAGE_MARK, WATCH_PAGE_MARK } from '../attach/served-page-mark.ts';
 import { isHostedPage, isServedPage, servedAddress, takeTokenFromAddress } from '../cluster/remote/served-page.ts';
 import { createWorkerCluster } from '../cluster/workers/worker-cluster.ts';
@@ -117,12 +123,17 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   return playground;
 }
 
-/** Shows the cluster of the node that serves this page. If the node refuses, the form to attach opens. */
+/** Shows the cluster of the node that serves this page, and asks for its token first. After other failures the form to attach opens. */
 async function startServed(): Promise<void> {
   try {
     const { attachFromPage } = await import('../cluster/remote/attach-from-page.ts');
-    const real = await attachFromPage(servedAddress());
-    start(real, { real });
+    const real = await attachFromPage(servedAddress()).catch(async (error: unknown) => {
+      // A link to a run or a story needs no token.
+      if (!(error instanceof TokenError) || isHostedPage() || /^#(?:run|story)=/.test(location.hash)) throw error;
+      return (await import('./shell/token-prompt.tsx')).askForToken(reactRoot, error);
+    });
+    if (real === undefined) start(createWorkerCluster());
+    else start(real, { real });
   } catch (error) {
     const { actions } = start(createWorkerCluster());
     actions.notify('problem', error instanceof Error ? error.message : String(error));

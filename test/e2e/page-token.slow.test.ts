@@ -53,12 +53,14 @@ describe('The token in the address of a page', () => {
   it('is needed by another tab, which can get it from the form or from an address that is pasted into it', async () => {
     const { token, urls, pages } = cluster;
     const { page } = await openPage({ path: `${urls[1]}/` });
-    const form = page.getByRole('region', { name: 'Attach to a real cluster' });
+    const form = page.getByRole('form', { name: 'This cluster requires a token.' });
     await form.locator('input[type=password]:focus').waitFor();
-    await page.getByText('This cluster requires a token.').waitFor();
-    expect(await form.getByLabel('Address of any node').inputValue()).toBe(new URL(urls[1] ?? '').host);
-    await form.getByLabel('Token').fill(token);
-    await form.getByRole('button', { name: 'Attach' }).click();
+    expect(await page.getByRole('textbox').count()).toBe(1);
+    expect(await form.getByRole('alert').textContent()).toBe('');
+    await page.keyboard.type('wrong\n');
+    await form.getByText('The token is wrong.').waitFor();
+    // The wrong token is selected, so typing replaces it.
+    await page.keyboard.type(`token: '${token}'\n`);
     await waitUntilAttached(page);
     await page.getByText('This cluster requires a token.').waitFor({ state: 'detached' });
     const { page: another } = await openPage({ path: `${urls[1]}/` });
@@ -68,6 +70,26 @@ describe('The token in the address of a page', () => {
     await waitUntilAttached(another);
     await another.getByRole('region', { name: 'Real cluster' }).waitFor();
     expect(another.url()).toBe(`${urls[1]}/`);
+  });
+
+  it('is asked for again if it is wrong, and the form takes a whole link', async () => {
+    const { page } = await openPage({ path: `${cluster.urls[0]}/#token=old` });
+    await page.getByText('The token is wrong.').waitFor();
+    await page.getByRole('textbox').fill(cluster.pages[0] ?? '');
+    await page.getByRole('button', { name: 'Attach' }).click();
+    await waitUntilAttached(page);
+    await page.reload();
+    await waitUntilAttached(page);
+  });
+
+  it('is not needed for a simulated cluster', async () => {
+    const { page } = await openPage({ path: `${cluster.urls[0]}/` });
+    await page.getByRole('button', { name: 'Use a simulated cluster' }).click();
+    await waitForStatus(
+      page,
+      'the simulation runs',
+      ({ clock, nodes }) => clock.real === undefined && nodes.length > 0,
+    );
   });
 
   it('also works if the browser does not trust the address, as that of another machine without TLS', async () => {
@@ -107,11 +129,10 @@ async function startProxy(nodeUrl: string): Promise<string> {
 }
 
 describe('A page behind a proxy with a path prefix', () => {
-  it('offers that path in the form, attaches under it, and keeps its token', async () => {
+  it('asks for the token, attaches under that path, and keeps its token', async () => {
     const proxy = await startProxy(cluster.urls[0] ?? '');
     const { page, pageErrors } = await openPage({ path: `http://${proxy}/raft/` });
     await page.getByText('This cluster requires a token.').waitFor();
-    expect(await page.getByLabel('Address of any node').inputValue()).toBe(`${proxy}/raft`);
     await page.goto(`http://${proxy}/raft/#token=${cluster.token}`);
     await waitUntilAttached(page);
     await page.reload();

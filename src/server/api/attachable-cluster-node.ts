@@ -61,7 +61,7 @@ export function outgoingLinks(node: Pick<AttachableNode, 'id' | 'peers'>): reado
 
 const NOT_SUPERVISED = 'Only processes that whitewater cluster has started can be started and stopped from here.';
 const NO_TABS =
-  'A tab can be a member only if the nodes run with --faults, or with faults: true in their configuration.';
+  'A tab can be a member only if the nodes have faults: true in their configuration, or run with --faults.';
 const NO_KEY = 'A tab joins this cluster through the invitation of its host.';
 const NO_FAULTS =
   'This cluster was started without --faults, so its links cannot be changed. Restart all nodes with --faults, or with faults: true in their configuration.';

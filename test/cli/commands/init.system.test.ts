@@ -82,7 +82,9 @@ describe('A cluster from whitewater init', () => {
 
 describe('whitewater serve', () => {
   it('points to init if there is no cluster.yml', async () => {
-    expect(await run(['serve'])).toMatchObject({ code: 2, note: expect.stringContaining('whitewater init') });
+    const { code, note } = await run(['serve']);
+    expect(code).toBe(2);
+    expect(note).toContain('whitewater init');
   });
 
   it('names the candidates if several nodes have addresses of this machine', async () => {

@@ -115,7 +115,8 @@ describe('The node of a machine', () => {
 
   it.each(['0.0.0.0:1', '127.0.0.1:1'])('is not chosen because it listens at %s', async (listen) => {
     expect(await findOwnNode(withSecond(`{ address: nat:1, listen: ${listen} }`), 'cluster.yml', machine)).toEqual({
-      error: expect.stringMatching(/^No node of cluster.yml .* n1 \(unknown:1\) and n2 \(nat:1\)\.$/),
+      error:
+        'No node of cluster.yml has an address of this machine, so correct the file or choose with --id among n1 (unknown:1) and n2 (nat:1).',
     });
   });
 
