@@ -174,7 +174,8 @@ export class AttachableClusterNode implements AttachableNode {
       case 'set-links':
         if (node.faults === undefined) throw new CommandRefusedError(NO_FAULTS);
         for (const { from } of action.links ?? []) this.#checkIsThisNode(from);
-        return void node.faults.apply(action);
+        node.faults.apply(action);
+        return;
       default:
         throw new CommandRefusedError(`The action ${action.type} is not possible on a real cluster.`);
     }

@@ -64,7 +64,7 @@ describe('The connection of a page to a node', () => {
       opened[0]?.socket.emit('message', text);
       connection.close();
       expect(onRejected.mock.calls).toEqual([
-        ['The server at ws://a:1 is not a Whitewater node, or a version that this page cannot read.'],
+        ['The server at ws://a:1 is not a Whitewater node, or a version that this page cannot read.', false],
       ]);
     },
   );
@@ -76,6 +76,7 @@ describe('The connection of a page to a node', () => {
     expect(onRejected.mock.calls).toEqual([
       [
         'This page uses version 2 of the attach protocol, and the node uses version 1. Open the page that the node serves.',
+        false,
       ],
     ]);
   });

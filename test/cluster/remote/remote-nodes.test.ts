@@ -21,8 +21,8 @@ class NodeSocket extends FakeSocket {
     this.emit('message', JSON.stringify(frame));
   }
 
-  welcome(node: NodeId, nodes: readonly NodeAddress[], unsupported: UnsupportedCommands = {}): void {
-    this.receive({ type: 'welcome', cluster: 'c', node, nodes, config: defaultRunConfig, unsupported });
+  welcome(node: NodeId, nodes: readonly NodeAddress[]): void {
+    this.receive({ type: 'welcome', cluster: 'c', node, nodes, config: defaultRunConfig, unsupported: {} });
   }
 }
 
@@ -79,11 +79,21 @@ describe('A page that is attached to nodes', () => {
   });
 
   it('takes a new member without an address for a closed tab only if tabs can run nodes', async () => {
-    const crashesWith = async (unsupported: UnsupportedCommands): Promise<readonly string[]> => {
+    const crashesWith = async (fields: {
+      unsupported: UnsupportedCommands;
+      hasTabs?: boolean;
+    }): Promise<readonly string[]> => {
       const attaching = attach();
       const [{ report: sample }] = eventBodies['state-report'];
       const report = { ...sample, leader: 'n1', configuration: configurationOf(['n1', 'n2']) };
-      opened[0]?.socket.welcome('n1', [n1], unsupported);
+      opened[0]?.socket.receive({
+        type: 'welcome',
+        cluster: 'c',
+        node: 'n1',
+        nodes: [n1],
+        config: defaultRunConfig,
+        ...fields,
+      });
       const reported = { atUs: nowUs(), actor: 'n1', event: { type: 'state-report', report } } as const;
       opened[0]?.socket.receive({ type: 'events', events: [reported] });
       await vi.advanceTimersByTimeAsync(1_000);
@@ -95,8 +105,11 @@ describe('A page that is attached to nodes', () => {
         event.type === 'action' && event.action.type === 'crash' ? event.action.reason : [],
       );
     };
-    expect(await crashesWith({})).toEqual(['The tab that ran n2 was closed or is asleep.']);
-    expect(await crashesWith({ others: { join: 'A page cannot run a member.' } })).toEqual([]);
+    expect(await crashesWith({ unsupported: {} })).toEqual(['The tab that ran n2 was closed or is asleep.']);
+    const unsupported = { others: { join: 'A page cannot run a member.' } };
+    expect(await crashesWith({ unsupported })).toEqual([]);
+    // The tab has joined before the nodes were restarted without faults.
+    expect(await crashesWith({ unsupported, hasTabs: true })).toHaveLength(1);
   });
 
   it('does not bring its own node into a new cluster with the same name', async () => {
