@@ -9,29 +9,44 @@ import { isQuorum, tally } from '../../timeline/account/quorum.ts';
 import { findLastAction, wasLastChangeRefused } from '../../timeline/account/recent-actions.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { describeAction, explainAction } from '../../timeline/describe/describe-action.ts';
+import { shownDelay } from '../../timeline/describe/words.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { linksAmong } from '../../timeline/run/links.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
 import { entryAt, lastIndexOf, type NodeView } from '../../timeline/view/view.ts';
-import type { NameNode } from './devices.ts';
+import type { HostedStatus } from '../../cluster/cluster-control.ts';
+import { namesIn } from './devices.ts';
 import { UNREACHABLE_MEANING } from './event-words.ts';
 import { type CaptionText, cite, nameNodes, type News, verbFor } from './news.ts';
 
 /** Tells what the last action means for a cluster that has a leader. */
-export function tellAction(situation: Situation, leader: Leader, name: NameNode): News | undefined {
+export function tellAction(situation: Situation, leader: Leader, hosted: HostedStatus | undefined): News | undefined {
   const last = findLastAction(situation);
   if (last === undefined) return undefined;
   const { action, atUs } = last;
   if (action.type === 'crash' && situation.origin === 'real') {
-    const text = `${name(action.node)} is unreachable. The others go on, because ${nameQuorum(situation)} are enough.`;
+    const text = `${namesIn(hosted)(action.node)} is unreachable. The others go on, because ${nameQuorum(situation)} are enough.`;
     return { atUs, text, why: [action.reason, UNREACHABLE_MEANING] };
   }
-  const told = tellEffect(situation, action, leader.id);
+  const told = (hosted && tellHosted(situation, action, hosted)) ?? tellEffect(situation, action, leader.id);
   return {
     atUs,
     text: told?.text ?? `Last action: ${describeAction(action)}.`,
     why: [explainAction(action), ...(told?.why ?? [])],
   };
+}
+
+/** In a hosted cluster a node starts when a device joins, and slow motion sets the latency of all links. */
+function tellHosted(situation: Situation, action: Action, hosted: HostedStatus): CaptionText | undefined {
+  if (action.type === 'start-node' && membersOf(presentConfiguration(situation.view)).includes(action.node)) {
+    return {
+      text: `${namesIn(hosted)(action.node)} has joined. A majority is ${nameQuorum(situation)}.`,
+      why: cite('majority'),
+    };
+  }
+  const latency = action.type === 'set-links' && action.links === undefined ? action.quality.latency : undefined;
+  if (latency === undefined || latency.meanMs === 0 || !hosted.isSlowMotion) return undefined;
+  return { text: `Slow motion: each message takes ${shownDelay(latency)}, and the timeouts are longer.`, why: [] };
 }
 
 function tellEffect(situation: Situation, action: Action, leader: NodeId): CaptionText | undefined {

@@ -53,7 +53,7 @@ export function captionOf(narrated: Narrated): CaptionText {
     tellInterruption(view),
     tellOverwrite(view),
     tellRequest(situation),
-    tellAction(situation, leader, name),
+    tellAction(situation, leader, hosted),
     trouble && problem.type === 'snapshot-loop' ? { ...trouble, atUs: problem.installedUs } : undefined,
   ];
   const latest = all.reduce(

@@ -70,10 +70,11 @@ export function listAbsences(view: View, { devices }: Pick<HostedStatus, 'device
   });
 }
 
-/** `lab-07 must return.` or `1 of lab-07 and Blue phone must return.` */
+/** `lab-07 or Blue phone must return.` */
 export function describeReturns({ tally, obstacles }: QuorumLoss, name: NameNode): string {
   const missing = neededIn(tally) - tally.count;
   const ids = [...obstacles.keys()];
   if (ids.length > 4) return `${missing} of the ${ids.length} missing voters must return.`;
+  if (missing === 1) return `${listed(ids.map(name), 'or')} must return.`;
   return `${missing < ids.length ? `${missing} of ` : ''}${listed(ids.map(name))} must return.`;
 }

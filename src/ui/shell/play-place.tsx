@@ -42,7 +42,12 @@ export function PlayPlace({ playground }: PlayProps) {
         </NodeTabs>
       )}
       <Activity mode={hasTabs && showsNode ? 'hidden' : 'visible'}>
-        <WholeCluster playground={playground} isHosted={isHosted} showsNode={hasNode && !hasTabs} />
+        <WholeCluster
+          playground={playground}
+          isHosted={isHosted}
+          showsNode={hasNode && !hasTabs}
+          hasWriteBox={!hasTabs || !showsNode}
+        />
       </Activity>
     </>
   );
@@ -55,7 +60,12 @@ interface HostedProps {
 }
 
 /** The stage, the write box and the logs beside it, and time below both. */
-function WholeCluster({ playground, isHosted, showsNode }: PlayProps & HostedProps) {
+function WholeCluster({
+  playground,
+  isHosted,
+  showsNode,
+  hasWriteBox,
+}: PlayProps & HostedProps & { readonly hasWriteBox: boolean }) {
   const { store, panelStore } = playground;
   const panels = useMemo(() => ({ ...playground, drawnStore: panelStore }), [playground, panelStore]);
   const maximized = usePlayground(({ maximized: id }) =>
@@ -74,9 +84,7 @@ function WholeCluster({ playground, isHosted, showsNode }: PlayProps & HostedPro
       <PlaygroundContext value={panels}>
         <div className="side">
           <Guide isHosted={isHosted} showsNode={showsNode} />
-          <div className="side-client">
-            <WriteBox showsLoadFailure />
-          </div>
+          <div className="side-client">{hasWriteBox && <WriteBox showsLoadFailure />}</div>
           <div className="side-panels">
             <SideTabs showsLoadFailure />
           </div>
@@ -104,13 +112,14 @@ function Guide({ isHosted, showsNode }: HostedProps) {
   const isOpened = usePlayground(({ opened }) => opened !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const hasNode = usePlayground(({ clock }) => clock.real?.member !== undefined);
   const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
   return (
     <div className="side-guide">
       {isProgram && <ProgramCard />}
       {isOpened && <ChallengeCard />}
       {isHosted && <HostedCard showsNode={showsNode} />}
-      {isFile ? <FileCard /> : isReal && !showsNode && <RealCard />}
+      {isFile ? <FileCard /> : isReal && !(isHosted && hasNode) && <RealCard />}
     </div>
   );
 }

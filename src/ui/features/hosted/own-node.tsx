@@ -2,10 +2,10 @@ import { Bandage, Play, Power, Unplug } from 'lucide-react';
 import { type CSSProperties, type ReactNode, useId, useRef } from 'react';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
-import type { NodeId } from '../../../raft/types.ts';
+import type { Entry, NodeId } from '../../../raft/types.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
-import { lastIndexOf } from '../../../timeline/view/view.ts';
+import { lastIndexOf, type NodeView } from '../../../timeline/view/view.ts';
 import { namesIn } from '../../narration/devices.ts';
 import { membershipNow } from '../../narration/node-status.ts';
 import { shortenCommand } from '../../narration/shorten.ts';
@@ -46,9 +46,25 @@ export function OwnNode({ hosted, children }: OwnNodeProps) {
   );
 }
 
-/** The width of an entry with its gap, and the letters that fit into it. hosted.css has the same. */
-const ENTRY_PX = 76;
-const ENTRY_LETTERS = 7;
+/** An entry with its padding and its gap is this much wider than its letters, in pixels. hosted.css has the same. */
+const ENTRY_PX = 23;
+const LETTER_PX = 8.5;
+const MIN_ENTRY_PX = 68;
+const MAX_LETTERS = 12;
+
+function listLastEntries({ base, log }: NodeView, roomPx: number): readonly { entry: Entry; brief: string }[] {
+  let leftPx = roomPx;
+  return log
+    .takeLast(Math.ceil(roomPx / MIN_ENTRY_PX))
+    .toArray()
+    .reverse()
+    .map((entry) => ({ entry, brief: entryBrief(entry, { base, log, firstVoters: undefined }) }))
+    .filter(({ brief }) => {
+      leftPx -= Math.max(MIN_ENTRY_PX, ENTRY_PX + Math.min(MAX_LETTERS, brief.length) * LETTER_PX);
+      return leftPx >= 0;
+    })
+    .reverse();
+}
 
 /** The last entries that fit. A bar follows the last committed one. */
 function OwnLog({ id }: { readonly id: NodeId }) {
@@ -57,16 +73,15 @@ function OwnLog({ id }: { readonly id: NodeId }) {
   const view = useThrottledSelector((playground) => playground.view);
   const node = view.nodes[id];
   const isDown = view.world.machines[id]?.status === 'down';
-  const entries = node?.log.takeLast(Math.max(1, Math.floor((width - 4) / ENTRY_PX))).toArray() ?? [];
-  const first = entries[0]?.index ?? 1;
+  const entries = node === undefined ? [] : listLastEntries(node, width);
+  const first = entries[0]?.entry.index ?? 1;
   return (
     <div ref={box} className="own-log">
       <p className="note">Your log{node !== undefined && first > 1 && `, entries ${first} to ${lastIndexOf(node)}`}</p>
       <ol aria-label="Your log" start={first}>
         {node !== undefined &&
-          entries.map((entry) => {
+          entries.map(({ entry, brief }) => {
             const isSafe = isCommitted(entry, node.commitIndex, isDown ? view.committed : undefined);
-            const brief = entryBrief(entry, { base: node.base, log: node.log, firstVoters: undefined });
             return (
               <li
                 key={entry.index}
@@ -75,7 +90,7 @@ function OwnLog({ id }: { readonly id: NodeId }) {
                 data-commit-index={entry.index === node.commitIndex && !isDown ? '' : undefined}
                 style={{ '--hue': termColor(entry.term, view.termHues) } as CSSProperties}
               >
-                {shortenCommand(brief, ENTRY_LETTERS)}
+                {shortenCommand(brief, MAX_LETTERS)}
               </li>
             );
           })}

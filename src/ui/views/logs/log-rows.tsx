@@ -9,6 +9,8 @@ import { isRemoved } from '../../narration/node-status.ts';
 import { LogCells, type LogWindow } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { columnLeft } from './log-layout.ts';
+import { isUnreachable } from '../../narration/devices.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { RoleMark, roleWord } from './role-mark.tsx';
 import { cellId } from './use-log-pointing.tsx';
 import { pluralize } from '../../../base/text.ts';
@@ -131,9 +133,10 @@ export const HIDDEN_COLUMNS = 1;
 function LogName({ node, status, isGone, window, showsProgress, activeIndex }: LogRowProps) {
   const color = termColor(node.term, window.hues);
   const { point, hide } = useEmphasis();
-  const absence = isGone ? 'removed' : status === 'up' ? undefined : status;
+  const isLost = usePlayground((playground) => isUnreachable(playground, node.id));
+  const absence = isGone ? 'removed' : isLost ? 'unreachable' : status === 'up' ? undefined : status;
   const facts = [
-    isGone || hide.includes('roles') ? absence : roleWord(node.role, status),
+    isGone || isLost || hide.includes('roles') ? absence : roleWord(node.role, status),
     !hide.includes('terms') && `term ${node.term}`,
     pluralize(lastIndexOf(node), 'entry', 'entries'),
     status !== 'down' && !hide.includes('commits') && `${node.commitIndex} committed`,
@@ -150,13 +153,13 @@ function LogName({ node, status, isGone, window, showsProgress, activeIndex }: L
         {isGone ? <s>{node.id}</s> : node.id}
         <RoleMark
           role={hide.includes('roles') ? 'follower' : node.role}
-          status={isGone ? 'down' : status}
+          status={isGone ? 'down' : isLost ? 'unreachable' : status}
           color={color}
         />
       </span>
       {(absence !== undefined || showsProgress) && (
         <span className="log-role" aria-hidden="true">
-          {absence ?? `term ${node.term}`}
+          {(isLost ? 'no news' : absence) ?? `term ${node.term}`}
         </span>
       )}
       {showsProgress && absence === undefined && node.role === 'leader' && (

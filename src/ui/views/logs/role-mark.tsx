@@ -1,8 +1,8 @@
-import { CircleDashed, Crown, type LucideIcon, Pause, PowerOff } from 'lucide-react';
+import { CircleDashed, Crown, type LucideIcon, Pause, PowerOff, WifiOff } from 'lucide-react';
 import { memo } from 'react';
 import type { Role } from '../../../raft/types.ts';
 
-type Status = 'up' | 'paused' | 'down';
+type Status = 'up' | 'paused' | 'down' | 'unreachable';
 
 const icons: Readonly<Partial<Record<Role | Status, LucideIcon>>> = {
   leader: Crown,
@@ -10,6 +10,7 @@ const icons: Readonly<Partial<Record<Role | Status, LucideIcon>>> = {
   'pre-candidate': CircleDashed,
   paused: Pause,
   down: PowerOff,
+  unreachable: WifiOff,
 };
 
 interface RoleMarkProps {

@@ -5,6 +5,8 @@ import type { View } from '../../../timeline/view/view.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import { LETTER_PX } from './log-layout.ts';
 import { shortenMiddle } from '../../narration/shorten.ts';
+import { isUnreachable } from '../../narration/devices.ts';
+import { usePlayground } from '../../state/hooks.ts';
 import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
 import { stateCellId, useStatePointing } from './use-state-pointing.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
@@ -155,10 +157,11 @@ function findCellWidth({ world }: View, cells: readonly Cell[]): number {
 
 function NodeHead({ id, absence }: { readonly id: NodeId; readonly absence: string | undefined }) {
   const isPointed = isNodePointed(useEmphasis().point, id);
+  const isLost = usePlayground((playground) => isUnreachable(playground, id));
   return (
     <div role="columnheader" className={absence && 'down'} data-prominence={isPointed ? 'pointed' : undefined}>
       {id}
-      {absence !== undefined && <span className="visually-hidden">{`, ${absence}`}</span>}
+      {absence !== undefined && <span className="visually-hidden">{`, ${isLost ? 'unreachable' : absence}`}</span>}
     </div>
   );
 }

@@ -24,11 +24,14 @@ export function StatePanel() {
     () => (prefix === '' ? all : { ...all, keys: all.keys.filter((key) => key.startsWith(prefix)) }),
     [all, prefix],
   );
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
+  const unreachable = view.world.nodes.filter((id) => isReal && view.world.machines[id]?.failure !== undefined);
   const hasKeys = all.keys.length > 0;
   const summary =
     hasKeys && prefix !== ''
       ? `${rows.keys.length} of ${pluralize(all.keys.length, 'key')} start with “${prefix}”.`
-      : (untold ?? (hasKeys || hasStorage ? summarizeStores(all, view) : 'This file does not tell the keys.'));
+      : (untold ??
+        (hasKeys || hasStorage ? summarizeStores(all, view, unreachable) : 'This file does not tell the keys.'));
   return (
     <section className="panel state" aria-label="Data">
       {hasKeys && <StateGrid key={scale} scale={scale} view={view} rows={rows} prefix={prefix} setPrefix={setPrefix} />}

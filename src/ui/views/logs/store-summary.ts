@@ -4,7 +4,11 @@ import { absenceOf, isSilent, type StoreRows } from './store-comparison.ts';
 import { listed, pluralize } from '../../../base/text.ts';
 
 /** Says in one line whether the nodes agree on their keys. */
-export function summarizeStores({ keys, reference, differing }: StoreRows, view: View): string {
+export function summarizeStores(
+  { keys, reference, differing }: StoreRows,
+  view: View,
+  unreachable: readonly NodeId[] = [],
+): string {
   const absent = view.world.nodes.filter((id) => absenceOf(view, id) !== undefined);
   const untold = view.world.nodes.filter((id) => isSilent(view, id) && !absent.includes(id));
   const paused = view.world.nodes.filter((id) => view.world.machines[id]?.status === 'paused' && !isSilent(view, id));
@@ -13,17 +17,20 @@ export function summarizeStores({ keys, reference, differing }: StoreRows, view:
   const also = [
     ...(['down', 'removed'] as const).map((absence) =>
       say(
-        absent.filter((id) => absenceOf(view, id) === absence),
+        absent.filter((id) => absenceOf(view, id) === absence && !unreachable.includes(id)),
         absence,
       ),
     ),
+    say(unreachable, 'unreachable'),
     say(paused, 'paused'),
     untold.length === 0 ? '' : ` The keys of ${listed(untold)} are unknown.`,
   ].join('');
   const compared = view.world.nodes.length - absent.length - untold.length;
   if (reference === undefined) {
     const isAllDown = view.world.nodes.every((id) => view.world.machines[id]?.status === 'down');
-    return isAllDown ? 'All nodes are down. Their keys return with them.' : `No keys are known.${also}`;
+    return isAllDown && unreachable.length === 0
+      ? 'All nodes are down. Their keys return with them.'
+      : `No keys are known.${also}`;
   }
   if (differing.length === 0) {
     if (keys.length === 0) return `${describeEmptiness(view)}${also}`;

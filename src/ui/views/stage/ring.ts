@@ -19,7 +19,7 @@ const labelSizes = {
   brief: { width: 62, height: 14 },
   number: { width: 34, height: 12 },
   none: { width: 0, height: 0 },
-  device: { width: 136, height: 36 },
+  device: { width: 132, height: 36 },
   'small-device': { width: 92, height: 31 },
   'device-name': { width: 72, height: 15 },
 };
@@ -150,7 +150,7 @@ function radiiOf(units: readonly NodePlace[], box: Box, size: NodeSize): Point {
       if (unit.y - upper.unit.y > 0.01) y = Math.min(y, room / (unit.y - upper.unit.y));
     }
   }
-  const stretch = units.length < MANY ? 1.3 : 1.9;
+  const stretch = units.length < MANY ? (size.labels === 'device' ? 1.6 : 1.3) : 1.9;
   return {
     x: Math.max(1, Math.min(x, y * stretch)),
     y: Math.max(1, Math.min(y, units.length === 2 ? y : x * stretch)),

@@ -11,6 +11,7 @@ export function stageShapeOf(width: number, height: number): StageShape {
 const HEADLINE = { width: 350, height: 84 };
 /** With the switch between ring and map above it. */
 const INVITATION = { width: 250, height: 124 };
+const HOSTED_TOOLS = { width: 250, height: 60 };
 const TOOLS = { width: 84, height: 180 };
 const TOOL_ROW_HEIGHT = 48;
 const CHIP_ROW_HEIGHT = 24;
@@ -31,21 +32,30 @@ export function roomOf(
   hasTools: boolean,
   shape = stageShapeOf(width, height),
   hasChips = false,
+  hasDevices = false,
 ): Room {
   const hasToolRow = hasTools && shape === 'narrow';
   const floor = height - CAPTION_HEIGHT[shape] - (hasToolRow ? TOOL_ROW_HEIGHT : 0);
   const bottom = floor - (hasChips && !hasToolRow ? CHIP_ROW_HEIGHT : 0);
   if (shape === 'narrow') {
     const box = { x: 4, y: 68, width: width - 8, height: bottom - 72 };
-    return { box, covered: [], clear: { ...box, x: 8, width: width - 16 }, client: { x: width - 32, y: 26 } };
+    return {
+      hasDevices,
+      box,
+      covered: [],
+      clear: { ...box, x: 8, width: width - 16 },
+      client: { x: width - 32, y: 26 },
+    };
   }
   const headline = shape === 'low' ? { ...HEADLINE, height: 40 } : HEADLINE;
   const left = hasTools ? TOOLS.width + 4 : 20;
+  const corner = hasDevices ? HOSTED_TOOLS : INVITATION;
   const tools = [
     { ...TOOLS, x: 0, y: floor - TOOLS.height },
-    { ...INVITATION, x: width - INVITATION.width, y: 0 },
+    { ...corner, x: width - corner.width, y: 0 },
   ];
   return {
+    hasDevices,
     box:
       shape === 'low'
         ? { x: 8, y: 4, width: width - 16, height: bottom - 8 }

@@ -52,7 +52,7 @@ export function Stage({ renderTools, prefersMap = false, isGuided = false, hasHe
     if (size.width === 0) return undefined;
     const inner = [size.width / zoom, size.height / zoom] as const;
     if (isGuided) return guidedRoomOf(...inner, hasHeadline);
-    return { ...roomOf(...inner, hasTools, shape, hasChips), hasDevices };
+    return roomOf(...inner, hasTools, shape, hasChips, hasDevices);
   }, [size, zoom, shape, hasTools, isGuided, hasHeadline, hasChips, hasDevices]);
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
   const scene = useScene(isMap ? undefined : room);
@@ -98,7 +98,12 @@ export function Stage({ renderTools, prefersMap = false, isGuided = false, hasHe
 function useLinkConditions(): readonly LinkCondition[] {
   const world = usePlayground(({ view }) => view.world);
   const config = usePlayground((playground) => playground.config);
-  return useMemo(() => listLinkConditions(world, config), [world, config]);
+  // Its button shows slow motion, and ends it together with the longer timeouts.
+  const isSlowMotion = usePlayground(({ clock }) => clock.real?.hosted?.isSlowMotion === true);
+  return useMemo(
+    () => listLinkConditions(world, config).filter(({ name }) => !isSlowMotion || name !== 'latency'),
+    [world, config, isSlowMotion],
+  );
 }
 
 /** Only the nodes and their messages, for a page that has the words elsewhere. */

@@ -1,0 +1,122 @@
+// @vitest-environment happy-dom
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { HostedStatus, RealTime } from '../../../../src/cluster/cluster-control.ts';
+import type { NodeId } from '../../../../src/raft/types.ts';
+import { HostedCard } from '../../../../src/ui/features/hosted/hosted-card.tsx';
+import { describeOwnNode, warnOfPromotion } from '../../../../src/ui/features/hosted/hosted-words.ts';
+import { captionOf } from '../../../../src/ui/narration/caption.ts';
+import { namesIn } from '../../../../src/ui/narration/devices.ts';
+import { headlineOf } from '../../../../src/ui/narration/headline.ts';
+import { itemOfKey } from '../../../../src/ui/views/actions/action-list.ts';
+import { Stage } from '../../../../src/ui/views/stage/stage.tsx';
+import { act } from '../../act.ts';
+import { drawScreen, type TestScreen } from '../../screen.tsx';
+
+const hosted: HostedStatus = {
+  devices: {
+    n1: { kind: 'machine', name: 'lectern', isReachable: true },
+    n2: { kind: 'machine', name: '<i>lab</i>', isReachable: true },
+    n3: { kind: 'machine', name: 'raspberrypi', isReachable: false },
+    n4: { kind: 'tab', name: 'Blue phone' },
+    n5: { kind: 'tab', name: 'Red phone' },
+  },
+  invitation: 'http://192.0.2.1:4101/#join=0',
+  isHost: true,
+  isHostReachable: true,
+  hasEnded: false,
+  isClosed: false,
+  isSlowMotion: false,
+  pages: 3,
+};
+
+describe('the warning beside "Become a voter"', () => {
+  it.each([
+    [['n1'], true],
+    [['n1', 'n2'], false],
+    [['n1', 'n2', 'n4'], true],
+    [['n1', 'n2', 'n3', 'n4'], false],
+  ])('for the voters %j is shown: %s', (voters, isShown) => {
+    expect(warnOfPromotion(hosted, voters) !== undefined).toBe(isShown);
+  });
+});
+
+it('calls nodes by their ids if their devices have the same name', () => {
+  const twin = { kind: 'tab', name: 'Phone' } as const;
+  const name = namesIn({ devices: { ...hosted.devices, n4: twin, n5: twin } });
+  expect(['n1', 'n4', 'n5'].map(name)).toEqual(['lectern', 'n4', 'n5']);
+});
+
+describe('the screen of a hosted cluster', () => {
+  let screen: TestScreen;
+  const now = () => screen.playground.store.getState();
+  beforeEach(async () => {
+    screen = await drawScreen(
+      <>
+        <Stage />
+        <HostedCard showsNode={false} />
+      </>,
+    );
+    await screen.playTo(1_000);
+  });
+  afterEach(() => screen.dispose());
+
+  /** Shows the simulated cluster as a hosted one, in which the page has lost these nodes. */
+  async function showHosted(lost: readonly NodeId[], changes: Partial<HostedStatus> = {}): Promise<void> {
+    const { clock, liveTimeline, shownUs } = now();
+    const real: RealTime = {
+      address: 'ws://192.0.2.1:4101',
+      cluster: 'hosted',
+      behindUs: 0,
+      nodes: [],
+      rates: { committed: 0, messages: 0 },
+      unsupported: {},
+      hosted: { ...hosted, ...changes },
+    };
+    const crashes = lost.map((node) => ({ type: 'crash', node, reason: 'It is silent.' }) as const);
+    liveTimeline.append(
+      crashes.map((action) => ({ atUs: shownUs, actor: 'cluster', event: { type: 'action', action } })),
+    );
+    await act(async () =>
+      screen.playground.store.setState({
+        clock: { ...clock, real },
+        view: liveTimeline.view,
+        shownUs: shownUs + 6_000_000,
+      }),
+    );
+    await screen.frame();
+  }
+
+  it('shows the name of a device as text', async () => {
+    await showHosted([]);
+    expect(screen.text('[data-node="n2"] desc')).toContain('on <i>lab</i>');
+    expect(screen.root.querySelector('i')).toBeNull();
+  });
+
+  it('names the device of the leader in the headline, and to the owner of a follower', async () => {
+    const { leader = '' } = await screen.control.status();
+    await showHosted([]);
+    const name = hosted.devices[leader]?.name;
+    expect(headlineOf(now()).title).toBe(`${name} is the leader`);
+    expect(describeOwnNode(now().view, leader === 'n4' ? 'n5' : 'n4', namesIn(hosted))[0]).toBe(`You follow ${name}`);
+  });
+
+  it('calls a silent node unreachable, and does not offer to revive it', async () => {
+    await showHosted(['n3']);
+    expect(screen.text('[data-node="n3"] desc')).toBe('n3, unreachable for 6 s, on raspberrypi');
+    expect(itemOfKey(now().view, 'n3', 'K', now().clock)?.reason).toContain('raspberrypi is unreachable');
+  });
+
+  it('says which devices must return, and offers the host to start over', async () => {
+    await showHosted(['n3', 'n4', 'n5']);
+    expect(captionOf(now()).text).toContain('raspberrypi, Blue phone or Red phone must return.');
+    const card = await screen.until(() => screen.text('.hosted-trouble'));
+    expect(card).toContain('Blue phone: Its tab is closed or asleep.');
+    expect(card).toContain('Start over');
+    expect(card).not.toMatch(/revive/i);
+  });
+
+  it('tells a guest that the host has started a new cluster', async () => {
+    await showHosted([], { isHost: false, hasEnded: true });
+    expect(screen.text('.hosted-trouble')).toContain('The host has started a new cluster.');
+  });
+});
