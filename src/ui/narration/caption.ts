@@ -2,7 +2,7 @@ import { accountOf } from '../../timeline/account/account.ts';
 import { findReload } from '../../timeline/account/recent-actions.ts';
 import { hasLostMembers, presentConfiguration } from '../../timeline/view/membership.ts';
 import { tellAction } from './action-news.ts';
-import { describeReturns, listAbsences, namesIn } from './devices.ts';
+import { describeReturns, findMissingMajority, listAbsences, namesIn } from './devices.ts';
 import { tellElection, tellInterruption, tellLeaderless } from './election-news.ts';
 import { type Narrated, situationOf } from './narrated.ts';
 import { type CaptionText, cite, type News } from './news.ts';
@@ -30,8 +30,8 @@ export function captionOf(narrated: Narrated): CaptionText {
   }
   const hosted = clock.real?.hosted;
   const name = namesIn(hosted);
-  const loss = problem?.type === 'no-quorum' ? problem : problem?.type === 'unseen' ? problem.loss : undefined;
-  const absences = hosted && loss?.counted === 'running' ? listAbsences(view, hosted, loss) : [];
+  const loss = findMissingMajority(problem);
+  const absences = hosted && loss ? listAbsences(view, hosted, loss) : [];
   if (loss !== undefined && absences.some(({ remedy }) => remedy === 'open-tab' || remedy === 'reach-machine')) {
     return { text: `This page reaches no majority. ${describeReturns(loss, name)}`, why: cite('majority') };
   }

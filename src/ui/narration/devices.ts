@@ -2,6 +2,7 @@ import { neededIn } from '../../base/tally.ts';
 import { listed } from '../../base/text.ts';
 import type { ClockStatus, Device, HostedStatus } from '../../cluster/cluster-control.ts';
 import type { NodeId } from '../../raft/types.ts';
+import type { Problem } from '../../timeline/account/account.ts';
 import type { QuorumLoss } from '../../timeline/account/quorum-loss.ts';
 import type { View } from '../../timeline/view/view.ts';
 import type { Narrated } from './narrated.ts';
@@ -52,6 +53,13 @@ export function describeSilence(narrated: Narrated, id: NodeId): string | undefi
   const seconds = Math.max(1, Math.floor((shownUs - (loss?.atUs ?? 0)) / 1_000_000));
   if (seconds < 100) return `for ${seconds} s`;
   return seconds < 6_000 ? `for ${Math.floor(seconds / 60)} min` : `for ${Math.floor(seconds / 3_600)} h`;
+}
+
+/** Undefined unless too few voters run, as far as the page can tell. */
+export function findMissingMajority(problem: Problem | undefined): QuorumLoss | undefined {
+  const loss = problem?.type === 'no-quorum' ? problem : problem?.type === 'unseen' ? problem.loss : undefined;
+  // Without obstacles the missing nodes have only not reported yet.
+  return loss?.counted === 'running' && loss.obstacles.size > 0 ? loss : undefined;
 }
 
 /** A voter that does not count, and what brings it back. */

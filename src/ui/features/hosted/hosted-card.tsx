@@ -1,9 +1,8 @@
 import { TriangleAlert } from 'lucide-react';
 import { useStore } from 'zustand';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
-import { findQuorumLoss } from '../../../timeline/account/quorum-loss.ts';
-import { presentConfiguration } from '../../../timeline/view/membership.ts';
-import { describeReturns, listAbsences, namesIn } from '../../narration/devices.ts';
+import { accountOf } from '../../../timeline/account/account.ts';
+import { describeReturns, findMissingMajority, listAbsences, namesIn } from '../../narration/devices.ts';
 import { situationOf } from '../../narration/narrated.ts';
 import { useThrottledSelector } from '../../state/hooks.ts';
 import { GuideCard } from '../../widgets/guide-card.tsx';
@@ -39,16 +38,14 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
     );
   }
   const { view } = playground.liveTimeline;
-  const hasVoters = presentConfiguration(view).voters.length > 0;
-  const loss = hasVoters ? findQuorumLoss(situationOf({ ...playground, view })) : undefined;
-  // Without obstacles the missing nodes have only not reported yet.
-  if (loss?.counted !== 'running' || loss.obstacles.size === 0) return null;
+  const loss = findMissingMajority(accountOf(situationOf({ ...playground, view })).problem);
+  if (loss === undefined) return null;
   const name = namesIn(hosted);
   return (
     <GuideCard
       className="hosted-trouble"
       icon={TriangleAlert}
-      title={`No majority: ${describeReturns(loss, name)}`}
+      title={describeReturns(loss, name)}
       aria-label="No majority"
       tools={hosted.isHost && <StartOverButton />}
     >

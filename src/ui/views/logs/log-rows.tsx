@@ -10,7 +10,6 @@ import { LogCells, type LogWindow } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { columnLeft } from './log-layout.ts';
 import { isUnreachable } from '../../narration/devices.ts';
-import { usePlayground } from '../../state/hooks.ts';
 import { RoleMark, roleWord } from './role-mark.tsx';
 import { cellId } from './use-log-pointing.tsx';
 import { pluralize } from '../../../base/text.ts';

@@ -107,6 +107,8 @@ describe('the screen of a hosted cluster', () => {
   });
 
   it('says which devices must return, and offers the host to start over', async () => {
+    await act(() => screen.control.transfer('n1'));
+    await screen.playTo(1_500);
     await showHosted(['n3', 'n4', 'n5']);
     expect(captionOf(now()).text).toContain('raspberrypi, Blue phone or Red phone must return.');
     const card = await screen.until(() => screen.text('.hosted-trouble'));
