@@ -24,11 +24,16 @@ export function findTrailOf(
   return findTrail(timeline, request, Math.min(end, view.eventCount));
 }
 
-export function chooseEntry(view: View, { outcome }: RequestView, trail: Trail | undefined): LogPlace | undefined {
+export function chooseEntry(view: View, request: RequestView, trail: Trail | undefined): LogPlace | undefined {
+  const { outcome } = request;
   if (outcome?.type === 'committed') {
     const { index, via } = outcome;
     const span = view.committed.find(({ from, to }) => from <= index && index <= to);
-    return span === undefined || via !== undefined ? undefined : { index, term: span.term };
+    if (span === undefined || via !== undefined) return undefined;
+    // With a broken rule, another side can have committed another entry at that index first.
+    const asked = view.nodes[request.forwardedTo ?? request.node ?? ''];
+    const term = asked !== undefined && asked.commitIndex >= index ? termAt(asked, index) : undefined;
+    return { index, term: term === undefined || term === 0 ? span.term : term };
   }
   const entries = trail?.entries ?? [];
   const held = entries.filter((entry) => isHeld(view, entry));

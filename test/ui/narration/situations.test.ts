@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { playRun } from '../../../src/sim/simulator.ts';
 import { sidesOf } from '../../../src/timeline/run/links.ts';
 import { captionOf } from '../../../src/ui/narration/caption.ts';
+import { followedWrites } from '../../../src/ui/narration/followed-writes.ts';
 import { headlineOf } from '../../../src/ui/narration/headline.ts';
 import { type Narrated, situationOf } from '../../../src/ui/narration/narrated.ts';
 import { describeProgress } from '../../../src/ui/narration/request-words.ts';
@@ -34,6 +35,11 @@ describe('With a broken rule', () => {
       headline: 'Two leaders, two quorums: n3 and n1 each have enough followers to commit.',
       islands: ['Can commit', 'Can commit'],
     });
+  });
+
+  it('a write is not taken for the entry that the other side has committed at its index', () => {
+    const narrated = after('split 1 2 | 3 4; timeout 3; wait 200ms; y=3 on 1; wait 200ms', broken);
+    expect(followedWrites(narrated)[0]?.entry).toEqual({ index: 2, term: 1 });
   });
 
   it('a violation takes the headline, and no write is called safe', () => {

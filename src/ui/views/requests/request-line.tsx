@@ -117,10 +117,7 @@ function classify({ outcome }: RequestView): keyof typeof icons {
 function findColor(request: RequestView, { view, timeline }: Playground): string | undefined {
   const { outcome } = request;
   if (classify(request) === 'refused') return 'var(--broken)';
-  let term: number | undefined;
-  if (outcome === undefined) term = findEntry({ view, timeline }, request)?.term;
-  else if (outcome.type === 'committed' && outcome.via === undefined) {
-    term = view.committed.find(({ from, to }) => from <= outcome.index && outcome.index <= to)?.term;
-  }
+  const hasEntry = outcome === undefined || outcome.type === 'committed';
+  const term = hasEntry ? findEntry({ view, timeline }, request)?.term : undefined;
   return term === undefined ? undefined : termColor(term, view.termHues);
 }
