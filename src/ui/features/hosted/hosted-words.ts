@@ -2,6 +2,7 @@ import { majorityOf } from '../../../base/majority.ts';
 import { pluralize } from '../../../base/text.ts';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
 import { type Configuration, membersOf, type NodeId } from '../../../raft/types.ts';
+import { canTalk } from '../../../timeline/account/network.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import type { Absence, NameNode } from '../../narration/devices.ts';
 import { membershipNow } from '../../narration/node-status.ts';
@@ -60,10 +61,15 @@ export function describeOwnNode(view: View, id: NodeId, name: NameNode): readonl
   if (membership === 'removed') return ['You were removed', 'Your node is no longer a member.'];
   if (membership === 'outsider' || membership === 'starting') return ['You are joining', 'The leader adds your node.'];
   const { role, term, leader, votedFor } = node;
+  const latest = view.leaderChanges.at(-1);
+  if (role === 'leader' && latest !== undefined && latest.term > term) {
+    return ['You believe that you lead', `But ${name(latest.leader)} has won term ${latest.term}.`];
+  }
   if (role === 'leader') return ['You are the leader', `You won the election for term ${term}.`];
   if (role === 'candidate') return ['You ask for votes', `You are a candidate in term ${term}.`];
   if (role === 'pre-candidate') return ['You hear no leader', 'You ask whether the others would vote for you.'];
   const title = leader === undefined ? 'You know no leader' : `You follow ${name(leader)}`;
+  if (leader !== undefined && !canTalk(view.world, id, leader)) return [title, 'But your link to it is cut.'];
   if (membership === 'learner' || membership === 'joining') return [title, 'You are a learner, so you have no vote.'];
   if (votedFor === undefined) return [title, `You have not voted in term ${term}.`];
   const choice = votedFor === leader ? 'it' : votedFor === id ? 'yourself' : name(votedFor);

@@ -19,7 +19,8 @@ async function startOver(clusters: ClusterSwitcher): Promise<void> {
       setTimeout(resolve, ATTACH_INTERVAL_MS);
     });
     try {
-      return await clusters.attach(servedAddress());
+      await clusters.attach(servedAddress());
+      return;
     } catch (error) {
       if (attempt === ATTACH_ATTEMPTS) throw error;
     }

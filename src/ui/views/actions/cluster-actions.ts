@@ -100,12 +100,12 @@ export function limitOf(action: Action, { real, file, program }: Limits): string
 /** Why the action is impossible for one of its nodes, or undefined. */
 function reasonOfNodes(action: Action, real: RealTime): string | undefined {
   const { nodes } = real;
-  const absence = isProcessAction(action) ? describeAbsence(action.node, real) : undefined;
-  if (absence !== undefined) return absence;
   const isChanged = changedBy(action);
   const changed = nodes.filter(({ id }) => isChanged(id));
   const removed = action.type === 'revive' && changed.find(({ isRemoved }) => isRemoved);
   if (removed) return `${removed.id} was removed for good. Add a new node instead.`;
+  const absence = isProcessAction(action) ? describeAbsence(action.node, real) : undefined;
+  if (absence !== undefined) return absence;
   const other = changed.find(({ isRemoved, isStartedElsewhere }) => isStartedElsewhere && isRemoved !== true);
   return other && `Another program has started ${other.id}. Its process and its links cannot be changed from here.`;
 }
@@ -117,7 +117,11 @@ function describeAbsence(node: NodeId, { nodes, hosted, member }: RealTime): str
     return device.isReachable ? undefined : `${device.name} is unreachable, so ${node} cannot be changed from here.`;
   }
   const found = nodes.find(({ id }) => id === node);
-  const isClosedTab = found?.isConnected === false && found.address === undefined && found.facts === undefined;
+  const isClosedTab =
+    found?.isConnected === false &&
+    found.address === undefined &&
+    found.facts === undefined &&
+    found.isRemoved !== true;
   return isClosedTab && node !== member ? `The tab of ${node} is closed or asleep. Open it again.` : undefined;
 }
 
