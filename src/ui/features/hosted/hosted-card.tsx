@@ -45,7 +45,7 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
     <GuideCard
       className="hosted-trouble"
       icon={TriangleAlert}
-      title={describeReturns(loss, name)}
+      title={`No majority. ${describeReturns(loss, name)}`}
       aria-label="No majority"
       tools={hosted.isHost && <StartOverButton />}
     >

@@ -11,6 +11,7 @@ import { membershipNow } from '../../narration/node-status.ts';
 import { shortenCommand } from '../../narration/shorten.ts';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { itemOfKey } from '../../views/actions/action-list.ts';
+import { countFirstVoters } from '../../views/logs/configuration-brief.ts';
 import { entryBrief, isCommitted } from '../../views/logs/log-details.tsx';
 import { listNodeButtons } from '../../views/stage/click-hints.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -52,13 +53,17 @@ const LETTER_PX = 8.5;
 const MIN_ENTRY_PX = 68;
 const MAX_LETTERS = 12;
 
-function listLastEntries({ base, log }: NodeView, roomPx: number): readonly { entry: Entry; brief: string }[] {
+function listLastEntries(
+  { base, log }: NodeView,
+  roomPx: number,
+  firstVoters: number | undefined,
+): readonly { entry: Entry; brief: string }[] {
   let leftPx = roomPx;
   return log
     .takeLast(Math.ceil(roomPx / MIN_ENTRY_PX))
     .toArray()
     .reverse()
-    .map((entry) => ({ entry, brief: entryBrief(entry, { base, log, firstVoters: undefined }) }))
+    .map((entry) => ({ entry, brief: entryBrief(entry, { base, log, firstVoters }) }))
     .filter(({ brief }) => {
       leftPx -= Math.max(MIN_ENTRY_PX, ENTRY_PX + Math.min(MAX_LETTERS, brief.length) * LETTER_PX);
       return leftPx >= 0;
@@ -71,9 +76,10 @@ function OwnLog({ id }: { readonly id: NodeId }) {
   const box = useRef<HTMLDivElement>(null);
   const { width } = useBoxSize(box);
   const view = useThrottledSelector((playground) => playground.view);
+  const firstVoters = usePlayground(countFirstVoters);
   const node = view.nodes[id];
   const isDown = view.world.machines[id]?.status === 'down';
-  const entries = node === undefined ? [] : listLastEntries(node, width);
+  const entries = node === undefined ? [] : listLastEntries(node, width, firstVoters);
   const first = entries[0]?.entry.index ?? 1;
   return (
     <div ref={box} className="own-log">
