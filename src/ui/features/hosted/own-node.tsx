@@ -51,7 +51,7 @@ export function OwnNode({ hosted, children }: OwnNodeProps) {
 const ENTRY_PX = 23;
 const LETTER_PX = 8.5;
 const MIN_ENTRY_PX = 68;
-const MAX_LETTERS = 12;
+const MAX_LETTERS = 14;
 
 function listLastEntries(
   { base, log }: NodeView,
