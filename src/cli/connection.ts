@@ -49,7 +49,7 @@ export function addConnectionOptions(command: Command, json: string, notes = '')
       .optionsGroup('Connection:')
       .option(
         '--url <addresses>',
-        `node addresses, separated by commas (default: WHITEWATER_URL, or the cluster at ${DEFAULT_URL})`,
+        `node addresses, separated by commas, or an invitation (default: WHITEWATER_URL, a running host or join, or ${DEFAULT_URL})`,
       )
       .option('--config <file>', 'cluster.yml that gives the addresses, the token and the CA, unless other options do')
       // There is no option for the token itself, because other users of the machine can read command lines.
@@ -88,7 +88,7 @@ export function parseUrls(flags: ConnectionFlags): readonly string[] {
   const { url, ca = configured?.ca, cert } = flags;
   if (url === undefined && configured !== undefined) return configured.urls;
   const text = url ?? process.env['WHITEWATER_URL'];
-  if (text === undefined) return findDefaultUrls();
+  if (text === undefined) return findDefaultUrls(flags);
   const scheme = (ca ?? cert) === undefined ? 'http' : 'https';
   return text
     .split(',')
@@ -98,12 +98,13 @@ export function parseUrls(flags: ConnectionFlags): readonly string[] {
     .map(preferLocalNode);
 }
 
-/** The nodes of `whitewater cluster` at the default port, or else the machines of one hosted cluster of this user. */
-function findDefaultUrls(): readonly string[] {
+/** The cluster at the default port, or else the machines of this user's only hosted cluster. A given token is not for those. */
+function findDefaultUrls({ tokenFile }: ConnectionFlags): readonly string[] {
   const local = findLocalNodes(DEFAULT_PORT);
-  const hosted = local.length > 0 ? [] : findHostedMachines();
-  const urls = hosted.filter(({ token }) => token === hosted[0]?.token).map(({ url }) => url);
-  return urls.length > 0 ? urls : [...new Set([DEFAULT_URL, ...local])];
+  const hasToken = (tokenFile ?? process.env['WHITEWATER_TOKEN'] ?? '') !== '';
+  const hosted = local.length > 0 || hasToken ? [] : findHostedMachines();
+  const isOneCluster = new Set(hosted.map(({ token }) => token)).size === 1;
+  return isOneCluster ? hosted.map(({ url }) => url) : [...new Set([DEFAULT_URL, ...local])];
 }
 
 /** The secret of an invitation that is given as the URL, or that of this user's machine at that URL. It holds for all members. */

@@ -44,7 +44,7 @@ export async function walkThroughLesson(room: Room, loseHost: () => unknown, fin
     'three nodes vote',
     ({ configuration, leader }) => configuration.voters.length === 3 && leader !== undefined,
   );
-  await page.locator('.stage').getByText('lab-07').first().waitFor();
+  await page.locator('.stage').getByText('lab-07').filter({ visible: true }).first().waitFor();
   const acknowledged: string[] = [];
   const write = async (key: string): Promise<void> => {
     await eventually(
@@ -57,6 +57,7 @@ export async function walkThroughLesson(room: Room, loseHost: () => unknown, fin
 
   const invitation = await scanInvitation(page);
   expect(invitation).toBe(room.invitation);
+  await page.getByRole('button', { name: 'Close the invitation' }).click();
   const phone = await openPlayground({ path: invitation, viewport: PHONE });
   await phone.page.getByRole('button', { name: 'Join as a node' }).click();
   const { clock } = await waitForStatus(
@@ -94,9 +95,9 @@ export async function walkThroughLesson(room: Room, loseHost: () => unknown, fin
   await waitForAllParts(page);
   await loseHost();
   await page
-    .locator('.stage [data-node=n1]')
+    .locator('.stage')
     .getByText(/^Unreachable/)
-    .or(page.locator('.stage').getByText(/^Unreachable for/))
+    .filter({ visible: true })
     .first()
     .waitFor();
   await write('hostless');

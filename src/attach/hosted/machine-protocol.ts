@@ -20,7 +20,7 @@ const requestSchema = v.variant('type', [
   // Only the host answers the others.
   v.object({ type: v.literal('admit-machine'), name: deviceName, publicKey: base64, release: short }),
   /** Makes the running node of an admitted machine a voter. */
-  v.object({ type: v.literal('enrol'), place: placeSchema }),
+  v.object({ type: v.literal('enrol'), place: placeSchema, release: short }),
   v.object({ type: v.literal('admit-tab'), name: deviceName }),
   /** Makes the running node of an admitted tab a learner. */
   v.object({ type: v.literal('enrol-tab'), node: nodeName, key: short }),

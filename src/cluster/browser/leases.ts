@@ -15,14 +15,11 @@ const held = new Set<string>();
 let pageId: string | undefined;
 
 /** Replaces a web lock where there are none, with the same options and results. Rejects if localStorage cannot be written. */
-export async function takeLease(
-  name: string,
-  { ifAvailable, signal, steal }: LockOptions,
-): Promise<(() => void) | undefined> {
+export async function takeLease(name: string, { ifAvailable, signal }: LockOptions): Promise<(() => void) | undefined> {
   pageId ??= startRenewing();
   const key = PREFIX + name;
   if (held.has(key)) return undefined;
-  while (!(await tryToTake(key, steal === true))) {
+  while (!(await tryToTake(key))) {
     if (ifAvailable === true || signal?.aborted === true) return undefined;
     await wait(RETRY_MS);
   }
@@ -30,15 +27,8 @@ export async function takeLease(
   return () => release(key);
 }
 
-/** Returns false if another page has taken a lease of this one. This page then reloads. */
-export function holdsLeases(): boolean {
-  if ([...held].every(isOwn)) return true;
-  location.reload();
-  return false;
-}
-
-async function tryToTake(key: string, steals: boolean): Promise<boolean> {
-  if (!steals && !isFree(key)) return false;
+async function tryToTake(key: string): Promise<boolean> {
+  if (!isFree(key)) return false;
   write(key);
   await wait(SETTLE_MS);
   return isOwn(key);
@@ -58,7 +48,8 @@ function startRenewing(): string {
 
 /** A page that was frozen, or that Back has restored, can have lost its leases. It reloads, because another page may use its databases. */
 function renew(): void {
-  if (holdsLeases()) for (const key of held) write(key);
+  if ([...held].every(isOwn)) for (const key of held) write(key);
+  else location.reload();
 }
 
 function release(key: string): void {

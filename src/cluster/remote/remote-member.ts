@@ -49,8 +49,6 @@ export interface PageMember {
 export interface MemberStart {
   /** The node has run in this browser before. */
   readonly isReturn: boolean;
-  /** The cluster has confirmed that no other page runs it, so a lock on it is left from a page that is gone or frozen. */
-  readonly mayTakeOver: boolean;
 }
 
 /** Runs nodes in this page. */
@@ -123,7 +121,7 @@ export class RemoteMember {
   takeSeat({ node, key }: Seat, isReturn: boolean): Promise<NodeId> {
     const { nodes } = this.#options;
     const claim = (): Promise<NodeId> => nodes.join(node, key).then(() => node);
-    return this.#start(claim, { isReturn, mayTakeOver: nodes.findConnected() !== undefined });
+    return this.#start(claim, { isReturn });
   }
 
   setSlowMotion(isOn: boolean): void {
@@ -217,7 +215,7 @@ export class RemoteMember {
       await member.stop();
       this.#record({ type: 'kill', node });
     } else if (!isStart) return this.#askNode(node, request);
-    if (isStart) await this.#run(node, { isReturn: true, mayTakeOver: false });
+    if (isStart) await this.#run(node, { isReturn: true });
     return { type: 'done' };
   }
 

@@ -1,5 +1,5 @@
 import type { TabRequest } from '../../attach/tab-requests.ts';
-import { holdsLeases, takeLease } from '../browser/leases.ts';
+import { takeDatabaseLock } from '../browser/database-lock.ts';
 import { NameTakenError } from './name-claim.ts';
 import type { MemberPorts, MemberStart } from './remote-member.ts';
 import type { FromMember, MemberAnswer, ToMember } from '../../../workers/member-protocol.ts';
@@ -58,8 +58,10 @@ export class TabMember {
   ): Promise<TabMember> {
     const database = databaseName(cluster, node);
     if (!(await canUseIndexedDb())) throw new ClusterError(NO_STORAGE);
-    // A duplicated tab remembers the same node.
-    const releaseLock = await lockDatabase(database, how?.mayTakeOver === true).catch(() => {
+    // A duplicated tab remembers the same node. The lease of takeLock would outlive a tab that a phone has closed, and delay its return.
+    const releaseLock = await (
+      how === undefined || 'locks' in navigator ? takeLock(database) : takeDatabaseLock(`${database}/lock`)
+    ).catch(() => {
       throw new ClusterError(NO_STORAGE);
     });
     if (releaseLock === undefined) throw new NameTakenError(`${node} runs in another tab already.`);
@@ -80,8 +82,7 @@ export class TabMember {
   }
 
   receive(envelope: NodeEnvelope): void {
-    // After a sleep, another tab may have changed the database. A node without input writes nothing.
-    if (holdsLeases()) this.#post({ type: 'receive', envelope });
+    this.#post({ type: 'receive', envelope });
   }
 
   ask(request: TabRequest): Promise<MemberAnswer> {
@@ -141,15 +142,6 @@ export class TabMember {
   #post(message: ToMember): void {
     this.#worker.postMessage(message);
   }
-}
-
-/** A web lock ends with its page. A lease outlives a page that a phone has closed without notice. */
-async function lockDatabase(database: string, mayTakeOver: boolean): Promise<(() => void) | undefined> {
-  const release = await takeLock(database);
-  return (
-    release ??
-    (mayTakeOver && !('locks' in navigator) ? takeLease(database, { ifAvailable: true, steal: true }) : undefined)
-  );
 }
 
 function databaseName(cluster: string, node: NodeId): string {

@@ -8,6 +8,7 @@ import {
   type Place,
 } from '../../attach/hosted/roster.ts';
 import type { NodeId } from '../../raft/types.ts';
+import { parseHostPort } from '../../server/config/addresses.ts';
 import { matchesToken } from '../../server/config/token.ts';
 import { mayDial } from '../../server/net/address-scope.ts';
 import { HttpClient } from '../../server/net/http-client.ts';
@@ -22,7 +23,7 @@ const SWEEP_MS = 500;
 /** A join fails after so long without a leader that accepts it. Time in the queue behind other joins does not count. */
 const MAX_REFUSED_MS = 6_000;
 const MAX_JOIN_MS = 60_000;
-const REACH_TIMEOUT_MS = 3_000;
+const REACH_TIMEOUT_MS = 5_000;
 
 const CLOSED = 'The host has stopped further joins.';
 
@@ -50,11 +51,7 @@ export class Admission {
   }
 
   async admitMachine(name: string, publicKey: string, release: string, signal: AbortSignal): Promise<unknown> {
-    if (release !== this.#release) {
-      throw new Error(
-        `The host runs Whitewater ${this.#release}, and this machine another version, so install the same one on both.`,
-      );
-    }
+    this.#requireRelease(release);
     const node = await this.#admit({ name, publicKey }, signal);
     return { node, peerSecret: this.#machine.saved.peerSecret, roster: this.#machine.roster };
   }
@@ -65,7 +62,8 @@ export class Admission {
   }
 
   /** Also serves a machine that returns. It stays as it is while it is a member. */
-  async enrol(place: Place, signal: AbortSignal): Promise<void> {
+  async enrol(place: Place, release: string, signal: AbortSignal): Promise<void> {
+    this.#requireRelease(release);
     const { id, nodes } = place;
     const guest = findGuest(this.#list, id);
     const [node] = nodes;
@@ -75,7 +73,7 @@ export class Admission {
     this.#machine.merge({ ...this.#machine.roster, places: [place] });
     if (guest.state === 'member' && (await this.#members.read())?.roles.has(id) !== false) return;
     if (guest.state !== 'joining') await this.#requireRoom();
-    await this.#join(id, 'voter', signal, () => this.#requireReachable(node.address));
+    await this.#join(id, 'voter', signal, () => this.#requireReachable(place, node.address));
   }
 
   async enrolTab(node: NodeId, key: string, signal: AbortSignal): Promise<void> {
@@ -94,6 +92,14 @@ export class Admission {
 
   stop(): void {
     this.#stopped.abort();
+  }
+
+  #requireRelease(release: string): void {
+    if (release !== this.#release) {
+      throw new Error(
+        `The host runs Whitewater ${this.#release}, and this machine another version, so install the same one on both.`,
+      );
+    }
   }
 
   async #admit(device: Pick<Guest, 'name' | 'publicKey'>, signal: AbortSignal): Promise<NodeId> {
@@ -121,15 +127,20 @@ export class Admission {
     }
   }
 
-  async #requireReachable(address: string): Promise<void> {
+  /** Pages need its parent, and peers its node. */
+  async #requireReachable(place: Place, address: string): Promise<void> {
+    const untilMs = performance.now() + REACH_TIMEOUT_MS;
     const client = new HttpClient({ urls: [`http://${address}`], timeoutMs: REACH_TIMEOUT_MS, keepAlive: false });
     const response = mayDial(this.#ownHost, address)
       ? await client.send({ method: 'GET', path: '/health' }).catch(() => undefined)
       : undefined;
     client.close();
-    if (response?.status === 200) return;
+    const hasParent = (): boolean => this.#machine.mesh.find(place.id) !== undefined;
+    while (response?.status === 200 && !hasParent() && performance.now() < untilMs) await delay(POLL_MS);
+    if (response?.status === 200 && hasParent()) return;
+    const [parent, node] = [place.address, address].map(parseHostPort);
     throw new Error(
-      `The host cannot reach this machine at ${address}: a firewall blocks that port, or the address is in another network.`,
+      `The host cannot reach this machine at ${parent?.host}: a firewall blocks port ${parent?.port} or ${node?.port}, or the address is in another network.`,
     );
   }
 

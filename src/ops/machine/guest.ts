@@ -4,11 +4,11 @@ import * as v from 'valibot';
 import type { Invitation } from '../../attach/hosted/invitation.ts';
 import { describeLoss, MachineConnection, MachineError } from '../../attach/hosted/machine-connection.ts';
 import { admittedMachineSchema, type MachineRequest } from '../../attach/hosted/machine-protocol.ts';
-import { findGuest, HOST_ID, listMachines } from '../../attach/hosted/roster.ts';
+import { findGuest, HOST_ID, listMachines, type Place } from '../../attach/hosted/roster.ts';
 import { parseHostPort } from '../../server/config/addresses.ts';
 import { mayDial, scopeOf } from '../../server/net/address-scope.ts';
 import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
-import { MachineFolder, MachineStartError, nameCluster, type SavedMachine } from './machine-folder.ts';
+import { MachineFolder, MachineStartError, nameCluster, readMachine, type SavedMachine } from './machine-folder.ts';
 import { MachineServer } from './machine-server.ts';
 import { Machine, type MachineOptions, openMachineSocket } from './machine.ts';
 import { chooseNetwork, describePublic, findSourceAddress, listNetworks } from './own-address.ts';
@@ -44,6 +44,8 @@ export class GuestMachine {
   #server: MachineServer | undefined;
   #hostConnection: MachineConnection | undefined;
   #machine: Machine | undefined;
+  /** It never rejects. */
+  #starting: Promise<unknown> | undefined;
   #isStopped = false;
 
   constructor(options: GuestOptions) {
@@ -51,12 +53,18 @@ export class GuestMachine {
   }
 
   /** Resolves when a new node votes, or when an earlier one runs again. Rejects with a {@link MachineStartError}. */
-  async start(): Promise<Joined> {
+  start(): Promise<Joined> {
+    const started = this.#start();
+    this.#starting = started.catch(() => undefined);
+    return started;
+  }
+
+  async #start(): Promise<Joined> {
     const { invitation, port, defaultName } = this.#options;
     const folder = await this.#lockFolder();
     this.#folder = folder;
-    const found = await folder.read();
-    const place = found?.roster.places.find(({ id }) => id === found.id);
+    const found = await readMachine(folder.path);
+    const place = findOwnPlace(found);
     const isNew = found === undefined || findGuest(found.roster.list, found.id)?.state !== 'member';
     const host = await this.#chooseHost();
     const server = await MachineServer.listen(
@@ -64,6 +72,7 @@ export class GuestMachine {
       port === undefined,
     );
     this.#server = server;
+    this.#requireRunning();
     const connection = new MachineConnection({
       ...invitation,
       isPage: false,
@@ -75,7 +84,7 @@ export class GuestMachine {
     if (isNew) await this.#requireHost(connection);
     const name = this.#options.name ?? place?.name ?? defaultName;
     const saved = found ?? (await this.#askForId(connection, name));
-    if (this.#isStopped) throw new MachineStartError('invalid', 'The join was interrupted.');
+    this.#requireRunning();
     const machine = new Machine({ ...this.#options, folder, saved, server, name, seed: invitation.address });
     this.#machine = machine;
     await machine.start();
@@ -88,20 +97,42 @@ export class GuestMachine {
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#hostConnection?.close();
-    this.#server?.close();
     await this.#machine?.stop();
+    // A start in progress fails now, but may have opened more before.
+    await this.#starting;
+    this.#server?.close();
     await this.#folder?.close();
   }
 
+  #requireRunning(): void {
+    if (this.#isStopped) throw new MachineStartError('invalid', 'The join was interrupted.');
+  }
+
+  /** Of several nodes on this machine, it prefers the one that had the given name and port. */
   async #lockFolder(): Promise<MachineFolder> {
-    const { data, invitation, isDefaultData } = this.#options;
-    for (let count = 1; ; count += 1) {
-      const folder = await MachineFolder.lock(
-        join(data, `${nameCluster(invitation.secret)}-guest${count === 1 ? '' : `-${count}`}`),
-      );
-      if (typeof folder !== 'string') return folder;
-      if (!isDefaultData || count === MAX_DEFAULT_FOLDERS) throw new MachineStartError('invalid', folder);
+    const { data, invitation, isDefaultData, name, port, onNote } = this.#options;
+    const first = join(data, `${nameCluster(invitation.secret)}-guest`);
+    const paths = Array.from({ length: isDefaultData ? MAX_DEFAULT_FOLDERS : 1 }, (_, at) =>
+      at === 0 ? first : `${first}-${at + 1}`,
+    );
+    const places = await Promise.all(paths.map(async (path) => findOwnPlace(await readMachine(path))));
+    const rank = (path: string): number => {
+      const place = places[paths.indexOf(path)];
+      return place === undefined
+        ? -1
+        : Number(place.name === name) + Number(parseHostPort(place.address)?.port === port);
+    };
+    let refusal = '';
+    for (const path of [...paths].sort((one, other) => rank(other) - rank(one))) {
+      const folder = await MachineFolder.lock(path);
+      if (typeof folder === 'string') refusal ||= folder;
+      else {
+        if (refusal !== '' && rank(path) < 0)
+          onNote('A node of this cluster runs on this machine already, so this command adds another one.');
+        return folder;
+      }
     }
+    throw new MachineStartError('invalid', refusal);
   }
 
   /** By default the address from which this machine reaches the host. */
@@ -150,7 +181,7 @@ export class GuestMachine {
 
   async #enrol(connection: MachineConnection, machine: Machine): Promise<void> {
     const { place } = machine;
-    if (place !== undefined) await ask(connection, { type: 'enrol', place });
+    if (place !== undefined) await ask(connection, { type: 'enrol', place, release: this.#options.release });
     if (connection.state !== undefined) machine.merge(connection.state.roster);
   }
 
@@ -159,7 +190,13 @@ export class GuestMachine {
     const answers = machine.mesh.connections.map(({ first }) => first);
     const isAnswer = (first: Awaited<MachineConnection['first']>): boolean => typeof first !== 'string';
     const first = await connection.first;
-    if (typeof first !== 'string') return first.machine === HOST_ID ? this.#enrol(connection, machine) : undefined;
+    if (typeof first !== 'string') {
+      // A member must stay, because the majority may need it.
+      const ignoreLoss = (error: unknown): void => {
+        if (!(error instanceof MachineStartError && error.kind === 'unreachable')) throw error;
+      };
+      return first.machine === HOST_ID ? this.#enrol(connection, machine).catch(ignoreLoss) : undefined;
+    }
     const { address } = connection;
     // The host has started over, but the other machines may have gone on without it.
     if (first !== 'unreachable' && !(await Promise.all(answers)).some(isAnswer)) {
@@ -169,6 +206,10 @@ export class GuestMachine {
       `The host at ${address} does not answer, so this node looks for the members that it remembers.`,
     );
   }
+}
+
+function findOwnPlace(saved: SavedMachine | undefined): Place | undefined {
+  return saved?.roster.places.find(({ id }) => id === saved.id);
 }
 
 async function ask(connection: MachineConnection, request: MachineRequest): Promise<unknown> {

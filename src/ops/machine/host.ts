@@ -7,7 +7,14 @@ import { readIfPresent } from '../../server/system/files.ts';
 import { nodeIds } from '../../timeline/run/world.ts';
 import { DEFAULT_PORT } from '../supervisor/cluster-folder.ts';
 import { Admission } from './admission.ts';
-import { createSecret, MachineFolder, MachineStartError, nameCluster, type SavedMachine } from './machine-folder.ts';
+import {
+  createSecret,
+  MachineFolder,
+  MachineStartError,
+  nameCluster,
+  readMachine,
+  type SavedMachine,
+} from './machine-folder.ts';
 import { MachineServer } from './machine-server.ts';
 import type { Caller } from './machine-session.ts';
 import { type HostRequest, Machine, type MachineOptions } from './machine.ts';
@@ -58,7 +65,7 @@ export class Host {
     const current = (await readIfPresent(join(data, CURRENT_FILE)))?.trim();
     const created = createCluster(this.#options.name, nodes ?? 1);
     const folder = await lock(join(data, current ?? nameCluster(created.secret)));
-    const found = await folder.read();
+    const found = await readMachine(folder.path);
     if (current !== undefined && found?.hostSecret === undefined) {
       throw new MachineStartError(
         'invalid',
@@ -110,7 +117,7 @@ export class Host {
       return admission.admitMachine(request.name, request.publicKey, request.release, signal);
     }
     if (request.type === 'admit-tab') return admission.admitTab(request.name, signal);
-    if (request.type === 'enrol') return admission.enrol(request.place, signal);
+    if (request.type === 'enrol') return admission.enrol(request.place, request.release, signal);
     if (request.type === 'enrol-tab') return admission.enrolTab(request.node, request.key, signal);
     if (!isHost) throw new Error('Only the host can do that, on the page that whitewater host opens.');
     return request.type === 'close-joins' ? admission.setClosed(request.isClosed) : this.#startOver();

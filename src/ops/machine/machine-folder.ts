@@ -1,17 +1,19 @@
 import { hash, randomBytes } from 'node:crypto';
-import { readdir, rmdir, stat } from 'node:fs/promises';
+import { readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { stringify } from 'yaml';
 import { SECRET_LENGTH } from '../../attach/hosted/invitation.ts';
-import { findGuest, HOST_ID, listMachines, rosterSchema } from '../../attach/hosted/roster.ts';
+import { findGuest, HOST_ID, rosterSchema } from '../../attach/hosted/roster.ts';
 import { hostedSettings } from '../../host/hosted-config.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { makeFolder, replaceFile } from '../../server/system/durable-writes.ts';
 import { readIfPresent } from '../../server/system/files.ts';
 import { describeLockHolder, findLockHolder, lockFolder } from '../../server/system/locks.ts';
+import { takePidLock } from './pid-lock.ts';
 
 const MACHINE_FILE = 'machine.json';
+const PID_FILE = 'parent.pid';
 
 const savedSchema = v.object({
   version: v.literal(1),
@@ -69,7 +71,8 @@ export class MachineFolder {
       const holder = await findLockHolder(join(path, name, 'disk', 'LOCK'));
       if (holder !== undefined) return describeLockHolder(`The data of ${name} in ${path}`, holder);
     }
-    const release = await lockFolder(path);
+    const hasPidLock = process.platform === 'linux' || (await takePidLock(join(path, PID_FILE)));
+    const release = hasPidLock ? await lockFolder(path) : undefined;
     return release === undefined
       ? `Another whitewater command uses ${path}. End it, or choose another --data.`
       : new MachineFolder(path, release);
@@ -77,20 +80,6 @@ export class MachineFolder {
 
   get configPath(): string {
     return join(this.path, 'cluster.yml');
-  }
-
-  /** Undefined if the folder is new. */
-  async read(): Promise<SavedMachine | undefined> {
-    const path = join(this.path, MACHINE_FILE);
-    const text = await readIfPresent(path);
-    try {
-      return text === undefined ? undefined : v.parse(savedSchema, JSON.parse(text));
-    } catch {
-      throw new MachineStartError(
-        'invalid',
-        `${path} is damaged, or from a later version. Move ${this.path} away to start anew.`,
-      );
-    }
   }
 
   /** Writes one after the other, so that the last state wins. */
@@ -109,6 +98,7 @@ export class MachineFolder {
   /** Waits for the last write, and releases the lock. A refused join leaves no empty folder. */
   async close(): Promise<void> {
     await this.#lastWrite;
+    await rm(join(this.path, PID_FILE), { force: true });
     await rmdir(this.path).catch(() => undefined);
     this.#release();
   }
@@ -129,9 +119,23 @@ export class MachineFolder {
   }
 }
 
+/** Undefined if the folder is new. */
+export async function readMachine(folder: string): Promise<SavedMachine | undefined> {
+  const path = join(folder, MACHINE_FILE);
+  const text = await readIfPresent(path);
+  try {
+    return text === undefined ? undefined : v.parse(savedSchema, JSON.parse(text));
+  } catch {
+    throw new MachineStartError(
+      'invalid',
+      `${path} is damaged, or from a later version. Move ${folder} away to start anew.`,
+    );
+  }
+}
+
 /** It names only the nodes of this machine. They learn of the others from their parent, because addresses change. */
 function formatConfig({ id, secret, peerSecret, roster }: SavedMachine): string {
-  const nodes = listMachines(roster).find((place) => place.id === id)?.nodes ?? [];
+  const nodes = roster.places.find((place) => place.id === id)?.nodes ?? [];
   return stringify({
     cluster: nameCluster(secret),
     nodes: Object.fromEntries(nodes.map((node) => [node.id, node.address])),

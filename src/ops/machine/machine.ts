@@ -8,6 +8,7 @@ import {
 import {
   findGuest,
   findMachineOf,
+  HOST_ID,
   listMachines,
   mergeRosters,
   type Place,
@@ -19,6 +20,7 @@ import { byteCount } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../server/config/addresses.ts';
 import { mayDial } from '../../server/net/address-scope.ts';
+import { HttpClient } from '../../server/net/http-client.ts';
 import type { SupervisionVerb } from '../../server/node/supervised-process.ts';
 import { describeSilentTab } from '../../server/node/tab-directory.ts';
 import { NODE_RUNTIME_OPTIONS, Supervisor } from '../supervisor/supervisor.ts';
@@ -30,7 +32,7 @@ import { isSigned, nextVersion, signPart } from './signatures.ts';
 
 /** The leader keeps the store within a sixteenth of this. A parent does not rely on that, because another machine may lead. */
 const MAX_NODE_BYTES = 256 * 1_048_576;
-const DISK_CHECK_MS = 2_000;
+const CHECK_MS = 1_000;
 
 /** The requests that only the host answers. */
 export type HostRequest = Exclude<MachineRequest, { readonly type: 'control' | 'sync' }>;
@@ -62,7 +64,10 @@ export class Machine implements HostedMachine {
   readonly #options: MachineOptions;
   readonly #supervisor: Supervisor;
   #saved: SavedMachine;
-  #diskTimer: NodeJS.Timeout | undefined;
+  #checkTimer: NodeJS.Timeout | undefined;
+  /** Its nodes that knew a leader when they were last asked. A removed or isolated node cannot serve clients. */
+  #ready: readonly NodeId[] = [];
+  #hasMetHost = false;
   #isStopped = false;
 
   constructor(options: MachineOptions) {
@@ -93,7 +98,14 @@ export class Machine implements HostedMachine {
       secret: saved.secret,
       isPage: false,
       openSocket: openMachineSocket,
+      onLost: (loss, address) => {
+        const isOfHost = this.roster.places.some((place) => place.id === HOST_ID && place.address === address);
+        if (loss !== 'secret' || !isOfHost || !this.#hasMetHost) return;
+        this.#hasMetHost = false;
+        onNote('The host has started a new cluster. To take part, press Ctrl-C and join with its new invitation.');
+      },
       onState: ({ machine, roster }, isFirst) => {
+        this.#hasMetHost ||= machine === HOST_ID;
         this.merge(roster);
         // The other machine may have only an old address of this one.
         if (isFirst) {
@@ -130,8 +142,9 @@ export class Machine implements HostedMachine {
   async start(): Promise<void> {
     const { nodes } = this.#saved;
     await this.#placeNodes(nodes);
+    if (this.#isStopped) return;
     this.#options.server.serve(this);
-    this.#diskTimer = setInterval(() => void this.#limitDisks(), DISK_CHECK_MS);
+    this.#checkTimer = setInterval(() => void Promise.all([this.#limitDisks(), this.#findReadyNodes()]), CHECK_MS);
     try {
       await Promise.all(nodes.map((node) => this.#supervisor.launch(node)));
     } catch (error) {
@@ -141,7 +154,7 @@ export class Machine implements HostedMachine {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    clearInterval(this.#diskTimer);
+    clearInterval(this.#checkTimer);
     this.mesh.close();
     await this.#supervisor.stop();
   }
@@ -152,7 +165,8 @@ export class Machine implements HostedMachine {
   }
 
   findNode(): HostPort | undefined {
-    const running = this.#supervisor.states().find(({ status }) => status === 'up');
+    const all = this.#supervisor.states().filter(({ status }) => status === 'up');
+    const running = all.find(({ node }) => this.#ready.includes(node)) ?? all[0];
     return parseHostPort(this.place?.nodes.find(({ id }) => id === running?.node)?.address ?? '');
   }
 
@@ -242,6 +256,19 @@ export class Machine implements HostedMachine {
       await this.#placeNodes([node]);
     }
     await this.#supervisor[verb](node);
+  }
+
+  async #findReadyNodes(): Promise<void> {
+    const running = this.#supervisor.states().flatMap(({ node, status }) => (status === 'up' ? [node] : []));
+    const nodes = this.place?.nodes.filter(({ id }) => running.length > 1 && running.includes(id)) ?? [];
+    const answers = await Promise.all(
+      nodes.map(({ address }) =>
+        new HttpClient({ urls: [`http://${address}`], timeoutMs: CHECK_MS, keepAlive: false })
+          .send({ method: 'GET', path: '/ready' })
+          .catch(() => undefined),
+      ),
+    );
+    this.#ready = nodes.filter((_node, at) => answers[at]?.status === 200).map(({ id }) => id);
   }
 
   async #isTooLarge(node: NodeId): Promise<boolean> {

@@ -62,7 +62,10 @@ export function captionOf(narrated: Narrated): CaptionText {
   );
   return (
     latest ?? {
-      text: 'The leader sends heartbeats, so that no other node starts an election.',
+      text:
+        view.world.nodes.length === 1
+          ? 'The only node leads, and commits each write by itself.'
+          : 'The leader sends heartbeats, so that no other node starts an election.',
       why: cite('election-timeout'),
     }
   );

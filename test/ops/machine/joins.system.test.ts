@@ -64,6 +64,32 @@ it('join reads the invitation from standard input, and stores its secrets for th
   expect(await readFile(files[0] ?? '', 'utf8')).not.toContain(hostSecret);
 });
 
+it('the same command joins after a first attempt has failed', async () => {
+  await room.host();
+  const [watcher, first] = [await connect(), await room.start('left', ['join', room.invitation])];
+  const stateOfGuest = () => watcher.state?.roster.list.guests[1]?.state;
+  await eventually('the machine is admitted', stateOfGuest);
+  const machines = join(room.folder, 'left/whitewater/machines');
+  await eventually('it has saved its id', async () =>
+    (await readdir(machines, { recursive: true })).find((name) => name.endsWith('cluster.yml')),
+  );
+  expect((await first.end()).code).toBe(0);
+  await eventually('the host has settled the join', () => stateOfGuest() !== 'joining' || undefined);
+  watcher.close();
+  expect(await room.join('left')).toBe('n2');
+  expect(await room.readRoles('lectern')).toEqual({ n1: 'voter', n2: 'voter' });
+});
+
+it('the address of a host serves clients after its first node was removed', async () => {
+  await room.host('--nodes=3');
+  await room.runUntilDone('lectern', 'member', 'remove', 'n1');
+  await eventually(
+    'another node answers',
+    async () => Object.keys(await room.readRoles('lectern')).join() === 'n2,n3' || undefined,
+  );
+  await room.runUntilDone('lectern', 'put', 'a', '1');
+});
+
 describe('The host', () => {
   beforeEach(() => room.host());
 
@@ -102,7 +128,7 @@ describe('The host', () => {
   it('leaves no member behind for a machine that it cannot reach', async () => {
     const connection = await connect();
     const key = createMachineKey();
-    const admit: MachineRequest = {
+    const admit: Extract<MachineRequest, { type: 'admit-machine' }> = {
       type: 'admit-machine',
       name: 'hidden',
       publicKey: key.publicKey,
@@ -111,12 +137,12 @@ describe('The host', () => {
     const { node: id } = (await connection.request(admit)) as { node: string };
     const address = `127.0.0.1:${await reservePorts(1)}`;
     const place = { id, name: 'hidden', address, nodes: [{ id, address }], version: 1 };
-    await expect(connection.request({ type: 'enrol', place: signPart(place, createMachineKey()) })).rejects.toThrow(
-      'does not know this machine',
-    );
-    await expect(connection.request({ type: 'enrol', place: signPart(place, key) })).rejects.toThrow(
-      `The host cannot reach this machine at ${address}`,
-    );
+    await expect(
+      connection.request({ type: 'enrol', release: admit.release, place: signPart(place, createMachineKey()) }),
+    ).rejects.toThrow('does not know this machine');
+    await expect(
+      connection.request({ type: 'enrol', release: admit.release, place: signPart(place, key) }),
+    ).rejects.toThrow('The host cannot reach this machine at 127.0.0.1');
     await eventually('the machine has left', () =>
       connection.state?.roster.list.guests.find((guest) => guest.state === 'left'),
     );
