@@ -37,7 +37,11 @@ const waitUntil = (page: Page, id: string, wanted: string) =>
 /** Three machines and a phone go through a lesson. `loseHost` takes the host's machine off the network, and `findHost` brings it back. */
 export async function walkThroughLesson(room: Room, loseHost: () => unknown, findHost: () => unknown): Promise<void> {
   await room.host();
-  const { page, pageErrors } = await openPlayground({ path: room.hostPage, viewport: LAPTOP });
+  const { page, pageErrors } = await openPlayground({
+    path: room.hostPage,
+    viewport: LAPTOP,
+    initScript: 'performance.setResourceTimingBufferSize(5_000)',
+  });
   const [left] = await Promise.all([room.join('lab-07'), room.join('lab-12')]);
   await waitForStatus(
     page,
@@ -72,6 +76,7 @@ export async function walkThroughLesson(room: Room, loseHost: () => unknown, fin
     () => room.commands.get('lectern')?.out.includes('"learner"') === true || undefined,
   );
   await phone.page.waitForFunction(() => Object.keys(localStorage).some((key) => key.startsWith('whitewater.seats.')));
+
   await phone.page.close();
   await waitUntil(page, tab, 'down');
   const reopened = await openPage({ path: new URL(invitation).origin, context: phone.context });

@@ -64,6 +64,7 @@ export class Machine implements HostedMachine {
   readonly #options: MachineOptions;
   readonly #supervisor: Supervisor;
   #saved: SavedMachine;
+  /** Undefined until its nodes have started. */
   #checkTimer: NodeJS.Timeout | undefined;
   /** Its nodes that knew a leader when they were last asked. A removed or isolated node cannot serve clients. */
   #ready: readonly NodeId[] = [];
@@ -142,14 +143,16 @@ export class Machine implements HostedMachine {
   async start(): Promise<void> {
     const { nodes } = this.#saved;
     await this.#placeNodes(nodes);
-    if (this.#isStopped) return;
-    this.#options.server.serve(this);
-    this.#checkTimer = setInterval(() => void Promise.all([this.#limitDisks(), this.#findReadyNodes()]), CHECK_MS);
     try {
       await Promise.all(nodes.map((node) => this.#supervisor.launch(node)));
     } catch (error) {
       throw new MachineStartError('invalid', errorMessage(error));
     }
+    if (this.#isStopped) return;
+    // Only now, because pages would call a node unreachable that does not listen yet.
+    this.#options.server.serve(this);
+    this.#checkTimer = setInterval(() => void Promise.all([this.#limitDisks(), this.#findReadyNodes()]), CHECK_MS);
+    this.#connect();
   }
 
   async stop(): Promise<void> {
@@ -188,7 +191,7 @@ export class Machine implements HostedMachine {
     folder
       .write(this.#saved)
       .catch((error: unknown) => onNote(`The members could not be saved: ${errorMessage(error)}`));
-    this.#connect();
+    if (this.#checkTimer !== undefined) this.#connect();
     this.#supervisor.sendStates();
     server.sendState();
     onRoster?.(roster, before);
