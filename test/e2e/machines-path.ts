@@ -106,7 +106,7 @@ export async function walkThroughLesson(room: Room, loseHost: () => unknown, fin
     .first()
     .waitFor();
   await write('hostless');
-  expect(await saveExport(page, 'ndjson')).toContain('hostless');
+  expect(await saveExport(page, 'ndjson')).toMatch(/"isUnreachable":true.*hostless/s);
   await findHost();
 
   await Promise.all([...room.commands.keys()].map((machine) => room.stop(machine, 'SIGKILL')));

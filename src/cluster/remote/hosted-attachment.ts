@@ -78,7 +78,8 @@ export class HostedAttachment {
         return;
       } catch (error) {
         if (error instanceof NameTakenError) continue;
-        return void onProblem(errorMessage(error));
+        onProblem(errorMessage(error));
+        return;
       }
     }
     if (attemptsLeft === 0 || this.#seats.length === 0) return;

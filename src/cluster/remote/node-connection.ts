@@ -156,8 +156,9 @@ export class NodeConnection {
           : `The server at ${this.address} is not a Whitewater node, or a version that this page cannot read.`,
       );
     }
-    if (frame.type === 'rejected')
+    if (frame.type === 'rejected') {
       return this.#reject(frame.reason, !this.#isAttached && this.#expectedProof !== undefined);
+    }
     if (frame.type === 'turned-away') return this.#reject(versionConflict(ATTACH_VERSION, 1));
     if (frame.type === 'pong') return this.#handlePong(frame);
     if (frame.type === 'challenge') return this.#prove(frame);

@@ -294,9 +294,15 @@ export class RemoteNodes {
     // The supervisor may report the reason soon, and the page may reconnect at once.
     const judge = (waitsLeft: number): void => {
       if (this.#isClosed || this.isConnected(node) || this.world?.machines[node]?.status === 'down') return;
-      if (waitsLeft > 0 && this.#options.hasParent?.(node) === true)
+      if (waitsLeft > 0 && this.#options.hasParent?.(node) === true) {
         setTimeout(() => judge(waitsLeft - 1), DISCONNECT_GRACE_MS);
-      else this.recordAction({ type: 'crash', node, reason: `${node} cannot be reached by this page: ${reason}.` });
+      } else
+        this.recordAction({
+          type: 'crash',
+          node,
+          reason: `${node} cannot be reached by this page: ${reason}.`,
+          isUnreachable: true,
+        });
     };
     setTimeout(() => judge(MAX_PARENT_WAITS), DISCONNECT_GRACE_MS);
   }
@@ -483,7 +489,7 @@ export class RemoteNodes {
       setTimeout(() => {
         const isDown = this.world?.machines[node]?.status === 'down';
         if (!this.#isInOtherTab(node) || this.#activeTabs.has(node) || isDown) return;
-        this.recordAction({ type: 'crash', node, reason: describeLostTab(node) });
+        this.recordAction({ type: 'crash', node, reason: describeLostTab(node), isUnreachable: true });
       }, DISCONNECT_GRACE_MS);
     }
   }

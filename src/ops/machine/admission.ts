@@ -136,7 +136,7 @@ export class Admission {
       : undefined;
     client.close();
     const hasParent = (): boolean => this.#machine.mesh.find(place.id) !== undefined;
-    while (response?.status === 200 && !hasParent() && performance.now() < untilMs) await delay(POLL_MS);
+    while (!hasParent() && performance.now() < untilMs) await delay(POLL_MS);
     if (response?.status === 200 && hasParent()) return;
     const [parent, node] = [place.address, address].map(parseHostPort);
     throw new Error(

@@ -127,8 +127,9 @@ export class GuestMachine {
       const folder = await MachineFolder.lock(path);
       if (typeof folder === 'string') refusal ||= folder;
       else {
-        if (refusal !== '' && rank(path) < 0)
+        if (refusal !== '' && rank(path) < 0) {
           onNote('A node of this cluster runs on this machine already, so this command adds another one.');
+        }
         return folder;
       }
     }

@@ -175,7 +175,10 @@ export class Machine implements HostedMachine {
 
   async handle(request: MachineRequest, caller: Caller): Promise<unknown> {
     if (request.type === 'control') return this.#control(request.verb, request.node);
-    if (request.type === 'sync') return void this.merge(request.roster);
+    if (request.type === 'sync') {
+      this.merge(request.roster);
+      return undefined;
+    }
     const { handleAsHost } = this.#options;
     if (handleAsHost === undefined) throw new Error('This machine is not the host. Use the invitation of the host.');
     return handleAsHost(request, caller);

@@ -299,7 +299,7 @@ export class AttachedPage {
     member?.link.close();
     member?.release();
     if (member?.isReporting !== true) return;
-    const crash = { type: 'crash', node: member.id, reason: describeLostTab(member.id) } as const;
+    const crash = { type: 'crash', node: member.id, reason: describeLostTab(member.id), isUnreachable: true } as const;
     for (const page of this.#otherPages()) page.sendEvents([this.#actionEvent(crash)]);
   }
 

@@ -72,7 +72,8 @@ const commands: {
     region !== undefined ? `fail ${region}` : `power failure of ${listed(clients ? [...nodes, 'the clients'] : nodes)}`,
   'power-return': ({ nodes, region }) =>
     region !== undefined ? `revive ${region}` : `power returns to ${listedNodes(nodes)}`,
-  crash: ({ node, reason }) => `crash of ${node}: ${reason.replace(/\.$/, '')}`,
+  crash: ({ node, reason, isUnreachable }) =>
+    `${isUnreachable === true ? 'lost contact with' : 'crash of'} ${node}: ${reason.replace(/\.$/, '')}`,
 };
 
 function describeOnNode({ type, node }: Extract<Action, { readonly node: NodeId }>): string {
@@ -146,7 +147,10 @@ const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type])
   request: () => 'The client finds the leader and retries.',
   'power-failure': () => 'All state that is not on their disks is lost at once.',
   'power-return': () => 'The nodes that are down start again from their disks.',
-  crash: () => 'The machine that runs the node failed, so the node stopped.',
+  crash: ({ isUnreachable }) =>
+    isUnreachable === true
+      ? 'The node does not answer. It may be down, or only cut off from this page.'
+      : 'The machine that runs the node failed, so the node stopped.',
 };
 
 export function explainAction(action: Action): string {

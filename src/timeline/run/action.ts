@@ -160,8 +160,11 @@ export type Action =
     }
   /** The nodes start again from their disks. */
   | { readonly type: 'power-return'; readonly nodes: readonly NodeId[]; readonly region?: string }
-  /** The node stops because the real machine failed, such as a full or corrupt database. `reason` is one sentence. */
-  | { readonly type: 'crash'; readonly node: NodeId; readonly reason: string };
+  /**
+   * The node stops because the real machine failed, such as a full or corrupt database. `reason` is one sentence.
+   * With `isUnreachable`, a page has only lost contact with a real node.
+   */
+  | { readonly type: 'crash'; readonly node: NodeId; readonly reason: string; readonly isUnreachable?: true };
 
 /** The types of actions on the process of a node. */
 export const processVerbs = ['kill', 'revive', 'restart', 'pause', 'resume'] as const;

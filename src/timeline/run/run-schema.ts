@@ -321,7 +321,11 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
     strictOf('set-load', { load: v.exactOptional(load) }),
     strictOf('power-failure', { nodes, clients: yesOrNo, region }),
     strictOf('power-return', { nodes, region }),
-    strictOf('crash', { node, reason: shortText(MAX_REASON_LENGTH) }),
+    strictOf('crash', {
+      node,
+      reason: shortText(MAX_REASON_LENGTH),
+      isUnreachable: v.exactOptional(v.literal(true, 'must be true')),
+    }),
   ],
   'must be the name of an action, such as kill or split',
 );

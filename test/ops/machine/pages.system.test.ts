@@ -31,7 +31,11 @@ async function write(page: RemoteCluster, key: string): Promise<void> {
 }
 
 async function makeLeader(page: RemoteCluster, id: string): Promise<void> {
-  await eventually(`${id} leads`, async () => ((await page.status()).leader === id ? true : await page.transfer(id)));
+  await eventually(`${id} leads`, async () => {
+    if ((await page.status()).leader === id) return true;
+    await page.transfer(id);
+    return undefined;
+  });
 }
 
 beforeAll(async () => {
