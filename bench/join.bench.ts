@@ -5,10 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Browser } from 'playwright-core';
 import * as v from 'valibot';
 import { findFreePorts } from '../src/server/net/free-ports.ts';
-import { withBuiltSite } from './page-site.ts';
+import { attachPage } from '../test/support/hosted-page.ts';
 import { median, type Report } from './report.ts';
 
 const JOINS = 4;
@@ -33,22 +32,20 @@ export async function run(report: Report): Promise<void> {
     return v.parse(v.object({ invitation: v.exactOptional(v.string()) }), JSON.parse(line));
   };
   try {
-    await withBuiltSite(async (browser) => {
-      const { invitation = '' } = await start('host', '--no-open');
-      const timesMs: number[] = [];
-      for (let count = 0; count < JOINS; count += 1) {
-        const startedMs = performance.now();
-        await start('join', invitation);
-        timesMs.push(performance.now() - startedMs);
-      }
-      report(`from the command to a voting node, median of ${JOINS}`, median(timesMs), 'ms');
-      report('that time / limit (3 s)', median(timesMs) / JOIN_LIMIT_MS, 'ratio');
-      report(
-        `elections while ${PAGES} pages open and watch ${JOINS + 1} nodes`,
-        await countElections(browser, invitation),
-        'elections',
-      );
-    });
+    const { invitation = '' } = await start('host', '--no-open');
+    const timesMs: number[] = [];
+    for (let count = 0; count < JOINS; count += 1) {
+      const startedMs = performance.now();
+      await start('join', invitation);
+      timesMs.push(performance.now() - startedMs);
+    }
+    report(`from the command to a voting node, median of ${JOINS}`, median(timesMs), 'ms');
+    report('that time / limit (3 s)', median(timesMs) / JOIN_LIMIT_MS, 'ratio');
+    report(
+      `elections while ${PAGES} pages open and watch ${JOINS + 1} nodes`,
+      await countElections(invitation),
+      'elections',
+    );
   } finally {
     const running = children.filter((child) => child.kill('SIGINT'));
     await Promise.all(running.map((child) => once(child, 'close')));
@@ -56,20 +53,18 @@ export async function run(report: Report): Promise<void> {
   }
 }
 
-async function countElections(browser: Browser, invitation: string): Promise<number> {
+/** The pages run their real connections and timelines in this process, but draw nothing: in a room, each has a device of its own. */
+async function countElections(invitation: string): Promise<number> {
   const [origin, secret] = invitation.split('#join=');
   const headers = { authorization: `Bearer ${secret}` };
   const readTerm = async (): Promise<number> =>
     v.parse(v.object({ term: v.number() }), await (await fetch(`${origin}status`, { headers })).json()).term;
   const before = await readTerm();
-  for (let count = 0; count < PAGES; count += 1) {
-    const page = await (await browser.newContext({ viewport: { width: 390, height: 664 } })).newPage();
-    await page.goto(invitation, { timeout: 0 });
-    await page.waitForFunction(() => 'whitewater' in globalThis, undefined, { timeout: 0, polling: 200 });
-  }
+  const pages = await Promise.all(Array.from({ length: PAGES }, () => attachPage(invitation)));
   for (const untilMs = performance.now() + WATCH_MS; performance.now() < untilMs;) {
     await delay(500);
     await fetch(`${origin}kv/x`, { method: 'PUT', headers, body: String(performance.now()) });
   }
+  await Promise.all(pages.map((page) => page.dispose()));
   return (await readTerm()) - before;
 }

@@ -8,7 +8,7 @@ import { openMachineSocket } from '../../../src/ops/machine/machine.ts';
 import { createMachineKey, signPart } from '../../../src/ops/machine/signatures.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
-import { attachPage } from './attach-page.ts';
+import { attachPage } from '../../support/hosted-page.ts';
 import { Room } from './room.ts';
 
 let room: Room;

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { ClusterStatus } from '../../../src/cluster/cluster-control.ts';
 import type { RemoteCluster } from '../../../src/cluster/remote/remote-cluster.ts';
 import { eventually, eventuallyStatus } from '../../support/eventually.ts';
-import { attachPage, type BrowserProfile, createProfile } from './attach-page.ts';
+import { attachPage, type BrowserProfile, createProfile } from '../../support/hosted-page.ts';
 import { Room } from './room.ts';
 
 // The tests share one cluster, and each leaves it healthy.

@@ -1,10 +1,10 @@
 import { WebSocket } from 'ws';
-import { parseInvitation } from '../../../src/attach/hosted/invitation.ts';
-import type { SeatMemory } from '../../../src/cluster/remote/hosted-attachment.ts';
-import { HostedLink, type Seat } from '../../../src/cluster/remote/hosted-link.ts';
-import { RemoteCluster } from '../../../src/cluster/remote/remote-cluster.ts';
-import type { MemberFactory } from '../../../src/cluster/remote/remote-member.ts';
-import { createMemoryMembers } from '../../support/memory-members.ts';
+import { parseInvitation } from '../../src/attach/hosted/invitation.ts';
+import type { SeatMemory } from '../../src/cluster/remote/hosted-attachment.ts';
+import { HostedLink, type Seat } from '../../src/cluster/remote/hosted-link.ts';
+import { RemoteCluster } from '../../src/cluster/remote/remote-cluster.ts';
+import type { MemberFactory } from '../../src/cluster/remote/remote-member.ts';
+import { createMemoryMembers } from './memory-members.ts';
 
 const openSocket = (url: string): WebSocket => new WebSocket(url);
 
