@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import type { Command } from 'commander';
 import { parseInvitation } from '../attach/hosted/invitation.ts';
+import { describeLoss } from '../attach/hosted/machine-connection.ts';
 import type { TokenSource } from '../attach/token-source.ts';
 import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from '../server/net/http-client.ts';
 import type { ConfiguredAccess } from './configured-access.ts';
@@ -232,10 +233,19 @@ export async function withClient(
     const isDefault = (flags.url ?? flags.configured ?? process.env['WHITEWATER_URL']) === undefined;
     const isAbsent = isDefault && error.cause instanceof NoResponseError && error.cause.wasNeverSent;
     const advice = isAbsent ? ' Start a cluster with whitewater cluster, or name a node with --url.' : '';
-    return reportError(terminal, flags, error.message + advice, error.code);
+    return reportError(terminal, flags, explainForInvitation(flags, error) ?? error.message + advice, error.code);
   } finally {
     client?.close();
   }
+}
+
+/** Undefined unless the address is an invitation, and the error is about that. */
+function explainForInvitation({ url, configured }: ConnectionFlags, error: CommandError): string | undefined {
+  const invitation = parseInvitation(url ?? (configured ? '' : process.env['WHITEWATER_URL']) ?? '');
+  if ('error' in invitation) return undefined;
+  if (error instanceof UnauthorizedError) return describeLoss('secret', invitation.address);
+  const isAbsent = error.cause instanceof NoResponseError && error.cause.wasNeverSent;
+  return isAbsent ? `${error.message} The address of any other machine works too, with the same #join=.` : undefined;
 }
 
 /** The node sends nothing until the snapshot is on its disk, which can take minutes for a large store. */

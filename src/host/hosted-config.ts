@@ -7,7 +7,7 @@ export const hostedSettings = {
   electionTimeoutMs: { min: 500, max: 1_000 },
   heartbeatMs: 100,
   // A write in slow motion still ends within its first attempt.
-  client: { attemptTimeoutMs: 2_500, deadlineMs: 10_000, retryDelayMs: 20 },
+  client: { attemptTimeoutMs: 2_500, deadlineMs: 8_000, retryDelayMs: 20 },
   // A guest lends only a little of its disk.
   quotaBytes: 16 * 1_048_576,
   snapshot: { everyEntries: 2_000, minShare: 2, everyBytes: 16 * 1_048_576, keepEntries: 500 },

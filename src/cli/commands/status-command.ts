@@ -1,3 +1,4 @@
+import { majorityOf } from '../../base/majority.ts';
 import { listed } from '../../base/text.ts';
 import {
   addConnectionOptions,
@@ -81,6 +82,9 @@ async function printMemberStates(client: HttpClient, flags: ConnectionFlags, ter
   const header = ['node', 'role', 'term', 'leader', 'log', 'committed', 'applied', 'keys', 'address'];
   const voters = members.filter(({ role }) => role === 'voter');
   const isMajorityLost = leader === null && 2 * voters.filter(({ node }) => problems.has(node)).length >= voters.length;
+  const silent = members
+    .filter(({ role }, at) => role === 'voter' && answers[at]?.role === 'unreachable')
+    .map(({ node }) => node);
   const refusal = client.hasToken ? 'refuses the token. Check the token in its cluster.yml' : 'requires a token';
   const refusals = members
     .filter((_member, at) => answers[at]?.role === 'unauthorized')
@@ -94,10 +98,18 @@ async function printMemberStates(client: HttpClient, flags: ConnectionFlags, ter
     ...timings,
     ...duplicates,
     ...problems.values(),
-    ...(isMajorityLost ? [MAJORITY_LOST] : []),
+    ...(isMajorityLost ? [MAJORITY_LOST] : describeSilentMajority(voters.length, silent)),
   ];
   const text = [formatTable([header, ...rows]), ...sentences.map((sentence) => `${sentence}\n`)].join('');
   printResult(terminal, flags, { term, leader, nodes }, text);
+}
+
+function describeSilentMajority(voters: number, silent: readonly NodeId[]): readonly string[] {
+  const missing = majorityOf(voters) - (voters - silent.length);
+  if (missing <= 0 || silent.length === 0) return [];
+  return [
+    `No majority of the voters answers this command. If they are down, ${missing < silent.length ? `${missing} of ` : ''}${listed(silent)} must return.`,
+  ];
 }
 
 /** The role in the table. For a follower without a vote it is the membership, such as `learner`. */

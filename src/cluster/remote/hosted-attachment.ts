@@ -1,6 +1,7 @@
 import { cleanName, listMachines } from '../../attach/hosted/roster.ts';
 import type { MachineState } from '../../attach/hosted/machine-protocol.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { listed } from '../../base/text.ts';
 import { paceOf } from '../../host/hosted-config.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { HostedLink, Seat } from './hosted-link.ts';
@@ -82,7 +83,11 @@ export class HostedAttachment {
         return;
       }
     }
-    if (attemptsLeft === 0 || this.#seats.length === 0) return;
+    const taken = this.#seats.map(({ node }) => node);
+    if (taken.length === 0) return;
+    if (attemptsLeft === 0) {
+      return void onProblem(`This browser runs ${listed(taken)} in another tab, so this tab only watches.`);
+    }
     this.#timer = setTimeout(() => void this.returnToSeat(attemptsLeft - 1), RETURN_INTERVAL_MS);
   }
 

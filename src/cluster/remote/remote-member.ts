@@ -13,7 +13,7 @@ import { describe } from '../../timeline/describe/describe.ts';
 import { refusalSentence } from '../../timeline/describe/describe-membership.ts';
 import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { type Action, isProcessAction } from '../../timeline/run/action.ts';
-import { linkKey, linksOfKeys } from '../../timeline/run/links.ts';
+import { linkKey } from '../../timeline/run/links.ts';
 import type { Seat } from './hosted-link.ts';
 import { NameTakenError } from './name-claim.ts';
 import type { ClusterIntroduction, RemoteNodes } from './remote-nodes.ts';
@@ -192,7 +192,7 @@ export class RemoteMember {
   }
 
   #listCuts(node: NodeId): readonly Action[] {
-    const links = linksOfKeys([...(this.#options.nodes.world?.cuts ?? [])]).filter(({ from }) => from === node);
+    const links = this.#options.nodes.listCutsFrom(node);
     return links.length === 0 ? [] : [{ type: 'cut', links }];
   }
 

@@ -1,7 +1,7 @@
 import { fromJsonMessage, toJsonMessage } from '../../host/link-message.ts';
 import type { NodeEnvelope } from '../../host/node-event-loop.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
-import { type Action, isProcessAction } from '../../timeline/run/action.ts';
+import { type Action, type DirectedLink, isProcessAction } from '../../timeline/run/action.ts';
 import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import { linksOfKeys } from '../../timeline/run/links.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
@@ -166,6 +166,10 @@ export class RemoteNodes {
     this.#removeFormerTabs();
   }
 
+  listCutsFrom(node: NodeId): readonly DirectedLink[] {
+    return linksOfKeys([...(this.world?.cuts ?? [])]).filter(({ from }) => from === node);
+  }
+
   /** Any connected node, if possible not `excluded`. */
   findConnected(excluded?: NodeId): NodeId | undefined {
     const connected = this.#connectedNodes();
@@ -275,7 +279,10 @@ export class RemoteNodes {
       onLost: (reason) => this.#handleLoss(connection, expected, reason),
       onRejected: (reason, needsToken) => {
         if (this.world === undefined) this.#rejectIntroduction(new (needsToken ? TokenError : ClusterError)(reason));
-        else this.#options.onProblem(`${expected ?? connection.node ?? connection.address}: ${reason}`);
+        // Its host has started over, which the parent process tells.
+        else if (needsToken && this.#options.hosted !== undefined) {
+          this.#handleLoss(connection, expected, 'another cluster runs there');
+        } else this.#options.onProblem(`${expected ?? connection.node ?? connection.address}: ${reason}`);
       },
       isPaused: () => this.world?.machines[connection.node ?? expected ?? '']?.status === 'paused',
     });
@@ -296,13 +303,14 @@ export class RemoteNodes {
       if (this.#isClosed || this.isConnected(node) || this.world?.machines[node]?.status === 'down') return;
       if (waitsLeft > 0 && this.#options.hasParent?.(node) === true) {
         setTimeout(() => judge(waitsLeft - 1), DISCONNECT_GRACE_MS);
-      } else
+      } else {
         this.recordAction({
           type: 'crash',
           node,
           reason: `${node} cannot be reached by this page: ${reason}.`,
           isUnreachable: true,
         });
+      }
     };
     setTimeout(() => judge(MAX_PARENT_WAITS), DISCONNECT_GRACE_MS);
   }
@@ -384,7 +392,7 @@ export class RemoteNodes {
 
   /** A restarted process has forgotten which of its links were cut. A page that lost all nodes, as in a sleep, may have missed a heal. */
   #restoreCuts(node: NodeId, { lostUs }: NodeConnection): void {
-    const links = linksOfKeys([...(this.world?.cuts ?? [])]).filter(({ from }) => from === node);
+    const links = this.listCutsFrom(node);
     if (links.length === 0) return;
     const hasKeptWatch = [...this.#connections].some(
       ([id, other]) => id !== node && other.isReady && other.attachedUs < lostUs,
@@ -476,7 +484,8 @@ export class RemoteNodes {
     this.#configurations.set(node, configuration);
     const members = membersOf(configuration);
     for (const member of members) if (!this.#connections.has(member)) this.#knownTabs.add(member);
-    this.#addNodes(members);
+    // A new node goes through earlier configurations while it catches up, and their members may have left since.
+    if (members.includes(node)) this.#addNodes(members);
     this.#removeFormerTabs();
   }
 
@@ -504,8 +513,14 @@ export class RemoteNodes {
     this.#activeTabs.add(node);
     this.#addNodes([node]);
     this.recordAction({ type: 'revive', node });
+    // A new page of that tab has forgotten the cuts of its node.
+    const links = this.listCutsFrom(node);
+    const restored =
+      links.length === 0 ? undefined : this.execute(relay, { type: 'cut', links }).catch(() => undefined);
     // The page has missed earlier events, so it needs a state report.
-    this.send(relay, { type: 'report-state' });
+    const askForReport = (): void => void this.send(relay, { type: 'report-state' });
+    if (restored === undefined) askForReport();
+    else void restored.then(askForReport);
   }
 
   /** Hides nodes in tabs that no connected node has in its configuration any more. */

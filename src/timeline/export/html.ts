@@ -33,14 +33,16 @@ interface Columns {
  */
 export function* writeHtml(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
   const { config, seed, dropped, nodes } = excerpt;
+  const isReal = excerpt.provenance.origin === 'real';
   const columns = { time: 'Time (ms)', timeWidth: 96, lanes: [...nodes, 'clients'] };
-  yield htmlHead(`Whitewater timeline, seed ${seed}`, tableStyle);
+  yield htmlHead(isReal ? 'Whitewater timeline of a real cluster' : `Whitewater timeline, seed ${seed}`, tableStyle);
   const { chosen, heartbeats } = yield* countEvents(excerpt);
   const leftOut = heartbeats === 0 ? '' : ` Left out: ${pluralize(heartbeats, 'event')} of heartbeats and timers.`;
   const missing = dropped === 0 ? '' : ` The first ${dropped} were dropped.`;
   yield headerOf(columns, [
-    `Seed ${seed}, ${pluralize(chosen, 'event')}.${missing}${leftOut} Times are virtual milliseconds.`,
-    describeConfig(config),
+    `${isReal ? 'A real cluster' : `Seed ${seed}`}, ${pluralize(chosen, 'event')}.${missing}${leftOut} Times are ${isReal ? 'real' : 'virtual'} milliseconds.`,
+    // The latencies in the configuration of a real cluster are only the added ones.
+    ...(isReal ? [] : [describeConfig(config)]),
     'A mark shows the term of its node, an arrow is a message, a thick lane is a leader, and a node without a lane is down.',
   ]);
   const rowsByPiece = function* (): Generator<readonly string[], void, void> {

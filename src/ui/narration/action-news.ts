@@ -24,6 +24,7 @@ export function tellAction(situation: Situation, leader: Leader, hosted: HostedS
   const last = findLastAction(situation);
   if (last === undefined) return undefined;
   const { action, atUs } = last;
+  if ('node' in action && situation.view.world.machines[action.node] === undefined) return undefined;
   if (action.type === 'crash' && situation.origin === 'real') {
     const text = `${namesIn(hosted)(action.node)} is unreachable. The others go on, because ${nameQuorum(situation)} are enough.`;
     return { atUs, text, why: [action.reason, UNREACHABLE_MEANING] };
@@ -45,6 +46,9 @@ function tellHosted(situation: Situation, action: Action, hosted: HostedStatus):
     };
   }
   const latency = action.type === 'set-links' && action.links === undefined ? action.quality.latency : undefined;
+  if (latency?.meanMs === 0 && !hosted.isSlowMotion) {
+    return { text: 'Messages travel at the speed of the network again.', why: [] };
+  }
   if (latency === undefined || latency.meanMs === 0 || !hosted.isSlowMotion) return undefined;
   return { text: `Slow motion: each message takes ${shownDelay(latency)}, and the timeouts are longer.`, why: [] };
 }

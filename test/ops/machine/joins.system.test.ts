@@ -173,6 +173,7 @@ describe('The host', () => {
     await room.join('left');
     await room.runUntilDone('lectern', 'put', 'old', '1');
     await room.stop('left');
+    expect((await room.run('lectern', 'status')).out).toContain('If they are down, n2 must return.');
     const page = await attachPage(room.hostPage);
     const next = await page.hosted().startOver();
     await page.dispose();
@@ -183,6 +184,7 @@ describe('The host', () => {
     await room.runUntilDone('lectern', 'put', 'new', '1');
     expect((await room.run('lectern', 'get', 'old')).code).toBe(1);
     expect((await (await room.start('left', ['join', room.invitation])).ended).note).toMatch(/^The invitation is old/);
+    expect((await room.run('left', 'status', `--url=${room.invitation}`)).note).toMatch(/^The invitation is old/);
     const folders = await readdir(join(room.folder, 'lectern/whitewater/machines'));
     expect(folders.filter((name) => name.startsWith('hosted-'))).toHaveLength(2);
   });

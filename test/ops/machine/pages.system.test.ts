@@ -141,6 +141,25 @@ describe('A tab', () => {
     await tab.leave();
   });
 
+  it('is still cut off in both directions after it was closed and opened', async () => {
+    const profile = createProfile();
+    const [watcher, first] = [await open(), await open(room.invitation, profile)];
+    const id = await first.join(false, 'Grey phone');
+    await waitUntil(watcher, id, 'up');
+    await watcher.isolate(id);
+    await close(first);
+    await waitUntil(watcher, id, 'down');
+    const second = await open(room.invitation, profile);
+    await eventuallyStatus(second, 'the new page has all cuts', ({ cuts }) => cuts.length === 6);
+    const started = (await second.events()).flatMap(({ event }) =>
+      event.type === 'action' && event.action.type === 'start-node' ? [event.action.node] : [],
+    );
+    // Not the tabs of the earlier tests, which have left.
+    expect(started.sort()).toEqual(['n2', 'n3', id]);
+    await second.heal();
+    await second.leave();
+  });
+
   it('leads while status, join, member and transfer work', async () => {
     const tab = await open();
     const id = await tab.join(false, 'Green phone');

@@ -16,8 +16,8 @@ export function HostDialog() {
     >
       <ol className="host-steps">
         <li>
-          On one machine that has Whitewater installed, run <code>whitewater host</code>. It opens a page with a link
-          and its QR code.
+          Install the package on one machine, as Whitewater’s README describes, and run <code>whitewater host</code>. It
+          opens a page with a link and its QR code.
         </li>
         <li>A phone or any browser opens that link, and joins as a node. It needs no installation.</li>
         <li>

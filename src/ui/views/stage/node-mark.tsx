@@ -61,6 +61,11 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   const trouble = usePlayground((playground) => (hide.includes('roles') ? undefined : leaderTrouble(playground, id)));
   const isJoint = usePlayground(({ view }) => presentConfiguration(view).outgoing.length > 0);
   const isSelected = usePlayground(({ selection }) => selection?.type === 'node' && selection.node === id);
+  // The page has no state of a real node that was down before it attached.
+  const isUnheard = usePlayground(
+    ({ view, clock }) =>
+      clock.real !== undefined && node?.term === 0 && view.world.machines[node.id]?.status === 'down',
+  );
   const hue = usePlayground(({ view }) => termColor(node?.term ?? 0, view.termHues));
   const config = usePlayground((playground) => playground.config);
   const silence = usePlayground((playground) => describeSilence(playground, id));
@@ -126,7 +131,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
         hasSymbol={isLarge || ((scene.isGuided || scene.signs !== undefined) && radius >= 15)}
         symbol={silence === undefined ? symbol : 'unreachable'}
       />
-      {radius >= 13 && !hide.includes('terms') && <TermBadge term={node.term} radius={radius} />}
+      {radius >= 13 && !hide.includes('terms') && !isUnheard && <TermBadge term={node.term} radius={radius} />}
       <RimMarks node={node} machine={machine} isNewDisk={membership === 'new-disk'} radius={radius} />
       {isLarge &&
         (isCampaigning
