@@ -148,6 +148,7 @@ describe('a story', () => {
     await waitForStep(page, 1);
     await page.evaluate(() => {
       navigator.clipboard.writeText = () => Promise.reject(new Error('Write permission denied.'));
+      Object.assign(document, { execCommand: () => false });
     });
     await click(page, 'Share and export', 'Copy link');
     await page.getByText('The text is selected').waitFor();

@@ -67,6 +67,7 @@ describe('A copied link', () => {
   it('is selected in its field if the browser has no clipboard', async () => {
     const { page } = await open(openPlayground());
     await page.evaluate(() => Object.defineProperty(navigator, 'clipboard', { value: undefined }));
+    await page.evaluate(() => void Object.assign(document, { execCommand: () => false }));
     const dialog = await openShare(page, 'Link');
     await dialog.getByRole('button', { name: 'Copy link' }).click();
     await dialog.getByText('The text is selected').waitFor();

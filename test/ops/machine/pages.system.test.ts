@@ -151,7 +151,7 @@ describe('A tab', () => {
     await waitUntil(watcher, id, 'down');
     const second = await open(room.invitation, profile);
     await eventuallyStatus(second, 'the new page has all cuts', ({ cuts }) => cuts.length === 6);
-    const started = (await second.events()).flatMap(({ event }) =>
+    const started = (await watcher.events()).flatMap(({ event }) =>
       event.type === 'action' && event.action.type === 'start-node' ? [event.action.node] : [],
     );
     // Not the tabs of the earlier tests, which have left.
