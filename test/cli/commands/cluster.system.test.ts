@@ -145,7 +145,7 @@ describe('whitewater cluster', () => {
     expect(await shell('split 1 | 2 3', 's=6')).toEqual({
       code: 1,
       out: '',
-      note: 'This cluster was started without --faults, so its links cannot be changed.\n',
+      note: 'This cluster was started without --faults, so its links cannot be changed. Restart all nodes with --faults, or with faults: true in their configuration.\n',
     });
     expect((await shell('put s')).code).toBe(2);
     expect(await shell('s=5', 'get s via stale on 2 not-before seen')).toMatchObject({ code: 0, note: '' });
