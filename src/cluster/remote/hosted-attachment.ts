@@ -86,7 +86,8 @@ export class HostedAttachment {
     const taken = this.#seats.map(({ node }) => node);
     if (taken.length === 0) return;
     if (attemptsLeft === 0) {
-      return onProblem(`This browser runs ${listed(taken)} in another tab, so this tab only watches.`);
+      onProblem(`This browser runs ${listed(taken)} in another tab, so this tab only watches.`);
+      return;
     }
     this.#timer = setTimeout(() => void this.returnToSeat(attemptsLeft - 1), RETURN_INTERVAL_MS);
   }

@@ -8,6 +8,7 @@ const nodes = {
   join: async () => undefined,
   part: () => undefined,
   tell: () => undefined,
+  listCutsFrom: () => [],
   world: undefined,
 } as unknown as RemoteNodes;
 
