@@ -4,7 +4,7 @@ import type { Operation } from '../../kv/command.ts';
 
 /** How a story or a challenge wants the cluster to be drawn. */
 export interface Emphasis {
-  /** These stand out, and the rest is dimmed. */
+  /** An arrow points at each of these. Nothing changes its own look, because every look has a meaning in Raft. */
   readonly point: readonly Target[];
   /** Details that the reader has no word for yet. */
   readonly hide: readonly Detail[];

@@ -1,9 +1,17 @@
 import type { Target } from '../../learn/stories/picture.ts';
 import type { NodeId } from '../../raft/types.ts';
-import { lastIndexOf, type MessageView, type View } from '../../timeline/view/view.ts';
+import type { MessageView } from '../../timeline/view/view.ts';
 
-/** Undefined for a mark that is drawn as usual. */
-export type Prominence = 'pointed' | 'dimmed' | undefined;
+/** The corners of the arrow that points, in a square of size 1. Its tip is at the origin, and it points up and to the left. */
+export const POINTER_OUTLINE = [
+  [0, 0],
+  [0.86, 0.2],
+  [0.63, 0.39],
+  [1, 0.76],
+  [0.76, 1],
+  [0.39, 0.63],
+  [0.2, 0.86],
+] as const;
 
 export function isNodePointed(point: readonly Target[], id: NodeId): boolean {
   return point.some((target) => target.type === 'node' && target.node === id);
@@ -27,24 +35,4 @@ export function findPointedIndexes(point: readonly Target[], id: NodeId): readon
   return point.flatMap((target) =>
     target.type === 'entry' && target.nodes?.includes(id) !== false ? target.index : [],
   );
-}
-
-/** A node that holds a pointed entry, or is an end of a pointed message, is not dimmed. */
-export function findNodeProminence(point: readonly Target[], view: View, id: NodeId): Prominence {
-  const node = view.nodes[id];
-  if (point.length === 0 || node === undefined) return undefined;
-  if (isNodePointed(point, id)) return 'pointed';
-  const isInvolved =
-    findPointedIndexes(point, id).some((index) => index <= lastIndexOf(node)) ||
-    view.messages.some(
-      (message) => (message.from === id || message.to === id) && isMessagePointed(point, message, view.atUs),
-    );
-  return isInvolved ? undefined : 'dimmed';
-}
-
-/** For the entries from `first` to `last` in one log. The entries of a pointed node are not dimmed. */
-export function findEntryProminence(point: readonly Target[], id: NodeId, first: number, last = first): Prominence {
-  if (point.length === 0) return undefined;
-  if (findPointedIndexes(point, id).some((index) => first <= index && index <= last)) return 'pointed';
-  return isNodePointed(point, id) ? undefined : 'dimmed';
 }

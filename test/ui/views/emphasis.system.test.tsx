@@ -72,22 +72,16 @@ describe('the views of a story', () => {
         </>
       ),
     ],
-  ])('ring the pointed node and entry in %s, and dim the rest', async (_place, Parts) => {
+  ])('point at a node and an entry in %s', async (_place, Parts) => {
     await draw(<Parts />, {
       point: [
         { type: 'node', node: 'n1' },
         { type: 'entry', index: 2, nodes: ['n2'] },
       ],
     });
-    expect(nodes('.node[data-prominence=pointed]')).toEqual(['n1']);
-    expect(all('.node-highlight')).toHaveLength(1);
-    expect(nodes('.node[data-prominence=dimmed]')).toEqual(['n3', 'n4', 'n5']);
-    expect(nodes('.log-row:has(.log-ring)')).toEqual(['n2']);
-    expect(all('.log-cell:not([data-prominence=dimmed])').map(({ id }) => id)).toEqual([
-      'log-n1-1',
-      'log-n1-2',
-      'log-n2-2',
-    ]);
+    expect(all('.node-pointer')).toHaveLength(1);
+    expect(nodes('.log-row:has(.log-pointer)')).toEqual(['n2']);
+    expect(all('.log-cell[data-pointed]').map(({ id }) => id)).toEqual(['log-n2-2']);
   });
 
   test('name only the pointed message in plain words', async () => {

@@ -7,7 +7,8 @@ import { columnLeft, type LogLayout } from './log-layout.ts';
 import { isPlain, shortenCommand } from '../../narration/shorten.ts';
 import { cellId } from './use-log-pointing.tsx';
 import { findLabel, useEmphasis } from '../../state/emphasis.ts';
-import { findEntryProminence, findPointedIndexes, type Prominence } from '../pointing.ts';
+import { PointerMark } from '../pointer-mark.tsx';
+import { findPointedIndexes } from '../pointing.ts';
 
 /** The columns that are drawn, and how. */
 export interface LogWindow {
@@ -46,11 +47,12 @@ export const LogCells = memo(function LogCells(props: LogCellsProps) {
 
   const last = lastIndexOf(props);
   const source = { base, log, firstVoters };
+  const pointed = new Set(findPointedIndexes(point, id));
   const place = (entry: Entry, brief: string) => ({
     entry,
     brief,
     label: findLabel(labels, brief),
-    prominence: findEntryProminence(point, id, entry.index),
+    isPointed: pointed.has(entry.index),
     hasTerm: !hide.includes('terms'),
     color: termColor(entry.term, hues),
     left: (entry.index - from) * layout.columnPx,
@@ -93,10 +95,10 @@ export const LogCells = memo(function LogCells(props: LogCellsProps) {
   return (
     <div ref={box} className="log-window" style={{ left: columnLeft(layout, from) }} onAnimationEnd={unmarkChange}>
       {cells}
-      {[...new Set(findPointedIndexes(point, id))]
-        .filter((index) => entryAt(props, index) !== undefined || struck.has(index))
+      {[...pointed]
+        .filter((index) => index <= last || struck.has(index))
         .map((index) => (
-          <div key={index} className="log-ring" style={{ left: (index - from) * layout.columnPx }} />
+          <PointerMark key={index} className="log-pointer" style={{ left: (index - from) * layout.columnPx }} />
         ))}
     </div>
   );
@@ -122,7 +124,7 @@ interface LogCellProps {
   readonly entry: Entry;
   readonly brief: string;
   readonly label: string | undefined;
-  readonly prominence: Prominence;
+  readonly isPointed: boolean;
   readonly hasTerm: boolean;
   readonly color: string;
   /** Pixels from the first drawn column. */
@@ -132,7 +134,7 @@ interface LogCellProps {
 }
 
 const LogCell = memo(function LogCell(props: LogCellProps) {
-  const { id, entry, brief, label, prominence, hasTerm, color, left, letters, classes } = props;
+  const { id, entry, brief, label, isPointed, hasTerm, color, left, letters, classes } = props;
   // Two entries in one place have one line each, and plain.css fits their type to it.
   const isShared = /replaced|replacing/.test(classes);
   const text = label ?? shortenCommand(brief, letters);
@@ -143,7 +145,7 @@ const LogCell = memo(function LogCell(props: LogCellProps) {
       className={`log-cell ${classes}${isPlain(text) && text.length <= letters ? '' : ' clipped'}`}
       style={{ left, '--term': color, '--letters': isShared ? text.length : undefined } as CSSProperties}
       data-index={entry.index}
-      data-prominence={prominence}
+      data-pointed={isPointed ? '' : undefined}
       role="gridcell"
     >
       {hasTerm && <span className="log-term">{entry.term}</span>}

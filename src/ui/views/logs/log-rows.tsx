@@ -16,7 +16,7 @@ import { pluralize } from '../../../base/text.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
-import { findEntryProminence, isNodePointed } from '../pointing.ts';
+import { isNodePointed } from '../pointing.ts';
 
 /** How long an overwritten entry stays to be seen, in virtual microseconds. */
 const STRUCK_US = 2_000_000;
@@ -146,7 +146,7 @@ function LogName({ node, status, isGone, window, showsProgress, activeIndex }: L
       role="rowheader"
       id={cellId(node.id, 0)}
       data-index={0}
-      data-prominence={isNodePointed(point, node.id) ? 'pointed' : undefined}
+      data-pointed={isNodePointed(point, node.id) ? '' : undefined}
     >
       <span className="log-node">
         {isGone ? <s>{node.id}</s> : node.id}
@@ -189,7 +189,6 @@ function LogProgress({ progress, color }: Pick<NodeView, 'progress'> & { readonl
 /** The snapshot as a block in place of the entries that it replaces, and the snapshot that the node is receiving. */
 function LogSnapshot({ node, window: { layout, hues } }: Pick<LogRowProps, 'node' | 'window'>) {
   const { base, receiving } = node;
-  const { point } = useEmphasis();
   return (
     <>
       {base.index > 0 && (
@@ -199,7 +198,6 @@ function LogSnapshot({ node, window: { layout, hues } }: Pick<LogRowProps, 'node
           style={{ width: base.index * layout.columnPx - 4, '--term': termColor(base.term, hues) } as CSSProperties}
           role="gridcell"
           data-index={base.index}
-          data-prominence={findEntryProminence(point, node.id, 1, base.index)}
         >
           <span>{describeSnapshot(node)}</span>
         </div>

@@ -159,7 +159,7 @@ function NodeHead({ id, absence }: { readonly id: NodeId; readonly absence: stri
   const isPointed = isNodePointed(useEmphasis().point, id);
   const isLost = usePlayground((playground) => isUnreachable(playground, id));
   return (
-    <div role="columnheader" className={absence && 'down'} data-prominence={isPointed ? 'pointed' : undefined}>
+    <div role="columnheader" className={absence && 'down'} data-pointed={isPointed ? '' : undefined}>
       {id}
       {absence !== undefined && <span className="visually-hidden">{`, ${isLost ? 'unreachable' : absence}`}</span>}
     </div>

@@ -14,7 +14,7 @@ import { createInk, type Ink } from '../../widgets/ink.ts';
 import { useMedia } from '../../widgets/use-media.ts';
 import { drawPointedMessages } from './pointed-messages.ts';
 import { type Emphasis, NO_EMPHASIS, useEmphasis } from '../../state/emphasis.ts';
-import { findNodeProminence, isMessagePointed } from '../pointing.ts';
+import { isMessagePointed } from '../pointing.ts';
 
 /** The most messages drawn at once, the oldest first. */
 const MAX_MARKS = 400;
@@ -167,7 +167,7 @@ export function drawMessages(
       drawAt(context, at, () => drawBurst(context, isStepwise ? 0.4 : flight.share, ink));
       continue;
     }
-    const isFaded = point.length > 0 || (flight.state === 'flying' && flight.faded);
+    const isFaded = flight.state === 'flying' && flight.faded;
     const chip = hasChips && chips.length < MAX_CHIPS ? chipOf(message.message, labels) : undefined;
     const dot = isCrowded && chip === undefined ? dotOf(message.message, isFaded) : undefined;
     if (chip !== undefined) chips.push([chip, at, isFaded ? 0.4 : 1]);
@@ -249,8 +249,7 @@ export function drawTimers(
     const color =
       node.role === 'leader' ? termColor(node.term, view.termHues) : shown < 0.3 ? 'var(--ink)' : TIMER_COLOR;
     const start = Math.PI / 2 + ARC_START;
-    const isDimmed = findNodeProminence(emphasis.point, view, id) === 'dimmed';
-    context.strokeStyle = ink(isDimmed ? `color-mix(in oklab, ${color} 50%, var(--stage))` : color);
+    context.strokeStyle = ink(color);
     context.beginPath();
     context.arc(x, y, scene.nodeRadius + gap, start, start + 2 * shown * (Math.PI - ARC_START));
     context.stroke();

@@ -6,6 +6,7 @@ import { lazyPart } from '../../state/lazy-part.tsx';
 import { lineOf, type Link, linksOf, pathOf, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { LinkMarks } from './link-marks.tsx';
 import { useEmphasis } from '../../state/emphasis.ts';
+import { PointerMark } from '../pointer-mark.tsx';
 import { isNodePointed } from '../pointing.ts';
 
 /** Its title needs the whole account of the moment, which the first screen does without. */
@@ -14,6 +15,9 @@ export const IslandMark = lazyPart('The side of a cut', async () => (await impor
 /** The network: the islands of a partition, the cuts, and the links. */
 export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly scene: Scene }) {
   const { point } = useEmphasis();
+  // The tip is outside the timer's arc, on a diagonal, where a node has neither a badge nor its label.
+  const tipOffset = (scene.nodeRadius + (scene.nodeRadius < SMALL_RADIUS ? 6 : 12)) * Math.SQRT1_2;
+  const size = Math.max(15, scene.nodeRadius * 0.56);
   return (
     <svg className="stage-drawing" data-arcs={scene.bendOf && ''}>
       {scene.islands.map((island) => (
@@ -23,16 +27,16 @@ export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly sce
         <line key={`${from.x} ${from.y} ${to.x}`} className="cut-line" x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
       ))}
       <Links scene={scene} />
-      {/* In this layer, so that the timer of a node lies on top. */}
       {scene.nodes
         .filter(({ id }) => isNodePointed(point, id))
         .map(({ id, x, y }) => (
-          <circle
+          <PointerMark
             key={id}
-            className="node-highlight"
-            cx={x}
-            cy={y}
-            r={scene.nodeRadius + (scene.nodeRadius < SMALL_RADIUS ? 7 : 12)}
+            className="node-pointer"
+            x={x + tipOffset}
+            y={y + tipOffset}
+            width={size}
+            height={size}
           />
         ))}
     </svg>

@@ -23,7 +23,6 @@ import {
 import { JointHalves, RimMarks } from './rim-marks.tsx';
 import { capitalize } from '../../../base/text.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
-import { findNodeProminence } from '../pointing.ts';
 import { describeSilence, findDevice } from '../../narration/devices.ts';
 import { DeviceLabel } from './device-label.tsx';
 
@@ -50,8 +49,7 @@ const BUSY_INTERVAL_MS = 400;
 /** A node with its name. Shape and fill are the role, and the hue is the term. The scheduler draws its timer. */
 export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPicked }: NodeMarkProps) {
   const { id } = place;
-  const { point, hide } = useEmphasis();
-  const prominence = usePlayground(({ view }) => findNodeProminence(point, view, id));
+  const { hide } = useEmphasis();
   const [outlook] = useState(() => outlookOf(id));
   // A busy node changes in every frame, and drawing text is slow.
   const isHurried = usePlayground(({ view, clock }) => clock.playing && isBusy(view));
@@ -93,7 +91,6 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       className="node"
       data-status={status}
       data-role={role}
-      data-prominence={prominence}
       data-membership={membership}
       data-trouble={trouble}
       data-unreachable={silence === undefined ? undefined : ''}

@@ -4,6 +4,7 @@ import type { MessageView } from '../../../timeline/view/view.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import type { DrawingContext } from '../../widgets/svg-context.ts';
 import type { Emphasis } from '../../state/emphasis.ts';
+import { POINTER_OUTLINE } from '../pointing.ts';
 import {
   angleOf,
   angleOn,
@@ -49,8 +50,9 @@ export function nameMessage(message: AnyMessage, labels: Emphasis['labels']): st
 
 /** The places on an arrow that are tried for its name, the best one first. */
 const SHARES = [0.5, 0.6, 0.4, 0.7, 0.3];
-/** The distance of the ring from a name, in pixels. */
-const RING_GAP = 4;
+/** The free space around a name, and the size of its pointer, in pixels. */
+const NAME_GAP = 4;
+const POINTER_SIZE = 16;
 
 interface Pen {
   readonly scene: Scene;
@@ -60,7 +62,7 @@ interface Pen {
 }
 
 /**
- * Draws each message as an arrow with a ringed name, and returns the places of the names. A name is near the middle of its arrow,
+ * Draws each message as an arrow with a name and a pointer, and returns the places of the names. A name is near the middle of its arrow,
  * because messages that have just left a node lie on each other. A name that finds no room gives way to the message's mark.
  */
 export function drawPointedMessages(
@@ -89,7 +91,7 @@ export function drawPointedMessages(
         kind: 'question',
       };
       const size = measureChip(context, chip);
-      const [width, height] = [size.width + 2 * RING_GAP, size.height + 2 * RING_GAP];
+      const [width, height] = [size.width + 2 * NAME_GAP, size.height + 2 * NAME_GAP];
       const boxAt = ({ x, y }: Point): Box => ({ x: x - width / 2, y: y - height / 2, width, height });
       const coveredAt = (at: Point): number => discs.reduce((sum, disc) => sum + sharedArea(disc, boxAt(at)), 0);
       const free = SHARES.map((share) => pointOn(lane, share))
@@ -101,10 +103,10 @@ export function drawPointedMessages(
       context.translate(at.x, at.y);
       if (free !== undefined) {
         taken.push(boxAt(at));
-        drawRing(context, width, height, chip.kind === 'data' ? 10 : height / 2, ink);
         drawChip(context, chip, ink, hues);
+        drawPointer(context, { x: size.width / 2 - 5, y: size.height / 2 - 5 }, ink);
       } else if (!taken.some((box) => overlaps(box, squareAround(at, 8)))) {
-        drawRing(context, 22, 22, 11, ink);
+        drawPointer(context, { x: 6, y: 6 }, ink);
         drawMessage(context, shape, ink, hues, angleOf(lane.from, lane.to));
       }
       context.restore();
@@ -112,11 +114,16 @@ export function drawPointedMessages(
     });
 }
 
-function drawRing(context: DrawingContext, width: number, height: number, radius: number, ink: Ink): void {
+function drawPointer(context: DrawingContext, tip: Point, ink: Ink): void {
   context.beginPath();
-  context.roundRect(-width / 2, -height / 2, width, height, radius);
+  context.moveTo(tip.x, tip.y);
+  for (const [x, y] of POINTER_OUTLINE) context.lineTo(tip.x + x * POINTER_SIZE, tip.y + y * POINTER_SIZE);
+  context.closePath();
   context.fillStyle = ink('var(--highlight)');
   context.fill();
+  context.strokeStyle = ink('var(--highlight-edge)');
+  context.lineWidth = 1.5;
+  context.stroke();
 }
 
 /** The arrow of a message that does not arrive ends in a cross. */
