@@ -15,7 +15,9 @@ import { csvOf, jsonLinesOf } from '../lab/summary.ts';
 import { regionsConfig } from '../lab/regions-config.ts';
 import { completeConfig } from '../timeline/input/run-file.ts';
 import { findTimingWarnings } from '../timeline/analysis/timing-warnings.ts';
-import { type RegionFlags, regionsOfFlags } from './region-flags.ts';
+import type { Regions } from '../timeline/regions/regions.ts';
+import { describeReading } from '../timeline/regions/table-reading.ts';
+import { fieldsOfReading, type RegionFlags, regionsOfFlags } from './region-flags.ts';
 import { onStopSignal } from './signals.ts';
 import { EXIT, reportError, type Terminal } from './terminal.ts';
 
@@ -31,7 +33,10 @@ export const regionsHelp = `"lab regions" measures writes and each read mode for
 
 /** `whitewater lab regions`: prints the latency table. Resolves to the exit code. */
 export async function runLabRegions(flags: LabRegionsFlags, terminal: Terminal): Promise<number> {
-  const config = configOfFlags(flags);
+  const chosen = regionsOfFlags(flags);
+  if ('error' in chosen) return reportError(terminal, flags, chosen.error, EXIT.invalid);
+  const { regions, reading } = chosen;
+  const config = configOfFlags(regions, flags);
   if ('error' in config) return reportError(terminal, flags, config.error, EXIT.invalid);
   for (const warning of findTimingWarnings(config)) terminal.note(`${warning}\n`);
   const { signal } = onStopSignal();
@@ -46,16 +51,15 @@ export async function runLabRegions(flags: LabRegionsFlags, terminal: Terminal):
   terminal.progress('');
   const table = assembleTable(config, rows);
   if (flags.csv === true) terminal.out(csvOf(flattenTable(table)));
-  else if (flags.json === true) terminal.out(jsonLinesOf(flattenTable(table)));
+  else if (flags.json === true) terminal.out(jsonLinesOf(flattenTable(table), fieldsOfReading(reading)));
   else terminal.out(formatText(table));
   if (rows.length < tasks.length) terminal.note(`Stopped after ${rows.length} of ${tasks.length} rows.\n`);
   terminal.note(`\n${[...explainGaps(table), ...describeMethod(table)].join('\n')}\n`);
+  if (reading !== undefined) terminal.note(`${describeReading(reading)}\n`);
   return EXIT.ok;
 }
 
-function configOfFlags(flags: LabRegionsFlags): PlacedConfig | { readonly error: string } {
-  const regions = regionsOfFlags(flags);
-  if ('error' in regions) return regions;
+function configOfFlags(regions: Regions, flags: LabRegionsFlags): PlacedConfig | { readonly error: string } {
   const config = regionsConfig(regions, {
     syncMs: flags.sync,
     ownTimeoutMs: flags.timeout,

@@ -3,9 +3,10 @@ import type { Command } from 'commander';
 import { listed } from '../base/text.ts';
 import { describeReadError } from '../server/system/system-errors.ts';
 import { regionPresets } from '../timeline/run/region-presets.ts';
-import { publishedTable, type RoundTripTable } from '../timeline/regions/published-table.ts';
-import { readRoundTripFile } from '../timeline/regions/read-table.ts';
+import { publishedTable } from '../timeline/regions/published-table.ts';
+import { readRoundTripFile, type ReadTable } from '../timeline/regions/read-table.ts';
 import { findRegion, type Regions } from '../timeline/regions/regions.ts';
+import type { TableReading } from '../timeline/regions/table-reading.ts';
 import { MAX_NODES, MAX_TIMEOUT_MS } from '../timeline/run/run-schema.ts';
 import { parseUpTo } from './option-parsers.ts';
 
@@ -29,16 +30,35 @@ export function addRegionOptions(command: Command): Command {
   return command
     .option('--regions <names>', `${presetNames}, or a region for each node, such as London,Madrid,Tokyo`)
     .option('--clients <region>', "region of the clients (default: the preset's, or that of the first node)")
-    .option('--round-trips <file>', 'your own round trips between regions, as CSV in ms')
+    .option('--round-trips <file>', 'your own round trips between regions, as CSV (default unit: ms)')
     .option('--heartbeat <ms>', 'heartbeat interval', parseUpTo(MAX_TIMEOUT_MS))
     .option('--lease <ms>', "length of the leader's lease", parseUpTo(MAX_TIMEOUT_MS));
 }
 
+export interface ChosenRegions {
+  readonly regions: Regions;
+  /** Undefined without `--round-trips`. */
+  readonly reading: TableReading | undefined;
+}
+
+/** The fields that each line of JSON gets with `--round-trips`. */
+export function fieldsOfReading(reading: TableReading | undefined): Readonly<Record<string, unknown>> {
+  if (reading === undefined) return {};
+  const { layout, column, units, isUnitAssumed, isOneWay } = reading;
+  return {
+    'table layout': layout,
+    'table column': column?.title ?? column?.number ?? null,
+    'table unit': units.join(', '),
+    'table unit assumed': isUnitAssumed,
+    'table one way': isOneWay,
+  };
+}
+
 /** Without `--regions`: three continents, or a node in each region of one's own table. */
-export function regionsOfFlags(flags: RegionFlags): Regions | { readonly error: string } {
+export function regionsOfFlags(flags: RegionFlags): ChosenRegions | { readonly error: string } {
   const own = flags.roundTrips === undefined ? undefined : readTable(flags.roundTrips);
   if (own !== undefined && 'error' in own) return own;
-  const table = own ?? publishedTable;
+  const table = own?.table ?? publishedTable;
   const typed = flags.regions ?? (own === undefined ? 'world' : undefined);
   if (typed === undefined && table.regions.length > MAX_IMPLIED_NODES) {
     return {
@@ -58,10 +78,10 @@ export function regionsOfFlags(flags: RegionFlags): Regions | { readonly error: 
   }
   const clients = findRegion(table, flags.clients ?? preset?.clients ?? names[0] ?? '');
   if (typeof clients !== 'string') return { error: `--clients: ${clients.error}` };
-  return { nodes, clients, ...(own && { table: own }) };
+  return { regions: { nodes, clients, ...(own && { table }) }, reading: own?.reading };
 }
 
-function readTable(path: string): RoundTripTable | { readonly error: string } {
+function readTable(path: string): ReadTable | { readonly error: string } {
   try {
     const table = readRoundTripFile(readFileSync(path));
     return 'error' in table ? { error: `${path}: ${table.error}` } : table;

@@ -159,13 +159,14 @@ export function csvOf(table: readonly (readonly string[])[]): string {
   return table.map((row) => `${row.map(cell).join(',')}\r\n`).join('');
 }
 
-/** Formats each row as a JSON object, with the head as its keys. */
-export function jsonLinesOf([head = [], ...rows]: readonly (readonly string[])[]): string {
+/** Formats each row as a JSON object, with the head as its keys. Each object also gets the fields of `common`. */
+export function jsonLinesOf([head = [], ...rows]: Table, common: Readonly<Record<string, unknown>> = {}): string {
   const valueOf = (text: string): string | number | null => {
     if (text === '-' || text === '') return null;
     return Number.isNaN(Number(text)) ? text : Number(text);
   };
   return rows
-    .map((row) => `${JSON.stringify(Object.fromEntries(row.map((cell, place) => [head[place], valueOf(cell)])))}\n`)
+    .map((row) => Object.fromEntries(row.map((cell, place) => [head[place] ?? '', valueOf(cell)])))
+    .map((fields) => `${JSON.stringify({ ...fields, ...common })}\n`)
     .join('');
 }

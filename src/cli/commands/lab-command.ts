@@ -18,7 +18,8 @@ import { csvOf, explainDashes, hasStalls, jsonLinesOf, summarize, tableOf } from
 import { type AddCommand, EXIT, reportError, type Terminal } from '../terminal.ts';
 import { environmentVariables } from '../../server/config/read-config.ts';
 import { onStopSignal } from '../signals.ts';
-import { addRegionOptions, type RegionFlags, regionsOfFlags } from '../region-flags.ts';
+import { describeReading, type TableReading } from '../../timeline/regions/table-reading.ts';
+import { addRegionOptions, fieldsOfReading, type RegionFlags, regionsOfFlags } from '../region-flags.ts';
 import { regionsHelp, runLabRegions } from '../lab-regions.ts';
 import { describeConditions, findOwnError, findOwnWarnings } from '../../lab/conditions.ts';
 import { STALL_MODEL } from '../../lab/needless-elections.ts';
@@ -112,7 +113,12 @@ async function simulate(
   }
 }
 
-function readSettings(name: ExperimentName, flags: LabFlags): LabSettings | { readonly error: string } {
+interface ReadSettings {
+  readonly settings: LabSettings;
+  readonly reading: TableReading | undefined;
+}
+
+function readSettings(name: ExperimentName, flags: LabFlags): ReadSettings | { readonly error: string } {
   const hasRegions = name === 'regions' || (flags.regions ?? flags.clients ?? flags.roundTrips) !== undefined;
   const conflict = (['real', 'nodes', 'latency'] as const).find((flag) => flags[flag] !== undefined);
   if (hasRegions && conflict !== undefined) {
@@ -121,8 +127,8 @@ function readSettings(name: ExperimentName, flags: LabFlags): LabSettings | { re
     };
   }
   // That experiment reads its regions itself.
-  const regions = hasRegions && name !== 'regions' ? regionsOfFlags(flags) : undefined;
-  if (regions !== undefined && 'error' in regions) return regions;
+  const chosen = hasRegions && name !== 'regions' ? regionsOfFlags(flags) : undefined;
+  if (chosen !== undefined && 'error' in chosen) return chosen;
   // Real machines have their own network and disks.
   const defaults = { ...settingsOf(name), ...(flags.real === true && { latencyMs: 0, syncMs: 0 }) };
   const settings = withRegions(
@@ -134,16 +140,18 @@ function readSettings(name: ExperimentName, flags: LabFlags): LabSettings | { re
       ownHeartbeatMs: flags.heartbeat,
       ownLeaseMs: flags.lease,
     },
-    regions,
+    chosen?.regions,
   );
   const error = findOwnError(name, settings);
-  return error === undefined ? settings : { error };
+  return error === undefined ? { settings, reading: chosen?.reading } : { error };
 }
 
 async function runLab(name: ExperimentName, flags: LabFlags, terminal: Terminal): Promise<number> {
-  const settings = readSettings(name, flags);
-  if ('error' in settings) return reportError(terminal, flags, settings.error, EXIT.invalid);
+  const read = readSettings(name, flags);
+  if ('error' in read) return reportError(terminal, flags, read.error, EXIT.invalid);
   if (name === 'regions') return runLabRegions(flags, terminal);
+  const { settings, reading } = read;
+  if (reading !== undefined) terminal.note(`${describeReading(reading)}\n`);
   for (const warning of findOwnWarnings(name, settings)) terminal.note(`Warning: ${warning}\n`);
   if (name !== 'timeouts' && (flags.timeout ?? flags.heartbeat ?? flags.lease) !== undefined) {
     terminal.note('Warning: Only the experiments timeouts and regions use --timeout, --heartbeat and --lease.\n');
@@ -176,7 +184,7 @@ async function runLab(name: ExperimentName, flags: LabFlags, terminal: Terminal)
   terminal.progress('');
   const table = tableOf(summaries, xTitle);
   if (flags.csv === true) terminal.out(csvOf(table));
-  else if (flags.json === true) terminal.out(jsonLinesOf(table));
+  else if (flags.json === true) terminal.out(jsonLinesOf(table, fieldsOfReading(reading)));
   else {
     const added = `${settings.latencyMs} ms one way, ${settings.syncMs} ms for a disk sync`;
     terminal.note(isReal ? `Processes on this machine. Added: ${added}.\n` : `${describeConditions(name, settings)}\n`);

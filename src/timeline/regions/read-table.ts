@@ -2,8 +2,12 @@ import { closestWord } from '../../base/closest-word.ts';
 import { decodeSpreadsheet } from '../../base/decode-text.ts';
 import { countOf, shown } from '../../base/text.ts';
 import { publishedTable } from './published-table.ts';
-import { MAX_REGION_LENGTH, MAX_REGIONS, MAX_ROUND_TRIP_MS, type RoundTripTable, simplifyName } from './regions.ts';
-import { hasNumber, isBlank, readNumber, type Row, splitRows } from './table-cells.ts';
+import { MAX_REGION_LENGTH, MAX_REGIONS, type RoundTripTable, simplifyName } from './regions.ts';
+import { hasNumber, isBlank, isName, type Row, splitLines, splitRows, TableError } from './table-cells.ts';
+import { findColumns } from './table-columns.ts';
+import type { TableReading } from './table-reading.ts';
+import { isSummary, namesOtherQuantity, readTitle, readUnit } from './table-titles.ts';
+import { type Cell, findScale, type Label, readValues, valueError, type Values } from './table-values.ts';
 
 export const MAX_TABLE_BYTES = 500_000;
 /** Between the zones of a region, unless the table has its own value. */
@@ -11,20 +15,20 @@ const ZONES_MS = 2;
 
 const TOO_LARGE = `The table is larger than ${countOf(MAX_TABLE_BYTES / 1_000)} kB. Keep only the regions that you need.`;
 
-type Result = RoundTripTable | { readonly error: string };
-
-/** The place of one round trip in the text. */
-interface Cell {
-  readonly row: number;
-  readonly from: string;
-  readonly to: string;
-  readonly text: string;
+export interface ReadTable {
+  readonly table: RoundTripTable;
+  readonly reading: TableReading;
 }
 
-class TableError extends Error {
-  constructor(row: number, message: string) {
-    super(`Row ${row}: ${message}`);
-  }
+type Result = ReadTable | { readonly error: string };
+
+/** The values of a list or a matrix, before they are read as times. */
+interface Body extends Pick<TableReading, 'layout' | 'column'> {
+  readonly cells: readonly Cell[];
+  /** The title of the column with the values, or the corner of the matrix. */
+  readonly title: Label | undefined;
+  /** A row of titles, of which the others say nothing about the values. */
+  readonly headerRow: number | undefined;
 }
 
 /** As {@link readRoundTrips}, for the bytes of a file. */
@@ -44,11 +48,24 @@ export function readRoundTrips(text: string): Result {
     return { error: 'No row has a round trip in milliseconds. Write rows such as “London,Tokyo,243”, or a matrix.' };
   }
   try {
-    return buildTable(isList(rows) ? readList(rows) : readMatrix(rows));
+    const body = isList(rows) ? readList(rows) : readMatrix(rows);
+    const scale = findScale(body.title, findRemarks(text, body));
+    const { regions, cells } = unifyNames(body.cells);
+    const { cells: values, units, isUnitAssumed } = readValues(cells, scale);
+    return {
+      table: buildTable(regions, cells, values),
+      reading: { layout: body.layout, column: body.column, units, isUnitAssumed, isOneWay: scale.isOneWay },
+    };
   } catch (error) {
     if (error instanceof TableError) return { error: error.message };
     throw error;
   }
+}
+
+/** The titles, notes and comments around the values. */
+function findRemarks(text: string, { cells, headerRow }: Body): readonly Label[] {
+  const used = new Set([headerRow, ...cells.map(({ row }) => row)]);
+  return splitLines(text).flatMap((line, at) => (used.has(at + 1) ? [] : { row: at + 1, text: line }));
 }
 
 function isList(rows: readonly Row[]): boolean {
@@ -63,10 +80,6 @@ function startsRowBelow(rows: readonly Row[], header: Row, name: string): boolea
   );
 }
 
-function isName(cell: string): boolean {
-  return /\p{L}/u.test(cell) && !isBlank(cell) && readNumber(cell) === undefined;
-}
-
 function isPair(row: Row): boolean {
   return hasNumber(row) && row.cells.filter(isName).length >= 2;
 }
@@ -78,50 +91,56 @@ function withoutNotes(rows: readonly Row[], regions: ReadonlySet<string>): reado
   return rows.slice(0, rows.map(isData).lastIndexOf(true) + 1);
 }
 
-function readList(rows: readonly Row[]): readonly Cell[] {
+function readList(rows: readonly Row[]): Body {
   const pairs = rows.filter(isPair);
   const regions = new Set(pairs.flatMap(({ cells }) => cells.filter(isName).map(simplifyName)));
-  const start = rows.findIndex(
-    ({ cells }) => cells.length > 1 && cells.some((cell) => regions.has(simplifyName(cell))),
-  );
-  const header = rows[start - 1]?.cells ?? [];
-  const width = Math.max(3, header.length);
-  const columns = findColumns(rows[start - 1], pairs[0]?.cells ?? []);
-  return withoutNotes(rows.slice(start), regions).map(({ number: row, cells }) => {
-    if (cells.length > width) throw tooManyCells(row, cells.length, width);
-    const [from = '', to = '', text = ''] = columns.map((at) => cells[at]);
+  const isRegion = (cell: string): boolean => regions.has(simplifyName(cell)) && readUnit(cell) === undefined;
+  const start = rows.findIndex((row) => isPair(row) || (row.cells.length > 1 && row.cells.some(isRegion)));
+  const above = rows[start - 1];
+  const header = above !== undefined && above.cells.length >= 3 ? above : undefined;
+  const width = header?.cells.length ?? 3;
+  const body = withoutNotes(rows.slice(start), regions);
+  const wide = body.find(({ cells }) => cells.length > width);
+  if (wide !== undefined) {
+    const advice = header === undefined ? ' Further columns need a row of titles.' : '';
+    throw tooManyCells(wide.number, wide.cells.length, width, advice);
+  }
+  const columns = findColumns(header, pairs);
+  const title = header?.cells[columns.value];
+  // Spaces can have split the last title, as in "from to one way".
+  const isSplit = header !== undefined && pairs.every(({ cells }) => cells.length < width);
+  const cells = body.map(({ number: row, cells: all }): Cell => {
+    const [from = '', to = '', text = ''] = [all[columns.from], all[columns.to], all[columns.value]];
     if (from === '' || to === '') throw new TableError(row, 'a round trip needs two regions and its milliseconds.');
-    return { row, from, to, text };
+    const others = all.filter((_, at) => at !== columns.from && at !== columns.to && at !== columns.value);
+    const kind = others.find((cell) => readTitle(cell).saysOneWay || /^(?:jitter|loss)$/i.test(cell));
+    if (kind !== undefined && !readTitle(title ?? '').saysOneWay) {
+      throw new TableError(
+        row,
+        `${shown(kind)} is not a round trip. Name the kind of time in the title of its column.`,
+      );
+    }
+    const unit = all.find((_, at) => /^units?$/i.test(header?.cells[at] ?? '')) ?? '';
+    if (unit !== '' && readUnit(unit) === undefined) throw new TableError(row, `${shown(unit)} is not a unit of time.`);
+    return { row, from, to, text, unit: readUnit(unit) };
   });
+  return {
+    layout: 'list',
+    column: { number: columns.value + 1, title: title === '' ? undefined : title },
+    cells,
+    title: header && { row: header.number, text: title ?? '' },
+    headerRow: isSplit && columns.value === 2 && !/^rtt/i.test(title ?? '') ? undefined : header?.number,
+  };
 }
 
-/** The columns of the two regions and of the round trip. */
-function findColumns(header: Row | undefined, example: readonly string[]): readonly number[] {
-  const where = (test: (cell: string, title: string) => boolean): readonly number[] =>
-    example.flatMap((cell, at) => (test(cell, header?.cells[at]?.replaceAll('_', ' ') ?? '') ? [at] : []));
-  const titled = where((_, title) => /^(from|to|source|destination|target|src|dst)$/i.test(title));
-  const names = titled.length === 2 ? titled : where(isName).slice(0, 2);
-  const numbers = where((cell) => readNumber(cell) !== undefined);
-  if (header === undefined || header.cells.length < example.length) return [...names, ...numbers];
-  const timed = where((_, title) => /\b(ms|rtt|latency|ping|round.?trip)\b/i.test(title));
-  const [value, more] = numbers.length === 1 ? numbers : timed;
-  if (value === undefined || more !== undefined) {
-    throw new TableError(header.number, 'several columns could hold the round trip. Keep only from, to and ms.');
-  }
-  if (where((_, title) => /(^|[ ([])([uµμn]?s|sec|(micro)?seconds)\b/i.test(title)).includes(value)) {
-    throw new TableError(header.number, `the column ${shown(header.cells[value] ?? '')} must be in milliseconds.`);
-  }
-  return [...names, value];
-}
-
-function tooManyCells(row: number, count: number, width: number): TableError {
+function tooManyCells(row: number, count: number, width: number, advice = ''): TableError {
   return new TableError(
     row,
-    `there are ${count} cells, but the table has ${width} columns. Put quotes around a value with a comma.`,
+    `there are ${count} cells, but the table has ${width} columns. Put quotes around a value with a comma.${advice}`,
   );
 }
 
-function readMatrix(rows: readonly Row[]): readonly Cell[] {
+function readMatrix(rows: readonly Row[]): Body {
   const labels = new Set(rows.filter(hasNumber).map(({ cells }) => simplifyName(cells[0] ?? '')));
   const countLabels = ({ cells }: Row): number =>
     cells.slice(1).filter((cell) => cell !== '' && labels.has(simplifyName(cell))).length;
@@ -136,16 +155,22 @@ function readMatrix(rows: readonly Row[]): readonly Cell[] {
   const [corner = '', ...rest] = header.cells;
   const columns = corner !== '' && startsRowBelow(rows, header, corner) ? header.cells : rest;
   if (columns.length > MAX_REGIONS) throw tooManyRegions(header.number);
-  const body = withoutNotes(rows.slice(rows.indexOf(header) + 1), new Set(columns.map(simplifyName)));
+  const title = columns === rest ? { row: header.number, text: corner } : undefined;
+  if (title !== undefined && namesOtherQuantity(corner)) {
+    throw new TableError(header.number, `the matrix holds ${shown(corner)}, not round trips.`);
+  }
+  const below = rows.slice(rows.indexOf(header) + 1).filter(({ cells }) => !isSummary(cells[0] ?? ''));
+  const body = withoutNotes(below, new Set(columns.map(simplifyName)));
   requireKnownRows(body, columns);
-  return body.flatMap(({ number: row, cells: [from = '', ...values] }) => {
+  const all = body.flatMap(({ number: row, cells: [from = '', ...values] }) => {
     if (values.length > columns.length) throw tooManyCells(row, values.length + 1, columns.length + 1);
     const cells = columns.map((to, at) => ({ row, from, to, text: values[at] ?? '' }));
     if (cells.some(({ to, text }) => to === '' && text !== '')) {
       throw new TableError(header.number, 'a column has no name.');
     }
-    return cells.filter(({ to }) => to !== '');
+    return cells.filter(({ to }) => to !== '' && !isSummary(to));
   });
+  return { layout: 'matrix', column: undefined, cells: all, title, headerRow: header.number };
 }
 
 /** Only a half matrix has a region without a column: the first row of the upper half, or the last of the lower. */
@@ -197,15 +222,15 @@ function unifyNames(written: readonly Cell[]): {
   return { regions: [...names.values()], cells };
 }
 
-function buildTable(written: readonly Cell[]): RoundTripTable {
-  const { regions, cells } = unifyNames(written);
-  const hasDecimalCommas = cells.some(({ text }) => text.includes(',') && !/^[1-9],\d{3}(?!\d)/.test(text));
+function buildTable(regions: readonly string[], cells: readonly Cell[], read: Values['cells']): RoundTripTable {
   const values = new Map<string, { readonly ms: number; readonly row: number }>();
-  for (const cell of cells.filter(({ text }) => !isBlank(text))) {
-    const ms = readValue(cell, hasDecimalCommas);
+  for (const cell of read) {
+    const { ms } = cell;
     const key = `${cell.from}\n${cell.to}`;
     const earlier = values.get(key) ?? { ms, row: cell.row };
-    if (earlier.ms !== ms) throw valueError(cell, `is ${ms} ms, but row ${earlier.row} has ${earlier.ms} ms.`);
+    if (earlier.ms !== ms) {
+      throw valueError(cell, `is ${ms} ms, but row ${earlier.row} has ${earlier.ms} ms. Keep one of them.`);
+    }
     values.set(key, earlier);
   }
   const between = (from: string, to: string): number => {
@@ -216,22 +241,6 @@ function buildTable(written: readonly Cell[]): RoundTripTable {
     throw missingError(cells, from, to);
   };
   return { regions, roundTripsMs: regions.map((from) => regions.map((to) => between(from, to))) };
-}
-
-function readValue(cell: Cell, hasDecimalCommas: boolean): number {
-  const ms = readNumber(cell.text);
-  const fault = (words: string): TableError => valueError(cell, `is ${shown(cell.text)}, ${words}`);
-  if (ms === undefined) throw fault('which is not a number of milliseconds.');
-  if (ms < 0) throw fault('but it cannot be negative.');
-  if (ms > MAX_ROUND_TRIP_MS) throw fault(`but the maximum is ${countOf(MAX_ROUND_TRIP_MS)} ms.`);
-  if (/^[1-9]([.,])\d{3}(?![\de])/i.exec(cell.text)?.[1] === (hasDecimalCommas ? '.' : ',')) {
-    throw fault(`which is ambiguous. Write ${Math.round(ms * 1_000)} or ${ms.toFixed(2)}.`);
-  }
-  return ms;
-}
-
-function valueError({ row, from, to }: Cell, words: string): TableError {
-  return new TableError(row, `the round trip between ${from} and ${to} ${words}`);
 }
 
 function missingError(cells: readonly Cell[], from: string, to: string): TableError {

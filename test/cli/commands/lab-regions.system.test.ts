@@ -18,14 +18,16 @@ describe('whitewater lab regions', () => {
     const folder = await mkdtemp(join(tmpdir(), 'round-trips-'));
     onTestFinished(() => rm(folder, { recursive: true }));
     const path = join(folder, 'ours.csv');
-    await writeFile(path, ';east;west\r\neast;1;40,5\r\nwest;40,5;1\r\n');
-    const { out } = await run('--round-trips', path, '--regions=east', '--clients=west', '--json');
+    await writeFile(path, 'from;to;avg (s);jitter ms\r\neast;west;0,0405;1\r\n');
+    const { out, note } = await run('--round-trips', path, '--regions=east', '--clients=west', '--json');
     const rows = out
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line) as Record<string, unknown>);
     const lease = rows.find(({ series }) => series === 'lease');
     expect(lease).toMatchObject({ leader: 'east', clients: 'west', samples: 100 });
+    expect(lease).toMatchObject({ 'table column': 'avg (s)', 'table unit': 's', 'table one way': false });
+    expect(note).toContain('Read the column “avg (s)” as round trips in seconds.');
     expect(lease?.['p50 ms']).toBeCloseTo(40.5, 0);
   });
 

@@ -4,6 +4,7 @@ import { decodeSpreadsheet } from '../../../base/decode-text.ts';
 import { pluralize } from '../../../base/text.ts';
 import { MAX_TABLE_BYTES, readRoundTripFile, readRoundTrips } from '../../../timeline/regions/read-table.ts';
 import type { RoundTripTable } from '../../../timeline/regions/regions.ts';
+import { describeReading, type TableReading } from '../../../timeline/regions/table-reading.ts';
 import { Button } from '../../widgets/button.tsx';
 
 interface OwnTableProps {
@@ -19,13 +20,16 @@ const EXAMPLE = 'from,to,ms\nParis,Dublin,17\nParis,Stockholm,30\nDublin,Stockho
 export function OwnTable({ table, onChange }: OwnTableProps) {
   const [text, setText] = useState(() => (table === undefined ? '' : formatTable(table)));
   const [error, setError] = useState('');
+  const [reading, setReading] = useState<TableReading>();
   const box = useRef<HTMLTextAreaElement>(null);
   const picker = useRef<HTMLInputElement>(null);
   useEffect(() => box.current?.setCustomValidity(error), [error]);
   const take = (next: string, read = readRoundTrips(next)): void => {
     setText(next);
     setError('error' in read ? read.error : '');
-    if (!('error' in read)) onChange(read);
+    if ('error' in read) return;
+    setReading(read.reading);
+    onChange(read.table);
   };
   const open = async (file: File): Promise<void> => {
     try {
@@ -36,7 +40,9 @@ export function OwnTable({ table, onChange }: OwnTableProps) {
       setError(`${file.name} could not be read. Choose it again.`);
     }
   };
-  const note = table ? `Read ${pluralize(table.regions.length, 'region')}.` : HINT;
+  const note = table
+    ? `${pluralize(table.regions.length, 'region')}. ${reading ? describeReading(reading) : ''}`
+    : HINT;
   return (
     <div className="own-table">
       <textarea
@@ -80,6 +86,6 @@ export function OwnTable({ table, onChange }: OwnTableProps) {
 }
 
 function formatTable({ regions, roundTripsMs }: RoundTripTable): string {
-  const rows = [['', ...regions], ...roundTripsMs.map((row, at) => [regions[at], ...row])];
+  const rows = [['ms', ...regions], ...roundTripsMs.map((row, at) => [regions[at], ...row])];
   return rows.map((row) => row.join('\t')).join('\n');
 }
