@@ -25,7 +25,9 @@ describe('A page that a node of a real cluster serves', () => {
     await waitForStatus(page, 'n1 is down', ({ nodes }) =>
       nodes.some(({ id, status: is }) => id === 'n1' && is === 'down'),
     );
-    for (const name of ['Events', 'Checks', 'Changes', 'Runs', 'Logs and data']) {
+    await page.getByRole('button', { name: 'Time tools' }).click();
+    await page.getByRole('button', { name: 'Changes', exact: true }).click();
+    for (const name of ['Events', 'Checks', 'Changes', 'Runs', 'Logs']) {
       await page.getByRole('tab', { name }).click();
       await page.getByRole('tabpanel', { name }).locator('.panel').first().waitFor();
     }

@@ -26,8 +26,7 @@ describe('The built page', () => {
           () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
         );
         expect(overflowPx).toBe(0);
-        // On a phone the panels are a sheet below the first screen.
-        expect(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight)).toBe(width > 390);
+        expect(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight)).toBe(true);
         expect([...consoleErrors, ...pageErrors]).toEqual([]);
         await context.close();
       }

@@ -14,7 +14,7 @@ interface DiagramPlaces {
 
 /** The middle of the playhead's knob in the window, once the diagram has drawn the present state. */
 export async function findKnob(page: Page): Promise<Point> {
-  const knob = page.getByRole('slider', { name: 'Moment shown' });
+  const knob = page.locator('.diagram').getByRole('slider', { name: 'Moment shown' });
   await knob.scrollIntoViewIfNeeded();
   await page.evaluate(async () => {
     for (let frames = 0; frames < 3; frames += 1) await new Promise(requestAnimationFrame);
@@ -26,7 +26,7 @@ export async function findKnob(page: Page): Promise<Point> {
 
 /** Measures the diagram of a paused cluster by its playhead. Returns where a moment, the labels and the lanes of a summary are. */
 export async function measureDiagram(page: Page): Promise<DiagramPlaces> {
-  const knob = page.getByRole('slider', { name: 'Moment shown' });
+  const knob = page.locator('.diagram').getByRole('slider', { name: 'Moment shown' });
   await knob.press('0');
   await knob.press('Home');
   const start = await findKnob(page);

@@ -178,12 +178,12 @@ it('the side panel can be resized by mouse and keyboard, keeps its size after a 
   await expect.poll(widthOf).toBe(400);
 });
 
-it('the logs of five nodes are visible without scrolling on laptops, and those of nine on a large one', async () => {
+it('the logs of nine nodes are visible without scrolling on laptops and on a tablet', async () => {
   const { page } = await openPlayground();
   for (const [width, height, nodes] of [
-    [1366, 768, 5],
-    [1366, 640, 5],
-    [1024, 768, 5],
+    [1366, 640, 9],
+    [1024, 768, 9],
+    [820, 1100, 9],
     [1440, 900, 9],
   ] as const) {
     await page.setViewportSize({ width, height });

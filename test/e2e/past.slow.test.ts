@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { findKnob, measureDiagram } from './diagram-places.ts';
 import { getStatus, openPlayground, playUntil, stopClock, waitForStatus } from './playground.ts';
+import { settle } from './screen-checks.ts';
 
 it('watches a change of leader again slowly, and comes back to a clock that runs as before', async () => {
   const { page, pageErrors } = await openPlayground();
@@ -44,6 +45,11 @@ it.each([
     await whitewater.kill(node);
     await whitewater.advanceTo(2_000);
   }, leader);
+  if (pointer === 'finger') {
+    await page.getByRole('tab', { name: 'Diagram' }).click();
+    await page.locator('.diagram').waitFor();
+    await settle(page);
+  }
   const { x } = await measureDiagram(page);
   const knob = await findKnob(page);
   const session = await context.newCDPSession(page);
@@ -68,6 +74,6 @@ it.each([
   await drag('touchMove', viewport.width - 1);
   await drag('touchEnd');
   await expect.poll(() => node.getAttribute('data-status')).toBe('down');
-  expect(await page.getByRole('slider', { name: 'Moment shown' }).getAttribute('aria-valuetext')).toBe('live');
+  expect(await page.locator('.diagram [role=slider]').getAttribute('aria-valuetext')).toBe('live');
   expect(pageErrors).toEqual([]);
 });

@@ -8,7 +8,7 @@ import { DIAGRAM_ID, DiagramPanel, loadAlert, loadClient } from './registry.ts';
 export interface Panel {
   readonly id: string;
   readonly title: string;
-  /** Its tab shows this when the tab for regions takes room. */
+  /** Its tab shows this when there are many tabs. */
   readonly shortTitle?: string;
   /** The one question that the panel answers. */
   readonly question: string;
@@ -17,8 +17,10 @@ export interface Panel {
   readonly Mark?: LazyPart;
   /** The request that opens its tab. */
   readonly request?: ScreenRequest;
-  /** Only a cluster with regions has its tab. */
-  readonly needsRegions?: boolean;
+  /** True if that request leaves the sheet of a phone closed, because it comes with a new picture on the stage. */
+  readonly isQuiet?: boolean;
+  /** Its tab is there only in a cluster with regions, in the sheet of a phone, or after its request. */
+  readonly needs?: 'regions' | 'sheet' | 'request';
 }
 
 const clientPanel: Panel = {
@@ -58,7 +60,8 @@ const latencyPanel: Panel = {
     'The latency table',
     async () => (await import('../features/latency/latency-panel.tsx')).LatencyPanel,
   ),
-  needsRegions: true,
+  needs: 'regions',
+  isQuiet: true,
 };
 
 const eventsPanel: Panel = {
@@ -73,6 +76,8 @@ export const diagramPanel: Panel = {
   title: 'Diagram',
   question: 'What happened when?',
   Content: DiagramPanel,
+  request: 'diagram',
+  needs: 'sheet',
 };
 
 const changesPanel: Panel = {
@@ -81,6 +86,7 @@ const changesPanel: Panel = {
   question: 'What changed between two moments?',
   Content: lazyPart('The changes', async () => (await import('../features/changes/changes-panel.tsx')).ChangesPanel),
   request: 'changes',
+  needs: 'request',
 };
 
 const checksPanel: Panel = {
@@ -104,10 +110,11 @@ const runsPanel: Panel = {
 export const sideTabs: readonly [Panel, ...Panel[]] = [
   logsAndDataPanel,
   latencyPanel,
+  diagramPanel,
   eventsPanel,
   checksPanel,
-  changesPanel,
   runsPanel,
+  changesPanel,
 ];
 
 /** The panels that `?embed=` can name beside the ring. A frame stores nothing, so it has no saved runs. */

@@ -16,10 +16,12 @@ import {
   RealCard,
   WriteBox,
 } from './registry.ts';
-import { useMedia } from '../widgets/use-media.ts';
+import { useIsPhone } from '../state/phone.ts';
+import { useSheet } from './use-sheet.ts';
 import { Splitter } from './splitter.tsx';
 import { StageArea } from './stage-area.tsx';
 import './play.css';
+import './sheet.css';
 
 const SideTabs = lazyPart('The panels', async () => (await import('./side-tabs.tsx')).SideTabs);
 
@@ -31,7 +33,7 @@ interface PlayProps {
 export function PlayPlace({ playground }: PlayProps) {
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const hasNode = usePlayground(({ clock }) => clock.real?.member !== undefined) && isHosted;
-  const hasTabs = useMedia('(max-width: 819px)') && hasNode;
+  const hasTabs = useIsPhone() && hasNode;
   const [showsNode, setShowsNode] = useState(true);
   return (
     <>
@@ -59,7 +61,7 @@ interface HostedProps {
   readonly showsNode: boolean;
 }
 
-/** The stage, the write box and the logs beside it, and time below both. */
+/** The stage, the write box and the logs beside it, and time below both. On a phone the panels and the diagram are in a sheet. */
 function WholeCluster({
   playground,
   isHosted,
@@ -71,6 +73,8 @@ function WholeCluster({
   const maximized = usePlayground(({ maximized: id }) =>
     id === undefined ? undefined : id === DIAGRAM_ID ? 'time' : 'side',
   );
+  const isPhone = useIsPhone();
+  const sheet = useSheet(isPhone && maximized === undefined);
   useEffect(() => {
     const restore = (event: KeyboardEvent): void => {
       if (event.key === 'Escape' && !event.defaultPrevented) store.setState({ maximized: undefined });
@@ -79,14 +83,16 @@ function WholeCluster({
     return () => removeEventListener('keydown', restore);
   }, [store]);
   return (
-    <div className="play" data-maximized={maximized}>
+    <div className="play" data-maximized={maximized} data-sheet={sheet && (sheet.isOpen ? 'open' : 'closed')}>
       <StageArea />
       <PlaygroundContext value={panels}>
         <div className="side">
           <Guide isHosted={isHosted} showsNode={showsNode} />
-          <div className="side-client">{hasWriteBox && <WriteBox showsLoadFailure />}</div>
-          <div className="side-panels">
-            <SideTabs showsLoadFailure />
+          <div className="sheet">
+            <div className="side-client">{hasWriteBox && <WriteBox showsLoadFailure />}</div>
+            <div className="side-panels">
+              <SideTabs showsLoadFailure sheet={sheet} />
+            </div>
           </div>
           {isHosted && <InvitePanel />}
           <Splitter track="side" />
@@ -95,12 +101,10 @@ function WholeCluster({
       <div className="time">
         <Splitter track="time" />
         <div className="time-clock">
-          <ClockBar showsLoadFailure />
+          <ClockBar showsLoadFailure hasScrubber={isPhone} />
         </div>
         <PlaygroundContext value={panels}>
-          <div className="slot-body">
-            <DiagramPanel showsLoadFailure />
-          </div>
+          <div className="slot-body">{sheet === undefined && <DiagramPanel showsLoadFailure />}</div>
         </PlaygroundContext>
       </div>
     </div>

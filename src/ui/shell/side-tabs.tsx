@@ -1,49 +1,75 @@
+import { ChevronDown, ChevronUp } from 'lucide-react';
 import { Tabs } from 'radix-ui';
 import { usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
 import { MaximizeButton } from '../views/maximize-button.tsx';
 import { diagramPanel, type Panel, sideTabs } from './panel-registry.ts';
 import type { Playground, ScreenRequest } from '../state/store.ts';
+import { IconButton } from '../widgets/button.tsx';
+import type { Sheet } from './use-sheet.ts';
+import { useSheetDrag } from './use-sheet-drag.ts';
 
 /** Links can name the data as a panel of its own. */
 const tabOf = (panel: string): string => (panel === 'state' ? 'logs' : panel);
 
-const tabsWithoutRegions = sideTabs.filter(({ needsRegions }) => needsRegions !== true);
-
-const availableTabs = ({ view }: Playground): readonly Panel[] =>
-  view.world.regions === undefined ? tabsWithoutRegions : sideTabs;
-
-function shownTab(playground: Playground): string {
-  const { maximized, panels } = playground;
-  const named = [maximized ?? '', ...panels].map(tabOf);
-  return named.find((id) => availableTabs(playground).some((tab) => tab.id === id)) ?? sideTabs[0].id;
+/** The ids of the tabs, as one text, so that it stays the same while the cluster runs. */
+function listTabs({ view, panels, maximized }: Playground, hasSheet: boolean): string {
+  const isPresent: Readonly<Record<NonNullable<Panel['needs']>, (id: string) => boolean>> = {
+    regions: () => view.world.regions !== undefined,
+    sheet: () => hasSheet,
+    request: (id) => id === maximized || panels.includes(id),
+  };
+  return sideTabs.flatMap(({ id, needs }) => (needs === undefined || isPresent[needs](id) ? id : [])).join();
 }
+
+function shownTab({ maximized, panels }: Playground, ids: readonly string[]): string {
+  return [maximized ?? '', ...panels].map(tabOf).find((id) => ids.includes(id)) ?? sideTabs[0].id;
+}
+
+/** More tabs than these need their short titles. */
+const FEW_TABS = 5;
 
 const isSideMaximized = ({ maximized }: Playground): boolean =>
   maximized !== undefined && maximized !== diagramPanel.id;
 
-/** The panels beside the stage. */
-export function SideTabs() {
+/** The panels beside the stage. On a phone their tabs are the handle of the sheet. */
+export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   const store = usePlaygroundStore();
-  const shown = usePlayground(shownTab);
-  const tabs = usePlayground(availableTabs);
+  const ids = usePlayground((playground) => listTabs(playground, sheet !== undefined)).split(',');
+  const shown = usePlayground((playground) => shownTab(playground, ids));
+  const tabs = sideTabs.filter(({ id }) => ids.includes(id));
+  const dragHandlers = useSheetDrag(sheet);
   const isMaximized = usePlayground(isSideMaximized);
   const choose = (id: string): void =>
     store.setState((now) => ({
       panels: [...new Set([id, ...now.panels])],
       maximized: isSideMaximized(now) ? id : undefined,
     }));
+  const show = ({ id, isQuiet }: Panel): void => {
+    if (id !== diagramPanel.id || sheet !== undefined) choose(id);
+    if (isQuiet !== true) sheet?.setOpen(true);
+  };
   return (
     <Tabs.Root className="side-tabs" value={shown} onValueChange={choose}>
-      <div className="tab-row">
+      <div className="tab-row" {...dragHandlers}>
         <Tabs.List className="tab-list" aria-label="Panels">
           {tabs.map(({ id, title, shortTitle = title, question, Mark }) => (
-            <Tabs.Trigger key={id} className="tab" value={id} title={question}>
-              {tabs === sideTabs ? shortTitle : title}
+            <Tabs.Trigger key={id} className="tab" value={id} title={question} onClick={() => sheet?.setOpen(true)}>
+              {tabs.length > FEW_TABS ? shortTitle : title}
               {Mark && <Mark />}
             </Tabs.Trigger>
           ))}
         </Tabs.List>
-        <MaximizeButton panel={shown} name="the panel" isMaximized={isMaximized} />
+        {sheet === undefined ? (
+          <MaximizeButton panel={shown} name="the panel" isMaximized={isMaximized} />
+        ) : (
+          <IconButton
+            className="sheet-button"
+            icon={sheet.isOpen ? ChevronDown : ChevronUp}
+            label={sheet.isOpen ? 'Hide the panel' : 'Show the panel'}
+            aria-expanded={sheet.isOpen}
+            onClick={() => sheet.setOpen(!sheet.isOpen)}
+          />
+        )}
       </div>
       {tabs.map(({ id, Content }) => (
         <Tabs.Content key={id} className="slot-body" value={id} tabIndex={-1}>
@@ -51,7 +77,7 @@ export function SideTabs() {
         </Tabs.Content>
       ))}
       {sideTabs.map(
-        ({ id, request }) => request && <TabListener key={id} request={request} onShow={() => choose(id)} />,
+        (tab) => tab.request && <TabListener key={tab.id} request={tab.request} onShow={() => show(tab)} />,
       )}
     </Tabs.Root>
   );

@@ -2,6 +2,7 @@ import { useEffect } from 'react';
 import { hasRun } from '../../cluster/cluster-control.ts';
 import { Stage } from '../views/stage/stage.tsx';
 import { recall, remember } from '../widgets/memory.ts';
+import { useMedia } from '../widgets/use-media.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
 import { usePresenting } from '../state/presenting.ts';
@@ -10,15 +11,21 @@ import { findWatchableSpeed, placementOf, stageViewOf } from '../state/stage-vie
 
 const StageSwitch = lazyPart('The switch to the map', async () => (await import('./stage-switch.tsx')).StageSwitch);
 
+/** The height that the header and the diagram leave to the stage while presenting; see app.css and play.css. */
+const HEADER_GAIN_PX = 12;
+const DIAGRAM_GAIN_PX = 120;
+
 /** The stage of Play, with its tools. */
 export function StageArea() {
   const isPresenting = usePresenting();
+  const hidesDiagram = useMedia('(min-width: 820px) and (max-height: 859px)');
   const view = usePlayground(stageViewOf);
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   useRememberedChoice();
   useWatchableSpeed();
   return (
     <Stage
+      gainPx={isPresenting ? HEADER_GAIN_PX + (hidesDiagram ? DIAGRAM_GAIN_PX : 0) : 0}
       prefersMap={view === 'map'}
       renderTools={(ring, shape) => (
         <>

@@ -247,6 +247,7 @@ export type ScreenRequest =
   | 'post-mortem'
   | 'invariants'
   | 'changes'
+  | 'diagram'
   | 'client'
   | 'runs'
   | 'help'

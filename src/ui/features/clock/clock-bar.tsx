@@ -8,6 +8,7 @@ import { useClockKeys } from '../../state/clock-keys.ts';
 import type { Playground } from '../../state/store.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { ClockState } from './clock-state.tsx';
+import { Scrubber } from './scrubber.tsx';
 import { SpeedMenu } from './speed-menu.tsx';
 import { TimeTools } from './time-tools.tsx';
 import { UndoButton } from './undo-button.tsx';
@@ -18,10 +19,12 @@ const MomentButtons = lazyPart('The clicker', async () => (await import('./momen
 interface ClockBarProps {
   /** Only the button that plays and pauses, and the time. */
   readonly isCompact?: boolean;
+  /** True where the diagram and its playhead are out of sight. */
+  readonly hasScrubber?: boolean;
 }
 
 /** One row for virtual time: play, pause, steps, speed, the moment shown and undo. */
-export function ClockBar({ isCompact = false }: ClockBarProps) {
+export function ClockBar({ isCompact = false, hasScrubber = false }: ClockBarProps) {
   const { playback } = useActions();
   const isRewound = usePlayground(({ cursor }) => cursor !== undefined);
   const isAtStart = usePlayground(({ cursor, timeline }) => (cursor ?? timeline.length) === 0);
@@ -58,7 +61,14 @@ export function ClockBar({ isCompact = false }: ClockBarProps) {
       />
       <CurrentTime />
       <SpeedMenu />
-      <ClockState />
+      {hasScrubber ? (
+        <div className="clock-track">
+          <Scrubber />
+          <ClockState />
+        </div>
+      ) : (
+        <ClockState />
+      )}
       <UndoButton />
       {isPresenting ? <MomentButtons /> : <TimeTools />}
       <MaximizeButton panel="diagram" name="the diagram" isMaximized={isMaximized} />

@@ -1,11 +1,21 @@
 import { Check, ChevronDown } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
+import { useState } from 'react';
 import { speedInWords } from '../../../cluster/cluster-control.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 
 /** Virtual time per real time. */
 const speeds = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.125, 0.2, 0.5, 1, 2, 5, 10, 20];
+
+/** The speeds that the menu offers first, and what each is good for. */
+const mainSpeeds: ReadonlyMap<number, string> = new Map([
+  [0.01, 'Follow one message'],
+  [0.125, 'Follow an election'],
+  [0.5, 'Half speed'],
+  [1, 'Real time'],
+  [10, 'Skip ahead'],
+]);
 
 /** `1/8`, `1×`, `20×`. */
 function formatSpeed(speed: number): string {
@@ -16,8 +26,9 @@ function formatSpeed(speed: number): string {
 export function SpeedMenu() {
   const { playback } = useActions();
   const speed = usePlayground((playground) => (playground.playback ?? playground.clock).speed);
+  const [showsAll, setShowsAll] = useState(false);
   return (
-    <DropdownMenu.Root modal={false}>
+    <DropdownMenu.Root modal={false} onOpenChange={(isOpen) => isOpen && setShowsAll(false)}>
       <DropdownMenu.Trigger asChild>
         <Button look="quiet" className="clock-speed" title={`Speed: ${speedInWords(speed)}`}>
           <span>
@@ -29,21 +40,32 @@ export function SpeedMenu() {
       </DropdownMenu.Trigger>
       <DropdownMenu.Portal>
         <DropdownMenu.Content className="menu" side="top" align="start" sideOffset={4} collisionPadding={8}>
-          <DropdownMenu.Label className="menu-label">Speed. 1× is real time.</DropdownMenu.Label>
+          {showsAll && <DropdownMenu.Label className="menu-label">Speed. 1× is real time.</DropdownMenu.Label>}
           <DropdownMenu.RadioGroup
-            className="speed-choices"
+            className={showsAll ? 'speed-choices' : 'main-speeds'}
             value={String(speed)}
             onValueChange={(value) => playback.setSpeed(Number(value))}
           >
-            {speeds.map((choice) => (
+            {(showsAll ? speeds : [...mainSpeeds.keys()]).map((choice) => (
               <DropdownMenu.RadioItem key={choice} className="menu-item" value={String(choice)}>
-                {formatSpeed(choice)}
+                <span>{formatSpeed(choice)}</span>
+                {!showsAll && <span className="note">{` ${mainSpeeds.get(choice)}`}</span>}
                 <DropdownMenu.ItemIndicator asChild>
                   <Check size={16} aria-hidden="true" />
                 </DropdownMenu.ItemIndicator>
               </DropdownMenu.RadioItem>
             ))}
           </DropdownMenu.RadioGroup>
+          <DropdownMenu.Separator className="menu-separator" />
+          <DropdownMenu.Item
+            className="menu-item"
+            onSelect={(event) => {
+              event.preventDefault();
+              setShowsAll(!showsAll);
+            }}
+          >
+            {showsAll ? 'Fewer speeds' : 'More speeds'}
+          </DropdownMenu.Item>
         </DropdownMenu.Content>
       </DropdownMenu.Portal>
     </DropdownMenu.Root>

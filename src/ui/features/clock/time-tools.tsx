@@ -3,6 +3,7 @@ import {
   ChevronRight,
   CirclePause,
   Crown,
+  Diff,
   Info,
   Search,
   SlidersHorizontal,
@@ -97,11 +98,17 @@ function BreakpointsButton({ onClick }: { readonly onClick: () => void }) {
 }
 
 function Tools({ onPage }: { readonly onPage: (page: Page | undefined) => void }) {
+  const actions = useActions();
   const { search } = useRunDiagram();
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const openSearch = (): void => {
     onPage(undefined);
+    actions.show('diagram');
     search.setState({ isOpen: true });
+  };
+  const openChanges = (): void => {
+    onPage(undefined);
+    actions.show('changes');
   };
   return (
     <>
@@ -116,6 +123,9 @@ function Tools({ onPage }: { readonly onPage: (page: Page | undefined) => void }
         )}
         <Button look="quiet" className="leader-changes-button" icon={Crown} onClick={() => onPage('leader-changes')}>
           Leader changes
+        </Button>
+        <Button look="quiet" icon={Diff} title="What changed between two moments?" onClick={openChanges}>
+          Changes
         </Button>
         <Button look="quiet" icon={Search} onClick={openSearch}>
           Search the diagram

@@ -5,7 +5,7 @@ import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../s
 import { openPlace } from '../../state/places.ts';
 import type { Playground } from '../../state/store.ts';
 import { halves } from '../../views/actions/cluster-actions.ts';
-import { between, type Lane, type Point, type Scene } from '../../views/stage/geometry.ts';
+import { between, type Lane, type Point, type Scene, SMALL_RADIUS } from '../../views/stage/geometry.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { recall, remember } from '../../widgets/memory.ts';
 import { nextOffer, type Step, steps, stepsTaken } from './invitations.ts';
@@ -80,7 +80,7 @@ export function Invitation({ scene }: { readonly scene: Scene }) {
   return (
     <>
       <svg className="invitation-hint" aria-hidden="true">
-        {place && <circle cx={place.x} cy={place.y} r={scene.nodeRadius + 19} />}
+        {place && <path d={arcAround(place, scene.nodeRadius)} />}
         {line && <line x1={line.from.x} y1={line.from.y} x2={line.to.x} y2={line.to.y} />}
       </svg>
       <div key={step} className="invitation floating" role="group" aria-label="First steps">
@@ -93,6 +93,13 @@ export function Invitation({ scene }: { readonly scene: Scene }) {
       </div>
     </>
   );
+}
+
+/** Returns an arc between a node and its label, which is open at the badge of the term. */
+function arcAround({ x, y }: Point, nodeRadius: number): string {
+  const radius = nodeRadius + (nodeRadius < SMALL_RADIUS ? 7 : 12);
+  const side = radius * Math.SQRT1_2;
+  return `M${x - side},${y + side} A${radius},${radius} 0 1 1 ${x + side},${y + side}`;
 }
 
 /** Returns a line that takes these neighbours from the rest of the ring. */

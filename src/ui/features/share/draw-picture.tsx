@@ -74,7 +74,10 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
   const drawRing = (playground: Playground): string => {
     const { view, shownUs } = playground;
     flushSync(() => store.setState({ ...playground, selection: undefined, cutting: undefined }, true));
-    const room = { ...roomOf(WIDTH, HEIGHT, false), hasDevices: playground.clock.real?.hosted !== undefined };
+    const room = {
+      ...roomOf(WIDTH, HEIGHT, { hasTools: false }),
+      hasDevices: playground.clock.real?.hosted !== undefined,
+    };
     const map = drawMap?.(view, { room, width: WIDTH, height: HEIGHT });
     const scene = map?.scene ?? sceneOf(view, room);
     const marks = new SvgContext();

@@ -6,6 +6,7 @@ import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { halves } from '../actions/cluster-actions.ts';
 import { cutShare, lineOf, linksOf, pointOn, type Scene } from './geometry.ts';
+import { placeBesideCuts } from './free-spot.ts';
 import { findSpotOnBorder } from './layout.ts';
 import { cutOff } from './cut-off.ts';
 import { listed } from '../../../base/text.ts';
@@ -47,27 +48,33 @@ export function CutBar({ picked }: { readonly picked: readonly NodeId[] }) {
 /** The size of the button, in pixels. */
 const HEAL_WIDTH = 80;
 const HEAL_HEIGHT = 36;
+const MAX_TRIED_CUTS = 6;
 
-/** Sits on the cut: on a border of a partition, or else beside the first link that is cut. */
+/** Sits on the cut: on a border of a partition, or else beside a link that is cut. */
 export function HealButton({ scene }: { readonly scene: Scene }) {
   const actions = useActions();
   const world = usePlayground(({ view }) => view.world);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
-  const link = linksOf(scene).find(
-    ({ from, to }) => world.cuts.has(linkKey(from.id, to.id)) || world.cuts.has(linkKey(to.id, from.id)),
-  );
-  const cut = link && pointOn(lineOf(scene, link), cutShare(scene, link.from.id, link.to.id));
-  const at = findSpotOnBorder(scene, HEAL_WIDTH, HEAL_HEIGHT) ?? (cut && { x: cut.x, y: cut.y + HEAL_HEIGHT });
+  const cuts = linksOf(scene)
+    .filter(({ from, to }) => world.cuts.has(linkKey(from.id, to.id)) || world.cuts.has(linkKey(to.id, from.id)))
+    .slice(0, MAX_TRIED_CUTS)
+    .map((link) => pointOn(lineOf(scene, link), cutShare(scene, link.from.id, link.to.id)));
+  // Between small islands on a phone its word would cover their titles.
+  const isTight = scene.borders.length > 0 && scene.labels === 'none' && scene.box.width < 600;
+  const at =
+    findSpotOnBorder(scene, isTight ? HEAL_HEIGHT : HEAL_WIDTH, HEAL_HEIGHT) ??
+    placeBesideCuts(scene, cuts, { width: HEAL_WIDTH, height: HEAL_HEIGHT });
   if (at === undefined || isFile) return null;
   return (
     <Button
-      className="heal"
+      className={isTight ? 'heal icon-button' : 'heal'}
+      aria-label="Heal"
       icon={Bandage}
       title="Heal all cuts"
       style={{ left: at.x, top: at.y }}
       onClick={() => actions.act({ type: 'heal', links: undefined })}
     >
-      Heal
+      {isTight ? undefined : 'Heal'}
     </Button>
   );
 }

@@ -27,10 +27,10 @@ export interface Island extends Box {
 export interface Scene {
   readonly nodeRadius: number;
   /**
-   * The content of a label: role and commit index, the role alone, the commit index alone, only its number, or nothing. In a hosted
+   * The content of a label: role and commit index, the role alone, the role in small type, or nothing. In a hosted
    * cluster: device and role, the same in small type, or the device alone.
    */
-  readonly labels: 'full' | 'role' | 'brief' | 'number' | 'none' | 'device' | 'small-device' | 'device-name';
+  readonly labels: 'full' | 'role' | 'small-role' | 'none' | 'device' | 'small-device' | 'device-name';
   readonly nodes: readonly NodePlace[];
   readonly clients: readonly (Point & { readonly id: string })[];
   readonly places: ReadonlyMap<string, Point>;
@@ -58,7 +58,7 @@ export function badgeRoom({ nodes, box }: Scene, { id, x, y }: NodePlace): numbe
 
 export const CLIENT_RADIUS = 16;
 
-/** Below this radius a node has room only for its name and the number of its term. */
+/** Below this radius a node has no room for the badges of writes and votes, and its term is only a number. */
 export const SMALL_RADIUS = 24;
 
 export interface Lane {

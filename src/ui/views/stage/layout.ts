@@ -55,11 +55,11 @@ export function sceneOf(view: View, room: Room): Scene {
 const sizesOf = (labels: Scene['labels'], radii: readonly number[]): readonly NodeSize[] =>
   radii.map((nodeRadius) => ({ nodeRadius, labels }));
 const SMALLEST: NodeSize = { nodeRadius: 8, labels: 'none' };
-/** The sizes that are tried, the best one first. */
+/** The sizes that are tried, the best one first. A node loses its commit index, then its role, then its term, and never its crown. */
 const nodeSizes = [
   ...sizesOf('full', [42, 38, 34, 30, 27, SMALL_RADIUS]),
-  ...sizesOf('brief', [22, 20, 18]),
-  ...sizesOf('number', [20, 18, 16, 15]),
+  ...sizesOf('role', [30, 27, SMALL_RADIUS]),
+  ...sizesOf('small-role', [22, 20, 18]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
 const deviceSizes = [
@@ -147,11 +147,12 @@ export function enlarge(scene: Scene, zoom: number): Scene {
     islands: scene.islands.map(grow),
     borders: scene.borders.map(({ from, to }) => ({ from: move(from), to: move(to) })),
     box: grow(scene.box),
+    ...(scene.signs && { signs: scene.signs.map(grow) }),
   };
 }
 
 /** The insets at the top and at both sides that are tried, so that a ring keeps clear of what covers the corners. */
-const insets = [0, 32, 68].flatMap((top) => [0, 40, 80].map((side) => ({ top, side })));
+const insets = [0, 32, 68, 96].flatMap((top) => [0, 40, 80].map((side) => ({ top, side })));
 
 function arrangeRing(
   nodes: readonly NodeId[],

@@ -125,7 +125,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       <NodeFace
         id={id}
         radius={radius}
-        hasSymbol={isLarge || ((scene.isGuided || scene.signs !== undefined) && radius >= 15)}
+        hasSymbol={radius >= (scene.isGuided || scene.signs !== undefined ? 15 : 18)}
         symbol={silence === undefined ? symbol : 'unreachable'}
       />
       {radius >= 13 && !hide.includes('terms') && !isUnheard && <TermBadge term={node.term} radius={radius} />}
@@ -179,14 +179,17 @@ interface NodeFaceProps {
   readonly symbol: keyof typeof symbols | undefined;
 }
 
-/** The name of a node, below the symbol of its state if there is room for one. */
+/** The name of a node, below the symbol of its state if there is room for one. A leader without that room wears its crown on its rim. */
 const NodeFace = memo(function NodeFace({ id, radius, hasSymbol, symbol }: NodeFaceProps) {
   const Icon = symbol === undefined || !hasSymbol ? undefined : symbols[symbol];
   const fontSize = Math.round(Math.min(Math.max(radius * 0.56, Math.min(14, radius)), (radius * 2.9) / id.length));
-  const size = Math.max(10, Math.round(radius * 0.46));
+  const size = Math.max(radius < 18 ? 10 : 12, Math.round(radius * 0.46));
   return (
     <>
-      {Icon && <Icon className="node-symbol" x={-size / 2} y={-Math.max(14, radius * 0.66)} size={size} />}
+      {Icon && (
+        <Icon className="node-symbol" x={-size / 2} y={-Math.max(radius < 18 ? 14 : 16, radius * 0.66)} size={size} />
+      )}
+      {symbol === 'leader' && !hasSymbol && <Crown className="node-crown" x={-7} y={-radius - 10} size={14} />}
       <text
         className="node-name"
         y={fontSize * 0.35 + (Icon ? Math.min(radius * 0.17, (radius - 14) / 2) : -1)}
@@ -214,41 +217,22 @@ const NodeLabel = memo(function NodeLabel({ scene, place, word, commit, silence 
   const box = labelBox({ ...place, x: 0, y: 0 }, scene);
   const x = labelAt === 'left' ? box.x + box.width : labelAt === 'right' ? box.x : 0;
   const textAnchor = labelAt === 'left' ? 'end' : labelAt === 'right' ? 'start' : 'middle';
-  if (scene.labels === 'role') {
+  if (scene.labels !== 'full') {
     // Beside a node there is room for one word in a line.
     const lines = textAnchor === 'middle' ? [word] : word.split(/(?<=[ -])(?=\S+$)/);
-    return lines.map((line, place) => (
+    const isSmall = scene.labels === 'small-role';
+    const linePx = isSmall ? 14 : 16;
+    return lines.map((line, row) => (
       <text
         key={line}
-        className="node-role"
+        className={isSmall ? 'node-role small' : 'node-role'}
         textAnchor={textAnchor}
         x={x}
-        y={box.y + 22 + 16 * place - 8 * lines.length}
+        y={box.y + box.height - (isSmall ? 3 : 4) + linePx * (row - (lines.length - 1) / 2)}
       >
         {line}
       </text>
     ));
-  }
-  if (scene.labels === 'number') {
-    if (commit === undefined) return null;
-    // The bar is that of the commit index in the logs.
-    const width = 6 + String(commit).length * 7.5;
-    const left = labelAt === 'left' ? x - width : labelAt === 'right' ? x : -width / 2;
-    return (
-      <>
-        <rect className="commit-bar" x={left} y={box.y} width={2} height={12} />
-        <text className="node-commit brief" x={left + 6} y={box.y + 10}>
-          {commit}
-        </text>
-      </>
-    );
-  }
-  if (scene.labels === 'brief') {
-    return (
-      <text className="node-commit brief" textAnchor={textAnchor} x={x} y={box.y + 11}>
-        {commit === undefined ? word : `commit ${commit}`}
-      </text>
-    );
   }
   const detail = commit === undefined ? silence : `commit ${commit}`;
   return (

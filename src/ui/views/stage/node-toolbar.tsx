@@ -7,7 +7,8 @@ import type { Playground } from '../../state/store.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { itemOfKey } from '../actions/action-list.ts';
 import { listNodeButtons } from './click-hints.ts';
-import { overlaps, type Point, type Scene, squareAround } from './geometry.ts';
+import { placeToolbar } from './free-spot.ts';
+import type { Point, Scene } from './geometry.ts';
 
 interface NodeToolbarProps {
   readonly node: NodeId;
@@ -17,12 +18,6 @@ interface NodeToolbarProps {
   /** `isByKey`: the focus should return to the node. */
   readonly onClose: (isByKey: boolean) => void;
 }
-
-/** The distance of the toolbar from the rim of its node, and from the edge of the stage, in pixels. */
-const GAP = 22;
-const EDGE = 6;
-/** How far the name of a node reaches from its centre, in pixels. */
-const NAME_REACH = 10;
 
 const icons = { Kill: Power, Revive: Power, Isolate: Unplug, Reconnect: Bandage, Pause, Resume: Play };
 
@@ -38,16 +33,13 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
   const labels = buttons.map(({ label }) => label).join();
 
   useLayoutEffect(() => {
-    const [element, place] = [bar.current, scene.places.get(node)];
-    if (element === null || place === undefined) return;
-    const { offsetWidth: width, offsetHeight: height, parentElement } = element;
-    const left = Math.max(EDGE, Math.min(place.x - width / 2, (parentElement?.clientWidth ?? 0) - width - EDGE));
-    const [above, below] = [place.y - scene.nodeRadius - GAP - height, place.y + scene.nodeRadius + GAP];
-    const countHidden = (top: number): number =>
-      scene.nodes.filter((other) => overlaps(squareAround(other, NAME_REACH), { x: left, y: top, width, height }))
-        .length;
-    element.style.left = `${left}px`;
-    element.style.top = `${above >= EDGE && countHidden(above) <= countHidden(below) ? above : below}px`;
+    const [element, stage] = [bar.current, bar.current?.parentElement];
+    if (!element || !stage) return;
+    const size = { width: element.offsetWidth, height: element.offsetHeight };
+    const box = placeToolbar(scene, node, size, { width: stage.clientWidth, height: stage.clientHeight });
+    if (box === undefined) return;
+    element.style.left = `${box.x}px`;
+    element.style.top = `${box.y}px`;
   }, [scene, node, labels]);
   useEffect(() => {
     // The focus follows only a person who uses the keyboard.

@@ -62,9 +62,6 @@ export function RingLegend() {
         <Sample meaning="Time until its election timer runs out. Around a leader: its lease.">
           <circle className="timer-sample" r={9} pathLength={100} strokeDasharray="60 40" transform="rotate(125)" />
         </Sample>
-        <Sample meaning="A bar with a number, in a large cluster: the commit index.">
-          <rect className="commit-bar" x={-1} y={-6} width={2} height={12} />
-        </Sample>
         <Sample meaning="A disk write. Struck out: the disk has a fault.">
           <DiskMark isBad={false} />
         </Sample>

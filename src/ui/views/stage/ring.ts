@@ -16,8 +16,7 @@ export type NodeSize = Pick<Scene, 'nodeRadius' | 'labels'>;
 const labelSizes = {
   full: { width: 92, height: 36 },
   role: { width: 70, height: 18 },
-  brief: { width: 62, height: 14 },
-  number: { width: 34, height: 12 },
+  'small-role': { width: 60, height: 14 },
   none: { width: 0, height: 0 },
   device: { width: 132, height: 36 },
   'small-device': { width: 92, height: 31 },

@@ -1,3 +1,4 @@
+import { PRESENTING_SCALE } from '../type-scale.ts';
 import type { Room } from './layout.ts';
 
 /** `narrow` has its tools in a row at the bottom. `low` has no caption and a headline of one line. stage.css follows this. */
@@ -11,12 +12,16 @@ export function stageShapeOf(width: number, height: number): StageShape {
 const HEADLINE = { width: 350, height: 84 };
 /** With the switch between ring and map above it. */
 const INVITATION = { width: 250, height: 124 };
+/** A presenter gets no invitation. */
+const SWITCH = { width: 140, height: 56 };
 const HOSTED_TOOLS = { width: 250, height: 60 };
 const TOOLS = { width: 84, height: 180 };
 const TOOL_ROW_HEIGHT = 48;
 const CHIP_ROW_HEIGHT = 24;
 const CAPTION_HEIGHT = { wide: 56, narrow: 68, low: 4 };
 const CLIENT_WIDTH = 64;
+/** Such a stage gains no height by presenting, so it always keeps the room for the large headline and caption. */
+const TALL_STAGE_HEIGHT = 588;
 
 /** The room on a stage that has only nodes. The client is outside of it. */
 export function bareRoomOf(width: number, height: number): Room {
@@ -25,17 +30,27 @@ export function bareRoomOf(width: number, height: number): Room {
   return { box, covered: [], clear: box, client: { x: width + 2 * CLIENT_WIDTH, y: height } };
 }
 
-/** Returns the room for the nodes on a stage of this size. */
-export function roomOf(
-  width: number,
-  height: number,
-  hasTools: boolean,
-  shape = stageShapeOf(width, height),
-  hasChips = false,
-  hasDevices = false,
-): Room {
+/** What stands on a stage beside its nodes. */
+export interface StageParts {
+  readonly hasTools: boolean;
+  readonly hasChips?: boolean;
+  readonly hasDevices?: boolean;
+  /** Above 1 while presenting: the factor for the headline and the caption. The tools keep their size. */
+  readonly typeScale?: number;
+}
+
+/** Returns the room for the nodes on a stage of this size, in the units of a drawing that is enlarged by `zoom`. */
+export function roomOf(stageWidth: number, stageHeight: number, parts: StageParts, zoom = 1): Room {
+  const { hasTools, hasChips = false, hasDevices = false, typeScale = 1 } = parts;
+  const shape = stageShapeOf(stageWidth, stageHeight);
+  const [width, height] = [stageWidth / zoom, stageHeight / zoom];
+  const scale = (size: typeof TOOLS, factor: number): typeof TOOLS => ({
+    width: (size.width * factor) / zoom,
+    height: (size.height * factor) / zoom,
+  });
+  const wordScale = hasTools && shape === 'wide' && stageHeight >= TALL_STAGE_HEIGHT ? PRESENTING_SCALE : typeScale;
   const hasToolRow = hasTools && shape === 'narrow';
-  const floor = height - CAPTION_HEIGHT[shape] - (hasToolRow ? TOOL_ROW_HEIGHT : 0);
+  const floor = height - (CAPTION_HEIGHT[shape] * wordScale) / zoom - (hasToolRow ? TOOL_ROW_HEIGHT : 0);
   const bottom = floor - (hasChips && !hasToolRow ? CHIP_ROW_HEIGHT : 0);
   if (shape === 'narrow') {
     const box = { x: 4, y: 68, width: width - 8, height: bottom - 72 };
@@ -47,11 +62,13 @@ export function roomOf(
       client: { x: width - 32, y: 26 },
     };
   }
-  const headline = shape === 'low' ? { ...HEADLINE, height: 40 } : HEADLINE;
-  const left = hasTools ? TOOLS.width + 4 : 20;
-  const corner = hasDevices ? HOSTED_TOOLS : INVITATION;
+  const headline = scale(shape === 'low' ? { ...HEADLINE, height: 40 } : HEADLINE, wordScale);
+  const column = scale(TOOLS, 1);
+  const left = hasTools ? column.width + 4 : 20;
+  const corner = hasDevices ? scale(HOSTED_TOOLS, typeScale) : scale(typeScale > 1 ? SWITCH : INVITATION, typeScale);
+  const top = wordScale > typeScale ? Math.max(headline.height, corner.height) : headline.height;
   const tools = [
-    { ...TOOLS, x: 0, y: floor - TOOLS.height },
+    { ...column, x: 0, y: floor - column.height },
     { ...corner, x: width - corner.width, y: 0 },
   ];
   return {
@@ -61,7 +78,7 @@ export function roomOf(
         ? { x: 8, y: 4, width: width - 16, height: bottom - 8 }
         : { x: 8, y: 16, width: width - 16, height: bottom - 24 },
     covered: [{ ...headline, x: 0, y: 0 }, ...(hasTools ? tools : [])],
-    clear: { x: left, y: headline.height, width: width - left - CLIENT_WIDTH, height: bottom - headline.height - 4 },
+    clear: { x: left, y: top, width: width - left - CLIENT_WIDTH, height: bottom - top - 4 },
     client: { x: width - CLIENT_WIDTH / 2 - 2, y: floor - 44 },
   };
 }

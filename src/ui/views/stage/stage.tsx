@@ -4,7 +4,8 @@ import { lazyPart } from '../../state/lazy-part.tsx';
 import type { Scene } from './geometry.ts';
 import { StageDrawing } from './stage-drawing.tsx';
 import { bareRoomOf, findGuidedZoom, guidedRoomOf, roomOf, type StageShape, stageShapeOf } from './room.ts';
-import { useScene } from './use-scene.ts';
+import { findScale } from './stage-zoom.ts';
+import { useNetwork, useScene } from './use-scene.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { enlarge } from './layout.ts';
 import { type LinkCondition, listLinkConditions } from './link-conditions.ts';
@@ -32,10 +33,18 @@ interface StageProps {
   readonly isGuided?: boolean;
   /** Left out: true, unless the stage is guided. */
   readonly hasHeadline?: boolean;
+  /** While presenting: the part of its height that the stage does not have otherwise. */
+  readonly gainPx?: number;
 }
 
 /** The nodes, with the headline above and the caption below them. React draws what has a fixed place, and the frame scheduler what moves. */
-export function Stage({ renderTools, prefersMap = false, isGuided = false, hasHeadline = !isGuided }: StageProps) {
+export function Stage({
+  renderTools,
+  prefersMap = false,
+  isGuided = false,
+  hasHeadline = !isGuided,
+  gainPx = 0,
+}: StageProps) {
   const area = useRef<HTMLElement>(null);
   const { width, height } = useBoxSize(area);
   const hasTools = renderTools !== undefined;
@@ -43,19 +52,28 @@ export function Stage({ renderTools, prefersMap = false, isGuided = false, hasHe
   const [size, setSize] = useState({ width, height });
   if (width > 0 && height > 0 && (width !== size.width || height !== size.height)) setSize({ width, height });
   const shape = stageShapeOf(size.width, size.height);
-  const typeScale = useTypeScale();
-  const zoom = isGuided ? findGuidedZoom(size.width, size.height, typeScale) : size.width < 600 ? 1 : typeScale;
+  const presentingScale = useTypeScale();
   const conditions = useLinkConditions();
   const hasChips = !isGuided && conditions.length > 0;
   const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
+  const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
+  const parts = useMemo(() => ({ hasTools, hasChips, hasDevices }), [hasTools, hasChips, hasDevices]);
+  const { nodes, sides } = useNetwork();
+  const { zoom, typeScale } = useMemo(() => {
+    const wanted = isGuided
+      ? findGuidedZoom(size.width, size.height, presentingScale)
+      : size.width < 600
+        ? 1
+        : presentingScale;
+    if (isGuided || isMap) return { zoom: wanted, typeScale: wanted };
+    return findScale(nodes, sides, { ...size, gainPx }, { ...parts, typeScale: wanted });
+  }, [isGuided, isMap, size, gainPx, presentingScale, nodes, sides, parts]);
   const room = useMemo(() => {
     if (size.width === 0) return undefined;
-    const inner = [size.width / zoom, size.height / zoom] as const;
-    if (isGuided) return guidedRoomOf(...inner, hasHeadline);
-    return roomOf(...inner, hasTools, shape, hasChips, hasDevices);
-  }, [size, zoom, shape, hasTools, isGuided, hasHeadline, hasChips, hasDevices]);
-  const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
-  const scene = useScene(isMap ? undefined : room);
+    if (isGuided) return guidedRoomOf(size.width / zoom, size.height / zoom, hasHeadline);
+    return roomOf(size.width, size.height, { ...parts, typeScale }, zoom);
+  }, [size, zoom, typeScale, isGuided, hasHeadline, parts]);
+  const scene = useScene(isMap ? undefined : room, zoom);
   const mode = isGuided ? 'guided' : hasTools ? 'free' : 'inert';
   const cutting = usePlayground((playground) => playground.cutting);
   return (
@@ -64,7 +82,9 @@ export function Stage({ renderTools, prefersMap = false, isGuided = false, hasHe
       className="stage-area"
       aria-label="Cluster"
       data-shape={room && (isGuided ? 'guided' : shape)}
-      style={{ '--zoom': zoom } as CSSProperties}
+      data-usual-type={!isGuided && typeScale < presentingScale ? '' : undefined}
+      data-zoomed={zoom === 1 ? undefined : ''}
+      style={{ '--zoom': zoom, '--type-scale': typeScale } as CSSProperties}
     >
       {hasHeadline && (
         <div className="headline">

@@ -3,7 +3,7 @@ import { sidesOf } from '../../../timeline/run/links.ts';
 import { usePlayground, useScheduler, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import type { Scene } from './geometry.ts';
-import { blend, clientsOf, layOut, type Room } from './layout.ts';
+import { blend, clientsOf, enlarge, layOut, type Room } from './layout.ts';
 import { useMedia } from '../../widgets/use-media.ts';
 
 /** The time in which nodes move to their new places, in real milliseconds. */
@@ -24,24 +24,36 @@ export function useClients(): readonly string[] {
   return useMemo(() => JSON.parse(clients) as string[], [clients]);
 }
 
-/** Lays the cluster out in a room; undefined until there is one. The nodes glide when the network splits or heals. */
-export function useScene(room: Room | undefined): Scene | undefined {
-  // As texts, so that the layout stays while other parts of the world change.
+interface Network {
+  readonly nodes: readonly string[];
+  readonly sides: readonly (readonly string[])[];
+}
+
+/** The nodes and the sides of a partition, as the same arrays while other parts of the world change. */
+export function useNetwork(): Network {
   const world = usePlayground(({ view }) => view.world);
-  const network = useMemo(() => JSON.stringify([world.nodes, sidesOf(world)]), [world]);
+  const network = useMemo(() => JSON.stringify({ nodes: world.nodes, sides: sidesOf(world) }), [world]);
+  return useMemo(() => JSON.parse(network) as Network, [network]);
+}
+
+/** Lays the cluster out in a room; undefined until there is one. The nodes glide when the network splits or heals. */
+export function useScene(room: Room | undefined, zoom = 1): Scene | undefined {
+  const { nodes, sides } = useNetwork();
   const clients = useClients();
-  const target = useMemo(() => {
-    const [nodes, sides] = JSON.parse(network) as [string[], string[][]];
-    return room && { room, scene: layOut(nodes, sides, clients, room) };
-  }, [room, network, clients]);
+  const target = useMemo(
+    () => room && { room, zoom, sides, scene: layOut(nodes, sides, clients, room) },
+    [room, zoom, nodes, sides, clients],
+  );
 
   const scheduler = useScheduler();
   const isStepwise = useMedia('(prefers-reduced-motion: reduce)');
   const [move, setMove] = useState({ target, from: target?.scene, share: 1 });
   const shown = move.target && move.from && blend(move.from, move.target.scene, 1 - (1 - move.share) ** 3);
   if (move.target !== target) {
-    const glides = !isStepwise && move.target?.room === target?.room;
-    setMove({ target, from: glides ? shown : target?.scene, share: glides ? 0 : 1 });
+    const before = move.target;
+    // Another network can also get another zoom, and with that another room.
+    const glides = !isStepwise && shown && before && target && (before.room === target.room || before.sides !== sides);
+    setMove({ target, from: glides ? enlarge(shown, before.zoom / zoom) : target?.scene, share: glides ? 0 : 1 });
   }
   const isMoving = move.share < 1;
   useEffect(() => {

@@ -17,7 +17,7 @@ describe('The clock bar', () => {
   afterEach(() => screen.dispose());
 
   const named = (name: string): Element | undefined =>
-    [...document.querySelectorAll('button, label, [role="menuitemradio"]')].find(
+    [...document.querySelectorAll('button, label, [role^="menuitem"]')].find(
       (one) => (one.getAttribute('aria-label') ?? one.textContent) === name,
     );
   const choose = async (name: string): Promise<void> => screen.click(await screen.until(() => named(name)));
@@ -95,10 +95,12 @@ describe('The clock bar', () => {
     expect(store.getState().timeline.length).toBe(three);
   });
 
-  it('offers the speeds from 1/1000 to 20', async () => {
+  it('offers five speeds first, and then all from 1/1000 to 20', async () => {
     await screen.frame();
     expect(screen.text('.clock-speed')).toBe('1/8 speed');
     await screen.press(screen.root.querySelector('.clock-speed'), 'Enter');
+    expect(document.querySelectorAll('[role="menuitemradio"]')).toHaveLength(5);
+    await choose('More speeds');
     const choices = [...document.querySelectorAll('[role="menuitemradio"]')].map(({ textContent }) => textContent);
     expect([choices[0], choices.at(-1)]).toEqual(['1/1000', '20×']);
     await choose('1/5');

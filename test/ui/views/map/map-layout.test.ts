@@ -22,7 +22,7 @@ function place(names: readonly string[], clients: string): Regions {
 }
 
 function draw(regions: Regions, width = 900, height = 600) {
-  const room = roomOf(width, height, true);
+  const room = roomOf(width, height, { hasTools: true });
   const layout = layOutMap(Object.keys(regions.nodes), regions, { room, width, height });
   return { layout, scene: sceneOfMap(layout, ['c1'], room) };
 }

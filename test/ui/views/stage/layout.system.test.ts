@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { nodeIds } from '../../../../src/timeline/run/world.ts';
 import { type Box, distance, overlaps, type Scene } from '../../../../src/ui/views/stage/geometry.ts';
 import { blend, findSpotOnBorder, layOut, titleBox } from '../../../../src/ui/views/stage/layout.ts';
+import { placeBesideCuts, placeToolbar } from '../../../../src/ui/views/stage/free-spot.ts';
+import { findScale } from '../../../../src/ui/views/stage/stage-zoom.ts';
 import { labelBox } from '../../../../src/ui/views/stage/ring.ts';
 import { roomOf } from '../../../../src/ui/views/stage/room.ts';
 
@@ -13,6 +15,10 @@ const stages = [
   [390, 580],
 ] as const;
 
+/** The stage in windows of 1366 x 650 and 390 x 664. */
+const laptop = [860, 422] as const;
+const phone = [390, 375] as const;
+
 function sceneWith(
   count: number,
   groups: readonly (readonly number[])[],
@@ -21,7 +27,7 @@ function sceneWith(
   const nodes = nodeIds(count);
   const named = groups.map((group) => group.map((number) => `n${number}`));
   const sides = [...named, nodes.filter((id) => !named.flat().includes(id))].filter((side) => side.length > 0);
-  return layOut(nodes, sides, ['c1'], roomOf(width, height, true));
+  return layOut(nodes, sides, ['c1'], roomOf(width, height, { hasTools: true }));
 }
 
 const discsOf = ({ nodes, nodeRadius }: Scene): readonly Box[] =>
@@ -30,7 +36,10 @@ const discsOf = ({ nodes, nodeRadius }: Scene): readonly Box[] =>
 function expectNoOverlap(scene: Scene, [width, height]: readonly [number, number]): void {
   const name = `${scene.nodes.length} nodes on ${scene.islands.length} islands in ${width} x ${height}`;
   const labels = scene.labels === 'none' ? [] : scene.nodes.map((place) => labelBox(place, scene));
-  const others = [...roomOf(width, height, true).covered, ...scene.islands.flatMap((island) => titleBox(island) ?? [])];
+  const others = [
+    ...roomOf(width, height, { hasTools: true }).covered,
+    ...scene.islands.flatMap((island) => titleBox(island) ?? []),
+  ];
   for (const box of [...discsOf(scene), ...labels]) {
     expect(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, name).toBe(true);
     expect(
@@ -61,15 +70,24 @@ describe('The ring', () => {
   });
 
   it('keeps nodes and labels apart, and clear of the headline and the tools, from 1 to 25 nodes', () => {
-    for (const stage of stages) {
+    for (const stage of [...stages, laptop]) {
       for (let count = 1; count <= 25; count += 1) expectNoOverlap(sceneWith(count, [], stage), stage);
     }
   });
 
-  it('has room for roles with 5 nodes everywhere and with 9 on a laptop, and for commit indexes with 25', () => {
+  it('has room for roles with 5 nodes everywhere and with 9 on a laptop', () => {
     expect(stages.map((stage) => sceneWith(5, [], stage).labels)).toEqual(['full', 'full', 'full', 'full']);
     expect(sceneWith(9, [], stages[1]).labels).toBe('full');
-    expect(sceneWith(25, [], stages[1]).labels).toBe('number');
+  });
+
+  it('takes the commit index from a node before its role', () => {
+    const labels = Array.from({ length: 25 }, (_, place) => sceneWith(place + 1, [], laptop).labels);
+    expect([...new Set(labels)]).toEqual(['full', 'role', 'small-role', 'none']);
+  });
+
+  it('keeps the roles of seven nodes in a partition on a laptop, and of five on a phone', () => {
+    expect(sceneWith(7, [[5, 6, 7]], laptop).labels).not.toBe('none');
+    expect(sceneWith(5, [[1, 2]], phone).labels).not.toBe('none');
   });
 });
 
@@ -120,5 +138,67 @@ describe('A partition', () => {
     const [ring, split] = [sceneWith(5, [], stages[0]), sceneWith(5, [[1, 3]], stages[0])];
     expect(blend(ring, split, 0).places).toEqual(ring.places);
     expect(blend(ring, split, 1)).toBe(split);
+  });
+});
+
+describe('A control over the stage', () => {
+  it('covers no node if it is the toolbar of one', () => {
+    for (const [stage, count] of [
+      [laptop, 5],
+      [laptop, 9],
+      [phone, 5],
+    ] as const) {
+      for (const scene of [sceneWith(count, [], stage), sceneWith(count, [[1, 2]], stage)]) {
+        for (const { id } of scene.nodes) {
+          const bar = placeToolbar(scene, id, { width: 300, height: 44 }, { width: stage[0], height: stage[1] });
+          expect(
+            discsOf(scene).filter((disc) => bar === undefined || overlaps(disc, bar)),
+            `${id} of ${count}`,
+          ).toEqual([]);
+        }
+      }
+    }
+  });
+
+  it('avoids a node below a cut link if it is Heal', () => {
+    const scene = sceneWith(5, [], laptop);
+    const cuts = scene.nodes.slice(2, 3).map(({ x, y }) => ({ x, y: y - 60 }));
+    const { x, y } = placeBesideCuts(scene, cuts, { width: 80, height: 36 }) ?? { x: NaN, y: NaN };
+    expect(x).not.toBeNaN();
+    expect(discsOf(scene).filter((disc) => overlaps(disc, { x: x - 40, y: y - 18, width: 80, height: 36 }))).toEqual(
+      [],
+    );
+  });
+});
+
+describe('Present', () => {
+  const ranks = ['none', 'small-role', 'role', 'full'];
+
+  it.each([
+    { window: '1366 x 650', width: 860, height: 422, gainPx: 132 },
+    { window: '1024 x 768', width: 624, height: 523, gainPx: 149 },
+    { window: '1440 x 900', width: 907, height: 619, gainPx: 9 },
+    { window: '1920 x 970', width: 1210, height: 670, gainPx: 9 },
+  ])('makes no node smaller and takes no label in a window of $window', ({ width, height, gainPx }) => {
+    for (let count = 1; count <= 11; count += 1) {
+      const nodes = nodeIds(count);
+      const halves = [nodes.slice(0, count / 2), nodes.slice(count / 2)];
+      for (const sides of count === 1 ? [[nodes]] : [[nodes], halves]) {
+        const measure = (typeScale: number, gain: number) => {
+          const size = { width, height: height + gain, gainPx: gain };
+          const { zoom, typeScale: words } = findScale(nodes, sides, size, { hasTools: true, typeScale });
+          const room = roomOf(width, size.height, { hasTools: true, typeScale: words }, zoom);
+          const { nodeRadius, labels } = layOut(nodes, sides, ['c1'], room);
+          return { zoom, words, radius: nodeRadius * zoom, rank: ranks.indexOf(labels) };
+        };
+        const [usual, presented] = [measure(1, 0), measure(18 / 14, gainPx)];
+        expect.soft(presented.words, `the headline above ${count} nodes`).toBeGreaterThan(1);
+        for (const key of ['zoom', 'radius', 'rank'] as const) {
+          expect
+            .soft(presented[key], `${key} of ${count} nodes on ${sides.length} sides`)
+            .toBeGreaterThanOrEqual(usual[key]);
+        }
+      }
+    }
   });
 });
