@@ -15,9 +15,9 @@ export const IslandMark = lazyPart('The side of a cut', async () => (await impor
 /** The network: the islands of a partition, the cuts, and the links. */
 export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly scene: Scene }) {
   const { point } = useEmphasis();
-  // The tip is outside the timer's arc, on a diagonal, where a node has neither a badge nor its label.
-  const tipOffset = (scene.nodeRadius + (scene.nodeRadius < SMALL_RADIUS ? 6 : 12)) * Math.SQRT1_2;
-  const size = Math.max(15, scene.nodeRadius * 0.56);
+  // The tip is outside the timer's arc, between the label beside a node and the badge below it.
+  const reach = scene.nodeRadius + (scene.nodeRadius < SMALL_RADIUS ? 6 : 12);
+  const size = Math.max(15, scene.nodeRadius * 0.52);
   return (
     <svg className="stage-drawing" data-arcs={scene.bendOf && ''}>
       {scene.islands.map((island) => (
@@ -33,8 +33,8 @@ export const NetworkLayer = memo(function NetworkLayer({ scene }: { readonly sce
           <PointerMark
             key={id}
             className="node-pointer"
-            x={x + tipOffset}
-            y={y + tipOffset}
+            x={x + reach * 0.87}
+            y={y + reach * 0.5}
             width={size}
             height={size}
           />
