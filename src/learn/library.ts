@@ -1,4 +1,4 @@
-/** A built-in file. `id` is its name without number and ending. */
+/** A built-in file. `id` is its name without number and ending. Addresses and saved progress use it, so it never changes. */
 interface LibraryFile {
   readonly id: string;
   readonly yaml: string;

@@ -15,7 +15,7 @@ export function Ladder() {
     <ol className="ladder" aria-label="Challenges">
       {challenges.map(({ id, yaml, challenge }, position) => {
         const { title, summary, par = 0 } = challenge;
-        const best = recallBestMoves(challenge);
+        const best = recallBestMoves(id);
         return (
           <li key={id}>
             <button type="button" onClick={() => open((page) => openChallenge(page, yaml))}>

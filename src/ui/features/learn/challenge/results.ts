@@ -1,18 +1,37 @@
 import { pluralize } from '../../../../base/text.ts';
-import type { Challenge } from '../../../../learn/challenges/challenge.ts';
+import { type Challenge, parseChallenge } from '../../../../learn/challenges/challenge.ts';
+import { ladder } from '../../../../learn/library.ts';
+import { isSameData } from '../../../../timeline/run/world.ts';
 import { recall, remember } from '../../../widgets/memory.ts';
+import { earlierResultKeys } from './earlier-result-keys.ts';
 
-/** The task is part of the key, because a teacher's file can have the title of a built-in one. */
-const keyOf = ({ title, summary }: Challenge): string => `challenge-result/${title}/${summary}`;
-
-/** The fewest moves in which the challenge was solved in this browser. */
-export function recallBestMoves(challenge: Challenge): number | undefined {
-  const stored = recall(keyOf(challenge)) ?? '';
-  return /^\d+$/.test(stored) ? Number(stored) : undefined;
+/** The fewest moves in which a built-in challenge was solved in this browser. */
+export function recallBestMoves(id: string): number | undefined {
+  const stored = [recall(`challenge.${id}`), recall(`challenge-result/${earlierResultKeys[id]}`)];
+  const moves = stored.filter((text = '') => /^\d+$/.test(text)).map(Number);
+  return moves.length === 0 ? undefined : Math.min(...moves);
 }
 
+/**
+ * Saves the result if the challenge is a built-in one. Its words do not decide that: a link has the words of the release that made
+ * it, and a teacher's file can have the title of a built-in challenge with an easier goal.
+ */
 export function saveResult(challenge: Challenge, moves: number): void {
-  remember(keyOf(challenge), String(Math.min(moves, recallBestMoves(challenge) ?? moves)));
+  const id = ladder.find(({ yaml }) => isSameData(rulesOf(parseChallenge(yaml)), rulesOf(challenge)))?.id;
+  if (id !== undefined) remember(`challenge.${id}`, String(Math.min(moves, recallBestMoves(id) ?? moves)));
+}
+
+/** All that decides whether a run solves a challenge. */
+function rulesOf({ seed, config, start, steps, goal, keep, allowedMoves }: Challenge): unknown {
+  return {
+    seed,
+    config,
+    allowedMoves,
+    commands: [...start, ...steps.flatMap((step) => step.do)].map(({ text }) => text),
+    conditions: [goal, keep].map((parts) =>
+      parts.map(({ condition, isNextStage, forUs }) => [condition, isNextStage, forUs]),
+    ),
+  };
 }
 
 export function describeMoves(moves: number): string {

@@ -1,0 +1,79 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { parseChallenge } from '../../../../src/learn/challenges/challenge.ts';
+import { ladder } from '../../../../src/learn/library.ts';
+import { earlierResultKeys } from '../../../../src/ui/features/learn/challenge/earlier-result-keys.ts';
+import { recallBestMoves, saveResult } from '../../../../src/ui/features/learn/challenge/results.ts';
+import { chapters } from '../../../../src/ui/features/learn/chapters.ts';
+import { findNextChapter, readProgress } from '../../../../src/ui/features/learn/progress.ts';
+import { readFixture } from '../../../promises/fixtures.ts';
+
+interface StorageFile {
+  readonly origins: readonly { readonly localStorage: readonly { readonly name: string; readonly value: string }[] }[];
+}
+
+/** Gives the page a storage with the items of a fixture, or an empty one. */
+function stubStorage(fixture?: string): Map<string, string> {
+  const origins = fixture === undefined ? [] : (JSON.parse(readFixture(fixture)) as StorageFile).origins;
+  const items = new Map(origins.flatMap((origin) => origin.localStorage.map(({ name, value }) => [name, value])));
+  vi.stubGlobal('localStorage', { getItem: items.get.bind(items), setItem: items.set.bind(items) });
+  return items;
+}
+
+afterEach(() => vi.unstubAllGlobals());
+
+const NO_LEADER = ladder[0]?.yaml ?? '';
+const listResults = () => ladder.flatMap(({ id }) => recallBestMoves(id) ?? []);
+
+describe('saved progress', () => {
+  it('has the chapters and the challenge that a release stored', () => {
+    stubStorage('browser-storage-learn.json');
+    expect(chapters.slice(0, 2).map((chapter) => readProgress(chapter))).toEqual([
+      { step: 0, answers: {}, isDone: true, score: { right: 1, total: 2 } },
+      { step: 3, answers: { 1: '', 2: '' }, isDone: false },
+    ]);
+    expect(findNextChapter()?.id).toBe('elections');
+    expect(recallBestMoves('no-leader')).toBe(37);
+    expect(listResults()).toEqual([37]);
+  });
+
+  it('is empty in the storage of a release without a course', () => {
+    stubStorage('browser-storage.json');
+    expect(findNextChapter()?.number).toBe(1);
+    expect(listResults()).toEqual([]);
+  });
+
+  it('moves the better of an old and a new result under the id', () => {
+    const items = stubStorage('browser-storage-learn.json');
+    saveResult(parseChallenge(NO_LEADER), 40);
+    expect(items.get('whitewater.challenge.no-leader')).toBe('37');
+    saveResult(parseChallenge(NO_LEADER), 3);
+    expect(recallBestMoves('no-leader')).toBe(3);
+  });
+
+  it('counts the result of a reworded challenge', () => {
+    stubStorage();
+    const reworded = NO_LEADER.replace('title: ', '# New\ntitle: Still ').replace('summary: >-', '$&\n  Try this.');
+    saveResult(parseChallenge(reworded), 4);
+    expect(recallBestMoves('no-leader')).toBe(4);
+  });
+
+  it('does not count a file with the words of a built-in challenge and an easier goal', () => {
+    stubStorage();
+    saveResult(parseChallenge(NO_LEADER.replace('for 1000ms', 'for 1ms')), 1);
+    expect(listResults()).toEqual([]);
+  });
+
+  it('keeps the result of each challenge apart', () => {
+    stubStorage();
+    for (const [moves, { yaml }] of ladder.entries()) saveResult(parseChallenge(yaml), moves);
+    expect(listResults()).toEqual([...ladder.keys()]);
+  });
+
+  it('finds every id that a release has used', () => {
+    const chapterIds =
+      `the-problem elections commits failures partitions paused-leader catching-up split-vote three-groups
+      figure-8 joining snapshots stale-reads leases`.split(/\s+/);
+    expect(chapters.map(({ id }) => id)).toEqual(expect.arrayContaining(chapterIds));
+    expect(ladder.map(({ id }) => id)).toEqual(expect.arrayContaining(Object.keys(earlierResultKeys)));
+  });
+});
