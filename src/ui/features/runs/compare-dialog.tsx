@@ -131,7 +131,6 @@ function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: Pl
           </Button>
         </p>
       )}
-      <RequestTable timelines={timelines} startUs={startUs} endUs={endUs} />
       <div className="compare-wide compare-clock">
         <IconButton icon={ChevronLeft} label="Earlier" disabled={earlierUs < startUs} onClick={() => show(earlierUs)} />
         <IconButton icon={ChevronRight} label="Later" disabled={laterUs > endUs} onClick={() => show(laterUs)} />
@@ -175,6 +174,7 @@ function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: Pl
           />
         </figure>
       ))}
+      <RequestTable timelines={timelines} startUs={startUs} endUs={endUs} />
       <NodeTable views={timelines.map((timeline) => timeline.viewAfter(timeline.indexAt(atUs)))} />
       {timelines.map((timeline, place) => (
         <EventsAround key={runNames[place]} name={runNames[place] ?? ''} timeline={timeline} atUs={atUs} show={show} />
