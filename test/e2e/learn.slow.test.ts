@@ -4,7 +4,7 @@ import { decodeStory, encodeStory } from '../../src/cluster/run/run-link.ts';
 import { course, ladder } from '../../src/learn/library.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from './browser.ts';
 import { getStatus, waitForStatus } from './playground.ts';
-import { findViolations } from './screen-checks.ts';
+import { findViolations, settle } from './screen-checks.ts';
 
 const MINE = `title: Mine
 summary: Short
@@ -48,12 +48,13 @@ describe('the course', () => {
     await page.reload();
     await click(page, 'Continue');
     await waitForStep(page, 4);
-    await click(page, 'Next', 'Yes, A and B are enough', 'Next', 'Next');
-    await page.getByRole('heading', { name: '1 of 2 right' }).waitFor();
+    await click(page, 'Next', 'Yes, A and B are enough', 'Next', 'Next', 'Next');
+    await page.getByRole('heading', { name: 'The rule' }).waitFor();
+    expect(await page.locator('.story-words').innerText()).not.toContain('1 of 2');
     await click(page, 'Next chapter');
     await page.getByRole('region', { name: 'Story: Elections' }).locator(':focus').waitFor();
     await page.keyboard.press('PageUp');
-    await waitForStep(page, 6);
+    await waitForStep(page, 7);
     await page.getByRole('link', { name: 'Learn' }).click();
     await page.getByRole('link', { name: /The problem.*1 of 2 right/ }).waitFor();
     expect(await findViolations(page)).toEqual([]);
@@ -73,26 +74,69 @@ describe('the course', () => {
 
   it.each([
     ['a projector', '?present', { width: 1280, height: 720 }],
-    ['a phone', '', { width: 390, height: 844 }],
-  ])('goes to Build by Page Down alone, and no step scrolls on %s', { tags: ['slow'] }, async (_, search, viewport) => {
-    const page = await open(`${search}#/learn/the-problem`, { viewport });
-    const seen = new Set<string>();
-    const scrolling: string[] = [];
-    while (!page.url().endsWith('#/build')) {
-      const { id, where, extraPx } = await page.locator('.story[aria-busy=false]').evaluate((story) => ({
-        id: location.hash.replace('#/learn/', ''),
-        where: `${story.getAttribute('data-step')} ${story.getAttribute('data-phase')}`,
-        extraPx: Math.max(
-          ...[...document.querySelectorAll('html, .story-words')].map((box) => box.scrollHeight - box.clientHeight),
-        ),
-      }));
-      seen.add(id);
-      if (extraPx > 1) scrolling.push(`${id} ${where}: ${extraPx} px`);
-      await page.keyboard.press('PageDown');
-      await page.locator('.story[aria-busy=false], [aria-current=page]:text("Build")').waitFor({ state: 'attached' });
-    }
-    expect([...seen]).toEqual(course.flatMap(({ chapters }) => chapters.map(({ id }) => id)));
-    expect(scrolling).toEqual([]);
+    ['a laptop', '', { width: 1366, height: 650 }],
+    ['a phone', '', { width: 390, height: 664 }],
+  ])(
+    'goes to Build by Page Down alone, and no step scrolls or moves its answers on %s',
+    { tags: ['slow'] },
+    async (_, search, viewport) => {
+      const page = await open(`${search}#/learn/the-problem`, { viewport });
+      await waitForStep(page, 1);
+      await settle(page);
+      const seen = new Set<string>();
+      const faults: string[] = [];
+      const answersOfSteps = new Map<string, string>();
+      while (!page.url().endsWith('#/build')) {
+        const { id, step, phase, answers, extraPx } = await page
+          .locator('.story[aria-busy=false]')
+          .evaluate((story) => ({
+            id: location.hash.replace('#/learn/', ''),
+            step: story.getAttribute('data-step'),
+            phase: story.getAttribute('data-phase'),
+            answers: JSON.stringify(
+              [...story.querySelectorAll('.story-question button')].map((one) => one.getBoundingClientRect()),
+            ),
+            extraPx: Math.max(
+              ...[...document.querySelectorAll('html, .story-words')].map((box) => box.scrollHeight - box.clientHeight),
+            ),
+          }));
+        seen.add(id);
+        const where = `${id} ${step}`;
+        if (extraPx > 1) faults.push(`${where} ${phase}: scrolls by ${extraPx} px`);
+        if (phase === 'reading') answersOfSteps.set(where, answers);
+        if (phase === 'answered' && answers !== answersOfSteps.get(where)) faults.push(`${where}: the answers move`);
+        await page.keyboard.press('PageDown');
+        await page.locator('.story[aria-busy=false], [aria-current=page]:text("Build")').waitFor({ state: 'attached' });
+      }
+      expect([...seen]).toEqual(course.flatMap(({ chapters }) => chapters.map(({ id }) => id)));
+      expect(faults).toEqual([]);
+    },
+  );
+
+  it('has two majorities that mouse, finger and keys move, and that always share a server', async () => {
+    const initScript = `localStorage.setItem('whitewater.chapter.the-problem', '{"step":6,"answers":{},"isDone":false}')`;
+    const page = await open('#/learn/the-problem', { initScript, reducedMotion: 'reduce' });
+    const [first, second] = [page.getByRole('slider').first(), page.getByRole('slider').last()];
+    const readShared = () => page.getByRole('figure', { name: 'Two majorities' }).getByRole('status').innerText();
+    await expect.poll(readShared).toBe('B and C are in both.');
+
+    await second.locator('> span').hover();
+    await page.mouse.down();
+    await page.mouse.move(1_279, 300);
+    await page.mouse.up();
+    await expect.poll(readShared).toBe('C is in both.');
+
+    await first.press('ArrowRight');
+    await expect.poll(readShared).toBe('C and D are in both.');
+    await waitForStep(page, 7);
+
+    const { x = 0, y = 0 } = (await first.boundingBox()) ?? {};
+    const touch = await page.context().newCDPSession(page);
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [{ x: x + 20, y: y + 20 }] });
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: [{ x: x + 400, y: y + 20 }] });
+    await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+    await expect.poll(readShared).toBe('C, D and E are in both.');
+    expect(await findViolations(page)).toEqual([]);
   });
 
   it('keeps what an earlier version has saved, and ignores damaged progress', async () => {

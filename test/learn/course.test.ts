@@ -45,6 +45,12 @@ describe('The course', () => {
     expect(steps.find((step) => step.scene === undefined && isDrawn(step))?.say).toContain(`**${word}**`);
   });
 
+  it('ends each chapter with a rule of at most 30 words', () => {
+    expect(
+      chapters.filter(({ rule }) => rule === undefined || countWords(rule) > 30).map(({ title }) => title),
+    ).toEqual([]);
+  });
+
   it('has no step of more than 42 words, so that each fits a phone', () => {
     expect(steps.map(({ say }) => say).filter((say) => countWords(say) > 42)).toEqual([]);
   });

@@ -45,8 +45,6 @@ export interface Challenge extends Story {
   /** The moves of a good solution. Undefined if the file has neither a par nor a solution. */
   readonly par: number | undefined;
   readonly hint?: string;
-  /** The rule of Raft that limits the damage. */
-  readonly rule?: string;
 }
 
 const conditions = v.pipe(
@@ -66,7 +64,6 @@ const challengeSchema = v.strictObject(
     forbid: moves,
     par: v.optional(v.pipe(v.number(whole), v.safeInteger(whole), v.minValue(0, whole))),
     hint: v.exactOptional(text),
-    rule: v.exactOptional(text),
     solution: v.nullish(v.lazy((given) => (Array.isArray(given) ? oneOrMore(text) : lines))),
   },
   'must be an object',

@@ -1,5 +1,6 @@
 title: The problem
 summary: One server loses data, and two servers disagree. What would work?
+rule: A payment counts only when a **majority** of the servers has it. Any two majorities share a server, so the bank cannot split into two.
 seed: 1
 config: { nodes: 3 }
 steps:
@@ -43,7 +44,7 @@ steps:
       choices: ['Yes, A and B are enough', 'Yes, B alone is enough', 'No, not until C is repaired']
       answer: Yes, A and B are enough
       because: Two of three servers are a majority. One is not.
-  - say: The bank stays open. And it cannot split into two banks that disagree, because any two majorities share a server. But who chooses the leader?
+  - say: The bank stays open. But could it split into two banks that disagree, as it did before? Each would need a majority of its own.
     scene:
       servers:
         - { name: Server A, holds: [Ann pays 5, Bob pays 9] }
@@ -51,3 +52,7 @@ steps:
         - { name: Server C, state: down }
       clients: [{ name: Bob, says: pay 9, to: Server B }]
       link: up
+  - say: Try it with five servers. Drag these two majorities apart. At least one server always stays in both. It knows of Ann's payment, so she cannot spend her coins twice.
+    scene:
+      servers: [{ name: A }, { name: B }, { name: C }, { name: D }, { name: E }]
+      majorities: [Has Ann's payment, Decides the next one]

@@ -1,5 +1,6 @@
 title: Elections
 summary: Three equal servers choose a leader, with no help from outside.
+rule: A candidate leads when a **majority** votes for it. Each node votes only once in a term, so a term has at most one leader.
 seed: 77
 config: { nodes: 3 }
 start: wait 120ms

@@ -1,5 +1,6 @@
 title: Commits
 summary: Follow Ann's payment until it is safe.
+rule: The leader's new entry is **committed** when a majority has stored it. Only then do nodes carry it out, and the client gets its answer.
 seed: 13
 config: { nodes: 3, orderedLinks: true, electionTimeoutMs: { min: 600, max: 1200 }, heartbeatMs: 200 }
 labels: { ann=5: Ann pays 5, bob=9: Bob pays 9 }

@@ -1,5 +1,6 @@
 title: Failures
 summary: A follower crashes, then the leader. No committed payment is lost.
+rule: A node never votes for a candidate whose log is **behind** its own. So every new leader has all committed entries.
 seed: 13
 config: { nodes: 3, orderedLinks: true, electionTimeoutMs: { min: 300, max: 600 }, heartbeatMs: 100 }
 labels: { ann=5: Ann pays 5, bob=9: Bob pays 9 }

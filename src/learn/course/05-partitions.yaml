@@ -1,5 +1,6 @@
 title: Partitions
 summary: The network splits, and each side has a leader. Only one of them can commit.
+rule: Only a side with a **majority** can elect a leader or commit. After the repair, the newest leader's log replaces entries that differ from it.
 seed: 8
 config:
   nodes: 5

@@ -1,5 +1,6 @@
 title: Catching up
 summary: How a leader finds out what a follower has missed.
+rule: A follower accepts entries only if it has **the entry before them**. Otherwise the leader goes back until the two logs agree (§5.3).
 seed: 12
 config:
   nodes: 3

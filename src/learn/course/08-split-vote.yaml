@@ -1,5 +1,6 @@
 title: A split vote
 summary: Two candidates start at the same moment.
+rule: If no candidate gets a majority, the term has no leader. **Random timers** make it likely that one node starts the next election alone (§5.2).
 seed: 1
 config: { nodes: 3, orderedLinks: true }
 labels: { ann=5: Ann pays 5 }

@@ -1,5 +1,6 @@
 title: Three groups of three
 summary: Nine nodes run in three cities, and the cities lose contact.
+rule: A quorum is a majority of **all voters**, reachable or not. If no group has one, Raft commits nothing until enough nodes are connected again.
 seed: 4
 config:
   nodes: 9

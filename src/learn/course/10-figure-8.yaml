@@ -1,5 +1,6 @@
 title: Why counting copies is not enough
 summary: A payment is on a majority of disks, and is still not safe. Figure 8 of the Raft paper.
+rule: A leader commits by counting copies only for entries of **its own term**. Earlier entries are committed along with them (§5.4.2).
 seed: 8
 config:
   nodes: 5

@@ -1,5 +1,6 @@
 title: A node joins
 summary: The cluster grows from three nodes to five while it runs.
+rule: A new node catches up before it votes. Voters change **one at a time**, so every old majority shares a node with every new one (thesis §4.1).
 seed: 17
 config:
   nodes: 3

@@ -1,5 +1,6 @@
 title: Snapshots
 summary: A follower needs entries that the leader has deleted.
+rule: A **snapshot** replaces committed entries with their result. The leader sends it to a follower that needs entries which the leader has deleted (§7).
 seed: 21
 config:
   nodes: 3

@@ -1,5 +1,6 @@
 title: Stale reads
 summary: What can a leader that is cut off say about Ann's balance?
+rule: A leader may have been replaced without knowing it. So it **hears from a majority** before it answers a read (thesis §6.4).
 seed: 23
 config:
   nodes: 3

@@ -1,5 +1,6 @@
 title: Leases
 summary: How does a leader far from its followers answer faster, and at what risk?
+rule: With a **lease**, a leader answers reads alone. That is safe only while the clocks run at nearly the same speed (thesis §6.4.1).
 seed: 3
 config:
   regions: world

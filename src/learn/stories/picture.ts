@@ -28,4 +28,6 @@ export interface DrawnScene {
   readonly clients: readonly { readonly name: string; readonly says?: string; readonly to?: string }[];
   /** The link between the servers. */
   readonly link: 'none' | 'up' | 'cut';
+  /** The names of two majorities. With them the scene has only the names of its servers, and two outlines that the reader moves. */
+  readonly majorities?: readonly string[];
 }

@@ -66,6 +66,7 @@ const labels = v.pipe(
 export const sharedFields = {
   title: text,
   summary: text,
+  rule: v.exactOptional(text),
   seed,
   config: v.optional(settings, {}),
   labels: v.optional(labels, {}),

@@ -49,6 +49,8 @@ export interface StoryStep extends Script {
 export interface Story {
   readonly title: string;
   readonly summary: string;
+  /** The rule of Raft that it teaches, shown at its end. */
+  readonly rule?: string;
   readonly seed: number;
   readonly config: RunConfig;
   /** The words for a write, by `key=value`. */
@@ -98,13 +100,24 @@ const serverSchema = v.strictObject(
 );
 const clientSchema = v.strictObject({ name: text, says: v.exactOptional(text), to: v.exactOptional(text) }, object);
 
-const sceneSchema = v.strictObject(
-  {
-    servers: v.pipe(listOf(serverSchema, MAX_DRAWN), v.minLength(1, mustHave('at least one server'))),
-    clients: v.optional(listOf(clientSchema, MAX_DRAWN), []),
-    link: v.optional(oneOf(['none', 'up', 'cut']), 'none'),
-  },
-  object,
+const sceneSchema = v.pipe(
+  v.strictObject(
+    {
+      servers: v.pipe(listOf(serverSchema, MAX_DRAWN), v.minLength(1, mustHave('at least one server'))),
+      clients: v.optional(listOf(clientSchema, MAX_DRAWN), []),
+      link: v.optional(oneOf(['none', 'up', 'cut']), 'none'),
+      majorities: v.exactOptional(v.pipe(listOf(text), v.length(2, mustHave('two names')))),
+    },
+    object,
+  ),
+  v.forward(
+    // With fewer servers there is only one majority.
+    v.check(
+      ({ servers, majorities }) => majorities === undefined || servers.length >= 3,
+      mustHave('at least three servers for majorities'),
+    ),
+    ['servers'],
+  ),
 );
 
 const stepSchema = v.strictObject(

@@ -1,12 +1,16 @@
 import { Server, ServerOff, TriangleAlert, UserRound, X } from 'lucide-react';
 import { Fragment } from 'react';
 import type { DrawnScene } from '../../../learn/stories/picture.ts';
+import { MajoritiesPicture } from './majorities-picture.tsx';
 import './scene.css';
 
 const serverIcons = { up: Server, down: ServerOff, wrong: TriangleAlert } as const;
 
 /** Servers side by side, each with its clients above it. */
-export function ScenePicture({ scene: { servers, clients, link } }: { readonly scene: DrawnScene }) {
+export function ScenePicture({ scene: { servers, clients, link, majorities } }: { readonly scene: DrawnScene }) {
+  if (majorities !== undefined) {
+    return <MajoritiesPicture key={servers.length} servers={servers.map(({ name }) => name)} labels={majorities} />;
+  }
   const idle = clients.filter(({ to }) => to === undefined);
   return (
     <figure className="scene" aria-label="Drawn scene" data-crowded={servers.length > 2 ? '' : undefined}>

@@ -8,7 +8,7 @@ import { Button, IconButton } from '../../widgets/button.tsx';
 import { FaultList } from './faults-dialog.tsx';
 import { StoryPicture } from './story-picture.tsx';
 import type { Bookmark, StorySession } from './story-session.ts';
-import { StepWords, StoryScore } from './story-words.tsx';
+import { StepWords, StoryEnd } from './story-words.tsx';
 import { useStory } from './use-story.ts';
 import './story.css';
 
@@ -18,7 +18,7 @@ interface Surroundings {
   readonly number?: number | undefined;
   /** Beside the title. */
   readonly tools: ReactNode;
-  /** Below the score. */
+  /** Below the rule or the score. */
   readonly ending?: ReactNode;
   /** Where Next leads from the end. Left out: to the start. */
   readonly onward?: { readonly label: string; readonly go: () => void };
@@ -76,7 +76,7 @@ function Steps({
   const words = useRef<HTMLDivElement>(null);
   const nextButton = useRef<HTMLButtonElement>(null);
   useEffect(() => {
-    words.current?.scrollTo(0, phase === 'answered' ? words.current.scrollHeight : 0);
+    if (words.current !== null && phase !== 'playing') revealText(words.current, phase === 'answered');
     const focused = document.activeElement;
     const isFollowing = focused === document.body || focused === nextButton.current || words.current?.contains(focused);
     // A frame must not take the focus from its page. At a question, one more Enter must not give the answer away.
@@ -109,7 +109,7 @@ function Steps({
       <div ref={words} className="story-words" tabIndex={-1} aria-live="polite">
         {present === undefined ? (
           <>
-            <StoryScore story={story} answers={state.answers} />
+            <StoryEnd story={story} answers={state.answers} />
             {ending}
           </>
         ) : (
@@ -142,4 +142,10 @@ function Steps({
       <StoryPicture story={story} state={state} />
     </section>
   );
+}
+
+/** Only words that are too long for their box scroll: to their start, or to the end of the explanation of an answer. */
+function revealText(words: HTMLElement, isAnswered: boolean): void {
+  const verdict = isAnswered ? words.querySelector<HTMLElement>('.story-verdict') : null;
+  words.scrollTo(0, verdict === null ? 0 : verdict.offsetTop + verdict.offsetHeight - words.clientHeight);
 }

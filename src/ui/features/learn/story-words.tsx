@@ -11,24 +11,25 @@ interface AnswerProps {
   readonly onAnswer: (given: string) => void;
 }
 
+const WRONG = 'Not quite. ';
+
 const results = {
   right: { Icon: Check, name: 'Right answer' },
   wrong: { Icon: X, name: 'Wrong answer' },
   skipped: { Icon: Minus, name: 'Not answered' },
 } as const;
 
-/** The text and the question of a step. The text describes the picture before the step, so the answer replaces it. */
+/** The text and the question of a step. The explanation of the answer has its room from the start, so that nothing moves. */
 export function StepWords({ step: { say, ask }, state, onAnswer }: AnswerProps & { readonly step: StoryStep }) {
-  const { phase, given } = state;
+  const isAnswered = state.phase === 'answered';
   return (
     <>
-      {phase !== 'answered' && (
-        <p id="story-text">
-          <ExplainedText text={say} />
-        </p>
-      )}
+      <p id={isAnswered ? undefined : 'story-text'} className="story-say">
+        <ExplainedText text={say} />
+      </p>
       {ask && <Choices ask={ask} state={state} onAnswer={onAnswer} />}
-      {ask && phase === 'answered' && <Verdict ask={ask} given={given} />}
+      {ask && <p className="story-verdict-room" data-text={`${WRONG}${ask.because}`} aria-hidden="true" />}
+      {ask && isAnswered && <Verdict ask={ask} given={state.given} />}
     </>
   );
 }
@@ -80,9 +81,7 @@ function Verdict({ ask: { answer, because }, given }: { readonly ask: Question; 
   const isRight = given !== undefined && answer.includes(given);
   return (
     <p id="story-text" className="story-verdict">
-      {given !== undefined && (
-        <strong data-result={isRight ? 'right' : 'wrong'}>{isRight ? 'Right. ' : 'Not quite. '}</strong>
-      )}
+      {given !== undefined && <strong data-result={isRight ? 'right' : 'wrong'}>{isRight ? 'Right. ' : WRONG}</strong>}
       {!isRight && (
         <span className="visually-hidden">{`The answer is: ${answer.map((text) => text.replace(/\.$/, '')).join(' or ')}. `}</span>
       )}
@@ -101,8 +100,18 @@ function ResultMark({ result }: { readonly result: keyof typeof results }) {
   );
 }
 
-/** The end of a story: how each question went. */
-export function StoryScore({ story, answers }: { readonly story: Story } & Pick<Bookmark, 'answers'>) {
+/** The end of a story: the rule that it taught. A story without one shows how each question went. */
+export function StoryEnd({ story, answers }: { readonly story: Story } & Pick<Bookmark, 'answers'>) {
+  if (story.rule !== undefined) {
+    return (
+      <div className="story-rule">
+        <h3>The rule</h3>
+        <p id="story-text">
+          <ExplainedText text={story.rule} />
+        </p>
+      </div>
+    );
+  }
   const score = scoreOf(story, answers);
   return (
     <>
