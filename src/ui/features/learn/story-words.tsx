@@ -28,7 +28,11 @@ export function StepWords({ step: { say, ask }, state, onAnswer }: AnswerProps &
         <ExplainedText text={say} />
       </p>
       {ask && <Choices ask={ask} state={state} onAnswer={onAnswer} />}
-      {ask && <p className="story-verdict-room" data-text={`${WRONG}${ask.because}`} aria-hidden="true" />}
+      {ask && (
+        <p className="story-verdict-room" data-prefix={WRONG}>
+          <ExplainedText text={ask.because} />
+        </p>
+      )}
       {ask && isAnswered && <Verdict ask={ask} given={state.given} />}
     </>
   );
