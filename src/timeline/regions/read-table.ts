@@ -27,8 +27,8 @@ interface Body extends Pick<TableReading, 'layout' | 'column'> {
   readonly cells: readonly Cell[];
   /** The title of the column with the values, or the corner of the matrix. */
   readonly title: Label | undefined;
-  /** A row of titles, of which the others say nothing about the values. */
-  readonly headerRow: number | undefined;
+  /** The rows of titles. The titles of other columns say nothing about the values. */
+  readonly headerRows: readonly number[];
 }
 
 /** As {@link readRoundTrips}, for the bytes of a file. */
@@ -63,8 +63,8 @@ export function readRoundTrips(text: string): Result {
 }
 
 /** The titles, notes and comments around the values. */
-function findRemarks(text: string, { cells, headerRow }: Body): readonly Label[] {
-  const used = new Set([headerRow, ...cells.map(({ row }) => row)]);
+function findRemarks(text: string, { cells, headerRows }: Body): readonly Label[] {
+  const used = new Set([...headerRows, ...cells.map(({ row }) => row)]);
   return splitLines(text).flatMap((line, at) => (used.has(at + 1) ? [] : { row: at + 1, text: line }));
 }
 
@@ -91,15 +91,25 @@ function withoutNotes(rows: readonly Row[], regions: ReadonlySet<string>): reado
   return rows.slice(0, rows.map(isData).lastIndexOf(true) + 1);
 }
 
+/** The last of these rows, if it has enough titles. A row of units is joined with the titles above it. */
+function findHeader(rows: readonly Row[]): Row | undefined {
+  const [last, before] = [rows.at(-1), rows.at(-2)];
+  if (last === undefined || last.cells.length < 3) return undefined;
+  const hasUnits = last.cells.some((cell) => readTitle(cell).units.length > 0);
+  if (!hasUnits || before === undefined || before.cells.length < 3 || last.cells.slice(0, 2).every(isName)) return last;
+  const length = Math.max(last.cells.length, before.cells.length);
+  const cells = Array.from({ length }, (_, at) => `${before.cells[at] ?? ''} ${last.cells[at] ?? ''}`.trim());
+  return { number: before.number, cells };
+}
+
 function readList(rows: readonly Row[]): Body {
   const pairs = rows.filter(isPair);
   const regions = new Set(pairs.flatMap(({ cells }) => cells.filter(isName).map(simplifyName)));
   const isRegion = (cell: string): boolean => regions.has(simplifyName(cell)) && readUnit(cell) === undefined;
   const start = rows.findIndex((row) => isPair(row) || (row.cells.length > 1 && row.cells.some(isRegion)));
-  const above = rows[start - 1];
-  const header = above !== undefined && above.cells.length >= 3 ? above : undefined;
+  const header = findHeader(rows.slice(0, start));
   const width = header?.cells.length ?? 3;
-  const body = withoutNotes(rows.slice(start), regions);
+  const body = withoutNotes(rows.slice(start), regions).filter((row) => isPair(row) || !isSummary(row.cells[0] ?? ''));
   const wide = body.find(({ cells }) => cells.length > width);
   if (wide !== undefined) {
     const advice = header === undefined ? ' Further columns need a row of titles.' : '';
@@ -129,7 +139,10 @@ function readList(rows: readonly Row[]): Body {
     column: { number: columns.value + 1, title: title === '' ? undefined : title },
     cells,
     title: header && { row: header.number, text: title ?? '' },
-    headerRow: isSplit && columns.value === 2 && !/^rtt/i.test(title ?? '') ? undefined : header?.number,
+    headerRows:
+      header === undefined || (isSplit && columns.value === 2 && !/^rtt/i.test(title ?? ''))
+        ? []
+        : [header.number, rows[start - 1]?.number ?? 0],
   };
 }
 
@@ -170,7 +183,7 @@ function readMatrix(rows: readonly Row[]): Body {
     }
     return cells.filter(({ to }) => to !== '' && !isSummary(to));
   });
-  return { layout: 'matrix', column: undefined, cells: all, title, headerRow: header.number };
+  return { layout: 'matrix', column: undefined, cells: all, title, headerRows: [header.number] };
 }
 
 /** Only a half matrix has a region without a column: the first row of the upper half, or the last of the lower. */

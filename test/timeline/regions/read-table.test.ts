@@ -22,6 +22,10 @@ describe('The reader of round trips', () => {
     ['the mean beside the jitter', 'from,to,avg,jitter ms\nA,B,17.5,1\nA,C,30,2\nB,C,39,3'],
     ['the summary of ping', 'src,dst,rttMin,rttAvg,rttMax,mdev\nA,B,1,17.5,50,1\nA,C,1,30,50,1\nB,C,1,39,50,1'],
     ['round trips beside one-way times', 'from,to,one-way ms,RTT\nA,B,9,17.5\nA,C,9,30\nB,C,9,39'],
+    [
+      'a row of units, and a total',
+      'from,to,avg,jitter\n,,s,ms\nA,B,0.0175,1\nA,C,0.03,2\nB,C,0.039,3\nTotal,,0.0865,6',
+    ],
     ['one-way times', 'from,to,one-way ms\nA,B,8\nB,A,9.5\nA,C,15\nB,C,19.5'],
     ['one-way times between spaces', 'from to one way ms\nA B 8.75\nA C 15\nB C 19.5'],
     ['a matrix with one-way times in its title', 'One-way delay\n,B,C\nA,8.75,15\nB,,19.5'],
