@@ -57,11 +57,16 @@ export interface MapLayout {
   readonly notes: readonly string[];
 }
 
+/** `isTrue`: each site stands on its city. */
+type Attempt = MapLayout & { readonly fits: boolean; readonly isTrue: boolean };
+
 export const NOTE_HEIGHT = 16;
 const SIGN_HEIGHT = 24;
 const MAX_NAME_LENGTH = 22;
 /** The radii of nodes that are tried, the best one first. */
 const RADII = [28, SMALL_RADIUS, 20, 17, 15, 13, 11, 9];
+/** That many of the radii are tried before a site leaves its city. */
+const TRUE_PLACE_RADII = 3;
 const SMALLEST_RADIUS = 7;
 /** The sites cover at most this share of the area, so that the map and the arcs stay visible. */
 const MAX_COVER = 0.42;
@@ -109,7 +114,7 @@ export function layOutMap(nodes: readonly NodeId[], regions: Regions, { room, wi
     locations.get(region) ?? placeUnknown(unknown.indexOf(region), unknown.length, area, projection !== undefined);
   const groups = hosts.map((region) => ({ region, ids: nodes.filter((id) => regionOf(regions, id) === region) }));
 
-  const arrange = (nodeRadius: number): MapLayout & { readonly fits: boolean } => {
+  const arrange = (nodeRadius: number, isSpaced: boolean): Attempt => {
     // Alone on the map, the zones of a region have room for their messages.
     const apart = nodeRadius * 2 + (hosts.length === 1 && nodes.length < 6 ? nodeRadius * 4.4 : nodeRadius * 0.9);
     const wanted = groups.map(({ region, ids }) =>
@@ -135,7 +140,8 @@ export function layOutMap(nodes: readonly NodeId[], regions: Regions, { room, wi
     const clientBox = host
       ? placeBeside(atHome, grow(host, nodeRadius, nodeRadius / 2), hosts.map(anchorOf), area)
       : atHome;
-    const pushed = pushApart(host ? wanted : [...wanted, clientBox], used.map(anchorOf), nodeRadius * 2.2, area);
+    const boxes = host ? wanted : [...wanted, clientBox];
+    const pushed = isSpaced ? pushApart(boxes, used.map(anchorOf), nodeRadius * 2.2, area) : boxes;
     const spots = pushed.slice(0, wanted.length).map((box) => take(box, 0));
     const sites = groups.map(({ region, ids }, at) => {
       const [{ x, y }, from = area, to = area] = [anchorOf(region), wanted[at], spots[at]];
@@ -143,13 +149,24 @@ export function layOutMap(nodes: readonly NodeId[], regions: Regions, { room, wi
     });
     const spot = take(pushed[wanted.length] ?? clientBox, nodeRadius / 2);
     const clients = { x: centerOf(spot).x, y: spot.y + CLIENT_RADIUS };
-    return { regions, projection, locations, area, nodeRadius, sites, clients, taken, notes, fits };
+    const isTrue = sites.every(
+      ({ region, center }) => !locations.has(region) || distance(center, anchorOf(region)) <= nodeRadius,
+    );
+    return { regions, projection, locations, area, nodeRadius, sites, clients, taken, notes, fits, isTrue };
   };
-  for (const radius of RADII.filter((one) => width >= 480 || hosts.length === 1 || one <= 20)) {
-    const layout = arrange(radius);
+  const radii = RADII.filter((one) => width >= 480 || hosts.length === 1 || one <= 20);
+  // Nodes that stand on their cities matter more than their size and the room for their messages.
+  for (const radius of radii.slice(0, TRUE_PLACE_RADII)) {
+    for (const isSpaced of [true, false]) {
+      const layout = arrange(radius, isSpaced);
+      if (layout.fits && layout.isTrue) return layout;
+    }
+  }
+  for (const radius of radii) {
+    const layout = arrange(radius, true);
     if (layout.fits) return layout;
   }
-  return arrange(SMALLEST_RADIUS);
+  return arrange(SMALLEST_RADIUS, true);
 }
 
 /** Moves the clients from the place of a site to the side of it that is farthest from its arcs, the outer side if that is free. */

@@ -96,6 +96,13 @@ it('clients in Toronto stay north of the nodes in Washington on a small map', ()
   expect(layout.clients.y).toBeLessThan(scene.places.get('n1')?.y ?? 0);
 });
 
+it('five nodes in three regions stand on their cities on a laptop', () => {
+  const { layout } = draw(place(['Washington', 'Washington', 'Dallas', 'Dallas', 'London'], 'Toronto'), 860, 424);
+  for (const { region, center } of layout.sites) {
+    expect(distance(center, layout.locations.get(region) ?? { x: 0, y: 0 })).toBeLessThanOrEqual(layout.nodeRadius);
+  }
+});
+
 it('a drop on the dot of a city chooses that city, also if the node of another city lies under the dot', () => {
   const { layout } = draw(place(['Washington', 'London', 'Tokyo'], 'São Paulo'), 860, 520);
   const spots = placeDropSpots(layout);
