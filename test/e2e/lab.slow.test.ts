@@ -1,5 +1,6 @@
+import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { getRun, openPlayground } from './playground.ts';
+import { getRun, getStatus, openPlayground } from './playground.ts';
 
 it('plots how long there is no leader after a crash, and opens a run that shows one', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground({
@@ -81,4 +82,49 @@ it('dims the results while the form has other settings', async () => {
   await page.getByRole('button', { name: 'Measure', exact: true }).click();
   await note.waitFor({ state: 'detached' });
   expect(await page.locator('[inert] [aria-label=Results]').count()).toBe(0);
+});
+
+it('shares a link to the measurement and its data, and stays in the lab', async () => {
+  const { page } = await openPlayground({ path: '?present&lab=pre-vote&nodes=3&latency=2&sync=1' });
+  await page.getByRole('region', { name: 'Results' }).waitFor();
+  await page.getByRole('button', { name: 'Share and export' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Share this measurement' });
+  const link = new URL(await dialog.getByLabel('Link to this measurement').inputValue());
+  expect(link.search + link.hash).toBe('?lab=pre-vote&nodes=3&latency=2&sync=1#/lab');
+  const saved = page.waitForEvent('download');
+  await dialog.getByRole('button', { name: 'Save CSV' }).click();
+  expect(await readFile(await (await saved).path(), 'utf8')).toMatch(/^series,crashes.*\r\nwithout pre-vote,/);
+  expect(new URL(page.url()).hash).toBe('#/lab');
+});
+
+it('takes the regions of the map, and starts its own there', async () => {
+  const { page, pageErrors } = await openPlayground({ viewport: { width: 1366, height: 650 } });
+  await page.getByRole('radio', { name: 'Map' }).click();
+  await page.getByRole('button', { name: 'Five nodes in three regions' }).click();
+  await page.getByRole('tabpanel', { name: 'Latency' }).waitFor();
+  await page.getByRole('link', { name: 'Lab' }).click();
+  await page.getByText('As on the map in Play.').waitFor();
+  expect(new URL(page.url()).searchParams.get('regions')).toBe('five');
+  await page.getByRole('combobox', { name: 'Region of n5' }).click();
+  await page.getByRole('option', { name: 'Madrid' }).click();
+  await page.getByRole('button', { name: 'Start this cluster on the map' }).click();
+  await expect.poll(async () => (await getStatus(page)).regions?.nodes['n5']).toBe('Madrid');
+  await page.getByRole('link', { name: 'Lab' }).click();
+  await page
+    .locator('.lab')
+    .getByRole('row', { name: /^Madrid/ })
+    .first()
+    .waitFor();
+  expect(pageErrors).toEqual([]);
+});
+
+it.each([
+  [1366, 650],
+  [820, 1100],
+  [390, 664],
+])('shows the first plot with its axis in a window of %i by %i', async (width, height) => {
+  const { page } = await openPlayground({ path: '#/lab', viewport: { width, height } });
+  const title = page.getByText('virtual ms from the crash to the next leader');
+  await expect.poll(() => title.evaluate((text) => text.getBoundingClientRect().bottom)).toBeLessThan(height);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
 });

@@ -80,9 +80,11 @@ export function openChapter(id: string | undefined, entry: 'push' | 'replace' = 
   showPlace('learn');
 }
 
-/** While a story is on the screen, a person shares that story and not the cluster in Play. */
+/** A person shares the story or the measurement on the screen, and not the cluster in Play. */
 export function adaptToPlace(request: ScreenRequest): ScreenRequest {
-  return request === 'export' && chapterStore.getState() !== undefined ? 'share-story' : request;
+  if (request !== 'export') return request;
+  if (placeStore.getState() === 'lab') return 'share-lab';
+  return chapterStore.getState() === undefined ? request : 'share-story';
 }
 
 /** Requests that leave the place as it is. A violation asks for the checks by itself, and must not interrupt a person elsewhere. */
@@ -93,6 +95,7 @@ const requestsInPlace: ReadonlySet<ScreenRequest> = new Set([
   'open-run',
   'invariants',
   'share-story',
+  'share-lab',
   'story-faults',
 ]);
 

@@ -81,9 +81,18 @@ export function timeoutRange(one: number, other: number): NonNullable<LabSetting
 }
 
 /** Returns the address of the lab with that experiment. */
-export function labAddress({ name, settings }: LabAddress): string {
+export function labAddress(experiment: LabAddress): string {
+  return addressOf('lab', fieldsOf(experiment));
+}
+
+/** The address for other people. It has no other field of this page's address, such as that of an attached cluster. */
+export function labLink(experiment: LabAddress): string {
+  return `${location.origin}${location.pathname}?${new URLSearchParams(fieldsOf(experiment)).toString()}#/lab`;
+}
+
+function fieldsOf({ name, settings }: LabAddress): Readonly<Record<string, string>> {
   const { nodes, latencyMs, syncMs, ownTimeoutMs, ownHeartbeatMs, ownLeaseMs, regions } = settings;
-  return addressOf('lab', {
+  return {
     lab: name,
     nodes: String(nodes),
     latency: String(latencyMs),
@@ -92,5 +101,5 @@ export function labAddress({ name, settings }: LabAddress): string {
     ...(ownHeartbeatMs !== undefined && { heartbeat: String(ownHeartbeatMs) }),
     ...(ownLeaseMs !== undefined && { lease: String(ownLeaseMs) }),
     ...(regions !== undefined && { regions: spellRegions(regions) }),
-  });
+  };
 }

@@ -1,5 +1,6 @@
-import { type SyntheticEvent, useEffect, useState } from 'react';
+import { type SyntheticEvent, useEffect, useEffectEvent, useState } from 'react';
 import { useStore } from 'zustand';
+import { createStore } from 'zustand/vanilla';
 import { findOwnError, findOwnWarnings } from '../../../lab/conditions.ts';
 import {
   type ExperimentName,
@@ -9,30 +10,35 @@ import {
   settingsOf,
   withRegions,
 } from '../../../lab/experiments.ts';
-import { RegionsFields } from '../../views/regions/regions-fields.tsx';
+import type { Regions } from '../../../timeline/regions/regions.ts';
 import { Button } from '../../widgets/button.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { Page } from '../../widgets/page-layout.tsx';
 import { Segmented } from '../../widgets/segmented.tsx';
+import { Select } from '../../widgets/select.tsx';
+import { useMedia } from '../../widgets/use-media.ts';
 import { experimentIn, labAddress, MAX_NODES, timeoutRange } from './lab-address.ts';
+import { LabRegionsFields } from './lab-regions-fields.tsx';
 import { type LabSession, labStore, startExperiment, stopExperiment } from './lab-session.ts';
+import { LabShareDialog } from './lab-share-dialog.tsx';
+import { takeMapRegions, useMapRegions } from './map-regions.ts';
 import { RegionResults } from './region-results.tsx';
 import { Results } from './results.tsx';
 import './lab.css';
+
+/** Counts the measurements that did not come from the form, so that the form starts anew with their settings. */
+const entryStore = createStore<number>()(() => 0);
 
 /** Measures simulated clusters: elections, throughput and latency. */
 export function LabPage() {
   const session = useStore(labStore, (state) => state.session);
   /** True while the form has other settings than those that were measured. */
   const [isEdited, setEdited] = useState(false);
-  useEffect(() => {
-    // An experiment in the address starts at once, unless it is the present one. Without one, the lab opens with the first.
-    const given = experimentIn(location.search);
-    const present = labStore.getState().session;
-    if (present === undefined || (given !== undefined && labAddress(given) !== labAddress(present))) {
-      startExperiment(given?.name ?? 'timeouts', given?.settings ?? settingsOf('timeouts'), given?.problem);
-    }
-  }, []);
+  const onMap = useMapRegions();
+  const Chooser = useMedia('(max-width: 999px)') ? Select : Segmented;
+  const entries = useStore(entryStore);
+  const enter = useEffectEvent(() => chooseExperiment(onMap));
+  useEffect(() => enter(), []);
   const address = session && labAddress(session);
   useEffect(() => {
     if (address !== undefined) history.replaceState(history.state, '', address);
@@ -41,16 +47,17 @@ export function LabPage() {
     <Page title="Lab" lead="Measure simulated Raft clusters, many times faster than real time.">
       {session !== undefined && (
         <div className="lab">
-          <Segmented
+          <Chooser
             label="Experiment"
             choices={experimentNames.map((value) => ({ value, label: experiments[value].title }))}
             value={session.name}
-            onChange={(name) => {
+            onChange={(name: ExperimentName) => {
               if (name !== session.name) setEdited(false);
-              startExperiment(name, settingsFor(name, session));
+              startExperiment(name, settingsFor(name, session, onMap));
             }}
           />
-          <LabForm key={session.name} session={session} isEdited={isEdited} setEdited={setEdited} />
+          <LabForm key={`${session.name} ${entries}`} session={session} isEdited={isEdited} setEdited={setEdited} />
+          <LabShareDialog session={session} />
           <div className="lab-outcome">
             <p className="lab-outdated" role="status">
               {isEdited && 'These results are for the earlier settings. Press Measure.'}
@@ -63,6 +70,19 @@ export function LabPage() {
       )}
     </Page>
   );
+}
+
+/** An experiment in the address starts at once, unless it is the present one. Without one, the lab follows the regions of the map. */
+function chooseExperiment(onMap: Regions | undefined): void {
+  const given = experimentIn(location.search);
+  const present = labStore.getState().session;
+  const regions = takeMapRegions(onMap);
+  const name = present?.name ?? (regions === undefined ? 'timeouts' : 'regions');
+  const settings = present?.settings ?? settingsOf(name);
+  const next = given ?? { name, settings: withRegions(settings, regions ?? settings.regions) };
+  if (present !== undefined && labAddress(next) === labAddress(present)) return;
+  startExperiment(next.name, next.settings, given?.problem);
+  entryStore.setState((count) => count + 1, true);
 }
 
 function Outcome({ session }: { readonly session: LabSession }) {
@@ -118,7 +138,7 @@ function LabForm({ session, isEdited, setEdited }: LabFormProps) {
   return (
     <form className="lab-form" onSubmit={submit} onInput={() => setEdited(true)}>
       <h3>Settings</h3>
-      <RegionsFields
+      <LabRegionsFields
         value={regions}
         onChange={(next) => {
           setRegions(next);
@@ -160,13 +180,17 @@ function LabForm({ session, isEdited, setEdited }: LabFormProps) {
 }
 
 /** Keeps what the person has set, but not the defaults of the last experiment. */
-function settingsFor(name: ExperimentName, { name: last, settings }: LabSession): LabSettings {
+function settingsFor(
+  name: ExperimentName,
+  { name: last, settings }: LabSession,
+  onMap: Regions | undefined,
+): LabSettings {
   const [before, defaults] = [settingsOf(last), settingsOf(name)];
   const keep = <Field extends keyof LabSettings>(field: Field): LabSettings[Field] =>
     settings[field] === before[field] ? defaults[field] : settings[field];
   return withRegions(
     { ...settings, nodes: keep('nodes'), latencyMs: keep('latencyMs'), syncMs: keep('syncMs') },
-    keep('regions'),
+    name === 'regions' ? (settings.regions ?? onMap ?? defaults.regions) : keep('regions'),
   );
 }
 

@@ -9,6 +9,7 @@ import {
   type LabSettings,
   SEEDS,
 } from '../../../lab/experiments.ts';
+import { labRegionsStore } from '../../state/lab-regions.ts';
 import { playInWorkers } from './play-in-workers.ts';
 
 /** An experiment and its results. It goes on while another place is shown. */
@@ -19,6 +20,8 @@ export interface LabSession {
   /** By case. */
   readonly samples: readonly (readonly LabSample[])[];
   readonly isRunning: boolean;
+  /** True if a person stopped it before its end. */
+  readonly isStopped?: boolean;
   readonly problem?: string | undefined;
 }
 
@@ -32,6 +35,7 @@ let playing: AbortController | undefined;
 /** Starts an experiment in place of the present one. */
 export function startExperiment(name: ExperimentName, settings: LabSettings, addressProblem?: string): void {
   playing?.abort();
+  labRegionsStore.setState({ regions: settings.regions });
   const cases = experiments[name].cases(settings);
   const samples: LabSample[][] = cases.map(() => []);
   const show = (session: Partial<LabSession>): void =>
@@ -67,7 +71,7 @@ export function startExperiment(name: ExperimentName, settings: LabSettings, add
 export function stopExperiment(): void {
   playing?.abort();
   const { session } = labStore.getState();
-  if (session !== undefined) labStore.setState({ session: { ...session, isRunning: false } });
+  if (session !== undefined) labStore.setState({ session: { ...session, isRunning: false, isStopped: true } });
 }
 
 /** The share of the clusters that are played, 0 to 1. */

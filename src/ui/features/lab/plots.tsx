@@ -3,10 +3,9 @@ import { type PointerEvent, useState } from 'react';
 import type { LabSample } from '../../../lab/experiments.ts';
 import type { Summary } from '../../../lab/summary.ts';
 
-/** The height of a plot below its legend, pixels. */
-const PLOT_HEIGHT = 440;
 const TOP = 24;
-const BOTTOM = PLOT_HEIGHT - 44;
+/** The ticks and the title of the horizontal axis, pixels. */
+const AXIS_HEIGHT = 44;
 const LEFT = 52;
 /** A narrower plot has fewer ticks, and its panels are below each other, pixels. */
 const WIDE_PLOT_WIDTH = 680;
@@ -19,6 +18,11 @@ export function seriesColor(place: number): string {
 /** Keeps 0.5, 1, 2, 5, 10 and so on. */
 function roundTicks(ticks: readonly number[]): readonly number[] {
   return ticks.filter((tick) => /^(0\.0*)?[125]0*$/.test(String(tick)));
+}
+
+/** Keeps only the powers of ten if the ticks of a vertical axis would touch. */
+function thinOut(ticks: readonly number[], scale: (tick: number) => number): readonly number[] {
+  return scale(1) - scale(2) >= 16 ? ticks : ticks.filter((tick) => Number.isInteger(Math.log10(tick)));
 }
 
 /** The figures of the Raft paper (§9.3, Figure 16): the time until the next leader, and the share of crashes with one by then. */
@@ -65,6 +69,8 @@ type Failovers = Extract<Summary, { readonly type: 'failover' }>;
 
 interface FailoverPlotProps {
   readonly width: number;
+  /** With the legend. */
+  readonly height: number;
   readonly summaries: readonly Summary[];
   readonly samples: readonly (readonly LabSample[])[];
   /** Draws the figures of the paper, too. */
@@ -76,7 +82,7 @@ interface FailoverPlotProps {
 const BARS_WIDTH = 80;
 
 /** Shows the share of crashed leaders that have a successor, over the time since the crash. */
-export function FailoverPlot({ width, summaries, samples, hasPublishedTimes, onOpen }: FailoverPlotProps) {
+export function FailoverPlot({ width, height, summaries, samples, hasPublishedTimes, onOpen }: FailoverPlotProps) {
   const [pointedMs, setPointedMs] = useState<number>();
   const all = summaries.filter((summary): summary is Failovers => summary.type === 'failover');
   const barsLeft = width - BARS_WIDTH;
@@ -84,6 +90,8 @@ export function FailoverPlot({ width, summaries, samples, hasPublishedTimes, onO
     all.map(({ series }) => series),
     width,
   );
+  const plotHeight = height - legend.height;
+  const bottom = plotHeight - AXIS_HEIGHT;
   const times = all.flatMap(({ tookMs }) => [tookMs[0] ?? [], tookMs.at(-1) ?? []].flat());
   const shortestMs = times.length === 0 ? 100 : Math.max(0.1, Math.min(...times));
   const x = scaleLog()
@@ -92,7 +100,7 @@ export function FailoverPlot({ width, summaries, samples, hasPublishedTimes, onO
       Math.max(5 * shortestMs, ...times, ...(hasPublishedTimes ? published.map(({ ms }) => ms) : [])),
     ])
     .range([LEFT, barsLeft - 12]);
-  const y = scaleLinear([0, 1], [BOTTOM, TOP]);
+  const y = scaleLinear([0, 1], [bottom, TOP]);
   const shareAt = ({ tookMs, withoutLeader }: Failovers, ms: number): number =>
     tookMs.filter((time) => time <= ms).length / Math.max(1, tookMs.length + withoutLeader);
   const pointAt = ({ clientX, currentTarget }: PointerEvent<SVGSVGElement>): number | undefined => {
@@ -106,7 +114,7 @@ export function FailoverPlot({ width, summaries, samples, hasPublishedTimes, onO
       {/* The table has buttons that do the same. */}
       {/* oxlint-disable-next-line jsx-a11y/click-events-have-key-events, jsx-a11y/no-noninteractive-element-interactions */}
       <svg
-        viewBox={`0 0 ${width} ${legend.height + PLOT_HEIGHT}`}
+        viewBox={`0 0 ${width} ${legend.height + plotHeight}`}
         role="img"
         aria-label="Share of crashes with a next leader, over the time since the crash. The table below has the numbers."
         onPointerMove={(event) => setPointedMs(pointAt(event))}
@@ -129,13 +137,13 @@ export function FailoverPlot({ width, summaries, samples, hasPublishedTimes, onO
             .filter((ms, _, ticks) => width >= WIDE_PLOT_WIDTH || ticks.length <= 5 || Number.isInteger(Math.log10(ms)))
             .map((ms) => (
               <g key={ms} transform={`translate(${x(ms)} 0)`}>
-                <line className="lab-grid" y1={TOP} y2={BOTTOM} />
-                <text className="lab-tick" y={BOTTOM + 16} textAnchor="middle">
+                <line className="lab-grid" y1={TOP} y2={bottom} />
+                <text className="lab-tick" y={bottom + 16} textAnchor="middle">
                   {ms}
                 </text>
               </g>
             ))}
-          <text className="lab-tick" x={(LEFT + barsLeft) / 2} y={PLOT_HEIGHT - 8} textAnchor="middle">
+          <text className="lab-tick" x={Math.max(136, (LEFT + barsLeft) / 2)} y={plotHeight - 8} textAnchor="middle">
             virtual ms from the crash to the next leader
           </text>
           {all.map((summary, place) => (
@@ -158,15 +166,15 @@ export function FailoverPlot({ width, summaries, samples, hasPublishedTimes, onO
                 x={barsLeft + 12 + place * barWidth}
                 y={y(share)}
                 width={barWidth - 2}
-                height={BOTTOM - y(share)}
+                height={bottom - y(share)}
                 fill={seriesColor(place)}
               >
                 <title>{`${summary.series}: no leader within ${summary.limitMs / 1_000} s after ${(share * 100).toFixed(1)} % of the crashes`}</title>
               </rect>
             );
           })}
-          <line className="lab-axis" x1={barsLeft + 8} x2={width} y1={BOTTOM} y2={BOTTOM} />
-          <text className="lab-tick" x={barsLeft + 44} y={BOTTOM + 16} textAnchor="middle">
+          <line className="lab-axis" x1={barsLeft + 8} x2={width} y1={bottom} y2={bottom} />
+          <text className="lab-tick" x={barsLeft + 44} y={bottom + 16} textAnchor="middle">
             no leader
           </text>
           {hasPublishedTimes &&
@@ -182,9 +190,9 @@ export function FailoverPlot({ width, summaries, samples, hasPublishedTimes, onO
               </path>
             ))}
           {pointedMs !== undefined && (
-            <line className="lab-pointed" x1={x(pointedMs)} x2={x(pointedMs)} y1={TOP} y2={BOTTOM} />
+            <line className="lab-pointed" x1={x(pointedMs)} x2={x(pointedMs)} y1={TOP} y2={bottom} />
           )}
-        </g>{' '}
+        </g>
       </svg>
       <figcaption>
         {pointedMs === undefined
@@ -237,6 +245,8 @@ function nearestSample(
 
 interface LoadPlotProps {
   readonly width: number;
+  /** With the legend. */
+  readonly height: number;
   readonly summaries: readonly Summary[];
   readonly xTitle: string;
   readonly onOpen: (place: number) => void;
@@ -245,20 +255,22 @@ interface LoadPlotProps {
 type Loads = Extract<Summary, { readonly type: 'load' }>;
 
 /** Shows throughput and latency. A click on a point opens its run. */
-export function LoadPlot({ width, summaries, xTitle, onOpen }: LoadPlotProps) {
+export function LoadPlot({ width, height, summaries, xTitle, onOpen }: LoadPlotProps) {
   const all = summaries.filter((summary): summary is Loads => summary.type === 'load');
   const measured = all.filter(({ seeds }) => seeds > 0);
   const latencies = measured.flatMap(({ p50Ms, p99Ms }) => [p50Ms, p99Ms]).filter(Number.isFinite);
   const isStacked = width < WIDE_PLOT_WIDTH;
   const panelWidth = isStacked ? width : width / 2;
   const legend = layOutLegend([...new Set(all.map(({ series }) => series))], width);
+  const plotHeight = height - legend.height;
+  const bottom = plotHeight - AXIS_HEIGHT;
   const xs = [...new Set(all.map(({ x }) => x))];
-  const throughput = scaleLinear([0, Math.max(1, ...measured.map(({ perSecond }) => perSecond))], [BOTTOM, TOP]).nice(
+  const throughput = scaleLinear([0, Math.max(1, ...measured.map(({ perSecond }) => perSecond))], [bottom, TOP]).nice(
     5,
   );
   const latency = scaleLog(
     latencies.length === 0 ? [1, 10] : [Math.min(...latencies) / 2.5, Math.max(...latencies) * 1.5],
-    [BOTTOM, TOP],
+    [bottom, TOP],
   );
   const panels = [
     {
@@ -272,16 +284,16 @@ export function LoadPlot({ width, summaries, xTitle, onOpen }: LoadPlotProps) {
     {
       title: 'latency in virtual ms: median (line), 99 % (dashed)',
       left: isStacked ? LEFT : panelWidth + LEFT,
-      top: legend.height + (isStacked ? PLOT_HEIGHT : 0),
+      top: legend.height + (isStacked ? plotHeight : 0),
       scale: latency,
-      ticks: roundTicks(latency.ticks()),
+      ticks: thinOut(roundTicks(latency.ticks()), latency),
       lines: ['p50Ms', 'p99Ms'],
     },
   ] as const;
   return (
     <figure className="lab-plot">
       <svg
-        viewBox={`0 0 ${width} ${legend.height + (isStacked ? 2 : 1) * PLOT_HEIGHT}`}
+        viewBox={`0 0 ${width} ${legend.height + (isStacked ? 2 : 1) * plotHeight}`}
         aria-label="Throughput and latency. The table below has the numbers."
       >
         <Legend items={legend.items} />
@@ -290,7 +302,7 @@ export function LoadPlot({ width, summaries, xTitle, onOpen }: LoadPlotProps) {
           const x = scalePoint(xs, [left + 12, right - 12]);
           return (
             <g key={title} transform={`translate(0 ${top})`}>
-              <text className="lab-tick" x={left} y={TOP - 8}>
+              <text className="lab-tick" x={isStacked ? 0 : left} y={TOP - 11}>
                 {title}
               </text>
               {ticks.map((tick) => (
@@ -302,11 +314,11 @@ export function LoadPlot({ width, summaries, xTitle, onOpen }: LoadPlotProps) {
                 </g>
               ))}
               {xs.map((one) => (
-                <text key={one} className="lab-tick" x={x(one)} y={BOTTOM + 16} textAnchor="middle">
+                <text key={one} className="lab-tick" x={x(one)} y={bottom + 16} textAnchor="middle">
                   {one}
                 </text>
               ))}
-              <text className="lab-tick" x={(left + right) / 2} y={PLOT_HEIGHT - 8} textAnchor="middle">
+              <text className="lab-tick" x={(left + right) / 2} y={plotHeight - 8} textAnchor="middle">
                 {xTitle}
               </text>
               {lines.map((field) => (
@@ -314,7 +326,7 @@ export function LoadPlot({ width, summaries, xTitle, onOpen }: LoadPlotProps) {
                   key={field}
                   all={all}
                   field={field}
-                  placeOf={(load) => [x(load.x) ?? left, Math.min(BOTTOM, scale(load[field]))]}
+                  placeOf={(load) => [x(load.x) ?? left, Math.min(bottom, scale(load[field]))]}
                   onOpen={(load) => onOpen(summaries.indexOf(load))}
                 />
               ))}

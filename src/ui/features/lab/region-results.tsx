@@ -2,14 +2,16 @@ import { useMemo } from 'react';
 import { experiments, type LabSettings } from '../../../lab/experiments.ts';
 import { regionsConfig } from '../../../lab/regions-config.ts';
 import { MeasuredLatency } from '../../views/regions/measured-latency.tsx';
+import { useMedia } from '../../widgets/use-media.ts';
 
 /** The tables of the experiment "regions". */
 export function RegionResults({ settings }: { readonly settings: LabSettings }) {
   const config = useMemo(() => settings.regions && regionsConfig(settings.regions, settings), [settings]);
+  const isWide = useMedia('(min-width: 700px)');
   return (
     <section className="lab-results" aria-label="Results">
       <h3>{experiments.regions.question}</h3>
-      {config !== undefined && <MeasuredLatency config={config} isWide />}
+      {config !== undefined && <MeasuredLatency config={config} isWide={isWide} />}
     </section>
   );
 }

@@ -22,6 +22,8 @@ import { framePicture, savePicture } from '../../widgets/picture.ts';
 import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
 import { ElectionRates } from './election-rates.tsx';
 import { type LabSession, progressOf } from './lab-session.ts';
+import { takeMapRegions } from './map-regions.ts';
+import { usePlotHeight } from './use-plot-height.ts';
 import { FailoverPlot, LoadPlot, seriesColor } from './plots.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 
@@ -34,6 +36,7 @@ export function Results({ session }: { readonly session: LabSession }) {
   const store = usePlaygroundStore();
   const plot = useRef<HTMLDivElement>(null);
   const width = Math.max(MIN_PLOT_WIDTH, useBoxSize(plot).width);
+  const height = usePlotHeight(plot);
   const { name, settings, cases, samples, isRunning } = session;
   const experiment: Experiment = experiments[name];
   const summaries = cases.map((one, place) => summarize(one, samples[place] ?? []));
@@ -43,6 +46,8 @@ export function Results({ session }: { readonly session: LabSession }) {
     const one = cases[place];
     const run = one && sample && runOfSample(one, sample);
     if (run === undefined) return;
+    // The regions of this run are not a new choice for the lab.
+    takeMapRegions(run.config.regions);
     openPlace('play');
     actions.attempt(async () => {
       // The run is one of our nodes, and Play may show a file or the nodes of a program.
@@ -101,10 +106,11 @@ export function Results({ session }: { readonly session: LabSession }) {
       <p className="visually-hidden" role="status">
         {isRunning ? `Measuring: ${experiment.title}.` : 'The measurement has ended. The table has the results.'}
       </p>
-      <div ref={plot}>
+      <div ref={plot} className="lab-drawing">
         {cases[0]?.type === 'failover' ? (
           <FailoverPlot
             width={width}
+            height={height}
             summaries={summaries}
             samples={samples}
             hasPublishedTimes={hasPublishedTimes}
@@ -113,6 +119,7 @@ export function Results({ session }: { readonly session: LabSession }) {
         ) : (
           <LoadPlot
             width={width}
+            height={height}
             summaries={summaries}
             xTitle={experiment.xTitle ?? ''}
             onOpen={(place) => open(place, samples[place]?.[0])}
@@ -175,9 +182,11 @@ function ResultTable({ table: [head = [], ...rows], summaries, samples, onOpen }
                 {notes[place] !== '' && <span className="note">{notes[place]}</span>}
               </th>
               {cells.map((cell, column) => (
-                <td key={head[column + 1]}>{cell}</td>
+                <td key={head[column + 1]} data-title={head[column + 1]}>
+                  {cell}
+                </td>
               ))}
-              <td>
+              <td data-title="Watch">
                 <WatchButtons
                   isLoad={summaries[place]?.type === 'load'}
                   samples={samples[place] ?? []}

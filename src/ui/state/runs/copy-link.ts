@@ -1,6 +1,6 @@
 import { encodeLink, MAX_LINK_LENGTH, type Shown } from '../../../cluster/run/run-link.ts';
 import { htmlOfFrame, parseFrameParts } from '../embed-parts.ts';
-import { chapterInAddress } from '../places.ts';
+import { chapterInAddress, placeInAddress } from '../places.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { drawnViewOf } from '../stage-view.ts';
 import { saveRun } from './files.ts';
@@ -35,6 +35,10 @@ export async function copyLink(
 ): Promise<void> {
   if (chapterInAddress() !== undefined) {
     actions.show('share-story');
+    return;
+  }
+  if (placeInAddress() === 'lab') {
+    actions.show('share-lab');
     return;
   }
   const { control, shownUs, challenge } = store.getState();

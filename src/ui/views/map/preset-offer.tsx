@@ -1,8 +1,11 @@
 import { geoNaturalEarth1 } from 'd3-geo';
 import { useMemo } from 'react';
+import { useStore } from 'zustand';
 import { configForRegions, regionPresets } from '../../../timeline/run/region-presets.ts';
 import type { Regions } from '../../../timeline/regions/regions.ts';
+import { isSameData } from '../../../timeline/run/world.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { labRegionsStore } from '../../state/lab-regions.ts';
 import { Button } from '../../widgets/button.tsx';
 import { drawLand } from './land.ts';
 
@@ -20,6 +23,12 @@ export function PresetOffer({ width, height }: { readonly width: number; readonl
       ),
     [width, height],
   );
+  const inLab = useStore(labRegionsStore, ({ regions }) => regions);
+  const isPreset = regionPresets.some(({ regions }) => isSameData(regions, inLab));
+  const offers =
+    inLab === undefined || isPreset
+      ? regionPresets
+      : [{ id: 'lab', title: 'As in the lab', regions: inLab }, ...regionPresets];
   const start = (regions: Regions): void =>
     actions.attempt(async () => {
       const { control } = store.getState();
@@ -34,7 +43,7 @@ export function PresetOffer({ width, height }: { readonly width: number; readonl
       </svg>
       <div className="floating" role="group" aria-label="Regions for a new cluster">
         <h3>Start a new cluster with regions</h3>
-        {regionPresets.map(({ id, title, regions }) => (
+        {offers.map(({ id, title, regions }) => (
           <button key={id} type="button" onClick={() => start(regions)}>
             <b>{title}</b> <span>{[...new Set(Object.values(regions.nodes))].join(', ')}</span>
           </button>

@@ -1,5 +1,5 @@
 import { Minus, Plus } from 'lucide-react';
-import { useId, useState } from 'react';
+import { type ReactNode, useId, useState } from 'react';
 import { regionPresets } from '../../../timeline/run/region-presets.ts';
 import { TABLE_SOURCE } from '../../../timeline/regions/published-table.ts';
 import { type Regions, type RoundTripTable, tableOf } from '../../../timeline/regions/regions.ts';
@@ -18,10 +18,18 @@ interface RegionsFieldsProps {
   readonly isRequired?: boolean;
   /** Starts with the box for one's own round trips. */
   readonly isTableWanted?: boolean;
+  /** Drawn above the regions of the nodes. */
+  readonly children?: ReactNode;
 }
 
 /** Chooses a preset or one's own round trips, the number of nodes, and the region of each node and of the clients. */
-export function RegionsFields({ value, onChange, isRequired = false, isTableWanted = false }: RegionsFieldsProps) {
+export function RegionsFields({
+  value,
+  onChange,
+  isRequired = false,
+  isTableWanted = false,
+  children,
+}: RegionsFieldsProps) {
   const id = useId();
   const [wantsTable, setWantsTable] = useState(isTableWanted);
   const preset = regionPresets.find(({ regions }) => isSameData(regions, value));
@@ -46,6 +54,7 @@ export function RegionsFields({ value, onChange, isRequired = false, isTableWant
         <Select id={id} choices={choices} value={chosen} onChange={choose} />
       </div>
       {isOwn && <OwnTable table={value?.table} onChange={(table) => onChange(placeIn(table, value))} />}
+      {children}
       {value !== undefined && (!isOwn || value.table !== undefined) && (
         <Placement key={tableOf(value).regions.join('\n')} value={value} onChange={onChange} />
       )}
