@@ -41,6 +41,8 @@ export interface ForceOptions {
 export interface AddOptions extends ForceOptions {
   readonly node?: NodeId;
   readonly voter?: boolean;
+  /** The region of a new node. Left out: the region in use that has the fewest nodes. */
+  readonly region?: string;
 }
 
 export interface ChangeMembersOptions extends ForceOptions {
@@ -320,9 +322,9 @@ export interface ClusterControl {
   /** Asks the leader to transfer leadership (thesis §3.10). Resolves before the transfer has succeeded or timed out. */
   transfer(node: NodeId): Promise<void>;
   /**
-   * Adds a node to the cluster, as a voter unless `voter` is false. Without a name, starts a new node. Resolves to its
-   * name. This and the next six methods resolve when the leader has the new configuration in its log, before that is
-   * committed.
+   * Adds a node to the cluster, as a voter unless `voter` is false. Without a name, starts a new node, in `region` if
+   * that is given. Resolves to its name. This and the next six methods resolve when the leader has the new
+   * configuration in its log, before that is committed.
    */
   addNode(options?: AddOptions): Promise<NodeId>;
   /** The removed node learns of it when it next asks for votes (thesis §4.2.3). */

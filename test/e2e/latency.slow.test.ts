@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { configForRegions } from '../../src/timeline/run/region-presets.ts';
-import { openPlayground, playUntil, stopClock } from './playground.ts';
+import { openPlayground, playUntil, stopClock, waitForStatus } from './playground.ts';
 
 it('recommends a leader for a cluster with regions, moves it there, and follows the clients', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground({ viewport: { width: 1440, height: 900 } });
@@ -38,6 +38,21 @@ it('opens with a preset of the map, and says when a fault makes its figures untr
   expect(await caveat.count()).toBe(0);
   await page.evaluate(() => whitewater.failRegion('Washington'));
   await caveat.waitFor();
+  expect(await page.getByRole('button', { name: 'Washington has failed' }).isDisabled()).toBe(true);
   await page.evaluate(() => whitewater.reviveRegion('Washington'));
   await caveat.waitFor({ state: 'detached' });
+});
+
+it('asks for the region of a new node, and offers no region that has failed', async () => {
+  const { page } = await openPlayground({ viewport: { width: 1366, height: 650 } });
+  const europe = configForRegions({ nodes: { n1: 'Frankfurt', n2: 'London', n3: 'Madrid' }, clients: 'London' });
+  await page.evaluate((config) => whitewater.reset({ seed: 1, config }), europe);
+  await stopClock(page);
+  await page.evaluate(() => whitewater.failRegion('Madrid'));
+  await playUntil(page, (now) => now.nodes.some(({ commitIndex }) => commitIndex > 0), 'a leader has committed');
+  await page.getByRole('button', { name: 'Add', exact: true }).click();
+  await page.getByRole('menuitem', { name: 'Add a learner in' }).click();
+  expect(await page.getByRole('menuitem', { name: 'Madrid' }).isDisabled()).toBe(true);
+  await page.getByRole('menuitem', { name: 'Tokyo' }).click();
+  await waitForStatus(page, 'n4 is in Tokyo', ({ regions }) => regions?.nodes['n4'] === 'Tokyo');
 });

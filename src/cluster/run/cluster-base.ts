@@ -180,10 +180,10 @@ export abstract class ClusterBase {
     });
   }
 
-  addNode({ node: given, voter = true, force }: AddOptions = {}): Promise<NodeId> {
+  addNode({ node: given, voter = true, force, region }: AddOptions = {}): Promise<NodeId> {
     return this.exclusive(async () => {
       const node = given ?? nextNode(this.world);
-      await this.#startAndChange({ type: voter ? 'add-voter' : 'add-learner', node, ...forceOf({ force }) });
+      await this.#startAndChange({ type: voter ? 'add-voter' : 'add-learner', node, ...forceOf({ force }) }, region);
       return node;
     });
   }
@@ -267,13 +267,13 @@ export abstract class ClusterBase {
   }
 
   /** Starts the nodes that the change adds and that do not exist yet, then asks the leader for the change. */
-  async #startAndChange(change: MembershipChange): Promise<void> {
+  async #startAndChange(change: MembershipChange, region?: string): Promise<void> {
     this.requireSupportFor('change-membership');
     const { id: from } = this.#leader(NO_LEADER_TO_CHANGE);
     const action: Action = { type: 'change-membership', from, change };
     const { planStarts } = await loadValidation();
     let { world } = this;
-    const starts = planStarts(world, change);
+    const starts = planStarts(world, change, region);
     // Checked before the first start, so that no node starts without need.
     for (const start of starts) {
       await requirePossible(world, start);

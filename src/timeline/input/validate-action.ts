@@ -85,14 +85,21 @@ export function cannotStart(node: NodeId, nodes: readonly NodeId[]): string | un
   return nodes.length < MAX_NODES ? undefined : `There are ${MAX_NODES} nodes, which is the most.`;
 }
 
+/** Starts a node, and moves it to the region before it has sent a message. */
+function planStart(world: World, node: NodeId, region: string | undefined): readonly Action[] {
+  const start: Action = { type: 'start-node', node };
+  const isThere = region === undefined || changeWorld(world, start, 0).regions?.nodes[node] === region;
+  return isThere ? [start] : [start, { type: 'move', actor: node, region }];
+}
+
 /**
  * The actions that start the nodes that a change of the membership adds and that do not exist yet. If no disk has the latency of new
  * ones any more, the fastest counts as normal, and new nodes get the same. A region that is cut off stays so.
  */
-export function planStarts(world: World, change: MembershipChange): readonly Action[] {
+export function planStarts(world: World, change: MembershipChange, region?: string): readonly Action[] {
   const { nodes, machines, newDisk } = world;
   const added = addedBy(change).filter((node) => !nodes.includes(node));
-  const bare = added.map((node): Action => ({ type: 'start-node', node }));
+  const bare = added.flatMap((node) => planStart(world, node, region));
   const starts = [...bare, ...planCutsOfNewNodes(world, bare)];
   const disks = nodes.flatMap((node) => machines[node]?.disk ?? []).sort((one, other) => one.meanMs - other.meanMs);
   const [latency] = disks;

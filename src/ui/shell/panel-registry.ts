@@ -64,6 +64,15 @@ const latencyPanel: Panel = {
   isQuiet: true,
 };
 
+const loadPanel: Panel = {
+  id: 'load',
+  title: 'Load',
+  question: 'What do faults cost the clients?',
+  Content: lazyPart('The load', async () => (await import('../features/load/load-panel.tsx')).LoadPanel),
+  request: 'load',
+  needs: 'request',
+};
+
 const eventsPanel: Panel = {
   id: 'timeline',
   title: 'Events',
@@ -110,6 +119,7 @@ const runsPanel: Panel = {
 export const sideTabs: readonly [Panel, ...Panel[]] = [
   logsAndDataPanel,
   latencyPanel,
+  loadPanel,
   diagramPanel,
   eventsPanel,
   checksPanel,

@@ -1,13 +1,13 @@
 import { ChevronDown, ChevronUp, X } from 'lucide-react';
 import { useState } from 'react';
-import { useActions, usePlayground } from '../../state/hooks.ts';
+import { usePlayground } from '../../state/hooks.ts';
+import { LoadPlot } from '../../views/load/load-plot.tsx';
 import { MaximizeButton } from '../../views/maximize-button.tsx';
 import { RequestList } from '../../views/requests/request-list.tsx';
-import { Button, IconButton } from '../../widgets/button.tsx';
+import { IconButton } from '../../widgets/button.tsx';
 import { CommandHelp } from './command-help.tsx';
 import { CommandInput } from './command-input.tsx';
 import { LatestLines } from './latest-lines.tsx';
-import { LoadPlot } from './load-plot.tsx';
 import { useCommands } from './use-commands.ts';
 import './client.css';
 
@@ -26,11 +26,9 @@ export function ClientPanel() {
 }
 
 function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly isMaximized: boolean }) {
-  const actions = useActions();
   const [help, setHelp] = useState<{ readonly topic: string | undefined }>();
   const [isUnfolded, setUnfolded] = useState(false);
   const { answer, runLine } = useCommands((command) => setHelp(command.type === 'help' ? command : undefined));
-  const isLoadRunning = usePlayground(({ view, clock }) => view.world.load !== undefined && clock.file === undefined);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const hasRequests = usePlayground(({ view }) => view.requests.size > 0);
   const hasHadLoad = usePlayground(({ liveTimeline }) =>
@@ -47,12 +45,7 @@ function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly is
     <section className="client" data-size={isFull ? 'full' : isOpen ? 'open' : 'small'} aria-label="Write box">
       {!isFile && <CommandInput runLine={runLine} />}
       <div className="latest">
-        <LatestLines answer={answer} hint={isOpen || (isFile && !hasRequests) ? hint : undefined} />
-        {isLoadRunning && (
-          <Button className="load-stop" aria-label="Stop the load" onClick={() => actions.act({ type: 'set-load' })}>
-            Stop
-          </Button>
-        )}
+        <LatestLines answer={answer} hint={isOpen || (isFile && !hasRequests) ? hint : undefined} hasGraph={isFull} />
         {help !== undefined && <IconButton icon={X} label="Close help" onClick={() => setHelp(undefined)} />}
         {help === undefined && !isFull && canUnfold && (
           <IconButton
@@ -68,7 +61,7 @@ function Client({ isFull, isMaximized }: { readonly isFull: boolean; readonly is
         <div className="client-details">
           {help === undefined ? (
             <>
-              <LoadPlot />
+              {isFull && <LoadPlot />}
               <RequestList />
             </>
           ) : (

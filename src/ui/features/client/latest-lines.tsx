@@ -1,11 +1,12 @@
 import { Activity, Info, TriangleAlert } from 'lucide-react';
 import { type CSSProperties, useRef } from 'react';
 import { type Load, loadRate } from '../../../timeline/run/load.ts';
-import { usePlayground } from '../../state/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { progressOf, RequestLine } from '../../views/requests/request-line.tsx';
 import { nameBriefly } from '../../narration/request-words.ts';
 import type { Answer } from './use-commands.ts';
 import { countOf, percent, pluralize } from '../../../base/text.ts';
+import { Button } from '../../widgets/button.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 
 const LINES = 2;
@@ -18,10 +19,12 @@ interface LatestLinesProps {
   readonly answer: Answer | undefined;
   /** Shown in place of the requests, while a list below shows those or the help. */
   readonly hint: string | undefined;
+  /** True if the graph of a load is right below. */
+  readonly hasGraph: boolean;
 }
 
 /** Two lines: the answer to a command, the running load and the latest requests. The first may take both lines. */
-export function LatestLines({ answer, hint }: LatestLinesProps) {
+export function LatestLines({ answer, hint, hasGraph }: LatestLinesProps) {
   const box = useRef<HTMLDivElement>(null);
   const { width } = useBoxSize(box);
   const requests = usePlayground(({ view }) => view.requests);
@@ -49,7 +52,7 @@ export function LatestLines({ answer, hint }: LatestLinesProps) {
       {latest.map((request) => (
         <RequestLine key={request.requestId} request={request} />
       ))}
-      {isLoadShown && <LoadLine load={load} />}
+      {isLoadShown && <LoadLine load={load} hasGraph={hasGraph} />}
       {room > 0 && latest.length === 0 && (hint !== undefined || room === LINES) && (
         <p className="note latest-hint" style={{ '--lines': room } as CSSProperties}>
           {hint ?? 'Write a key, and watch it reach every log.'}
@@ -66,7 +69,9 @@ function hasOwnLine({ tone, command }: Answer): boolean {
   return command.action.type === 'set-load' && command.action.load !== undefined;
 }
 
-function LoadLine({ load }: { readonly load: Load }) {
+function LoadLine({ load, hasGraph }: { readonly load: Load; readonly hasGraph: boolean }) {
+  const { act, show } = useActions();
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const title = `${pluralize(load.clients, 'client')}, each with a request every ${countOf(load.intervalMs)} ms`;
   const rate = pluralize(Number(loadRate(load).toFixed(1)), 'request');
   const mode = load.reads === undefined ? '' : ` (${load.reads})`;
@@ -74,6 +79,16 @@ function LoadLine({ load }: { readonly load: Load }) {
     <p className="load-line" title={title}>
       <Activity size={16} aria-hidden="true" />
       <span className="one-line">{`${rate} a second, ${percent(load.readShare)} reads${mode}`}</span>
+      {!hasGraph && (
+        <Button look="link" aria-label="Graph of the load" onClick={() => show('load')}>
+          Graph
+        </Button>
+      )}
+      {!isFile && (
+        <Button look="link" className="load-stop" aria-label="Stop the load" onClick={() => act({ type: 'set-load' })}>
+          Stop
+        </Button>
+      )}
     </p>
   );
 }

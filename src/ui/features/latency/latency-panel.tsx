@@ -2,6 +2,7 @@ import { Crown, Timer } from 'lucide-react';
 import { useMemo } from 'react';
 import type { RunConfig } from '../../../timeline/run/run.ts';
 import { checkWorldTiming, spellRemedy, type Warning } from '../../../timeline/analysis/timing-warnings.ts';
+import { hasRegionFailed, isRegionCutOff } from '../../../timeline/run/region-actions.ts';
 import { obstacleOf, presentConfiguration } from '../../../timeline/view/membership.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
@@ -78,6 +79,12 @@ function MoveLeader({ region }: { readonly region: string }) {
   const view = usePlayground((playground) => playground.view);
   const clock = usePlayground((playground) => playground.clock);
   const isThere = regionOfLeader(view) === region;
+  const outage = hasRegionFailed(view.world, region)
+    ? `${region} has failed`
+    : isRegionCutOff(view.world, region)
+      ? `${region} is cut off`
+      : undefined;
+  const state = outage ?? (isThere ? 'The leader is there' : undefined);
   const move = (): void => {
     const from = leaderOf(view);
     if (from === undefined) return notify('info', 'No node leads now. Move the leader after the next election.');
@@ -92,8 +99,8 @@ function MoveLeader({ region }: { readonly region: string }) {
   };
   // The button stays, so that it keeps the focus and the table keeps its place.
   return (
-    <Button icon={Crown} aria-disabled={isThere} onClick={isThere ? undefined : move}>
-      {isThere ? 'The leader is there' : 'Move the leader there'}
+    <Button icon={Crown} aria-disabled={state !== undefined} onClick={state === undefined ? move : undefined}>
+      {state ?? 'Move the leader there'}
     </Button>
   );
 }

@@ -82,6 +82,7 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   requestItem('Network: latency, loss, duplication…', 'Network', 'network'),
   { ...requestItem('Disks: write latency, message delay…', 'Cluster', 'disk'), programLimit: NO_DELAYS },
   { ...requestItem('Timeouts: elections, heartbeats, lease…', 'Cluster', 'timing'), programLimit: OWN_TIMEOUTS },
+  { ...requestItem('Load: steady requests, with a graph…', 'Client', 'load'), programLimit: ONLY_WRITES },
   requestItem('Share and export…', 'Run', 'export'),
   requestItem('Export events…', 'Run', 'export-events'),
   { ...requestItem('Record as a story…', 'Run', 'record-story'), programLimit: NO_PROGRAM_RUN },

@@ -76,7 +76,7 @@ interface MenuFoldProps {
 }
 
 /** A submenu. It opens beside the menu, or below its own line where there is no room for two side by side. */
-function MenuFold({ label, children }: MenuFoldProps) {
+export function MenuFold({ label, children }: MenuFoldProps) {
   const isNarrow = useMedia('(max-width: 640px)');
   const [isOpen, setOpen] = useState(false);
   if (isNarrow) {

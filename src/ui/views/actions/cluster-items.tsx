@@ -3,14 +3,17 @@ import { FIXED_CLUSTER, programLimitOf } from '../../../exam/browser/program-lim
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
 import { shownDelay } from '../../../timeline/describe/words.ts';
-import { isSameData, type Machine, nextNode, noDelay } from '../../../timeline/run/world.ts';
+import { nodesIn, tableOf } from '../../../timeline/regions/regions.ts';
+import { defaultLoad } from '../../../timeline/run/load.ts';
+import { hasRegionFailed, isRegionCutOff } from '../../../timeline/run/region-actions.ts';
+import { isSameData, type Machine, nextNode, noDelay, type World } from '../../../timeline/run/world.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { addNodeItems, leaveJointAction } from './action-list.ts';
 import { addInTurn } from './addition-queue.ts';
-import { ActionMenu } from './action-menu.tsx';
+import { ActionMenu, MenuFold } from './action-menu.tsx';
 import { clusterActions, limitOf, withLimits } from './cluster-actions.ts';
-import { percent } from '../../../base/text.ts';
+import { percent, pluralize } from '../../../base/text.ts';
 
 /** The menu items that change which nodes there are. */
 export function MemberItems() {
@@ -22,17 +25,30 @@ export function MemberItems() {
   const fixed = usePlayground(({ clock }) => clock.program && FIXED_CLUSTER);
   return (
     <>
-      {addNodeItems(view).map(({ label, command, reason }) => (
-        <Item
-          key={label}
-          label={label}
-          note={unsupported ?? reason}
-          isDisabled={(unsupported ?? reason) !== undefined}
-          onSelect={() => {
-            addInTurn(store, actions, () => actions.change(command, (control) => runCommand(control, command)));
-          }}
-        />
-      ))}
+      {addNodeItems(view).map(({ label, command, reason }) =>
+        view.world.regions !== undefined && (unsupported ?? reason) === undefined && command.type === 'add-node' ? (
+          <MenuFold key={label} label={`${label} in`}>
+            <RegionItems
+              world={view.world}
+              onChoose={(region) =>
+                addInTurn(store, actions, () =>
+                  actions.change(command, (control) => control.addNode({ voter: command.voter, region })),
+                )
+              }
+            />
+          </MenuFold>
+        ) : (
+          <Item
+            key={label}
+            label={label}
+            note={unsupported ?? reason}
+            isDisabled={(unsupported ?? reason) !== undefined}
+            onSelect={() => {
+              addInTurn(store, actions, () => actions.change(command, (control) => runCommand(control, command)));
+            }}
+          />
+        ),
+      )}
       <ActionMenu groups={[leaveJointAction(view)]} onChoose={actions.act} />
       <Item
         label="New cluster…"
@@ -43,6 +59,28 @@ export function MemberItems() {
       {isOwn && <Item label="Real machines and phones…" onSelect={() => actions.show('how-to-host')} />}
     </>
   );
+}
+
+/** The regions for a new node, those with nodes first. */
+function RegionItems({ world, onChoose }: { readonly world: World; readonly onChoose: (region: string) => void }) {
+  const { regions } = world;
+  if (regions === undefined) return null;
+  return [...new Set([...Object.values(regions.nodes), ...tableOf(regions).regions])].map((region) => {
+    const outage = hasRegionFailed(world, region) ? 'failed' : isRegionCutOff(world, region) ? 'cut off' : undefined;
+    const count = nodesIn(regions, region).length;
+    const state = outage ?? (count > 0 ? pluralize(count, 'node') : undefined);
+    return (
+      <DropdownMenu.Item
+        key={region}
+        className="menu-item"
+        disabled={outage !== undefined}
+        onSelect={() => onChoose(region)}
+      >
+        <span className="menu-item-label">{region}</span>
+        {state !== undefined && <span className="note">{state}</span>}
+      </DropdownMenu.Item>
+    );
+  });
 }
 
 /** The menu items for faults of the whole cluster. A setting that differs from the start of the run shows its value. */
@@ -59,6 +97,8 @@ export function FaultItems() {
   const lease = usePlayground(({ view: { world }, config }) =>
     world.leaseMs === config.leases?.durationMs ? undefined : `${world.leaseMs} ms lease`,
   );
+  const { load } = view.world;
+  const noLoad = limitOf({ type: 'set-load', load: defaultLoad }, clock);
   const timing = timeout ?? (heartbeat && `${heartbeat} heartbeat`) ?? lease;
   return (
     <>
@@ -78,6 +118,12 @@ export function FaultItems() {
         note={noTiming ?? (timing ? `Now ${timing}` : 'Elections and heartbeats')}
         isDisabled={noTiming !== undefined}
         onSelect={() => actions.show('timing')}
+      />
+      <Item
+        label="Load…"
+        note={noLoad ?? (load ? `Now ${pluralize(load.clients, 'client')}` : 'Steady requests, with a graph')}
+        isDisabled={noLoad !== undefined}
+        onSelect={() => actions.show('load')}
       />
       <DropdownMenu.Separator className="menu-separator" />
       <ActionMenu groups={[withLimits(clusterActions(view), clock)]} onChoose={actions.act} />

@@ -15,6 +15,8 @@ interface EndedRequest {
 /** The requests of one span of virtual time. Times are in microseconds. */
 export interface RequestSpan {
   readonly fromUs: number;
+  /** How many requests succeeded. */
+  readonly answered: number;
   /** How many requests failed, or ended with an unknown outcome. */
   readonly failed: number;
   /** The median of the latencies of those that succeeded. Undefined if none did. */
@@ -71,6 +73,7 @@ export class RequestHistory {
     for (const submittedUs of this.#pending.values()) wait(submittedUs, nowUs);
     return spans.map(({ latenciesUs, failed, worstUs }, place) => ({
       fromUs: fromUs + place * lengthUs,
+      answered: latenciesUs.length,
       failed,
       medianUs: medianOf(latenciesUs),
       worstUs,
@@ -96,6 +99,6 @@ export class RequestHistory {
   }
 }
 
-export function medianOf(values: readonly number[]): number | undefined {
+function medianOf(values: readonly number[]): number | undefined {
   return [...values].sort((one, other) => one - other)[Math.floor(values.length / 2)];
 }
