@@ -160,6 +160,20 @@ labels: { ann=5: Ann pays 5, an=5: Ann pays }`;
     `);
   });
 
+  it('refuses majorities without two names, or on too few servers', () => {
+    const steps = `  - { say: A, scene: { servers: [{ name: A }, { name: B }], majorities: [One, Other] } }
+  - { say: B, scene: { servers: [{ name: A }, { name: B }, { name: C }], majorities: [One] } }`;
+    expect(check(head + steps)).toMatchInlineSnapshot(`
+      {
+        "code": 2,
+        "lines": [
+          "Line 6: scene.servers must have at least three servers for majorities.",
+          "Line 7: scene.majorities must have two names.",
+        ],
+      }
+    `);
+  });
+
   it('fails if a target is missing at the start of its step', () => {
     const steps = `  - { say: A, point: [n3, n4, entry 1, request-vote], do: "timeout 1\\nwait 6ms" }
   - { say: B, point: [request-vote, request-vote 1>2, request-vote 2>1], do: until leader }
