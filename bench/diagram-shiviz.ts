@@ -1,7 +1,7 @@
 import type { Browser } from 'playwright-core';
 import { Simulator } from '../src/sim/simulator.ts';
-import { excerptOf, rowsOf } from '../src/timeline/export/excerpt.ts';
-import { writeShiviz } from '../src/timeline/export/formats.ts';
+import { eventKinds } from '../src/timeline/describe/describe.ts';
+import { exportTimeline } from '../src/timeline/export/formats.ts';
 import { defaultRunConfig } from '../src/timeline/run/run.ts';
 import { Timeline } from '../src/timeline/timeline.ts';
 import { openPage, waitForDiagram, watchDiagram } from './page-probe.ts';
@@ -22,11 +22,15 @@ export async function measureShivizLog(browser: Browser, url: string, report: Re
   const times = { ours: [] as number[], theirs: [] as number[] };
   for (let load = 0; load < LOADS; load += 1) {
     times.ours.push(await drawHere(browser, url, log));
-    if (shiviz !== undefined) times.theirs.push(await drawInShiviz(browser, shiviz, log));
+    if (shiviz !== undefined) {
+      times.theirs.push(await drawInShiviz(browser, shiviz, log));
+    }
   }
   const ours = median(times.ours);
   report(`a log of ${EVENTS} events, from the file to the diagram, median of ${LOADS}`, ours, 'ms');
-  if (shiviz === undefined) return;
+  if (shiviz === undefined) {
+    return;
+  }
   const theirs = median(times.theirs);
   report(`the same log in ShiViz, median of ${LOADS}`, theirs, 'ms');
   report('our time / limit', ours / theirs / LIMIT, 'ratio');
@@ -39,8 +43,13 @@ function createLog(): string {
     simulator.advance(simulator.nowUs + 10_000);
     timeline.append(simulator.takeEvents());
   }
-  const excerpt = excerptOf(timeline, 1, { heartbeats: true }, { origin: 'simulator' });
-  const lines = [...writeShiviz(excerpt, rowsOf(excerpt))].join('').trimStart().split('\n');
+  const filter = { heartbeats: true, kinds: eventKinds.map(({ id }) => id) };
+  const pieces = [...exportTimeline(timeline, { format: 'shiviz', seed: 1, filter })];
+  const lines = pieces
+    .map(({ text }) => text)
+    .join('')
+    .trimStart()
+    .split('\n');
   return lines.slice(0, 2 * EVENTS).join('\n');
 }
 
@@ -76,7 +85,9 @@ async function drawInShiviz(browser: Browser, folder: string, log: string): Prom
     const input = document.querySelector<HTMLTextAreaElement>('#input');
     const parser = document.querySelector<HTMLInputElement>('#parser');
     const button = document.querySelector<HTMLButtonElement>('#visualize');
-    if (input === null || parser === null || button === null) throw new Error('SHIVIZ names no folder with ShiViz.');
+    if (input === null || parser === null || button === null) {
+      throw new Error('SHIVIZ names no folder with ShiViz.');
+    }
     input.value = text;
     parser.value = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`;
     button.disabled = false;

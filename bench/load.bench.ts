@@ -1,8 +1,4 @@
 import type { Browser, CDPSession, Page } from 'playwright-core';
-import { exportTimeline } from '../src/timeline/export/formats.ts';
-import { defaultRunConfig } from '../src/timeline/run/run.ts';
-import { Timeline } from '../src/timeline/timeline.ts';
-import { Simulator } from '../src/sim/simulator.ts';
 import { fillLogs } from './page-logs.ts';
 import { countFrames, openPage, readMetric, traceTasks } from './page-probe.ts';
 import { withBuiltSite } from './page-site.ts';
@@ -24,7 +20,6 @@ export function run(report: Report): Promise<void> {
     await measureFastForward(browser, url, report);
     await measureReload(browser, url, report);
     await measureNineNodes(browser, url, report);
-    await measureHtmlExport(browser, report);
   });
 }
 
@@ -36,7 +31,9 @@ async function measureFastForward(browser: Browser, url: string, report: Report)
     { browser, session, report },
     async () => {
       const longest = await fillLogs(page);
-      if (longest < 10_000) throw new Error(`The longest log has ${longest} entries.`);
+      if (longest < 10_000) {
+        throw new Error(`The longest log has ${longest} entries.`);
+      }
     },
   );
   report(
@@ -64,7 +61,9 @@ async function measureFullTimeline(page: Page, session: CDPSession, report: Repo
   await session.send('HeapProfiler.collectGarbage');
   report('heap with a full timeline', (await readMetric(session, 'JSHeapUsedSize')) / 1e6, 'MB');
   const box = await page.locator('.diagram-lanes').boundingBox();
-  if (box === null) throw new Error('The timeline is not on the screen.');
+  if (box === null) {
+    throw new Error('The timeline is not on the screen.');
+  }
   await countFrames(page);
   const busyS = await readMetric(session, 'TaskDuration');
   for (let click = 1; click <= CLICKS; click += 1) {
@@ -89,7 +88,9 @@ async function measureReload(browser: Browser, url: string, report: Report): Pro
   await page.addInitScript(
     (hourUs) => {
       for (const key of Object.keys(localStorage)) {
-        if (key.endsWith('/nowUs')) localStorage.setItem(key, hourUs);
+        if (key.endsWith('/nowUs')) {
+          localStorage.setItem(key, hourUs);
+        }
       }
     },
     String(HOUR_MS * 1_000),
@@ -98,7 +99,9 @@ async function measureReload(browser: Browser, url: string, report: Report): Pro
   await page.waitForFunction(() => 'whitewater' in globalThis);
   await measureWait('reload after an idle hour', { browser, session, report }, async () => {
     const { clock } = await page.evaluate(() => whitewater.status());
-    if (clock.nowUs < HOUR_MS * 1_000) throw new Error(`The clock is at ${clock.nowUs} us.`);
+    if (clock.nowUs < HOUR_MS * 1_000) {
+      throw new Error(`The clock is at ${clock.nowUs} us.`);
+    }
   });
   await page.context().close();
 }
@@ -116,28 +119,6 @@ async function measureNineNodes(browser: Browser, url: string, report: Report): 
   const speed = ((await clock()) - fromUs) / 1_000 / (performance.now() - fromMs);
   report('nine nodes, speed reached at 20 times real time', speed, 'times');
   await page.context().close();
-}
-
-/** Measures the HTML export of a full timeline, and how long the browser takes to open it. */
-async function measureHtmlExport(browser: Browser, report: Report): Promise<void> {
-  const simulator = new Simulator({ seed: 1, config: defaultRunConfig });
-  const timeline = new Timeline(defaultRunConfig);
-  while (timeline.length < timeline.maxEvents) {
-    simulator.advance(simulator.nowUs + 1_000_000);
-    timeline.append(simulator.takeEvents());
-  }
-  const startedMs = performance.now();
-  const html = [...exportTimeline(timeline, { format: 'html', seed: 1, filter: { heartbeats: true } })]
-    .map(({ text }) => text)
-    .join('');
-  report('HTML export of a full timeline', performance.now() - startedMs, 'ms');
-  report('size of the HTML export', html.length / 1e6, 'MB');
-  const page = await browser.newPage();
-  await page.route('**/timeline.html', (route) => route.fulfill({ contentType: 'text/html', body: html }));
-  const openedMs = performance.now();
-  await page.goto('http://timeline.invalid/timeline.html');
-  report('opening of the HTML export', performance.now() - openedMs, 'ms');
-  await page.close();
 }
 
 interface WaitOptions {

@@ -13,7 +13,7 @@ const turns = 5;
  * Benchmarks that drive only the built site. Both sides run the present file, so that an older commit has figures for new cases.
  * Other benchmarks import source files, so each side runs its own.
  */
-const siteBenchmarks = ['diagram', 'page'];
+const siteBenchmarks = ['diagram', 'export', 'page'];
 
 /** Benchmarks whose present file also runs with the sources of the commit, so that both sides have the same cases. */
 const portableBenchmarks = ['sim'];
@@ -38,9 +38,13 @@ export class BenchError extends Error {}
  */
 export async function findCommit(commit, names, git = runGit) {
   const repository = await git(['rev-parse', '--git-dir']);
-  if (!repository.ok) throw new BenchError(`--against needs git and a git clone. ${repository.output.trim()}`);
+  if (!repository.ok) {
+    throw new BenchError(`--against needs git and a git clone. ${repository.output.trim()}`);
+  }
   const found = await git(['rev-parse', '--verify', '--quiet', `${commit}^{commit}`]);
-  if (!found.ok) throw new BenchError(`This clone has no commit ${commit}: see git log, or run git fetch.`);
+  if (!found.ok) {
+    throw new BenchError(`This clone has no commit ${commit}: see git log, or run git fetch.`);
+  }
   const hash = found.output.trim();
   const { output } = await git(['ls-tree', '--name-only', hash, 'bench/']);
   const present = output
@@ -65,9 +69,13 @@ export async function benchAgainst(hash, names, onCompared) {
   const checkout = `${await mkdtemp(join(tmpdir(), 'whitewater-bench-'))}/`;
   try {
     const added = await runGit(['worktree', 'add', '--detach', checkout, hash]);
-    if (!added.ok) throw new BenchError(`git could not check out ${hash}: ${added.output.trim()}`);
+    if (!added.ok) {
+      throw new BenchError(`git could not check out ${hash}: ${added.output.trim()}`);
+    }
     await providePackages(checkout);
-    for (const name of names) onCompared(name, await compareBench(name, checkout));
+    for (const name of names) {
+      onCompared(name, await compareBench(name, checkout));
+    }
   } finally {
     await rm(checkout, { recursive: true, force: true, maxRetries: 3 });
     await runGit(['worktree', 'prune']);
@@ -83,8 +91,9 @@ async function providePackages(checkout) {
   const [wanted, installed] = await Promise.all(
     [checkout, root].map((folder) => readFile(`${folder}package-lock.json`, 'utf8').catch(() => undefined)),
   );
-  if (wanted === installed) await symlink(`${root}node_modules`, `${checkout}node_modules`, 'junction');
-  else if (!(await installPackages(checkout)).ok) {
+  if (wanted === installed) {
+    await symlink(`${root}node_modules`, `${checkout}node_modules`, 'junction');
+  } else if (!(await installPackages(checkout)).ok) {
     throw new BenchError('The packages of the commit could not be installed.');
   }
 }
@@ -96,7 +105,9 @@ async function providePackages(checkout) {
  * @param {string} checkout
  */
 async function bundleForCommit(name, checkout) {
-  if (!portableBenchmarks.includes(name)) return bundleBench(name, checkout);
+  if (!portableBenchmarks.includes(name)) {
+    return bundleBench(name, checkout);
+  }
   const path = `bench/${name}${benchSuffix}`;
   await copyFile(root + path, checkout + path);
   try {
@@ -135,7 +146,9 @@ async function compareBench(name, checkout) {
     for (const { title, folder, module, figures } of sides) {
       console.error(`${name}, turn ${turn} of ${turns}: ${title}`);
       const ok = await runBench(name, module, (figure) => figures.push(figure), folder);
-      if (!ok) throw new BenchError(`The benchmark ${name} failed (${title}). See the output above.`);
+      if (!ok) {
+        throw new BenchError(`The benchmark ${name} failed (${title}). See the output above.`);
+      }
     }
   }
   const [before, after] = sides;

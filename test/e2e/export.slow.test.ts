@@ -24,7 +24,9 @@ describe('The dialog to share and export', () => {
   it('saves the timeline in every format, and the run', async () => {
     const { page } = opened;
     const files = new Set<string>();
-    for (const format of formatNames) files.add(await saveExport(page, format));
+    for (const format of formatNames) {
+      files.add(await saveExport(page, format));
+    }
     expect(files.size).toBe(formatNames.length);
     const run = await saveShared(await openShare(page, 'Run file'));
     expect(parseRun(run.toString())).toEqual({ run: await getRun(page) });
@@ -32,10 +34,14 @@ describe('The dialog to share and export', () => {
 
   it('saves only the chosen time, kinds and nodes', async () => {
     const dialog = await openShare(opened.page, 'Event timeline');
+    expect(await dialog.getByRole('radio').allInnerTexts()).toHaveLength(3);
+    await dialog.getByRole('button', { name: /^More/ }).click();
     await dialog.getByRole('radio', { name: 'Table CSV' }).click();
     await dialog.getByRole('button', { name: /^Choose time/ }).click();
     await dialog.getByLabel('From (ms)').fill('500');
-    for (const name of ['Messages', 'n2']) await dialog.getByRole('checkbox', { name }).click();
+    for (const name of ['Messages', 'n2']) {
+      await dialog.getByRole('checkbox', { name }).click();
+    }
     const [, ...lines] = (await saveShared(dialog)).toString().trimEnd().split('\r\n');
     const rows = lines.map((line) => line.split(','));
     expect(rows.length).toBeGreaterThan(10);
@@ -58,6 +64,7 @@ describe('The dialog to share and export', () => {
     await table.setContent(calm);
     expect(await table.locator('tbody tr').count()).toBeLessThan(length);
     expect(await table.locator('b').count()).toBe(0);
+    await table.locator('summary').first().click();
     for (const width of [1366, 390]) {
       await table.setViewportSize({ width, height: 768 });
       const right = await table
@@ -65,6 +72,17 @@ describe('The dialog to share and export', () => {
         .first()
         .evaluate((element) => element.getBoundingClientRect().right);
       expect(right).toBeLessThanOrEqual(width);
+      expect(await table.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
     }
+  });
+
+  it('saves a report whose link opens the run again', async () => {
+    const { page, context } = opened;
+    const report = await context.newPage();
+    await report.setContent(await saveExport(page, 'html'));
+    expect(await report.locator('dl').innerText()).toContain('All 13 invariants held');
+    await report.goto((await report.getByRole('link', { name: 'Open in the playground' }).getAttribute('href')) ?? '');
+    await report.locator('.clock-time', { hasText: '0.700' }).waitFor();
+    expect(await getRun(report)).toEqual(await getRun(page));
   });
 });

@@ -9,6 +9,10 @@ import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, ty
 import { byteCount, listed, pluralize } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { openPrivateFile } from '../../server/system/permissions.ts';
+import { checkTimeline } from '../../check/check-timeline.ts';
+import { encodeLink } from '../../cluster/run/run-link.ts';
+import type { Run } from '../../timeline/run/run.ts';
+import { DEFAULT_PAGE_PORT } from '../page-errors.ts';
 import { helpText } from '../help-text.ts';
 
 /** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
@@ -23,22 +27,23 @@ interface ExportFlags extends OutputOptions, ReadOptions {
   readonly kinds?: readonly EventKind[];
   readonly heartbeats?: boolean;
   readonly key?: string;
+  readonly playground: string;
 }
 
 const help = `
 Formats:
-${formatNames.map((name) => `  ${name.padEnd(9)}${labelOf(formatOf(name))}. ${formatOf(name).hint}`).join('\n')}
+${formatNames.map((name) => `  ${name.padEnd(10)}${labelOf(formatOf(name))}. ${formatOf(name).hint}`).join('\n')}
 
 Kinds of events:
 ${eventKinds.map(({ id, meaning }) => `  ${id.padEnd(13)}${meaning}`).join('\n')}
 
 A run is played again, so its export is complete. Times are virtual milliseconds since the start.`;
 
-/** `whitewater export FILE --format NAME`: writes the events of a run or a trace for other tools. */
+/** `whitewater export FILE --format NAME`: writes a run or a trace as a report, or for other tools. */
 export const addExportCommand: AddCommand = (program, terminal, exit) => {
   program
     .command('export')
-    .description('Write the events of a run or a trace in the format of another tool')
+    .description('Write a run or a trace as a report, or in the format of another tool')
     .argument('<file>', 'run, timeline, Raft trace or ShiViz log; - for standard input')
     .addOption(new Option('--format <name>', 'format of the output').choices(formatNames).makeOptionMandatory())
     .option('--output <path>', 'file to write (default: standard output)')
@@ -49,6 +54,12 @@ export const addExportCommand: AddCommand = (program, terminal, exit) => {
     .option('--heartbeats', 'include heartbeats and timers (default: if they suit the format)')
     .option('--no-heartbeats', 'leave them out')
     .option('--key <key>', 'key for the format knossos (default: that with the most requests and no append)')
+    .option(
+      '--playground <url>',
+      'page that the link in a report opens',
+      parsePage,
+      `http://localhost:${DEFAULT_PAGE_PORT}/`,
+    )
     .addOption(timeUnitOption())
     .option('--json', 'print the result as JSON; needs --output')
     .addHelpText('after', helpText(help))
@@ -71,24 +82,51 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   if (flags.json === true && output === undefined) {
     return fail('--json needs --output, because the export itself goes to standard output.');
   }
-  if (key !== undefined && formatOf(format).hasOneKey !== true) return fail('--key needs --format knossos.');
+  if (key !== undefined && formatOf(format).hasOneKey !== true) {
+    return fail('--key needs --format knossos.');
+  }
   const read = await readInputFile(file, flags, terminal);
-  if (read.type === 'error') return fail(read.error);
-  if ('text' in read) return fail(refusals[read.type]);
+  if (read.type === 'error') {
+    return fail(read.error);
+  }
+  if ('text' in read) {
+    return fail(refusals[read.type]);
+  }
   const recording = recordingOf(read, terminal);
-  if (recording.remark !== undefined) terminal.note(`Note: ${recording.remark}\n`);
+  if (recording.remark !== undefined) {
+    terminal.note(`Note: ${recording.remark}\n`);
+  }
   const names = Object.entries(recording.names).map(([node, name]) => `${node} is ${name}`);
-  if (names.length > 0) terminal.note(`Note: ${listed(names)}.\n`);
+  if (names.length > 0) {
+    terminal.note(`Note: ${listed(names)}.\n`);
+  }
   const timeline = new Timeline(recording.config, { maxEvents: MAX_EXPORTED_EVENTS });
   const toUs = to === undefined ? undefined : to * 1_000;
   for (const part of recording.events) {
     timeline.append(part);
-    if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) break;
+    if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) {
+      break;
+    }
   }
   const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats, key };
-  const prepared = prepareExport(timeline, { format, seed: recording.seed, provenance: recording, filter });
-  if ('error' in prepared) return fail(prepared.error);
-  if (prepared.remark !== undefined) terminal.note(`Note: ${prepared.remark}\n`);
+  const run = read.type === 'run' ? read.run.run : undefined;
+  const prepared = prepareExport(timeline, {
+    format,
+    filter,
+    seed: recording.seed,
+    provenance: recording,
+    untilUs: run?.untilUs,
+    ...(formatOf(format).isReport === true && {
+      checked: finish(checkTimeline(timeline, { file: recording })),
+      link: run && (await linkTo(run, flags, terminal)),
+    }),
+  });
+  if ('error' in prepared) {
+    return fail(prepared.error);
+  }
+  if (prepared.remark !== undefined) {
+    terminal.note(`Note: ${prepared.remark}\n`);
+  }
   let events = 0;
   let bytes = 0;
   const texts = function* (): Generator<string, void, void> {
@@ -98,8 +136,9 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
       yield piece.text;
     }
   };
-  if (output === undefined) for (const text of texts()) terminal.out(text);
-  else {
+  if (output === undefined) {
+    for (const text of texts()) terminal.out(text);
+  } else {
     try {
       const opened = await openPrivateFile(output);
       try {
@@ -126,15 +165,44 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   return EXIT.ok;
 }
 
+function finish<Result>(steps: Generator<undefined, Result, void>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) {
+      return step.value;
+    }
+  }
+}
+
+async function linkTo(run: Run, { playground }: ExportFlags, terminal: Terminal): Promise<string | undefined> {
+  const link = await encodeLink(run, { moment: { atUs: run.untilUs } });
+  if (link === undefined) {
+    terminal.note('Note: The run is too long for a link, so the report has none.\n');
+  }
+  return link && `${playground}#${link}`;
+}
+
+function parsePage(text: string): string {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url?.protocol === 'http:' || url?.protocol === 'https:') {
+    return url.origin + url.pathname;
+  }
+  throw new InvalidArgumentError('It must be an address that begins with http:// or https://.');
+}
+
 function parseMoment(text: string): number {
   const moment = Number(text);
-  if (text.trim() !== '' && Number.isFinite(moment)) return moment;
+  if (text.trim() !== '' && Number.isFinite(moment)) {
+    return moment;
+  }
   throw new InvalidArgumentError('It must be a number of milliseconds.');
 }
 
 function parseNames(text: string): readonly string[] {
   const names = text.split(',');
-  if (names.every((name) => /^(?:[nc][1-9]\d*|cluster|clients)$/.test(name))) return names;
+  if (names.every((name) => /^(?:[nc][1-9]\d*|cluster|clients)$/.test(name))) {
+    return names;
+  }
   throw new InvalidArgumentError('It must be a list such as n1,n2,clients.');
 }
 

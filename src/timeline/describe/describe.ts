@@ -16,7 +16,7 @@ export const eventKinds: readonly { readonly id: EventKind; readonly label: stri
   { id: 'replication', label: 'Replication', meaning: 'Entries appended, deleted and committed, and snapshots.' },
   { id: 'client', label: 'Clients', meaning: 'Requests, sessions and reads, and their outcome.' },
   { id: 'store', label: 'Store', meaning: 'Changes of keys and values by committed entries.' },
-  { id: 'fault', label: 'Faults', meaning: 'Injected faults, and nodes that start or stop.' },
+  { id: 'fault', label: 'Faults', meaning: 'Injected faults, and nodes that stop or start again.' },
   { id: 'message', label: 'Messages', meaning: 'Messages sent, received, lost or ignored.' },
   { id: 'disk', label: 'Disks', meaning: 'Writes started, and state that survives a crash.' },
   { id: 'timer', label: 'Timers', meaning: 'Election timeouts and the next heartbeats.' },
@@ -49,7 +49,9 @@ export function describe({ atUs, actor, event }: TimelineEvent, context?: View, 
     const { section, text: why } = ruleCatalog[event.rule];
     return { text, why, rule: event.rule, section, kind, noise };
   }
-  if (event.type === 'action') return { text, why: explainAction(event.action), kind, noise };
+  if (event.type === 'action') {
+    return { text, why: explainAction(event.action), kind, noise };
+  }
   const why = reasonOf(event);
   return { text, ...(why !== undefined && { why }), kind, noise };
 }
@@ -77,7 +79,13 @@ const kindByType: ReadonlyMap<string, EventKind> = new Map(
 
 /** The kind alone, without the cost of the text: a filter asks for it for every event. */
 export function kindOf(event: EventBody): EventKind {
-  if (event.type === 'action' && event.action.type === 'request') return 'client';
+  if (event.type === 'action' && event.action.type === 'request') {
+    return 'client';
+  }
+  // The first start of a node is no fault.
+  if (event.type === 'started' && event.term === 0) {
+    return 'election';
+  }
   return kindByType.get(event.type) ?? 'fault';
 }
 
@@ -147,6 +155,8 @@ const allReasons: Readonly<Record<string, string | undefined>> = { ...eventReaso
 
 /** Why an event happened that names no rule and is no action. */
 function reasonOf(event: Exclude<EventBody, { readonly type: 'action' }>): string | undefined {
-  if (event.type === 'message-sent') return allReasons[event.message.type];
+  if (event.type === 'message-sent') {
+    return allReasons[event.message.type];
+  }
   return allReasons[event.type === 'message-received' ? event.messageType : event.type];
 }

@@ -3,6 +3,7 @@ import { describe, type EventDescription, type EventKind, kindOf } from '../desc
 import type { ActorId, TimelineEvent } from '../events/event.ts';
 import { fold } from '../view/fold.ts';
 import type { RunConfig } from '../run/run.ts';
+import type { NodeSpan, ViolationMark } from '../view/outline.ts';
 import { isNoise } from '../view/step.ts';
 import type { TermHues } from '../view/term-hues.ts';
 import type { Timeline } from '../timeline.ts';
@@ -22,9 +23,31 @@ export interface ExportFilter {
   readonly key?: string | undefined;
 }
 
-/** A stretch of a timeline to export. It does not change while the timeline grows. */
-export interface Excerpt {
+/** What the checks of a timeline have covered. Their violations are in its outline. */
+export interface Checked {
+  /** The number of invariants that were checked. */
+  readonly invariants: number;
+  /** All invariants were checked, from the start of the run. */
+  readonly areAll: boolean;
+  /** The answers of the clients were checked, and are linearizable. */
+  readonly isLinearizable: boolean;
+}
+
+/** What an export knows about a timeline besides its events. */
+export interface ExportContext {
   readonly seed: number;
+  /** Left out: a whole run of the simulator. */
+  readonly provenance?: Provenance;
+  /** The end of the run, if time has passed after its last event. */
+  readonly untilUs?: number | undefined;
+  /** Left out: a report says that nothing was checked. */
+  readonly checked?: Checked | undefined;
+  /** The address that opens the run in the playground. */
+  readonly link?: string | undefined;
+}
+
+/** A stretch of a timeline to export. It does not change while the timeline grows. */
+export interface Excerpt extends ExportContext {
   readonly provenance: Provenance;
   readonly config: RunConfig;
   /** All nodes of the run, in order. */
@@ -33,6 +56,14 @@ export interface Excerpt {
   readonly events: readonly TimelineEvent[];
   /** The index of the first of them, counted from 0 since the run began. */
   readonly firstIndex: number;
+  /** The start and the end of the stretch. */
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** The roles of each node in the stretch. */
+  readonly spans: ReadonlyMap<NodeId, readonly NodeSpan[]>;
+  readonly knowsRoles: boolean;
+  /** The violations up to the end of the stretch, in order. */
+  readonly violations: readonly ViolationMark[];
   /** How many events of the run, the oldest, the timeline had dropped. */
   readonly dropped: number;
   /** The view before the first event. */
@@ -42,26 +73,42 @@ export interface Excerpt {
   readonly filter: ExportFilter;
 }
 
-export function excerptOf(timeline: Timeline, seed: number, filter: ExportFilter, provenance: Provenance): Excerpt {
-  const { fromUs = -Infinity, toUs = Infinity } = filter;
-  const firstIndex = firstIndexFrom(timeline, fromUs);
+export function excerptOf(timeline: Timeline, filter: ExportFilter, context: ExportContext): Excerpt {
+  const { outline, view } = timeline;
+  const firstIndex = firstIndexFrom(timeline, filter.fromUs ?? -Infinity);
+  const events = timeline.slice(firstIndex, timeline.indexAt(filter.toUs ?? Infinity) + 1);
+  const before = timeline.viewAfter(firstIndex - 1);
+  const fromUs = Math.max(before.atUs, filter.fromUs ?? 0);
+  const toUs = Math.max(fromUs, Math.min(filter.toUs ?? Infinity, Math.max(view.atUs, context.untilUs ?? 0)));
+  // The outline changes its open spans in place.
+  const copy = (all: readonly NodeSpan[]): readonly NodeSpan[] =>
+    all.filter((span) => span.toUs > fromUs && span.fromUs <= toUs).map((span) => ({ ...span }));
   return {
-    seed,
-    provenance,
+    provenance: { origin: 'simulator' },
+    ...context,
     config: timeline.config,
-    nodes: timeline.view.world.nodes,
-    events: timeline.slice(firstIndex, timeline.indexAt(toUs) + 1),
+    nodes: view.world.nodes,
+    events,
+    fromUs,
+    toUs,
+    spans: new Map([...outline.nodes].map(([node, all]) => [node, copy(all)])),
+    knowsRoles: outline.knowsRoles,
+    violations: outline.violations
+      .filter(({ index }) => index < firstIndex + events.length)
+      .sort((one, other) => one.index - other.index),
     firstIndex,
     dropped: timeline.dropped,
-    before: timeline.viewAfter(firstIndex - 1),
-    termHues: timeline.view.termHues,
+    before,
+    termHues: view.termHues,
     filter,
   };
 }
 
 function firstIndexFrom(timeline: Timeline, fromUs: number): number {
   let index = timeline.indexAt(fromUs);
-  while (index >= timeline.first && timeline.at(index)?.atUs === fromUs) index -= 1;
+  while (index >= timeline.first && timeline.at(index)?.atUs === fromUs) {
+    index -= 1;
+  }
   return index + 1;
 }
 
@@ -98,13 +145,17 @@ export function describeRow({ event, before }: Row): EventDescription {
 }
 
 export function isActorExported({ actors }: ExportFilter, actor: ActorId): boolean {
-  if (actors === undefined || actors.includes(actor)) return true;
+  if (actors === undefined || actors.includes(actor)) {
+    return true;
+  }
   return actors.includes('clients') && /^c\d/.test(actor);
 }
 
 function createMatcher(filter: ExportFilter): (event: TimelineEvent, before: View) => boolean {
   const { kinds, heartbeats = false, key } = filter;
-  if (key !== undefined) return createKeyMatcher(key);
+  if (key !== undefined) {
+    return createKeyMatcher(key);
+  }
   const chosenKinds = kinds && new Set(kinds);
   return ({ actor, event }, before) =>
     isActorExported(filter, actor) &&
@@ -115,8 +166,12 @@ function createMatcher(filter: ExportFilter): (event: TimelineEvent, before: Vie
 function createKeyMatcher(key: string): (event: TimelineEvent) => boolean {
   const open = new Set<string>();
   return ({ event }) => {
-    if (event.type === 'request-ended') return open.delete(event.requestId);
-    if (event.type !== 'request-submitted' || event.operation.key !== key) return false;
+    if (event.type === 'request-ended') {
+      return open.delete(event.requestId);
+    }
+    if (event.type !== 'request-submitted' || event.operation.key !== key) {
+      return false;
+    }
     open.add(event.requestId);
     return true;
   };
@@ -125,6 +180,8 @@ function createKeyMatcher(key: string): (event: TimelineEvent) => boolean {
 /** The ids of the messages that were received. A message that was sent and is not among them was lost, or is still in flight. */
 export function receivedMessages(events: readonly TimelineEvent[]): ReadonlySet<string> {
   const received = new Set<string>();
-  for (const { event } of events) if (event.type === 'message-received') received.add(event.messageId);
+  for (const { event } of events) {
+    if (event.type === 'message-received') received.add(event.messageId);
+  }
   return received;
 }

@@ -3,6 +3,7 @@ import type { Timeline } from '../timeline.ts';
 import { writeChromeTrace } from './chrome-trace.ts';
 import { writeCsv } from './csv.ts';
 import {
+  type ExportContext,
   type ExportFilter,
   describeRow,
   type Excerpt,
@@ -13,11 +14,11 @@ import {
   rowsOf,
 } from './excerpt.ts';
 import { writeHistory, writeRegisterHistory } from './history.ts';
-import { writeHtml } from './html.ts';
 import { writeNdjson } from './ndjson.ts';
-import type { Provenance } from './provenance.ts';
 import { writeRaftTrace } from './raft-trace.ts';
 import { chooseRegisterKey } from './register-key.ts';
+import { writeHtmlReport } from './report/html.ts';
+import { writeMarkdownReport } from './report/markdown.ts';
 import type { ActorId } from '../events/event.ts';
 import { summarizeMessage } from '../describe/describe-message.ts';
 import { pluralize } from '../../base/text.ts';
@@ -36,6 +37,8 @@ interface ExportFormat {
   /** The default filter. */
   readonly kinds?: readonly EventKind[];
   readonly heartbeats?: true;
+  /** Tells the verdict of the checks and has a link to the run, so the export should bring both. */
+  readonly isReport?: true;
   /** Contains the requests of all clients since the run began, because a checker needs them all. */
   readonly isHistory?: true;
   /** Contains the requests of only one key. */
@@ -55,12 +58,22 @@ const exportFormats = {
     heartbeats: true,
   },
   html: {
-    subject: 'Table',
+    subject: 'Report',
     encoding: 'HTML',
-    hint: 'A page with one column per node.',
+    hint: 'One page that tells the run in episodes, with all events folded below them.',
     extension: 'timeline.html',
     mediaType: 'text/html',
-    write: writeHtml,
+    write: writeHtmlReport,
+    isReport: true,
+  },
+  markdown: {
+    subject: 'Report',
+    encoding: 'Markdown',
+    hint: 'The report with a Mermaid diagram, to paste into an issue or a homework.',
+    extension: 'timeline.md',
+    mediaType: 'text/markdown',
+    write: writeMarkdownReport,
+    isReport: true,
   },
   csv: {
     subject: 'Table',
@@ -136,11 +149,8 @@ export function formatOf(name: FormatName): ExportFormat {
   return exportFormats[name];
 }
 
-interface ExportRequest {
+interface ExportRequest extends ExportContext {
   readonly format: FormatName;
-  readonly seed: number;
-  /** Left out: a whole run of the simulator. */
-  readonly provenance?: Provenance;
   readonly filter?: ExportFilter;
 }
 
@@ -157,26 +167,24 @@ type PreparedExport =
 const LOST_FAILURE = 'Only the NDJSON timeline keeps the verdict of the exam. A check of this file can find nothing.';
 
 /** Chooses the events of an export. The timeline may grow while the pieces are written. */
-export function prepareExport(
-  timeline: Timeline,
-  { format, seed, provenance = { origin: 'simulator' }, filter = {} }: ExportRequest,
-): PreparedExport {
-  const { write, kinds, heartbeats = false, isHistory = false, hasOneKey = false } = formatOf(format);
+export function prepareExport(timeline: Timeline, { format, filter = {}, ...context }: ExportRequest): PreparedExport {
+  const { write, kinds, heartbeats = false, isHistory = false, hasOneKey = false, isReport = false } = formatOf(format);
   const { toUs } = filter;
   const excerpt = excerptOf(
     timeline,
-    seed,
     isHistory
       ? { toUs, kinds: ['client'] }
       : { ...filter, kinds: filter.kinds ?? kinds, heartbeats: filter.heartbeats ?? heartbeats },
-    provenance,
+    context,
   );
   if (!hasOneKey) {
-    const losesFailure = provenance.examFailure !== undefined && format !== 'ndjson';
+    const losesFailure = excerpt.provenance.examFailure !== undefined && format !== 'ndjson' && !isReport;
     return { pieces: writePieces(excerpt, write), ...(losesFailure && { remark: LOST_FAILURE }) };
   }
   const choice = chooseRegisterKey(excerpt.events, filter.key);
-  if ('error' in choice) return choice;
+  if ('error' in choice) {
+    return choice;
+  }
   const { key, remark } = choice;
   return { pieces: writePieces({ ...excerpt, filter: { ...excerpt.filter, key } }, write), remark };
 }
@@ -184,7 +192,9 @@ export function prepareExport(
 /** The export of a timeline in pieces. Throws if the format cannot express the chosen events. */
 export function exportTimeline(timeline: Timeline, request: ExportRequest): Generator<ExportPiece, void, void> {
   const prepared = prepareExport(timeline, request);
-  if ('error' in prepared) throw new Error(prepared.error);
+  if ('error' in prepared) {
+    throw new Error(prepared.error);
+  }
   return prepared.pieces;
 }
 
@@ -192,11 +202,15 @@ function* writePieces(excerpt: Excerpt, write: ExportFormat['write']): Generator
   let events = 0;
   const counted = function* (): Generator<readonly Row[], void, void> {
     for (const rows of rowsOf(excerpt)) {
-      for (const { isExported } of rows) if (isExported) events += 1;
+      for (const { isExported } of rows) {
+        if (isExported) events += 1;
+      }
       yield rows;
     }
   };
-  for (const text of write(excerpt, counted())) yield { text, events };
+  for (const text of write(excerpt, counted())) {
+    yield { text, events };
+  }
 }
 
 /** Mermaid draws no diagram that is longer. */
@@ -216,9 +230,13 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
   const everybody = [...new Set([names.get(actors[0] ?? ''), names.get(actors.at(-1) ?? '')])].join(',');
   const lineOf = (row: Row): string | undefined => {
     const { actor, event } = row.event;
-    if (event.type === 'message-received') return undefined;
+    if (event.type === 'message-received') {
+      return undefined;
+    }
     const place = actor === 'cluster' ? everybody : names.get(actor);
-    if (event.type !== 'message-sent') return `  Note over ${place}: ${escapeMermaid(describeRow(row).text)}\n`;
+    if (event.type !== 'message-sent') {
+      return `  Note over ${place}: ${escapeMermaid(describeRow(row).text)}\n`;
+    }
     const arrow = event.delivery !== 'sent' ? '-x' : received.has(event.messageId) ? '->>' : '-)';
     const to = names.get(event.to);
     return to === undefined
@@ -233,15 +251,21 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
     let piece = '';
     for (const row of rows) {
       const line = row.isExported ? lineOf(row) : undefined;
-      if (line === undefined) continue;
+      if (line === undefined) {
+        continue;
+      }
       if (omitted === 0 && line.length <= room) {
         piece += line;
         room -= line.length;
-      } else omitted += 1;
+      } else {
+        omitted += 1;
+      }
     }
     yield piece;
   }
-  if (omitted === 0) return;
+  if (omitted === 0) {
+    return;
+  }
   const limit = 'Mermaid draws no longer diagram';
   yield `  Note over ${everybody}: ${pluralize(omitted, 'further event')} left out, because ${limit}\n`;
 }
@@ -259,7 +283,7 @@ type Clock = Readonly<Record<ActorId, number>>;
  * A log for ShiViz: two lines per event, its text and then its host with a vector clock. ShiViz refuses a host whose own count leaves
  * out a number, so only chosen events count. A message passes on the clock of its sender, whether or not its events are chosen.
  */
-export function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
+function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
   // ShiViz takes the first two lines of a file for its parser expression and its delimiter. Empty lines choose the defaults.
   yield '\n\n';
   const clocks = new Map<ActorId, Clock>();
@@ -278,7 +302,9 @@ export function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Gene
         piece += `${textOf(row)}\n${actor} ${JSON.stringify(clock)}\n`;
       }
       clocks.set(actor, clock);
-      if (event.type === 'message-sent' && event.delivery === 'sent') carried.set(event.messageId, clock);
+      if (event.type === 'message-sent' && event.delivery === 'sent') {
+        carried.set(event.messageId, clock);
+      }
     }
     yield piece;
   }
@@ -286,7 +312,9 @@ export function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Gene
 
 function latestOf(one: Clock, other: Clock): Clock {
   const latest: Record<ActorId, number> = { ...one };
-  for (const [actor, count] of Object.entries(other)) latest[actor] = Math.max(count, latest[actor] ?? 0);
+  for (const [actor, count] of Object.entries(other)) {
+    latest[actor] = Math.max(count, latest[actor] ?? 0);
+  }
   return latest;
 }
 

@@ -26,7 +26,7 @@ header { margin-bottom: 12px; }
 header p { margin: 0 0 4px; }
 header p + p, small, .quiet { color: var(--ink-soft); }
 small { font-size: inherit; font-weight: 400; white-space: nowrap; }
-section { content-visibility: auto; contain-intrinsic-size: auto 28000px; }
+.events { content-visibility: auto; contain-intrinsic-size: auto 28000px; }
 table { table-layout: fixed; width: 100%; border-collapse: collapse; }
 th, td { padding: 4px 0; vertical-align: top; }
 thead th { position: sticky; z-index: 3; top: 0; width: var(--lane); padding: 8px 0; background: var(--paper); box-shadow: 0 1px var(--line); font-size: 12px; font-weight: 600; vertical-align: bottom; white-space: nowrap; }

@@ -20,7 +20,7 @@ import {
   MAX_MERMAID_CHARACTERS,
   prepareExport,
 } from '../../../src/timeline/export/formats.ts';
-import { exportRealHtml } from '../../../src/timeline/export/html.ts';
+import { exportRealHtml } from '../../../src/timeline/export/remembered-events.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { TERM_HUES } from '../../../src/timeline/view/term-hues.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
@@ -65,7 +65,9 @@ function write(format: FormatName, filter: ExportFilter = {}, from = timeline): 
 
 function read(text: string): Trace {
   const result = readTrace(text);
-  if (result === undefined || 'error' in result) throw new Error(result?.error ?? 'unknown format');
+  if (result === undefined || 'error' in result) {
+    throw new Error(result?.error ?? 'unknown format');
+  }
   return result.trace;
 }
 
@@ -131,10 +133,14 @@ describe('The NDJSON export', () => {
     expect(byTerm.size).toBeGreaterThan(TERM_HUES);
     for (const filter of [{ fromUs: 4_000_000 }, { actors: ['n5'] }]) {
       const content = await readOpenedFile(new File([write('ndjson', filter, run)], 'part.timeline.ndjson'));
-      if (!('recorded' in content)) throw new Error('The file is no timeline.');
+      if (!('recorded' in content)) {
+        throw new Error('The file is no timeline.');
+      }
       let opened: Timeline | undefined;
       content.recorded.subscribe((update) => {
-        if (update.type === 'started') opened = update.timeline;
+        if (update.type === 'started') {
+          opened = update.timeline;
+        }
       });
       expect(opened?.view.termHues.byTerm.toJS()).toEqual(byTerm.toJS());
     }
@@ -195,9 +201,11 @@ describe('The HTML export', () => {
 
   it('closes every table of a long timeline', () => {
     const whole = write('html', { heartbeats: true });
-    const tables = Math.ceil(events.length / 1_000);
-    expect(tables).toBeGreaterThan(1);
-    expect([whole.match(/<table>/g)?.length, whole.match(/<\/table>/g)?.length]).toEqual([tables, tables]);
+    const count = (tag: string): number => whole.split(tag).length - 1;
+    expect(count('<table>')).toBeGreaterThan(1);
+    for (const tag of ['table', 'details', 'article']) {
+      expect(count(`</${tag}>`)).toBe(count(`<${tag}>`));
+    }
   });
 
   it('escapes all texts from the run', () => {
@@ -207,9 +215,26 @@ describe('The HTML export', () => {
     const head = ['!doctype', 'html', 'head', 'meta', 'title', 'style', 'body'];
     const table = ['header', 'section', 'table', 'h', 'p', 'thead', 'tbody', 'tr', 'th', 'td', 'small'];
     const lanes = ['span', 'mark', 'i'];
-    expect(tags).toEqual(new Set([...head, ...table, ...lanes]));
+    const story = [
+      'div',
+      'dl',
+      'dt',
+      'dd',
+      'article',
+      'details',
+      'summary',
+      'code',
+      'footer',
+      'figure',
+      'figcaption',
+      'b',
+    ];
+    const drawing = ['svg', 'g', 'line', 'rect', 'circle', 'text', 'path'];
+    expect(tags).toEqual(new Set([...head, ...table, ...lanes, ...story, ...drawing]));
     // A text from the run cannot end an attribute early.
-    for (const [, title] of page.matchAll(/ title="([^"]*)"/g)) expect(title).not.toMatch(/[<>]/);
+    for (const [, title] of page.matchAll(/ title="([^"]*)"/g)) {
+      expect(title).not.toMatch(/[<>]/);
+    }
   });
 
   it('is self-contained: it has no scripts, links or images', () => {
@@ -219,7 +244,7 @@ describe('The HTML export', () => {
 
   it('says how many earlier events are missing', () => {
     const late = timelineOf(events, 500);
-    expect(write('html', {}, late)).toContain(`The first ${late.dropped} were dropped.`);
+    expect(write('html', {}, late)).toContain(`The first ${late.dropped.toLocaleString('en-US')} events were dropped.`);
   });
 
   it('of a real cluster has one column per node, and the nodes’ own times', () => {
@@ -233,7 +258,46 @@ describe('The HTML export', () => {
   });
 });
 
+describe('The Markdown export', () => {
+  const text = write('markdown');
+  const withoutFences = text.replaceAll(/^```.*?^```$/gms, '');
+
+  it('tells the episodes of the HTML page', () => {
+    const titles = [...write('html').matchAll(/<h2><span class="number">(\d+)/g)].map(([, number]) => number);
+    expect(titles.length).toBeGreaterThan(2);
+    expect([...text.matchAll(/^## (\d+)\./gm)].map(([, number]) => number)).toEqual(titles);
+  });
+
+  it('has a diagram that Mermaid reads', async () => {
+    const [, diagram = ''] = /^```mermaid\n(.*?)^```$/ms.exec(text) ?? [];
+    expect(diagram).toMatch(/down :crit, done, 1970-01-01T00:00:01.100, 1970-01-01T00:00:01.500/);
+    expect(await mermaid.parse(diagram)).toMatchObject({ diagramType: 'gantt' });
+  });
+
+  it('keeps the texts of the run as text', () => {
+    const written = timelineOf(events.filter(({ atUs }) => atUs < 1_100_000));
+    for (const one of [withoutFences, write('markdown', {}, written).replaceAll(/^```.*?^```$/gms, '')]) {
+      expect(one.replaceAll(/<\/?(?:details|summary)>/g, '')).not.toMatch(/(?<!\\)[<$]/);
+    }
+    expect(withoutFences).toContain('\\<script');
+  });
+
+  it('fits into an issue, and counts the events that it leaves out', () => {
+    const long = write('markdown', { heartbeats: true });
+    const listed = long.match(/^ *\d+\.\d{3} ms /gm)?.length ?? 0;
+    const counted = [...long.matchAll(/^([\d,]+) more events? did not fit/gm)].map(([, count = '']) => count);
+    expect(long.length).toBeLessThanOrEqual(65_536);
+    expect(long.length).toBeGreaterThan(60_000);
+    expect(counted.reduce((sum, count) => sum + Number(count.replace(',', '')), listed)).toBe(events.length);
+  });
+});
+
 describe('The CSV export', () => {
+  it('does not call the first start of a node a fault', () => {
+    const kinds = [...write('csv').matchAll(/,n1,(\w+),started,/g)].map(([, kind]) => kind);
+    expect(kinds).toEqual(['election', 'fault']);
+  });
+
   it('has the same fields in every row, whatever the texts contain, and no formulas', () => {
     const text = write('csv', { heartbeats: true });
     const rows = [...text.matchAll(/((?:"(?:[^"]|"")*"|[^",\r\n]*)(?:,(?:"(?:[^"]|"")*"|[^",\r\n]*))*)\r\n/g)];
@@ -242,7 +306,9 @@ describe('The CSV export', () => {
     for (const [, row = ''] of rows) {
       const cells = [...`${row},`.matchAll(/("(?:[^"]|"")*"|[^",]*),/g)].map(([, cell = '']) => cell);
       expect(cells).toHaveLength(6);
-      for (const cell of cells) expect(cell).not.toMatch(/^"?[=+@]/);
+      for (const cell of cells) {
+        expect(cell).not.toMatch(/^"?[=+@]/);
+      }
     }
   });
 
@@ -253,7 +319,9 @@ describe('The CSV export', () => {
     const csv = writeNote(['a', '=1+1', '+1', '-1', '@A1', ' =1', '"=1', 'b'].join(separator));
     const cells = csv.split(separator);
     expect(cells.length).toBeGreaterThan(7);
-    for (const cell of cells) expect(cell).not.toMatch(/^[ "]*[=+\-@]/);
+    for (const cell of cells) {
+      expect(cell).not.toMatch(/^[ "]*[=+\-@]/);
+    }
   });
 
   it('quotes a cell with a further separator, and changes only text that starts a formula', () => {
@@ -281,7 +349,9 @@ function parseShiviz(
     counts.set(host, count);
   }
   for (const { clock } of parsed) {
-    for (const [host, count] of Object.entries(clock)) expect(count).toBeLessThanOrEqual(counts.get(host) ?? 0);
+    for (const [host, count] of Object.entries(clock)) {
+      expect(count).toBeLessThanOrEqual(counts.get(host) ?? 0);
+    }
   }
   return parsed;
 }
@@ -355,7 +425,9 @@ describe('The Chrome trace', () => {
       ends.set(thread, ts + dur);
     }
     for (const { ph, ...event } of slices) {
-      if (ph === 's' || ph === 'f') expect(typeof (event as { id?: unknown }).id).toBe('number');
+      if (ph === 's' || ph === 'f') {
+        expect(typeof (event as { id?: unknown }).id).toBe('number');
+      }
     }
   });
 
@@ -415,7 +487,9 @@ describe('The client history', () => {
 
   it('is read by whitewater check and is linearizable', () => {
     const result = readHistory(text, { model: undefined, initial: undefined, fail: 'no-effect' });
-    if ('error' in result) throw new Error(result.error);
+    if ('error' in result) {
+      throw new Error(result.error);
+    }
     const { operations, initial } = result.history;
     // All requests but the stale read.
     expect(operations).toHaveLength(hostile.length + 2);
@@ -432,8 +506,11 @@ describe('The client history', () => {
       expect(Number(index)).toBe(position);
       expect(Number(time)).toBeGreaterThanOrEqual(900_000_000);
       expect(open.has(process)).toBe(type !== ':invoke');
-      if (type === ':invoke') open.add(process);
-      else open.delete(process);
+      if (type === ':invoke') {
+        open.add(process);
+      } else {
+        open.delete(process);
+      }
     }
     expect(text).toContain(':type :fail, :f :cas, ');
   });
@@ -476,7 +553,9 @@ describe('The history of one key', () => {
 
   it('is a linearizable register for whitewater check', () => {
     const result = readHistory(write('knossos', {}, run), { model: undefined, initial: undefined, fail: 'no-effect' });
-    if ('error' in result) throw new Error(result.error);
+    if ('error' in result) {
+      throw new Error(result.error);
+    }
     const { model, operations: all, initial } = result.history;
     expect({ model, count: all.length }).toEqual({ model: 'register', count: 5 });
     expect(checkHistory(all, { initial, limits: DEFAULT_SEARCH_LIMITS }).type).toBe('linearizable');

@@ -11,7 +11,7 @@ import { membershipNow } from '../../narration/node-status.ts';
 import { shortenCommand } from '../../narration/shorten.ts';
 import { useActions, usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import { itemOfKey } from '../../views/actions/action-list.ts';
-import { countFirstVoters } from '../../views/logs/configuration-brief.ts';
+import { countFirstVoters } from '../../views/logs/first-voters.ts';
 import { entryBrief, isCommitted } from '../../views/logs/log-details.tsx';
 import { listNodeButtons } from '../../views/stage/click-hints.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -31,7 +31,9 @@ export function OwnNode({ hosted, children }: OwnNodeProps) {
   const [title, detail] = useThrottledSelector(({ view }) =>
     id === undefined ? '' : describeOwnNode(view, id, namesIn(hosted)).join('\n'),
   ).split('\n');
-  if (id === undefined) return null;
+  if (id === undefined) {
+    return null;
+  }
   return (
     <section className="own-node" aria-label="Your node">
       <div className="own-words">
@@ -114,8 +116,11 @@ function FaultButtons({ id }: { readonly id: NodeId }) {
   const act = (key: string): void => {
     const { view, clock } = store.getState();
     const item = itemOfKey(view, id, key, clock);
-    if (item?.reason !== undefined) actions.notify('info', item.reason);
-    else if (item !== undefined) actions.act(item.action);
+    if (item?.reason !== undefined) {
+      actions.notify('info', item.reason);
+    } else if (item !== undefined) {
+      actions.act(item.action);
+    }
   };
   const buttons = listNodeButtons({ world }, id).filter(({ label }) => label !== 'Pause');
   return (

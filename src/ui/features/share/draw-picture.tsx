@@ -16,7 +16,7 @@ import { NodeLayer } from '../../views/stage/node-layer.tsx';
 import { createPlaygroundStore, type Playground } from '../../state/store.ts';
 import { drawnViewOf } from '../../state/stage-view.ts';
 import { drawWords } from './draw-words.ts';
-import { countFirstVoters } from '../../views/logs/configuration-brief.ts';
+import { countFirstVoters } from '../../views/logs/first-voters.ts';
 import { LogsDrawing } from './logs-drawing.tsx';
 import { layOutLogs } from './logs-layout.ts';
 import { framePicture, type Picture } from '../../widgets/picture.ts';
@@ -108,8 +108,12 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     draw(subject, playground, stretch) {
       const { view } = playground;
       const frame = { width: WIDTH, height: HEIGHT, caption: describeSource(subject, playground, stretch), ink };
-      if (subject === 'ring') return framePicture({ ...frame, markup: drawRing(playground), ground: 'var(--stage)' });
-      if (subject === 'diagram') return framePicture({ ...frame, markup: drawStretch(playground, stretch) });
+      if (subject === 'ring') {
+        return framePicture({ ...frame, markup: drawRing(playground), ground: 'var(--stage)' });
+      }
+      if (subject === 'diagram') {
+        return framePicture({ ...frame, markup: drawStretch(playground, stretch) });
+      }
       const layout = layOutLogs(
         view,
         countFirstVoters(playground),
@@ -131,6 +135,8 @@ function describeSource(subject: Subject, playground: Playground, { fromUs, toUs
   const { shownUs, seed, clock } = playground;
   const time = subject === 'diagram' ? `${secondsOf(fromUs)} to ${secondsOf(toUs)} s` : `${secondsOf(shownUs)} s`;
   const title = subject === 'logs' ? `${headlineOf(playground).title}. ` : '';
-  if (clock.real !== undefined) return `${title}${clock.real.cluster}, real time ${time}. Whitewater`;
+  if (clock.real !== undefined) {
+    return `${title}${clock.real.cluster}, real time ${time}. Whitewater`;
+  }
   return `${title}Virtual time ${time}, seed ${seed}. Whitewater`;
 }

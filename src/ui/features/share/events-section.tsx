@@ -1,30 +1,41 @@
 import { Download } from 'lucide-react';
 import { RadioGroup } from 'radix-ui';
-import { useState } from 'react';
+import { type MouseEvent, useState } from 'react';
 import { type FormatName, formatNames, formatOf } from '../../../timeline/export/formats.ts';
+import { TOO_LONG } from '../../state/runs/copy-link.ts';
 import { download } from '../../widgets/download.ts';
 import { EventFilter } from './event-filter.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 import { type ExportOptions, useExport } from './use-export.ts';
+import { useLink } from './use-link.ts';
 import { byteCount, pluralize } from '../../../base/text.ts';
 
-/** The tables come first, because they need no other tool. */
-const tables: readonly FormatName[] = ['html', 'csv'];
-const offered = [...new Set([...tables, ...formatNames])];
+/** A person reads the first two, and Whitewater opens the third again. The others need another tool. */
+const mainFormats: readonly FormatName[] = ['html', 'markdown', 'ndjson'];
+const allFormats = [...new Set([...mainFormats, ...formatNames])];
 
 /** Exports chosen events of the timeline, for people or for other tools. */
 export function EventsSection({ playground }: SectionProps) {
   const [options, setOptions] = useState<ExportOptions>({ format: 'html', filter: {} });
+  const [showsAll, setShowsAll] = useState(false);
   const { format, filter } = options;
-  const { extension, mediaType, hint, slowFrom = Infinity } = formatOf(format);
-  const { events, bytes, start, pieces, remark, problem } = useExport(playground, options);
+  const { extension, mediaType, hint, slowFrom = Infinity, isReport = false } = formatOf(format);
+  const linked = useLink(playground);
+  const { events, bytes, start, pieces, remark, problem } = useExport(playground, options, linked);
   const name = `whitewater-${playground.seed}.${extension}`;
   const size = `${pluralize(events, 'event')}, ${byteCount(bytes)}${pieces === undefined ? ' so far…' : '.'}`;
   const warning = events > slowFrom ? ' The tool can take very long to open that many. Choose a shorter time.' : '';
+  const lacksLink = isReport && linked.problem === TOO_LONG;
+  const note = remark ?? (lacksLink ? 'The run is too long for a link, so the report has none.' : undefined);
   const save = async (file: readonly Blob[]): Promise<string> => {
     download(name, mediaType, file);
     return `Saved as ${name}.`;
+  };
+  const showAll = ({ currentTarget }: MouseEvent<HTMLElement>): void => {
+    // The button leaves, so the focus moves to the chosen format.
+    currentTarget.parentElement?.focus();
+    setShowsAll(true);
   };
   return (
     <SectionForm
@@ -32,7 +43,7 @@ export function EventsSection({ playground }: SectionProps) {
       icon={Download}
       perform={pieces && (() => save(pieces))}
       subject={options}
-      remark={problem ?? (remark === undefined ? size + warning : `${size} ${remark}`)}
+      remark={problem ?? (note === undefined ? size + warning : `${size} ${note}`)}
     >
       <RadioGroup.Root
         className="export-formats"
@@ -40,9 +51,14 @@ export function EventsSection({ playground }: SectionProps) {
         value={format}
         onValueChange={(next) => setOptions({ format: next as FormatName, filter: {} })}
       >
-        {offered.map((one) => (
+        {(showsAll ? allFormats : mainFormats).map((one) => (
           <FormatChoice key={one} format={one} />
         ))}
+        {!showsAll && (
+          <button type="button" onClick={showAll}>
+            <span>More</span> <span className="note">CSV, Mermaid, traces…</span>
+          </button>
+        )}
       </RadioGroup.Root>
       <p className="note">{hint}</p>
       {format === 'html' ? (

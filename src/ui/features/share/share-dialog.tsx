@@ -28,7 +28,7 @@ const sections = [
   { id: 'embed', title: 'Embed', hint: 'For slides and blogs', icon: Code, Content: EmbedSection },
   { id: 'picture', title: 'Picture', hint: 'PNG or SVG', icon: Image, Content: PictureSection },
   { id: 'animation', title: 'Animation', hint: 'GIF', icon: Film, Content: AnimationSection },
-  { id: 'events', title: 'Event timeline', hint: 'HTML, CSV and more', icon: ListOrdered, Content: EventsSection },
+  { id: 'events', title: 'Event timeline', hint: 'A report, or data', icon: ListOrdered, Content: EventsSection },
   { id: 'run', title: 'Run file', hint: 'Replays exactly', icon: FileJson, Content: RunSection },
   { id: 'story', title: 'Record as a story', hint: 'Steps to fill in', icon: BookOpen, Content: StorySection },
 ] as const satisfies readonly SectionEntry[];

@@ -1,10 +1,13 @@
 import { useEffect, useEffectEvent, useState } from 'react';
+import { checkTimeline } from '../../../check/check-timeline.ts';
 import { provenanceOf } from '../../../check/run-checker.ts';
 import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
-import { type FormatName, prepareExport } from '../../../timeline/export/formats.ts';
+import { type FormatName, formatOf, prepareExport } from '../../../timeline/export/formats.ts';
+import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';
+import type { Linked } from './use-link.ts';
 import { errorMessage } from '../../../base/errors.ts';
 
 export interface ExportOptions {
@@ -31,15 +34,31 @@ const START_EVENTS = 30;
 const SLICE_MS = 12;
 
 /** Writes the export in the background, so that its size is known and saving takes no time. */
-export function useExport({ timeline, seed, clock }: Playground, options: ExportOptions): Written {
+export function useExport({ timeline, seed, clock }: Playground, options: ExportOptions, linked: Linked): Written {
   const [last, setLast] = useState<{ readonly options: ExportOptions; readonly written: Written }>();
   // The clock changes at every frame, but the provenance changes only with the timeline.
-  const provenance = useEffectEvent(() => provenanceOf(clock));
+  const readClock = useEffectEvent(() => clock);
+  const isReport = formatOf(options.format).isReport === true;
+  const link = isReport && linked.link !== undefined ? addressOfLink(linked.link) : undefined;
+  const waitsForLink = isReport && linked.link === undefined && linked.problem === undefined;
   useEffect(() => {
+    if (waitsForLink) {
+      return undefined;
+    }
     let isWanted = true;
     const publish = (written: Written): void => setLast({ options, written });
     const write = async (): Promise<void> => {
-      const prepared = prepareExport(timeline, { ...options, seed, provenance: provenance() });
+      const status = readClock();
+      const checks = isReport ? checkTimeline(timeline, status) : undefined;
+      let step = checks?.next();
+      for (; step?.done === false; step = checks?.next()) {
+        await yieldToEventLoop();
+        if (!isWanted) {
+          return;
+        }
+      }
+      const context = { seed, provenance: provenanceOf(status), untilUs: status.nowUs, checked: step?.value, link };
+      const prepared = prepareExport(timeline, { ...options, ...context });
       if ('error' in prepared) {
         publish({ ...nothing, problem: prepared.error });
         return;
@@ -51,12 +70,18 @@ export function useExport({ timeline, seed, clock }: Playground, options: Export
         const blob = new Blob([piece.text]);
         pieces.push(blob);
         bytes += blob.size;
-        if (start.length < PREVIEW_LENGTH || events < START_EVENTS) start += piece.text;
+        if (start.length < PREVIEW_LENGTH || events < START_EVENTS) {
+          start += piece.text;
+        }
         ({ events } = piece);
-        if (performance.now() < untilMs) continue;
+        if (performance.now() < untilMs) {
+          continue;
+        }
         publish({ events, bytes, start });
         await yieldToEventLoop();
-        if (!isWanted) return;
+        if (!isWanted) {
+          return;
+        }
         untilMs = performance.now() + SLICE_MS;
       }
       publish({ events, bytes, start, pieces, remark: prepared.remark });
@@ -65,6 +90,6 @@ export function useExport({ timeline, seed, clock }: Playground, options: Export
     return () => {
       isWanted = false;
     };
-  }, [timeline, seed, options]);
+  }, [timeline, seed, options, isReport, link, waitsForLink]);
   return last?.options === options ? last.written : nothing;
 }

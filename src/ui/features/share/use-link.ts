@@ -7,7 +7,7 @@ import { describeNoRun } from './section.tsx';
 import { errorMessage } from '../../../base/errors.ts';
 
 /** Both are missing while the link is made. */
-interface Linked {
+export interface Linked {
   /** The part after the `#`. */
   readonly link?: string;
   /** Why there is no link. */
@@ -20,7 +20,9 @@ export function useLink(playground: Playground): Linked {
   const actions = useActions();
   const [linked, setLinked] = useState<Linked>({});
   useEffect(() => {
-    if (!hasRun(playground.clock)) return;
+    if (!hasRun(playground.clock)) {
+      return;
+    }
     nameOfRun(store, actions)
       .then((name) => createLink(playground, name))
       .then(

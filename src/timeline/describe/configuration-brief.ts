@@ -1,24 +1,11 @@
-import { type ClockStatus, isSimulated } from '../../../cluster/cluster-control.ts';
-import { type Configuration, configurationOf, type Entry, membersOf } from '../../../raft/types.ts';
-import type { RunConfig } from '../../../timeline/run/run.ts';
-import { nodeIds } from '../../../timeline/run/world.ts';
-import type { NodeView } from '../../../timeline/view/view.ts';
+import { type Configuration, configurationOf, type Entry, membersOf } from '../../raft/types.ts';
+import { nodeIds } from '../run/world.ts';
+import type { NodeView } from '../view/view.ts';
 
 /** The log that holds an entry. A configuration entry lists only the new members, so its change follows from the one before it. */
 export interface EntrySource extends Pick<NodeView, 'base' | 'log'> {
   /** The number of voters with which the cluster started. Undefined if that is unknown. */
   readonly firstVoters: number | undefined;
-}
-
-/** Only a simulated run says with which nodes its cluster started. */
-export function countFirstVoters({
-  clock,
-  config,
-}: {
-  readonly clock: ClockStatus;
-  readonly config: RunConfig;
-}): number | undefined {
-  return isSimulated(clock) ? config.nodes : undefined;
 }
 
 type ConfigurationEntry = Extract<Entry, { readonly type: 'configuration' }>;
@@ -29,15 +16,21 @@ const briefs = new WeakMap<ConfigurationEntry, string>();
 /** Names the change of a configuration entry, such as `add n6`. If the change is unknown, it counts the members: `voters: 5`. */
 export function configurationBrief(entry: ConfigurationEntry, source: EntrySource | undefined): string {
   const known = briefs.get(entry);
-  if (known !== undefined) return known;
+  if (known !== undefined) {
+    return known;
+  }
   const brief = nameChange(entry.configuration, source && findPrevious(entry, source));
-  if (source !== undefined) briefs.set(entry, brief);
+  if (source !== undefined) {
+    briefs.set(entry, brief);
+  }
   return brief;
 }
 
 function findPrevious({ index }: Entry, { base, log, firstVoters }: EntrySource): Configuration | undefined {
   const previous = log.findLast((entry) => entry.type === 'configuration' && entry.index < index);
-  if (previous?.type === 'configuration') return previous.configuration;
+  if (previous?.type === 'configuration') {
+    return previous.configuration;
+  }
   return base.index === 0 && firstVoters !== undefined ? configurationOf(nodeIds(firstVoters)) : undefined;
 }
 
@@ -48,9 +41,13 @@ function nameChange(after: Configuration, before: Configuration | undefined): st
     const removed = outgoing.filter((id) => !voters.includes(id)).map((id) => `-${id}`);
     return ['joint', ...added, ...removed].join(' ');
   }
-  if (before !== undefined && before.outgoing.length > 0) return 'leave joint';
+  if (before !== undefined && before.outgoing.length > 0) {
+    return 'leave joint';
+  }
   const [change, another] = before === undefined ? [] : listChanges(before, after);
-  if (change !== undefined && another === undefined) return change;
+  if (change !== undefined && another === undefined) {
+    return change;
+  }
   return `voters: ${voters.length}${learners.length > 0 ? ` + ${learners.length}` : ''}`;
 }
 
@@ -58,10 +55,18 @@ function nameChange(after: Configuration, before: Configuration | undefined): st
 function listChanges(before: Configuration, after: Configuration): readonly string[] {
   const [old, present] = [membersOf(before), membersOf(after)];
   return [...new Set([...old, ...present])].flatMap((id) => {
-    if (!old.includes(id)) return `add ${id}`;
-    if (!present.includes(id)) return `remove ${id}`;
-    if (before.disks?.[id] !== after.disks?.[id]) return `replace ${id}`;
-    if (before.voters.includes(id) === after.voters.includes(id)) return [];
+    if (!old.includes(id)) {
+      return `add ${id}`;
+    }
+    if (!present.includes(id)) {
+      return `remove ${id}`;
+    }
+    if (before.disks?.[id] !== after.disks?.[id]) {
+      return `replace ${id}`;
+    }
+    if (before.voters.includes(id) === after.voters.includes(id)) {
+      return [];
+    }
     return `${after.voters.includes(id) ? 'promote' : 'demote'} ${id}`;
   });
 }

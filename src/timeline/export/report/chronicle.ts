@@ -1,0 +1,350 @@
+import type { RequestOutcome } from '../../../kv/client-message.ts';
+import type { Operation } from '../../../kv/command.ts';
+import type { Entry, NodeId } from '../../../raft/types.ts';
+import type { Origin } from '../../events/origin.ts';
+import type { Action } from '../../run/action.ts';
+import { isNoise } from '../../view/step.ts';
+import { entryAt, type View } from '../../view/view.ts';
+import { type Excerpt, type Row, rowsOf } from '../excerpt.ts';
+import { type Cut, EpisodeCutter } from './episode-cuts.ts';
+
+/** The place of an event in the timeline. */
+export interface Noted {
+  readonly index: number;
+  readonly atUs: number;
+}
+
+/** A stretch of time. `end` is undefined if it lasts beyond the last event. */
+export interface Stretch {
+  readonly start: Noted;
+  end: Noted | undefined;
+}
+
+export interface NotedAction extends Noted {
+  readonly action: Exclude<Action, { readonly type: 'request' }>;
+  readonly before: View;
+}
+
+export interface Election extends Noted {
+  readonly leader: NodeId;
+  readonly term: number;
+  /** The other nodes whose votes it had when it won. Empty if the events do not say. */
+  readonly voters: readonly NodeId[];
+}
+
+/** A node starts an election, or asks for pre-votes. */
+export interface Candidacy extends Noted {
+  readonly node: NodeId;
+  readonly term: number;
+  readonly isPreVote: boolean;
+}
+
+export interface NotedRequest extends Stretch {
+  readonly operation: Operation;
+  /** The first and the last node that the client asked. */
+  firstNode: NodeId | undefined;
+  lastNode: NodeId | undefined;
+  attempts: number;
+  outcome: RequestOutcome | undefined;
+}
+
+/** A time in which a node did not run. */
+export interface Stop extends Stretch {
+  readonly node: NodeId;
+  readonly state: 'down' | 'unreachable' | 'paused' | 'halted';
+}
+
+/** A follower changes its log, or a node installs a snapshot. */
+export interface Repair extends Noted {
+  readonly node: NodeId;
+  readonly type: 'truncated' | 'installed';
+  readonly entries: number;
+}
+
+/** What happened in an excerpt, as lists in the order of time. */
+export interface Chronicle {
+  readonly actions: NotedAction[];
+  readonly elections: Election[];
+  readonly candidacies: Candidacy[];
+  readonly requests: NotedRequest[];
+  /** The times in which no leader could commit a new write. The wait for the first leader is one of them. */
+  readonly outages: Stretch[];
+  readonly stops: Stop[];
+  /** The times in which any link was cut. */
+  readonly partitions: Stretch[];
+  readonly repairs: Repair[];
+  /** The entries that nodes have applied, by index. More than one means that Raft's safety is broken. */
+  readonly applied: Map<number, Entry[]>;
+  readonly cuts: readonly Cut[];
+  /** The view after the last event. */
+  after: View;
+  /** The number of events that the filter leaves out only because they are heartbeats. */
+  heartbeats: number;
+}
+
+/** Reads the events of an excerpt once. It yields after each piece, so that the page can draw. */
+export function* readChronicle(excerpt: Excerpt): Generator<string, Chronicle, void> {
+  const { filter } = excerpt;
+  const writer = new ChronicleWriter(excerpt);
+  for (const rows of rowsOf({ ...excerpt, filter: { ...filter, heartbeats: true } })) {
+    for (const row of rows) {
+      writer.see(row, filter.heartbeats === true);
+    }
+    yield '';
+  }
+  return writer.chronicle;
+}
+
+class ChronicleWriter {
+  readonly chronicle: Chronicle;
+  readonly #origin: Origin;
+  readonly #cutter: EpisodeCutter;
+  readonly #openRequests = new Map<string, NotedRequest>();
+  readonly #openStops = new Map<NodeId, Stop>();
+  readonly #unreachable = new Set<NodeId>();
+  /** The commands that a leader appended during an outage, with the number of that outage. */
+  readonly #appendedDuring = new Map<string, number>();
+  /** The last index of the newest leader's log when it was elected. */
+  #electedAfter = 0;
+
+  constructor(excerpt: Excerpt) {
+    const { before, firstIndex, fromUs } = excerpt;
+    this.#origin = excerpt.provenance.origin;
+    this.#cutter = new EpisodeCutter(excerpt);
+    this.chronicle = {
+      actions: [],
+      elections: [],
+      candidacies: [],
+      requests: [],
+      outages: [],
+      stops: [],
+      partitions: [],
+      repairs: [],
+      applied: new Map(),
+      cuts: this.#cutter.cuts,
+      after: before,
+      heartbeats: 0,
+    };
+    const start = { index: firstIndex, atUs: fromUs };
+    this.#followWorld(before, start);
+    follow(this.chronicle.outages, this.#hasOutage(before), start);
+  }
+
+  see(row: Row, exportsHeartbeats: boolean): void {
+    const { chronicle } = this;
+    const { index, event, before, after } = row;
+    const isQuiet = isNoise(event.event, before);
+    const isLeftOut = row.isExported && isQuiet && !exportsHeartbeats;
+    if (isLeftOut) {
+      chronicle.heartbeats += 1;
+    }
+    chronicle.after = after;
+    const noted = { index, atUs: event.atUs };
+    const hadOutage = isOpen(chronicle.outages);
+    if (!isQuiet) {
+      this.#note(row, noted);
+      follow(chronicle.outages, this.#hasOutage(after), noted);
+    }
+    this.#cutter.see(row, {
+      isQuiet,
+      isExported: row.isExported && !isLeftOut,
+      hadOutage,
+      hasOutage: isOpen(chronicle.outages),
+    });
+  }
+
+  #note({ event: { actor, event }, before, after }: Row, noted: Noted): void {
+    const { chronicle } = this;
+    switch (event.type) {
+      case 'action': {
+        const { action } = event;
+        if (action.type === 'request') {
+          return;
+        }
+        if (action.type === 'crash' && action.isUnreachable === true) {
+          this.#unreachable.add(action.node);
+        }
+        chronicle.actions.push({ ...noted, action, before });
+        this.#followWorld(after, noted);
+        return;
+      }
+      case 'started':
+      case 'halted':
+      case 'state-report':
+      case 'node-left':
+        this.#followWorld(after, noted);
+        return;
+      case 'became-candidate':
+      case 'became-pre-candidate':
+        chronicle.candidacies.push({
+          ...noted,
+          node: actor,
+          term: event.term,
+          isPreVote: event.type === 'became-pre-candidate',
+        });
+        return;
+      case 'became-leader': {
+        const votes = Object.entries(after.nodes[actor]?.votes ?? {});
+        const voters = votes.flatMap(([id, isGranted]) => (isGranted && id !== actor ? [id] : []));
+        if (after.leaderChanges.at(-1)?.leader === actor) {
+          this.#electedAfter = event.lastIndex;
+        }
+        const inOrder = after.world.nodes.filter((id) => voters.includes(id));
+        chronicle.elections.push({ ...noted, leader: actor, term: event.term, voters: inOrder });
+        return;
+      }
+      case 'entries-truncated': {
+        const entries = event.lastIndex - event.fromIndex + 1;
+        chronicle.repairs.push({ ...noted, node: actor, type: 'truncated', entries });
+        return;
+      }
+      case 'snapshot-installed':
+        if (!event.keepsLog) {
+          chronicle.repairs.push({ ...noted, node: actor, type: 'installed', entries: event.index });
+        }
+        return;
+      case 'entries-appended':
+        if (event.from !== undefined || !isOpen(chronicle.outages)) {
+          return;
+        }
+        for (const { type, index, term } of event.entries) {
+          if (type === 'command') {
+            this.#appendedDuring.set(`${index}/${term}`, chronicle.outages.length);
+          }
+        }
+        return;
+      case 'applied': {
+        const { index, term } = event.entry;
+        if (this.#appendedDuring.get(`${index}/${term}`) === chronicle.outages.length) {
+          this.#interruptOutage(noted);
+        }
+        const known = chronicle.applied.get(index) ?? [];
+        if (!known.some((one) => one.term === term)) {
+          chronicle.applied.set(index, [...known, event.entry]);
+        }
+        return;
+      }
+      case 'request-submitted': {
+        const request: NotedRequest = {
+          start: noted,
+          end: undefined,
+          operation: event.operation,
+          firstNode: undefined,
+          lastNode: undefined,
+          attempts: 0,
+          outcome: undefined,
+        };
+        chronicle.requests.push(request);
+        this.#openRequests.set(event.requestId, request);
+        return;
+      }
+      case 'request-attempted': {
+        const request = this.#openRequests.get(event.requestId);
+        if (request === undefined) {
+          return;
+        }
+        request.firstNode ??= event.node;
+        request.lastNode = event.node;
+        request.attempts = event.attempt;
+        return;
+      }
+      case 'request-ended': {
+        const request = this.#openRequests.get(event.requestId);
+        if (request !== undefined) {
+          Object.assign(request, { end: noted, outcome: event.outcome });
+        }
+        this.#openRequests.delete(event.requestId);
+        return;
+      }
+      default:
+    }
+  }
+
+  /** A write that was accepted during an outage can commit before a leader is ready again, such as during a transfer. */
+  #interruptOutage(noted: Noted): void {
+    const { outages } = this.chronicle;
+    if (!isOpen(outages)) {
+      return;
+    }
+    follow(outages, false, noted);
+    outages.push({ start: noted, end: undefined });
+  }
+
+  #followWorld(view: View, noted: Noted): void {
+    follow(this.chronicle.partitions, view.world.cuts.size > 0, noted);
+    for (const node of new Set([...view.world.nodes, ...this.#openStops.keys()])) {
+      const state = this.#stateOf(view, node);
+      const open = this.#openStops.get(node);
+      if (open?.state === state) {
+        continue;
+      }
+      if (open !== undefined) {
+        open.end = noted;
+      }
+      this.#openStops.delete(node);
+      if (state === undefined) {
+        continue;
+      }
+      const stop = { start: noted, end: undefined, node, state };
+      this.chronicle.stops.push(stop);
+      this.#openStops.set(node, stop);
+    }
+  }
+
+  #stateOf({ world, nodes }: View, node: NodeId): Stop['state'] | undefined {
+    const status = world.machines[node]?.status;
+    if (status === 'down') {
+      return this.#unreachable.has(node) ? 'unreachable' : 'down';
+    }
+    this.#unreachable.delete(node);
+    if (status === 'paused') {
+      return status;
+    }
+    return nodes[node]?.halted === undefined ? undefined : 'halted';
+  }
+
+  /**
+   * A new leader ends an outage when its no-op is committed. Without a no-op the election ends it. So it does for another
+   * program, which need not report its commits.
+   */
+  #hasOutage({ leadership, leaderChanges, nodes }: View): boolean {
+    if (leadership.lostUs !== undefined) {
+      return true;
+    }
+    const last = leaderChanges.at(-1);
+    if (this.#origin === 'program' || last === undefined || last.committedUs !== undefined) {
+      return false;
+    }
+    const leader = nodes[last.leader];
+    if (leader?.role !== 'leader' || leader.term !== last.term) {
+      return false;
+    }
+    const first = entryAt(leader, this.#electedAfter + 1);
+    return first?.type === 'no-op' && leader.commitIndex < first.index;
+  }
+}
+
+function isOpen(stretches: readonly Stretch[]): boolean {
+  const last = stretches.at(-1);
+  return last !== undefined && last.end === undefined;
+}
+
+/** Opens or closes the last stretch. One that begins at the moment when the last one ended continues it. */
+function follow(stretches: Stretch[], holds: boolean, noted: Noted): void {
+  const last = stretches.at(-1);
+  if (holds === isOpen(stretches)) {
+    return;
+  }
+  if (last !== undefined && !holds) {
+    last.end = noted;
+  } else if (last !== undefined && last.end?.atUs === noted.atUs) {
+    last.end = undefined;
+  } else {
+    stretches.push({ start: noted, end: undefined });
+  }
+}
+
+/** The length of a stretch in microseconds. An open one lasts until `endUs`. */
+export function lengthOf({ start, end }: Stretch, endUs: number): number {
+  return (end?.atUs ?? endUs) - start.atUs;
+}

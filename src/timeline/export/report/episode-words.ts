@@ -1,0 +1,448 @@
+import { capitalize, countOf, durationOf, listed, oneLine, pluralize } from '../../../base/text.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { runningAmong } from '../../account/network.ts';
+import { explainAction } from '../../describe/describe-action.ts';
+import { workingLeader } from '../../view/membership.ts';
+import { nodesOf } from '../../view/selectors.ts';
+import { lastIndexOf, termAt } from '../../view/view.ts';
+import type { Excerpt } from '../excerpt.ts';
+import { commandOf, labelOf, wordsOf } from './action-words.ts';
+import { type Election, lengthOf, type NotedAction, type NotedRequest } from './chronicle.ts';
+import type { Episode } from './episodes.ts';
+import { followsRules, inOrder, listedFew, nameRequest, startWith } from './fact-words.ts';
+
+export interface EpisodeWords {
+  readonly title: string;
+  /** One to three words, for the diagram. */
+  readonly label: string;
+  /** Two or three. */
+  readonly sentences: readonly string[];
+}
+
+const MAX_SENTENCES = 3;
+const MAX_LABEL_LENGTH = 18;
+const MAX_TITLE_COMMAND_LENGTH = 70;
+
+export function tellEpisode(episode: Episode, excerpt: Excerpt): EpisodeWords {
+  // In the order of the story. If there are too many, those with the highest rank stay.
+  const told: readonly (readonly [rank: number, sentence: string | undefined])[] = [
+    [episode.actions.length > 1 ? 11 : 3, tellActions(episode)],
+    [10, tellHalts(episode)],
+    [1, tellFirstCandidate(episode, excerpt)],
+    [episode.elections.length > 0 ? 9 : 5, tellElections(episode)],
+    [8, excerpt.knowsRoles ? tellOutage(episode, excerpt) : undefined],
+    [6, tellRepairs(episode)],
+    [7, tellRequests(episode)],
+    [2, tellCopies(episode)],
+    [4, tellCatchUp(episode)],
+    [12, tellViolation(episode)],
+    [0, excerpt.knowsRoles ? tellLeader(episode, excerpt) : 'The file does not say which nodes led.'],
+  ];
+  const known = told.flatMap(([rank, sentence]) => (sentence === undefined ? [] : [{ rank, sentence }]));
+  const kept = [...known].sort((one, other) => other.rank - one.rank).slice(0, MAX_SENTENCES);
+  const sentences = known.filter((one) => kept.includes(one)).map(({ sentence }) => sentence);
+  return {
+    title: titleOf(episode),
+    label: oneLine(labelEpisode(episode), MAX_LABEL_LENGTH),
+    sentences: sentences.length > 1 ? sentences : [...sentences, tellRunning(episode, excerpt)],
+  };
+}
+
+function titleOf(episode: Episode): string {
+  const { actions, elections, requests, violations } = episode;
+  const [first] = actions;
+  const outcome = violations.length > 0 ? 'safety is violated' : nameOutcome(episode);
+  if (first !== undefined) {
+    const clause = nameActions(actions);
+    if (clause === undefined) {
+      // A new node is started first, and then added.
+      const [main = first, ...others] = actions.filter(({ action }) => action.type !== 'start-node');
+      const more = others.length > 0 ? `, and ${pluralize(others.length, 'more action')}` : '';
+      const command = capitalize(oneLine(commandOf(main), MAX_TITLE_COMMAND_LENGTH)) + more;
+      return outcome === undefined ? command : `${command}: ${outcome}`;
+    }
+    const isWinner = first.action.type === 'time-out-now' && first.action.node === elections.at(-1)?.leader;
+    if (outcome !== undefined && isWinner && violations.length === 0) {
+      return outcome;
+    }
+    if (outcome !== undefined) {
+      return `${clause}, and ${outcome}`;
+    }
+    const hasCaughtUp = actions.length === 1 && 'node' in first.action && findCaughtUp(episode).has(first.action.node);
+    return hasCaughtUp ? `${clause} and catches up` : clause;
+  }
+  if (outcome !== undefined && (elections.length > 0 || requests.length === 0)) {
+    return capitalize(outcome);
+  }
+  return violations.length > 0
+    ? 'Safety is violated'
+    : (nameRequests(episode) ?? (episode.firstIndex === 0 ? 'The nodes start' : 'The cluster runs'));
+}
+
+/** `n1 and n2 are killed`. Undefined if only their commands name the actions. */
+function nameActions(actions: readonly NotedAction[]): string | undefined {
+  const clauses = actions.map((one) => wordsOf(one).clause);
+  const [first, second] = clauses;
+  if (clauses.length === 1) {
+    return first;
+  }
+  const nodes = actions.flatMap(({ action }) => ('node' in action ? [action.node] : []));
+  const areAll = (type: string): boolean => actions.every(({ action }) => action.type === type);
+  if (areAll('kill') && new Set(nodes).size === nodes.length) {
+    return `${listedFew(inOrder(nodes), 4)} are killed`;
+  }
+  if (areAll('revive') && new Set(nodes).size === nodes.length) {
+    return `${listedFew(inOrder(nodes), 4)} return`;
+  }
+  const isReload = actions.map(({ action }) => action.type).join() === 'power-failure,power-return';
+  return isReload && first === 'The power fails' && second !== undefined ? 'The power fails and returns' : undefined;
+}
+
+function nameOutcome({ elections, before, after, outages, candidacies }: Episode): string | undefined {
+  const last = elections.at(-1);
+  if (elections.length > 2) {
+    return `${countOf(elections.length)} leaders are elected`;
+  }
+  if (last === undefined) {
+    if (outages.length === 0 || after.leadership.lostUs === undefined) {
+      return undefined;
+    }
+    if (after.leadership.state === 'no-quorum') {
+      return 'no majority is left';
+    }
+    return after.leadership.state === 'leader' || candidacies.length === 0 ? undefined : 'no node wins an election';
+  }
+  const previous = elections.at(-2)?.leader ?? before.leaderChanges.at(-1)?.leader ?? workingLeader(before)?.id;
+  if (previous === undefined) {
+    return `${last.leader} wins the first election`;
+  }
+  return previous === last.leader ? `${last.leader} is elected again` : `${last.leader} takes over`;
+}
+
+function hasEnded({ endIndex }: Episode, { end }: NotedRequest): boolean {
+  return end !== undefined && end.index < endIndex;
+}
+
+/** The request changed or read the store as its client asked. */
+function hasSucceeded(episode: Episode, request: NotedRequest): boolean {
+  const { outcome } = request;
+  return hasEnded(episode, request) && outcome?.type === 'committed' && outcome.result.type === 'ok';
+}
+
+function countRequests(requests: readonly NotedRequest[]): string {
+  const reads = requests.filter(({ operation }) => operation.type === 'get').length;
+  return pluralize(requests.length, reads === 0 ? 'write' : reads === requests.length ? 'read' : 'request');
+}
+
+function nameRequests(episode: Episode): string | undefined {
+  const { requests } = episode;
+  const [first] = requests;
+  if (first === undefined) {
+    return undefined;
+  }
+  const haveSucceeded = requests.every((one) => hasSucceeded(episode, one));
+  const verb = requests.some(({ operation }) => operation.type === 'get') ? 'answered' : 'committed';
+  if (requests.length > 1) {
+    return `${countRequests(requests)} are ${haveSucceeded ? verb : 'sent'}`;
+  }
+  return `${startWith(nameRequest(first.operation))} is ${haveSucceeded ? verb : 'sent'}`;
+}
+
+function labelEpisode(episode: Episode): string {
+  const { actions, requests, elections, candidacies, violations, outages, firstIndex } = episode;
+  const [action] = actions;
+  const [request] = requests;
+  if (violations.length > 0) {
+    return 'Violation';
+  }
+  if (action !== undefined) {
+    return actions.length > 1 ? pluralize(actions.length, 'action') : labelOf(action);
+  }
+  if (elections.length + candidacies.length > 0) {
+    return 'Election';
+  }
+  if (request === undefined) {
+    return outages.length > 0 && firstIndex > 0 ? 'Outage' : 'Start';
+  }
+  if (requests.length > 1) {
+    return countRequests(requests);
+  }
+  return request.operation.type === 'set' ? nameRequest(request.operation) : countRequests(requests);
+}
+
+function tellActions({ actions }: Episode): string | undefined {
+  const [first] = actions;
+  if (first === undefined) {
+    return undefined;
+  }
+  if (actions.length > 1) {
+    const commands = actions.slice(0, 4).map((one) => oneLine(commandOf(one), MAX_TITLE_COMMAND_LENGTH));
+    const more = actions.length > 4 ? `; and ${countOf(actions.length - 4)} more` : '';
+    return `The actions were: ${commands.join('; ')}${more}.`;
+  }
+  const { action, before } = first;
+  if (action.type === 'crash') {
+    return action.isUnreachable === true ? explainAction(action) : action.reason;
+  }
+  if (action.type === 'time-out-now') {
+    return `The election timer of ${action.node} was made to run out.`;
+  }
+  if (action.type === 'resume') {
+    return `${action.node} continued, first with the messages that had waited.`;
+  }
+  if (action.type === 'restart') {
+    return `${action.node} stopped, and started again from its disk.`;
+  }
+  if (action.type === 'revive') {
+    return `${action.node} started again as a follower.`;
+  }
+  const leader = workingLeader(before);
+  const stopsLeader = (action.type === 'kill' || action.type === 'pause') && action.node === leader?.id;
+  if (stopsLeader) {
+    return `${leader.id} was the leader of term ${leader.term}, so the heartbeats stopped.`;
+  }
+  if (action.type === 'kill') {
+    return `${action.node} lost all state that was not on its disk.`;
+  }
+  if (action.type === 'pause') {
+    return `${action.node} stopped handling messages and timers.`;
+  }
+  if (action.type === 'isolate') {
+    return `All links of ${action.node} were cut in both directions.`;
+  }
+  if (action.type === 'split' || action.type === 'cut' || action.type === 'heal') {
+    return tellLinks(first);
+  }
+  return wordsOf(first).clause === undefined ? explainAction(action) : `The action was: ${commandOf(first)}.`;
+}
+
+function tellLinks(noted: NotedAction): string {
+  const { clause, fault } = wordsOf(noted);
+  if (fault === undefined) {
+    return clause === undefined ? explainAction(noted.action) : 'No link is cut any more.';
+  }
+  return noted.action.type === 'cut' ? `The action was: ${commandOf(noted)}.` : 'A cut link delivers no message.';
+}
+
+function tellHalts({ stops, after }: Episode): string | undefined {
+  const halted = stops.filter(({ state }) => state === 'halted').map(({ node }) => node);
+  const [node] = halted;
+  if (node === undefined) {
+    return undefined;
+  }
+  const reason = halted.length === 1 ? after.nodes[node]?.halted : undefined;
+  const names = listedFew(inOrder(halted), 4);
+  return reason === undefined ? `${names} halted.` : `${node} halted: ${oneLine(reason).replace(/\.$/, '')}.`;
+}
+
+function tellFirstCandidate({ candidacies, actions, elections }: Episode, { provenance }: Excerpt): string | undefined {
+  const [first] = candidacies;
+  // An action or another program can start an election without a timer.
+  if (first === undefined || actions.length > 0 || elections.length === 0) {
+    return undefined;
+  }
+  return provenance.origin === 'simulator' && first.term <= 1
+    ? `The election timer of ${first.node} ran out first.`
+    : `${first.node} started an election.`;
+}
+
+function tellElections({ elections, candidacies }: Episode): string | undefined {
+  const last = elections.at(-1);
+  if (last !== undefined) {
+    const won = `${last.leader} won term ${last.term}${tellVotes(last)}`;
+    if (elections.length > 1) {
+      return `${countOf(elections.length)} leaders were elected, and at last ${won}.`;
+    }
+    const losers = candidacies.filter(
+      ({ node, isPreVote, index }) => node !== last.leader && !isPreVote && index < last.index,
+    );
+    const others = listedFew(inOrder(losers.map(({ node }) => node)), 3);
+    return losers.length === 0 ? `${won}.` : `${won}, after ${others} had campaigned too.`;
+  }
+  if (candidacies.length === 0) {
+    return undefined;
+  }
+  const real = candidacies.filter(({ isPreVote }) => !isPreVote);
+  const nodes = listedFew(inOrder((real.length > 0 ? real : candidacies).map(({ node }) => node)), 4);
+  if (real.length === 0) {
+    return `${nodes} asked for pre-votes, but started no election.`;
+  }
+  return real.length === 1
+    ? `${nodes} started an election, and had not won it by the end.`
+    : `${nodes} started ${countOf(real.length)} elections, and won none.`;
+}
+
+function tellVotes({ voters }: Election): string {
+  return voters.length === 0 ? '' : ` with the ${voters.length === 1 ? 'vote' : 'votes'} of ${listedFew(voters, 5)}`;
+}
+
+function tellOutage({ outages, endIndex, after, before }: Episode, excerpt: Excerpt): string | undefined {
+  const last = outages.at(-1);
+  if (last === undefined) {
+    return undefined;
+  }
+  const isOver = (end: typeof last.end): boolean => end !== undefined && end.index < endIndex;
+  const isPlain = followsRules(excerpt);
+  if (!isOver(last.end)) {
+    if (after.leadership.state === 'no-quorum') {
+      if (excerpt.provenance.origin !== 'simulator') {
+        return 'No node was known to reach a majority of the voters.';
+      }
+      return `No node reached a majority of the voters${isPlain ? ', so no new write could commit' : ''}.`;
+    }
+    if (after.leadership.state !== 'leader') {
+      return 'At the end, no leader had a majority.';
+    }
+    return isPlain ? 'At the end, the leader was not yet able to commit new writes.' : undefined;
+  }
+  // The wait for the first leader is no outage.
+  const later = outages.filter(({ start }) => start.index > 0 || before.leaderChanges.length > 0);
+  if (later.length === 0) {
+    return undefined;
+  }
+  const total = durationOf(later.reduce((sum, one) => sum + lengthOf(one, 0), 0));
+  const subject = isPlain ? 'No new write could commit' : 'No leader was ready with a majority';
+  return later.length === 1
+    ? `${subject} for ${total}.`
+    : `${subject} during ${pluralize(later.length, 'outage')}, of ${total} together.`;
+}
+
+function tellRepairs({ repairs }: Episode): string | undefined {
+  const truncated = repairs.filter(({ type }) => type === 'truncated');
+  const nodesIn = (some: typeof repairs): string => listedFew(inOrder(some.map(({ node }) => node)), 4);
+  if (truncated.length === 0) {
+    return repairs.length === 0 ? undefined : `${nodesIn(repairs)} received a snapshot in place of the missed entries.`;
+  }
+  const entries = truncated.reduce((sum, one) => sum + one.entries, 0);
+  return `${nodesIn(truncated)} deleted ${pluralize(entries, 'entry', 'entries')} that conflicted with the leader’s log.`;
+}
+
+function tellRequests(episode: Episode): string | undefined {
+  const { requests } = episode;
+  const [first] = requests;
+  if (first === undefined) {
+    return undefined;
+  }
+  if (requests.length === 1) {
+    return tellRequest(episode, first);
+  }
+  const ended = requests.filter((one) => hasEnded(episode, one));
+  const succeeded = ended.filter((one) => hasSucceeded(episode, one));
+  const unknown = ended.filter(({ outcome }) => outcome?.type === 'unknown').length;
+  const slowestUs = succeeded.reduce((most, one) => Math.max(most, lengthOf(one, 0)), 0);
+  const all = countRequests(requests);
+  if (succeeded.length === requests.length) {
+    const names = requests.length <= 3 ? listed(requests.map(({ operation }) => nameRequest(operation))) : `All ${all}`;
+    return `${startWith(names)} succeeded, the slowest after ${durationOf(slowestUs)}.`;
+  }
+  const counts: readonly (readonly [number, string])[] = [
+    [succeeded.length, 'succeeded'],
+    [ended.length - succeeded.length - unknown, 'changed nothing'],
+    [unknown, 'got no answer in time'],
+    [requests.length - ended.length, 'still waited at the end'],
+  ];
+  const whole = counts.find(([count]) => count === requests.length);
+  if (whole !== undefined) {
+    return `All ${all} ${whole[1]}.`;
+  }
+  return `Of ${all}, ${listed(counts.flatMap(([count, what]) => (count === 0 ? [] : [`${countOf(count)} ${what}`])))}.`;
+}
+
+function tellRequest(episode: Episode, request: NotedRequest): string {
+  const { operation, outcome, firstNode, lastNode, attempts } = request;
+  const name = startWith(nameRequest(operation));
+  if (outcome === undefined || !hasEnded(episode, request)) {
+    return `${name} had no answer by the end of this episode.`;
+  }
+  const time = durationOf(lengthOf(request, 0));
+  if (outcome.type === 'failed') {
+    return `${name} failed after ${time}, and was never applied.`;
+  }
+  if (outcome.type === 'unknown') {
+    return `${name} ended after ${time} without an answer, so its client cannot know its outcome.`;
+  }
+  if (outcome.result.type !== 'ok') {
+    return `${name} was answered after ${time}, but changed nothing.`;
+  }
+  const result = operation.type === 'get' ? 'was answered' : `was committed as entry ${outcome.index} and acknowledged`;
+  const isRedirected = attempts > 1 && firstNode !== lastNode;
+  return isRedirected
+    ? `${name} went to ${firstNode} first, was sent again to ${lastNode}, and ${result} after ${time}.`
+    : `${name} ${result} after ${time}.`;
+}
+
+/** Counts the logs that hold the entry of the only write. */
+function tellCopies(episode: Episode): string | undefined {
+  const [request, other] = episode.requests;
+  if (request === undefined || other !== undefined || !hasSucceeded(episode, request)) {
+    return undefined;
+  }
+  if (request.operation.type === 'get' || request.outcome?.type !== 'committed') {
+    return undefined;
+  }
+  const { index } = request.outcome;
+  const term = episode.after.committed.find(({ from, to }) => from <= index && index <= to)?.term;
+  const nodes = nodesOf(episode.after);
+  const count = nodes.filter((node) => index <= node.base.index || termAt(node, index) === term).length;
+  if (term === undefined || count === 0 || nodes.length === 1) {
+    return undefined;
+  }
+  return `At the end, ${count === nodes.length ? 'all' : `${count} of`} ${nodes.length} nodes had that entry.`;
+}
+
+/** The nodes that were stopped or cut off and lacked committed entries, and that have them at the end, with their number. */
+function findCaughtUp({ before, after }: Episode): ReadonlyMap<NodeId, number> {
+  const last = before.committed.at(-1);
+  const caughtUp = new Map<NodeId, number>();
+  if (last === undefined) {
+    return caughtUp;
+  }
+  for (const { id, ...node } of nodesOf(before)) {
+    const wasAway = before.world.machines[id]?.status !== 'up' || before.world.cuts.size > 0;
+    const missed = last.to - lastIndexOf(node);
+    if (wasAway && missed > 0 && (after.nodes[id]?.commitIndex ?? 0) >= last.to) {
+      caughtUp.set(id, missed);
+    }
+  }
+  return caughtUp;
+}
+
+function tellCatchUp(episode: Episode): string | undefined {
+  const caughtUp = [...findCaughtUp(episode)];
+  const [first] = caughtUp;
+  if (first === undefined || episode.repairs.some(({ type }) => type === 'installed')) {
+    return undefined;
+  }
+  // After a truncation a node has received more than the difference of the lengths.
+  if (caughtUp.length > 1 || episode.repairs.length > 0) {
+    const nodes = caughtUp.map(([id]) => id);
+    return `${listedFew(nodes, 4)} received the entries that ${nodes.length === 1 ? 'it' : 'they'} had missed.`;
+  }
+  return `${first[0]} received the ${first[1] === 1 ? 'entry' : `${countOf(first[1])} entries`} that it had missed.`;
+}
+
+function tellViolation({ violations: [first] }: Episode): string | undefined {
+  return first && `The check “${first.property}” failed: ${first.description}`;
+}
+
+function tellLeader({ before, after, outages, elections }: Episode, { provenance }: Excerpt): string | undefined {
+  const leader = workingLeader(after);
+  if (leader === undefined || after.leadership.state !== 'leader') {
+    return undefined;
+  }
+  if (outages.length === 0 && workingLeader(before)?.term === leader.term) {
+    return `${leader.id} stayed the leader of term ${leader.term}.`;
+  }
+  const [elected] = elections;
+  const isFirst = elected !== undefined && before.leaderChanges.length === 0 && provenance.origin === 'simulator';
+  if (isFirst) {
+    return `The cluster had its first leader after ${durationOf(elected.atUs)}.`;
+  }
+  return `At the end, ${leader.id} was the leader of term ${leader.term}.`;
+}
+
+function tellRunning({ after }: Episode, { provenance }: Excerpt): string {
+  const { nodes } = after.world;
+  const count = runningAmong(after, nodes).length;
+  return `${count} of ${pluralize(nodes.length, 'node')} ${provenance.origin === 'simulator' ? 'ran' : 'seemed to run'}.`;
+}

@@ -1,0 +1,49 @@
+import type { Operation } from '../../../kv/command.ts';
+import { countOf, listed, shown } from '../../../base/text.ts';
+import type { NodeId } from '../../../raft/types.ts';
+import { hasBrokenRules } from '../../account/situation.ts';
+import type { Excerpt } from '../excerpt.ts';
+import { describeOperation } from '../../describe/describe-message.ts';
+
+/** A write as people type it, `x=5`. Other requests are in quotes, because their names are phrases. */
+export function nameRequest(operation: Operation): string {
+  if (operation.type === 'set') {
+    return `${shown(operation.key)}=${shown(operation.value)}`;
+  }
+  return operation.type === 'get' ? `the read of ${shown(operation.key)}` : `“${describeOperation(operation)}”`;
+}
+
+/** `once`, `twice`, `3 times`. */
+export function timesOf(count: number): string {
+  return ['once', 'twice'][count - 1] ?? `${countOf(count)} times`;
+}
+
+/** Lists the first few, and counts the others: `a, b and 3 more`. */
+export function listedFew(items: readonly string[], most: number): string {
+  return listed(
+    items.length <= most ? items : [...items.slice(0, most - 1), `${countOf(items.length - most + 1)} more`],
+  );
+}
+
+/** Starts a sentence with a phrase of ours. A name or a key keeps its small letter. */
+export function startWith(phrase: string): string {
+  return phrase.startsWith('the ') ? `T${phrase.slice(1)}` : phrase;
+}
+
+/** A moment in seconds, with as many digits as a reader needs: `1.25 s`. */
+export function momentOf(us: number): string {
+  return `${(us / 1_000_000).toFixed(2)} s`;
+}
+
+/**
+ * Returns true if a cluster without a working leader is known to commit nothing. With a broken rule a minority may commit, and
+ * another program has rules of its own.
+ */
+export function followsRules({ provenance, config }: Excerpt): boolean {
+  return provenance.origin !== 'program' && !hasBrokenRules({ config });
+}
+
+/** `n2` before `n10`. */
+export function inOrder(nodes: Iterable<NodeId>): readonly NodeId[] {
+  return [...new Set(nodes)].sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
+}

@@ -1,0 +1,280 @@
+import { capitalize, countOf, durationOf, listed, oneLine, pluralize } from '../../../base/text.ts';
+import { describeRecordedFailure } from '../../describe/recorded-failure.ts';
+import type { Excerpt } from '../excerpt.ts';
+import { hasAllRequests } from '../provenance.ts';
+import { type ActionWords, commandOf, wordsOf } from './action-words.ts';
+import { type Chronicle, lengthOf, type NotedRequest, type Stop, type Stretch } from './chronicle.ts';
+import { followsRules, inOrder, listedFew, momentOf, nameRequest, timesOf } from './fact-words.ts';
+import type { WriteFates } from './write-fates.ts';
+
+/** The first screen of a report: what failed, for how long, and whether a write was lost. */
+export interface Summary {
+  readonly title: string;
+  readonly facts: readonly SummaryFact[];
+}
+
+export interface SummaryFact {
+  readonly subject: 'Faults' | 'Outages' | 'Writes' | 'Checks';
+  readonly text: string;
+  /** It tells of a broken promise of Raft. */
+  readonly isBroken: boolean;
+}
+
+export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Excerpt): Summary {
+  const isBroken = excerpt.violations.length > 0 || excerpt.provenance.examFailure !== undefined;
+  return {
+    title: titleOf(chronicle, fates, excerpt, isBroken),
+    facts: [
+      { subject: 'Faults', text: tellFaults(chronicle, excerpt), isBroken: false },
+      { subject: 'Outages', text: tellOutages(chronicle, excerpt), isBroken: false },
+      { subject: 'Writes', text: tellWrites(fates, excerpt), isBroken: fates.lost.length > 0 },
+      { subject: 'Checks', text: tellChecks(excerpt), isBroken },
+    ],
+  };
+}
+
+/** The outages after the wait for the first leader. */
+export function laterOutages({ outages }: Chronicle): readonly Stretch[] {
+  return outages.filter(({ start }) => start.index > 0);
+}
+
+function titleOf(chronicle: Chronicle, fates: WriteFates, excerpt: Excerpt, isBroken: boolean): string {
+  if (excerpt.provenance.examFailure !== undefined) {
+    return 'The program broke a rule of Raft';
+  }
+  const faults = nameFaults(chronicle);
+  const result = nameResult(fates, excerpt, isBroken);
+  const clauses = [
+    ...(faults.length > 0 ? faults : [nameCalm(chronicle, excerpt)]),
+    ...(result === undefined ? [] : [result]),
+  ];
+  const last = clauses.pop() ?? '';
+  return capitalize(clauses.length === 0 ? last : `${clauses.join(', ')}, and ${last}`);
+}
+
+function nameResult(
+  { kept, lost, unproven, unanswered }: WriteFates,
+  excerpt: Excerpt,
+  isBroken: boolean,
+): string | undefined {
+  if (lost.length > 1) {
+    return `${countOf(lost.length)} acknowledged writes were lost`;
+  }
+  if (lost.length === 1) {
+    return 'an acknowledged write was lost';
+  }
+  if (isBroken) {
+    return 'safety was violated';
+  }
+  if (unproven.length > 0 || kept.length + unanswered.length === 0) {
+    return undefined;
+  }
+  const isWhole = hasAllRequests(excerpt.provenance) && excerpt.firstIndex === 0;
+  return `no ${unanswered.length > 0 ? 'acknowledged ' : ''}write ${isWhole ? '' : 'in this report '}was lost`;
+}
+
+/** At most two clauses. */
+function nameFaults({ actions }: Chronicle): readonly string[] {
+  const byFault = new Map<string, ActionWords[]>();
+  for (const words of actions.map(wordsOf)) {
+    if (words.fault === undefined) {
+      continue;
+    }
+    const same = byFault.get(words.fault) ?? [];
+    same.push(words);
+    byFault.set(words.fault, same);
+  }
+  if (byFault.size > 2) {
+    return [`there were ${countOf([...byFault.values()].flat().length)} faults`];
+  }
+  const [firstVictim] = [...byFault.values()].flat().map(({ victim }) => victim);
+  return [...byFault].map(([fault, same], place) => {
+    const times = same.length === 1 ? '' : ` ${timesOf(same.length)}`;
+    const victims = same.flatMap(({ victim }) => victim ?? []);
+    if (victims.length === 0) {
+      return fault + times;
+    }
+    const leaders = victims.filter(({ isLeader }) => isLeader).length;
+    if (leaders === victims.length) {
+      const isOther =
+        place > 0 && firstVictim?.isLeader === true && victims.every(({ node }) => node !== firstVictim.node);
+      return `${isOther ? 'another' : 'the'} leader ${fault}${times}`;
+    }
+    const nodes = new Set(victims.map(({ node }) => node)).size;
+    if (nodes === 1) {
+      return `a node ${fault}${times}`;
+    }
+    const subject = leaders === 1 ? `the leader and ${pluralize(nodes - 1, 'other node')}` : `${nodes} nodes`;
+    return `${subject} ${fault.startsWith('was ') ? `were ${fault.slice('was '.length)}` : fault}`;
+  });
+}
+
+/** What happened in a run without an injected fault. */
+function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): string {
+  const { stops, partitions, elections } = chronicle;
+  if (stops.length > 0) {
+    return stops.every(({ state }) => state === 'halted') ? 'a node halted' : 'a node was stopped';
+  }
+  if (partitions.length > 0) {
+    return 'links were cut';
+  }
+  if (!knowsRoles) {
+    return 'nodes exchanged messages';
+  }
+  if (elections.length > 1) {
+    return `${countOf(elections.length)} leaders were elected`;
+  }
+  if (laterOutages(chronicle).length > 0) {
+    return 'the cluster had an outage';
+  }
+  if (chronicle.after.leadership.state !== 'leader') {
+    return 'no leader was elected yet';
+  }
+  return provenance.origin === 'program' ? 'the cluster kept its leader' : 'no node failed';
+}
+
+function tellStretches(stretches: readonly Stretch[], endUs: number): string {
+  const total = durationOf(stretches.reduce((sum, one) => sum + lengthOf(one, endUs), 0));
+  const isOpen = stretches.some(({ end }) => end === undefined);
+  if (stretches.every(({ start }) => start.atUs >= endUs)) {
+    return 'at the end';
+  }
+  if (stretches.length === 1) {
+    return isOpen ? `for the last ${total}` : `for ${total}`;
+  }
+  return `${timesOf(stretches.length)}, for ${total} together`;
+}
+
+/** The most sentences about stopped nodes. Beyond it the stops are counted. */
+const MAX_NAMED = 3;
+const MAX_COMMAND_LENGTH = 60;
+
+function tellFaults({ stops, partitions, actions }: Chronicle, { toUs, provenance }: Excerpt): string {
+  const byNode = new Map<string, Stop[]>();
+  for (const stop of stops) {
+    const key = `${stop.node} ${stop.state}`;
+    byNode.set(key, [...(byNode.get(key) ?? []), stop]);
+  }
+  // Nodes that stopped together share a sentence.
+  const alike = new Map<string, string[]>();
+  for (const same of byNode.values()) {
+    const [first] = same;
+    if (first === undefined || same.every((one) => one.end?.atUs === one.start.atUs)) {
+      continue;
+    }
+    const rest = `${first.state} ${tellStretches(same, toUs)}`;
+    alike.set(rest, [...(alike.get(rest) ?? []), first.node]);
+  }
+  const stopped = [...alike].map(
+    ([rest, nodes]) => `${listedFew(inOrder(nodes), 5)} ${nodes.length === 1 ? 'was' : 'were'} ${rest}.`,
+  );
+  const nodes = [...new Set(stops.map(({ node }) => node))];
+  const longestUs = stops.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
+  const sentences =
+    stopped.length <= MAX_NAMED
+      ? stopped
+      : [`${pluralize(nodes.length, 'node')} stopped ${timesOf(stops.length)}, for ${durationOf(longestUs)} at most.`];
+  if (partitions.length > 0) {
+    sentences.push(`Links were cut ${tellStretches(partitions, toUs)}.`);
+  }
+  const others = actions.filter(
+    (one) =>
+      one.action.type === 'restart' ||
+      (wordsOf(one).fault !== undefined && !toldAbove.has(one.action.type)) ||
+      isInstant(one.index, stops),
+  );
+  if (others.length > 0) {
+    const named = others
+      .slice(0, 2)
+      .map((one) => `${oneLine(commandOf(one), MAX_COMMAND_LENGTH)} at ${momentOf(one.atUs)}`);
+    const more = others.length > 2 ? `; and ${countOf(others.length - 2)} more` : '';
+    sentences.push(`${sentences.length > 0 ? 'Other actions' : 'Actions'}: ${named.join('; ')}${more}.`);
+  }
+  if (sentences.length > 0) {
+    return sentences.join(' ');
+  }
+  return provenance.origin === 'simulator'
+    ? 'No node stopped, and no link was cut.'
+    : 'The events show no node that stopped, and no cut link.';
+}
+
+/** The faults whose effect is a stopped node or a cut link. */
+const toldAbove: ReadonlySet<string> = new Set(['kill', 'pause', 'crash', 'power-failure', 'isolate', 'cut', 'split']);
+
+/** Returns true if the action at that index stopped nodes for no time, as a reload of the page does. */
+function isInstant(index: number, stops: readonly Stop[]): boolean {
+  return stops.some(({ start, end }) => start.index === index && end?.atUs === start.atUs);
+}
+
+function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
+  const { toUs, knowsRoles } = excerpt;
+  const { origin } = excerpt.provenance;
+  const isPlain = followsRules(excerpt);
+  if (!knowsRoles) {
+    return 'Unknown, because the file does not say which nodes led.';
+  }
+  const later = laterOutages(chronicle);
+  const first = chronicle.outages.find(({ start }) => start.index === 0);
+  if (first !== undefined && first.end === undefined) {
+    const what =
+      origin === 'simulator' && isPlain
+        ? 'No leader could commit a write'
+        : 'No leader was seen to be ready with a majority';
+    return `${what} in the whole ${durationOf(lengthOf(first, toUs))}.`;
+  }
+  // The first outage of a real cluster is only the wait for its first reports.
+  const start =
+    first?.end && origin === 'simulator' ? `The first leader was ready at ${momentOf(first.end.atUs)}. ` : '';
+  const view = origin === 'real' ? 'As far as the events show, ' : '';
+  if (later.length === 0) {
+    const kept = start === '' ? 'a leader kept its majority once there was one.' : 'it kept its majority.';
+    return start + capitalize(view + (first === undefined ? 'a leader had a majority all the time.' : kept));
+  }
+  const subject = isPlain ? 'writes stopped' : 'no leader was ready with a majority';
+  const longestUs = later.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
+  const isOpen = later.at(-1)?.end === undefined;
+  const once = later.length === 1 && !isOpen && isPlain ? 'once, ' : '';
+  const longest = later.length > 1 ? ` The longest outage took ${durationOf(longestUs)}.` : '';
+  const open = isOpen ? ` ${later.length > 1 ? 'The last one' : 'The outage'} was not over at the end.` : '';
+  return `${capitalize(`${view}${subject}`)} ${once}${tellStretches(later, toUs)}.${longest}${open}`;
+}
+
+function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, excerpt: Excerpt): string {
+  const { provenance } = excerpt;
+  const acknowledged = kept.length + lost.length + unproven.length;
+  const name = (writes: readonly NotedRequest[]): string =>
+    writes.length <= 2
+      ? listed(writes.map(({ operation }) => nameRequest(operation)))
+      : pluralize(writes.length, 'write');
+  const was = (writes: readonly unknown[]): string => (writes.length === 1 ? 'was' : 'were');
+  const them = (writes: readonly unknown[]): string => (writes.length === 1 ? 'it' : 'them');
+  const sentences = [
+    lost.length > 0 && `${name(lost)} ${was(lost)} acknowledged, but the last leader does not have ${them(lost)}.`,
+    kept.length > 0 && `${name(kept)} ${was(kept)} acknowledged, and the cluster still has ${them(kept)}.`,
+    unproven.length > 0 &&
+      `${name(unproven)} ${was(unproven)} acknowledged. Whether the cluster keeps ${them(unproven)} is unknown.`,
+    unanswered.length > 0 && `${name(unanswered)} got no answer, so the client cannot know the outcome.`,
+    refused.length > 0 && `${name(refused)} changed nothing, and the client was told so.`,
+    acknowledged + unanswered.length + refused.length === 0 &&
+      (hasAllRequests(provenance) ? 'No client sent a write.' : 'The events show no write of a client.'),
+    provenance.origin === 'real' && 'Other clients of a real cluster can have sent writes that the events do not show.',
+  ];
+  return sentences.filter((sentence) => sentence !== false).join(' ');
+}
+
+function tellChecks({ violations: [first], provenance: { examFailure }, checked }: Excerpt): string {
+  if (examFailure !== undefined) {
+    return describeRecordedFailure(examFailure);
+  }
+  if (first !== undefined) {
+    return `“${first.property}” failed at ${momentOf(first.atUs)}: ${first.description}`;
+  }
+  if (checked === undefined || checked.invariants === 0) {
+    return 'No invariant was checked.';
+  }
+  const { invariants, areAll, isLinearizable } = checked;
+  const held = areAll
+    ? `All ${invariants} invariants held`
+    : `The ${pluralize(invariants, 'invariant')} that these events can test held`;
+  return `${held}${isLinearizable ? ', and the clients’ answers are linearizable' : ''}.`;
+}

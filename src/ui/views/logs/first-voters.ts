@@ -1,0 +1,13 @@
+import { type ClockStatus, isSimulated } from '../../../cluster/cluster-control.ts';
+import type { RunConfig } from '../../../timeline/run/run.ts';
+
+/** Only a simulated run says with which nodes its cluster started. */
+export function countFirstVoters({
+  clock,
+  config,
+}: {
+  readonly clock: ClockStatus;
+  readonly config: RunConfig;
+}): number | undefined {
+  return isSimulated(clock) ? config.nodes : undefined;
+}

@@ -1,0 +1,41 @@
+import { checkTimeline } from '../../src/check/check-timeline.ts';
+import { playRun } from '../../src/sim/simulator.ts';
+import { type Excerpt, excerptOf, type ExportFilter } from '../../src/timeline/export/excerpt.ts';
+import { createReport, type Report } from '../../src/timeline/export/report/report.ts';
+import type { Run } from '../../src/timeline/run/run.ts';
+import { Timeline } from '../../src/timeline/timeline.ts';
+
+function finish<Result>(steps: Generator<unknown, Result, void>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) {
+      return step.value;
+    }
+  }
+}
+
+/** Plays and checks a run, as `whitewater export` does. */
+export function reportOn(
+  run: Run,
+  filter: ExportFilter = {},
+): { report: Report; excerpt: Excerpt; timeline: Timeline } {
+  const timeline = new Timeline(run.config, { maxEvents: 1_000_000 });
+  timeline.append(playRun(run));
+  const checked = finish(checkTimeline(timeline, {}));
+  const excerpt = excerptOf(timeline, filter, { seed: run.seed, untilUs: run.untilUs, checked });
+  return { report: finish(createReport(excerpt)), excerpt, timeline };
+}
+
+/** All words of a report. */
+export function printReport({ title, about, caveat, facts, episodes }: Report): string {
+  return [
+    `# ${title} (${about.join(', ')})`,
+    ...(caveat === undefined ? [] : [caveat]),
+    ...facts.map(({ subject, text }) => `${subject}: ${text}`),
+    ...episodes.map(
+      (episode, place) =>
+        `${place + 1}. ${episode.title} [${episode.label}, ${episode.time}]\n${episode.sentences.map((one) => `   ${one}`).join('\n')}`,
+    ),
+    '',
+  ].join('\n');
+}
