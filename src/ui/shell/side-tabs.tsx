@@ -1,5 +1,6 @@
 import { ChevronDown, ChevronUp } from 'lucide-react';
 import { Tabs } from 'radix-ui';
+import { useEffect, useRef } from 'react';
 import { usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
 import { MaximizeButton } from '../views/maximize-button.tsx';
 import { diagramPanel, type Panel, sideTabs } from './panel-registry.ts';
@@ -38,6 +39,13 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   const shown = usePlayground((playground) => shownTab(playground, ids));
   const tabs = sideTabs.filter(({ id }) => ids.includes(id));
   const dragHandlers = useSheetDrag(sheet);
+  const list = useRef<HTMLDivElement>(null);
+  // Many tabs scroll sideways. `scrollIntoView` would also move the page.
+  useEffect(() => {
+    const tab = list.current?.querySelector<HTMLElement>('[aria-selected=true]');
+    if (tab && list.current)
+      list.current.scrollLeft = tab.offsetLeft + (tab.offsetWidth - list.current.clientWidth) / 2;
+  }, [shown]);
   const isMaximized = usePlayground(isSideMaximized);
   const choose = (id: string): void =>
     store.setState((now) => ({
@@ -51,7 +59,7 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   return (
     <Tabs.Root className="side-tabs" value={shown} onValueChange={choose}>
       <div className="tab-row" {...dragHandlers}>
-        <Tabs.List className="tab-list" aria-label="Panels">
+        <Tabs.List ref={list} className="tab-list" aria-label="Panels">
           {tabs.map(({ id, title, shortTitle = title, question, Mark }) => (
             <Tabs.Trigger key={id} className="tab" value={id} title={question} onClick={() => sheet?.setOpen(true)}>
               {tabs.length > FEW_TABS ? shortTitle : title}

@@ -95,11 +95,12 @@ export function Invitation({ scene }: { readonly scene: Scene }) {
   );
 }
 
-/** Returns an arc between a node and its label, which is open at the badge of the term. */
+/** Returns the sides of a ring between a node and its label. The badges of the node are above and below them. */
 function arcAround({ x, y }: Point, nodeRadius: number): string {
   const radius = nodeRadius + (nodeRadius < SMALL_RADIUS ? 7 : 12);
-  const side = radius * Math.SQRT1_2;
-  return `M${x - side},${y + side} A${radius},${radius} 0 1 1 ${x + side},${y + side}`;
+  const [out, up] = [radius * 0.8, radius * 0.6];
+  const arc = `A${radius},${radius} 0 0 1`;
+  return `M${x - out},${y + up} ${arc} ${x - out},${y - up} M${x + out},${y - up} ${arc} ${x + out},${y + up}`;
 }
 
 /** Returns a line that takes these neighbours from the rest of the ring. */

@@ -40,6 +40,7 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
     if (box === undefined) return;
     element.style.left = `${box.x}px`;
     element.style.top = `${box.y}px`;
+    element.toggleAttribute('data-below-nodes', box.y + box.height > scene.box.y + scene.box.height + 8);
   }, [scene, node, labels]);
   useEffect(() => {
     // The focus follows only a person who uses the keyboard.
