@@ -85,7 +85,7 @@ it('dims the results while the form has other settings', async () => {
 });
 
 it('shares a link to the measurement and its data, and stays in the lab', async () => {
-  const { page } = await openPlayground({ path: '?present&lab=pre-vote&nodes=3&latency=2&sync=1' });
+  const { page } = await openPlayground({ path: '?from=mail&lab=pre-vote&nodes=3&latency=2&sync=1' });
   await page.getByRole('region', { name: 'Results' }).waitFor();
   await page.getByRole('button', { name: 'Share and export' }).click();
   const dialog = page.getByRole('dialog', { name: 'Share this measurement' });

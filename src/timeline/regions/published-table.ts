@@ -7,6 +7,9 @@ export interface RoundTripTable {
 /** Shown wherever the figures of {@link publishedTable} are. */
 export const TABLE_SOURCE = 'IBM Cloud, averages of 27 July to 25 August 2024; 2 ms between zones is our own figure';
 
+/** For a line on a narrow screen. */
+export const SHORT_TABLE_SOURCE = 'IBM Cloud, 2024 (zones: our figure)';
+
 /**
  * The round trips between the regions of IBM Cloud, from its documentation. The diagonal is our own round figure: IBM has under 1 ms to
  * about 2.6 ms between zones. The table must not change, because saved runs rely on it.

@@ -1,7 +1,6 @@
 import { memo } from 'react';
 import { contains, overlaps, pathOf, type Point } from '../stage/geometry.ts';
-import { findVacantRegions, type MapLayout, NOTE_HEIGHT } from './map-layout.ts';
-import { boxAround } from './spread.ts';
+import { boxOfVacantName, findVacantRegions, type MapLayout, NOTE_HEIGHT } from './map-layout.ts';
 import './map.css';
 
 /** The part of the map that changes only when something moves: the land, the places of the regions, and the source. */
@@ -50,7 +49,7 @@ export const MapGround = memo(function MapGround({
 function VacantRegions({ layout }: { readonly layout: MapLayout }) {
   const dots = findVacantRegions(layout).map((dot) => ({
     ...dot,
-    name: boxAround({ x: dot.x, y: dot.y + 13 }, dot.region.length * 6.5, 14),
+    name: boxOfVacantName(dot),
   }));
   return dots.map(({ region, x, y, name }, at) => {
     const covered = [...layout.taken, ...dots.slice(0, at).map((dot) => dot.name)];

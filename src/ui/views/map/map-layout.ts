@@ -1,7 +1,7 @@
 import type { GeoProjection } from 'd3-geo';
 import type { NodeId } from '../../../raft/types.ts';
 import { type Coordinates, coordinatesOf } from '../../../timeline/regions/coordinates.ts';
-import { TABLE_SOURCE } from '../../../timeline/regions/published-table.ts';
+import { SHORT_TABLE_SOURCE, TABLE_SOURCE } from '../../../timeline/regions/published-table.ts';
 import { regionOf, type Regions, tableOf } from '../../../timeline/regions/regions.ts';
 import {
   bendLane,
@@ -61,6 +61,8 @@ export interface MapLayout {
 type Attempt = MapLayout & { readonly fits: boolean; readonly isTrue: boolean };
 
 export const NOTE_HEIGHT = 16;
+/** A narrower map cannot hold the whole source in one line. */
+const FULL_SOURCE_WIDTH = 700;
 const SIGN_HEIGHT = 24;
 const MAX_NAME_LENGTH = 22;
 /** The radii of nodes that are tried, the best one first. */
@@ -87,11 +89,12 @@ export function layOutMap(nodes: readonly NodeId[], regions: Regions, { room, wi
   const hosts = [...new Set(nodes.map((id) => regionOf(regions, id)))];
   const used = [...new Set([...hosts, regions.clients])];
   const unknown = used.filter((region) => coordinatesOf(region) === undefined);
+  const source = width < FULL_SOURCE_WIDTH ? SHORT_TABLE_SOURCE : TABLE_SOURCE;
   const notes = [
     ...(unknown.length === 0
       ? []
       : [`Location unknown: ${unknown.length > 2 ? 'the dashed regions' : unknown.map(shorten).join(', ')}`]),
-    `Round trips: ${regions.table === undefined ? TABLE_SOURCE : 'your own table'}`,
+    `Round trips: ${regions.table === undefined ? source : 'your own table'}`,
   ];
   const area = {
     ...room.clear,
@@ -225,6 +228,17 @@ function boxOfSite({ center, sign, nodes }: Site, nodeRadius: number): Box {
   };
 }
 
+/** The box of the lines below the map. */
+export function boxOfNotes({ area, notes }: MapLayout): Box {
+  const width = Math.max(...notes.map(({ length }) => length)) * 6;
+  return { x: area.x + area.width - width, y: area.y + area.height, width, height: NOTE_HEIGHT * notes.length };
+}
+
+/** The box of the name below the dot of a vacant region. */
+export function boxOfVacantName({ x, y, region }: Point & { readonly region: string }): Box {
+  return boxAround({ x, y: y + 13 }, region.length * 6.5, 14);
+}
+
 /** The regions without nodes and clients whose true place is in sight. */
 export function findVacantRegions({
   locations,
@@ -272,6 +286,7 @@ export function sceneOfMap(layout: MapLayout, clientIds: readonly string[], room
     isGuided: room.isGuided === true,
     bendOf,
     signs,
+    notes: boxOfNotes(layout),
   };
 }
 

@@ -20,7 +20,7 @@ import {
   type Scene,
   squareAround,
 } from '../stage/geometry.ts';
-import type { MapLayout } from './map-layout.ts';
+import { boxOfNotes, boxOfVacantName, findVacantRegions, type MapLayout } from './map-layout.ts';
 import { boxAround, centerOf } from './spread.ts';
 
 /** The kinds of routes. The labels of the first get their places first. */
@@ -104,9 +104,12 @@ const MAX_FULLY_LABELLED = 5;
 function placeLabels(
   routes: readonly Route[],
   world: World,
-  { regions, sites, nodeRadius, taken }: MapLayout,
+  layout: MapLayout,
 ): readonly (Route & { readonly box: Box; readonly text: string })[] {
+  const { regions, sites, nodeRadius, taken } = layout;
   const covered = [
+    boxOfNotes(layout),
+    ...findVacantRegions(layout).map(boxOfVacantName),
     ...sites.flatMap(({ sign, nodes }) => [sign, ...nodes.map((node) => squareAround(node, nodeRadius + 4))]),
     ...taken.slice(sites.length),
   ];

@@ -14,7 +14,11 @@ const RIM = 8;
 /** Returns the first of the boxes that cover the least of the nodes, their labels, the clients and the names of regions. */
 function findFreest(scene: Scene, boxes: readonly Box[]): Box | undefined {
   const discs = [...scene.nodes, ...scene.clients].map((place) => squareAround(place, scene.nodeRadius + RIM));
-  const words = [...scene.nodes.map((place) => labelBox(place, scene)), ...(scene.signs ?? [])];
+  const words = [
+    ...scene.nodes.map((place) => labelBox(place, scene)),
+    ...(scene.signs ?? []),
+    ...(scene.notes ? [scene.notes] : []),
+  ];
   const sumOf = (parts: readonly Box[], box: Box): number =>
     parts.reduce((sum, part) => sum + sharedArea(part, box), 0);
   const costs = boxes.map((box) => NODE_WEIGHT * sumOf(discs, box) + sumOf(words, box));

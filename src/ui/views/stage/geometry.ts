@@ -46,6 +46,8 @@ export interface Scene {
   readonly bendOf?: (from: string, to: string) => number;
   /** On the map: the names of the regions. */
   readonly signs?: readonly (Box & { readonly region: string })[];
+  /** On the map: the lines below it. */
+  readonly notes?: Box;
 }
 
 const BADGE_HEIGHT = 24;
