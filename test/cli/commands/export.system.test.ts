@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { decodeLink } from '../../../src/cluster/run/run-link.ts';
 import { defaultRunConfig, type Run } from '../../../src/timeline/run/run.ts';
 import { formatRun } from '../../../src/timeline/input/run-file.ts';
 import { runInProcess as run } from '../run-in-process.ts';
@@ -36,6 +37,30 @@ describe('whitewater export', () => {
     const rows = out.trimEnd().split('\r\n').slice(1);
     expect(rows.length).toBeGreaterThan(5);
     for (const row of rows) expect(row).toMatch(/^\d+,\d{1,6},n\d,election,/);
+  });
+
+  it.each(['html', 'markdown'])(
+    'writes a report as %s, with the verdict of the checks and a link to the run',
+    async (format) => {
+      const { code, out } = await run([
+        'export',
+        path,
+        '--format',
+        format,
+        '--playground',
+        'http://127.0.0.1:8080/raft/',
+      ]);
+      expect(code).toBe(0);
+      expect(out).toContain('No node failed, and no write was lost');
+      expect(out).toContain('All 13 invariants held, and the clients’ answers are linearizable.');
+      const [, hash = ''] = /http:\/\/127\.0\.0\.1:8080\/raft\/(#[\w=.-]+)/.exec(out) ?? [];
+      expect(await decodeLink(hash)).toMatchObject({ run: saved, moment: { atUs: saved.untilUs } });
+    },
+  );
+
+  it('refuses a link to anything but a web page', async () => {
+    const { code, note } = await run(['export', path, '--format', 'html', '--playground', 'file:///etc']);
+    expect({ code, note }).toEqual({ code: 2, note: expect.stringContaining('begins with http://') as unknown });
   });
 
   it('writes files that whitewater check reads', async () => {

@@ -1,4 +1,4 @@
-import type { RequestOutcome } from '../../../kv/client-message.ts';
+import type { RequestEvent, RequestOutcome } from '../../../kv/client-message.ts';
 import type { Operation } from '../../../kv/command.ts';
 import type { Entry, NodeId } from '../../../raft/types.ts';
 import type { Origin } from '../../events/origin.ts';
@@ -224,6 +224,17 @@ class ChronicleWriter {
         }
         return;
       }
+      case 'request-submitted':
+      case 'request-attempted':
+      case 'request-ended':
+        this.#noteRequest(event, noted);
+        return;
+      default:
+    }
+  }
+
+  #noteRequest(event: RequestEvent, noted: Noted): void {
+    switch (event.type) {
       case 'request-submitted': {
         const request: NotedRequest = {
           start: noted,
@@ -234,7 +245,7 @@ class ChronicleWriter {
           attempts: 0,
           outcome: undefined,
         };
-        chronicle.requests.push(request);
+        this.chronicle.requests.push(request);
         this.#openRequests.set(event.requestId, request);
         return;
       }
@@ -254,9 +265,7 @@ class ChronicleWriter {
           Object.assign(request, { end: noted, outcome: event.outcome });
         }
         this.#openRequests.delete(event.requestId);
-        return;
       }
-      default:
     }
   }
 
