@@ -97,7 +97,9 @@ describe('the course', () => {
               [...story.querySelectorAll('.story-question button')].map((one) => one.getBoundingClientRect()),
             ),
             extraPx: Math.max(
-              ...[...document.querySelectorAll('html, .story-words')].map((box) => box.scrollHeight - box.clientHeight),
+              ...[...document.querySelectorAll('html, .story-words, .story .log-grid')].map(
+                (box) => box.scrollHeight - box.clientHeight,
+              ),
             ),
           }));
         seen.add(id);

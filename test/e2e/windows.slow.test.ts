@@ -95,7 +95,11 @@ it('Build fits each window with a failure, and keeps its verdict in view at the 
 it('Lab fits each window with a measurement', async () => {
   const path = '?lab=timeouts&nodes=3&latency=0.5&sync=0.2&timeout=100-200';
   const { page, pageErrors } = await openPage({ path, viewport, reducedMotion });
-  await page.getByRole('button', { name: 'Watch a typical run' }).first().waitFor();
+  const crashes = page
+    .getByRole('row', { name: /^100–200 ms/ })
+    .getByRole('cell')
+    .first();
+  await expect.poll(async () => Number(await crashes.textContent())).toBeGreaterThan(10);
   // The whole measurement takes long, and adds no label.
   await page.getByRole('button', { name: /^(Stop|Measure)$/ }).evaluate((button: HTMLElement) => {
     if (button.textContent === 'Stop') button.click();
