@@ -43,8 +43,8 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   // Many tabs scroll sideways. `scrollIntoView` would also move the page.
   useEffect(() => {
     const tab = list.current?.querySelector<HTMLElement>('[aria-selected=true]');
-    if (tab && list.current)
-      list.current.scrollLeft = tab.offsetLeft + (tab.offsetWidth - list.current.clientWidth) / 2;
+    if (!tab || !list.current) return;
+    list.current.scrollLeft = tab.offsetLeft + (tab.offsetWidth - list.current.clientWidth) / 2;
   }, [shown]);
   const isMaximized = usePlayground(isSideMaximized);
   const choose = (id: string): void =>
