@@ -22,15 +22,11 @@ export async function measureShivizLog(browser: Browser, url: string, report: Re
   const times = { ours: [] as number[], theirs: [] as number[] };
   for (let load = 0; load < LOADS; load += 1) {
     times.ours.push(await drawHere(browser, url, log));
-    if (shiviz !== undefined) {
-      times.theirs.push(await drawInShiviz(browser, shiviz, log));
-    }
+    if (shiviz !== undefined) times.theirs.push(await drawInShiviz(browser, shiviz, log));
   }
   const ours = median(times.ours);
   report(`a log of ${EVENTS} events, from the file to the diagram, median of ${LOADS}`, ours, 'ms');
-  if (shiviz === undefined) {
-    return;
-  }
+  if (shiviz === undefined) return;
   const theirs = median(times.theirs);
   report(`the same log in ShiViz, median of ${LOADS}`, theirs, 'ms');
   report('our time / limit', ours / theirs / LIMIT, 'ratio');
@@ -85,9 +81,7 @@ async function drawInShiviz(browser: Browser, folder: string, log: string): Prom
     const input = document.querySelector<HTMLTextAreaElement>('#input');
     const parser = document.querySelector<HTMLInputElement>('#parser');
     const button = document.querySelector<HTMLButtonElement>('#visualize');
-    if (input === null || parser === null || button === null) {
-      throw new Error('SHIVIZ names no folder with ShiViz.');
-    }
+    if (input === null || parser === null || button === null) throw new Error('SHIVIZ names no folder with ShiViz.');
     input.value = text;
     parser.value = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`;
     button.disabled = false;

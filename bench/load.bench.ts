@@ -31,9 +31,7 @@ async function measureFastForward(browser: Browser, url: string, report: Report)
     { browser, session, report },
     async () => {
       const longest = await fillLogs(page);
-      if (longest < 10_000) {
-        throw new Error(`The longest log has ${longest} entries.`);
-      }
+      if (longest < 10_000) throw new Error(`The longest log has ${longest} entries.`);
     },
   );
   report(
@@ -61,9 +59,7 @@ async function measureFullTimeline(page: Page, session: CDPSession, report: Repo
   await session.send('HeapProfiler.collectGarbage');
   report('heap with a full timeline', (await readMetric(session, 'JSHeapUsedSize')) / 1e6, 'MB');
   const box = await page.locator('.diagram-lanes').boundingBox();
-  if (box === null) {
-    throw new Error('The timeline is not on the screen.');
-  }
+  if (box === null) throw new Error('The timeline is not on the screen.');
   await countFrames(page);
   const busyS = await readMetric(session, 'TaskDuration');
   for (let click = 1; click <= CLICKS; click += 1) {
@@ -87,11 +83,7 @@ async function measureReload(browser: Browser, url: string, report: Report): Pro
   // The page saves its clock when it closes. The next page changes that to an hour.
   await page.addInitScript(
     (hourUs) => {
-      for (const key of Object.keys(localStorage)) {
-        if (key.endsWith('/nowUs')) {
-          localStorage.setItem(key, hourUs);
-        }
-      }
+      for (const key of Object.keys(localStorage)) if (key.endsWith('/nowUs')) localStorage.setItem(key, hourUs);
     },
     String(HOUR_MS * 1_000),
   );
@@ -99,9 +91,7 @@ async function measureReload(browser: Browser, url: string, report: Report): Pro
   await page.waitForFunction(() => 'whitewater' in globalThis);
   await measureWait('reload after an idle hour', { browser, session, report }, async () => {
     const { clock } = await page.evaluate(() => whitewater.status());
-    if (clock.nowUs < HOUR_MS * 1_000) {
-      throw new Error(`The clock is at ${clock.nowUs} us.`);
-    }
+    if (clock.nowUs < HOUR_MS * 1_000) throw new Error(`The clock is at ${clock.nowUs} us.`);
   });
   await page.context().close();
 }

@@ -38,13 +38,9 @@ export class BenchError extends Error {}
  */
 export async function findCommit(commit, names, git = runGit) {
   const repository = await git(['rev-parse', '--git-dir']);
-  if (!repository.ok) {
-    throw new BenchError(`--against needs git and a git clone. ${repository.output.trim()}`);
-  }
+  if (!repository.ok) throw new BenchError(`--against needs git and a git clone. ${repository.output.trim()}`);
   const found = await git(['rev-parse', '--verify', '--quiet', `${commit}^{commit}`]);
-  if (!found.ok) {
-    throw new BenchError(`This clone has no commit ${commit}: see git log, or run git fetch.`);
-  }
+  if (!found.ok) throw new BenchError(`This clone has no commit ${commit}: see git log, or run git fetch.`);
   const hash = found.output.trim();
   const { output } = await git(['ls-tree', '--name-only', hash, 'bench/']);
   const present = output
@@ -69,13 +65,9 @@ export async function benchAgainst(hash, names, onCompared) {
   const checkout = `${await mkdtemp(join(tmpdir(), 'whitewater-bench-'))}/`;
   try {
     const added = await runGit(['worktree', 'add', '--detach', checkout, hash]);
-    if (!added.ok) {
-      throw new BenchError(`git could not check out ${hash}: ${added.output.trim()}`);
-    }
+    if (!added.ok) throw new BenchError(`git could not check out ${hash}: ${added.output.trim()}`);
     await providePackages(checkout);
-    for (const name of names) {
-      onCompared(name, await compareBench(name, checkout));
-    }
+    for (const name of names) onCompared(name, await compareBench(name, checkout));
   } finally {
     await rm(checkout, { recursive: true, force: true, maxRetries: 3 });
     await runGit(['worktree', 'prune']);
@@ -91,9 +83,8 @@ async function providePackages(checkout) {
   const [wanted, installed] = await Promise.all(
     [checkout, root].map((folder) => readFile(`${folder}package-lock.json`, 'utf8').catch(() => undefined)),
   );
-  if (wanted === installed) {
-    await symlink(`${root}node_modules`, `${checkout}node_modules`, 'junction');
-  } else if (!(await installPackages(checkout)).ok) {
+  if (wanted === installed) await symlink(`${root}node_modules`, `${checkout}node_modules`, 'junction');
+  else if (!(await installPackages(checkout)).ok) {
     throw new BenchError('The packages of the commit could not be installed.');
   }
 }
@@ -105,9 +96,7 @@ async function providePackages(checkout) {
  * @param {string} checkout
  */
 async function bundleForCommit(name, checkout) {
-  if (!portableBenchmarks.includes(name)) {
-    return bundleBench(name, checkout);
-  }
+  if (!portableBenchmarks.includes(name)) return bundleBench(name, checkout);
   const path = `bench/${name}${benchSuffix}`;
   await copyFile(root + path, checkout + path);
   try {
@@ -146,9 +135,7 @@ async function compareBench(name, checkout) {
     for (const { title, folder, module, figures } of sides) {
       console.error(`${name}, turn ${turn} of ${turns}: ${title}`);
       const ok = await runBench(name, module, (figure) => figures.push(figure), folder);
-      if (!ok) {
-        throw new BenchError(`The benchmark ${name} failed (${title}). See the output above.`);
-      }
+      if (!ok) throw new BenchError(`The benchmark ${name} failed (${title}). See the output above.`);
     }
   }
   const [before, after] = sides;

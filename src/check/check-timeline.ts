@@ -11,9 +11,7 @@ export function* checkTimeline(timeline: Timeline, origin: RunOrigin): Generator
     checker.advance(0, () => 0);
     // One search at the end could freeze a page. Each search forgets the requests that no longer matter.
     checker.judge();
-    if (!checker.isBehind) {
-      break;
-    }
+    if (!checker.isBehind) break;
     yield undefined;
   }
   const { from, ended, verdict } = checker.report;

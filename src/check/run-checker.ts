@@ -41,12 +41,8 @@ export interface RunOrigin {
 
 /** The live checks and the exports of a timeline both start from this, so that a saved file gets the verdict of its run. */
 export function provenanceOf({ real, file, program }: RunOrigin): CheckedProvenance {
-  if (real !== undefined) {
-    return { origin: 'real', invariants: realInvariantNames };
-  }
-  if (program !== undefined) {
-    return { origin: 'program', invariants: program.invariants };
-  }
+  if (real !== undefined) return { origin: 'real', invariants: realInvariantNames };
+  if (program !== undefined) return { origin: 'program', invariants: program.invariants };
   const { origin = 'simulator', invariants, isPartial, examFailure } = file ?? {};
   return { origin, invariants, isPartial, examFailure };
 }
@@ -134,40 +130,26 @@ export class RunChecker {
 
   /** Checks new events at the end of the timeline, unless earlier ones have to be checked first. */
   take(events: readonly TimelineEvent[]): void {
-    if (this.#next !== this.#timeline.length - events.length) {
-      return;
-    }
-    for (const event of events) {
-      this.#see(event);
-    }
+    if (this.#next !== this.#timeline.length - events.length) return;
+    for (const event of events) this.#see(event);
   }
 
   /** Catches up for `budgetMs` at most. */
   advance(budgetMs: number, nowMs: () => number): void {
     const untilMs = nowMs() + budgetMs;
     while (this.isBehind) {
-      if (this.#timeline.first > this.#next) {
-        this.#restart();
-      }
-      for (const event of this.#timeline.slice(this.#next, this.#next + SLICE_EVENTS)) {
-        this.#see(event);
-      }
-      if (nowMs() >= untilMs) {
-        return;
-      }
+      if (this.#timeline.first > this.#next) this.#restart();
+      for (const event of this.#timeline.slice(this.#next, this.#next + SLICE_EVENTS)) this.#see(event);
+      if (nowMs() >= untilMs) return;
     }
   }
 
   /** Checks the linearizability of the clients' history if a request has ended since the last call. */
   judge(): void {
-    if (!this.#canJudgeClients || this.#ended === this.#judged) {
-      return;
-    }
+    if (!this.#canJudgeClients || this.#ended === this.#judged) return;
     this.#judged = this.#ended;
     this.#verdict = this.#clients.verdict();
-    if (this.#verdict.type !== 'not-linearizable' || this.#culprit !== undefined) {
-      return;
-    }
+    if (this.#verdict.type !== 'not-linearizable' || this.#culprit !== undefined) return;
     this.#culprit = this.#clients.explain()?.culprit;
     const { invokedAt, returnedAt } = this.#culprit ?? { invokedAt: -1, returnedAt: -1 };
     const index = returnedAt === Infinity ? invokedAt : returnedAt;
@@ -187,9 +169,7 @@ export class RunChecker {
   }
 
   #createInvariantChecker(): Checker {
-    if (this.isReal) {
-      return new RealInvariantChecker(this.#config, this.#from, this.names);
-    }
+    if (this.isReal) return new RealInvariantChecker(this.#config, this.#from, this.names);
     const { world } = this.#timeline.viewAfter(this.#from - 1);
     const isPartial = this.#from > 0 || this.#provenance.isPartial === true;
     const findEvent = (index: number): TimelineEvent | undefined => this.#timeline.at(index);
@@ -214,12 +194,8 @@ export class RunChecker {
     if (!hadViolation && violation !== undefined) {
       this.#mark(this.#next - 1, event.atUs, invariantCatalog[violation.invariant].title, violation.description);
     }
-    if (this.#canJudgeClients) {
-      this.#clients.see(event);
-    }
-    if (event.event.type === 'request-ended') {
-      this.#ended += 1;
-    }
+    if (this.#canJudgeClients) this.#clients.see(event);
+    if (event.event.type === 'request-ended') this.#ended += 1;
   }
 
   /** The timeline has dropped events that were not checked yet. */
@@ -228,11 +204,7 @@ export class RunChecker {
     this.#seen = 0;
     this.#ended = 0;
     this.#judged = 0;
-    if (this.#invariants.violation === undefined) {
-      this.#invariants = this.#createInvariantChecker();
-    }
-    if (this.#verdict.type !== 'not-linearizable') {
-      this.#clients = this.#createClientChecker();
-    }
+    if (this.#invariants.violation === undefined) this.#invariants = this.#createInvariantChecker();
+    if (this.#verdict.type !== 'not-linearizable') this.#clients = this.#createClientChecker();
   }
 }

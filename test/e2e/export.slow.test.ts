@@ -24,9 +24,7 @@ describe('The dialog to share and export', () => {
   it('saves the timeline in every format, and the run', async () => {
     const { page } = opened;
     const files = new Set<string>();
-    for (const format of formatNames) {
-      files.add(await saveExport(page, format));
-    }
+    for (const format of formatNames) files.add(await saveExport(page, format));
     expect(files.size).toBe(formatNames.length);
     const run = await saveShared(await openShare(page, 'Run file'));
     expect(parseRun(run.toString())).toEqual({ run: await getRun(page) });
@@ -39,9 +37,7 @@ describe('The dialog to share and export', () => {
     await dialog.getByRole('radio', { name: 'Table CSV' }).click();
     await dialog.getByRole('button', { name: /^Choose time/ }).click();
     await dialog.getByLabel('From (ms)').fill('500');
-    for (const name of ['Messages', 'n2']) {
-      await dialog.getByRole('checkbox', { name }).click();
-    }
+    for (const name of ['Messages', 'n2']) await dialog.getByRole('checkbox', { name }).click();
     const [, ...lines] = (await saveShared(dialog)).toString().trimEnd().split('\r\n');
     const rows = lines.map((line) => line.split(','));
     expect(rows.length).toBeGreaterThan(10);

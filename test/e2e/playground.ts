@@ -92,17 +92,13 @@ export async function writeUntilCommitted(page: Page, value: string): Promise<vo
 export async function reloadPage(page: Page): Promise<void> {
   // The new page pauses its cluster itself, because time would pass until a command of the test arrives.
   await page.addInitScript(() => {
-    if (sessionStorage.getItem('pauses') === null) {
-      return;
-    }
+    if (sessionStorage.getItem('pauses') === null) return;
     sessionStorage.removeItem('pauses');
     let shown: ClusterControl | undefined;
     Object.defineProperty(globalThis, 'whitewater', {
       get: () => shown,
       set: (cluster: ClusterControl) => {
-        if (shown === undefined) {
-          void cluster.pause();
-        }
+        if (shown === undefined) void cluster.pause();
         shown = cluster;
       },
     });
@@ -137,9 +133,8 @@ export function toPlainData(value: unknown): unknown {
 export async function playInWorkers(page: Page, run: Run): Promise<void> {
   await page.evaluate((loaded) => whitewater.load(loaded), run);
   // The page pauses the run at its first violation of an invariant.
-  do {
-    await page.evaluate((untilMs) => whitewater.advanceTo(untilMs), run.untilUs / 1_000);
-  } while ((await getStatus(page)).clock.nowUs < run.untilUs);
+  do await page.evaluate((untilMs) => whitewater.advanceTo(untilMs), run.untilUs / 1_000);
+  while ((await getStatus(page)).clock.nowUs < run.untilUs);
 }
 
 /** Types a command into the write box and runs it. */
@@ -173,9 +168,7 @@ export async function saveExport(page: Page, format: FormatName): Promise<string
   const { subject, encoding = 'Text' } = formatOf(format);
   const choice = dialog.getByRole('radio', { name: `${subject} ${encoding}` });
   await dialog.getByRole('radio').first().waitFor();
-  if ((await choice.count()) === 0) {
-    await dialog.getByRole('button', { name: /^More/ }).click();
-  }
+  if ((await choice.count()) === 0) await dialog.getByRole('button', { name: /^More/ }).click();
   await choice.click();
   return (await saveShared(dialog)).toString();
 }
@@ -201,8 +194,6 @@ export async function chooseForNode(page: Page, node: string | undefined, button
 /** Returns the center of a node on the stage, in pixels of the page. */
 export async function findCenter(page: Page, node: string | undefined): Promise<{ x: number; y: number }> {
   const box = await page.locator(`.stage [data-node=${node}] .node-hull`).boundingBox();
-  if (box === null) {
-    throw new Error(`${node} is not on the stage.`);
-  }
+  if (box === null) throw new Error(`${node} is not on the stage.`);
   return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
 }

@@ -8,9 +8,7 @@ import { Timeline } from '../../src/timeline/timeline.ts';
 function finish<Result>(steps: Generator<unknown, Result, void>): Result {
   for (;;) {
     const step = steps.next();
-    if (step.done === true) {
-      return step.value;
-    }
+    if (step.done === true) return step.value;
   }
 }
 

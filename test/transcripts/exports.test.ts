@@ -23,9 +23,7 @@ const scenes = [
 it('the reports of scripted runs have the words of the transcript', async () => {
   const reports = scenes.map((steps) => {
     const player = new ScenarioPlayer({ seed: 1, config: defaultRunConfig });
-    for (const line of steps.split('; ')) {
-      player.step(line);
-    }
+    for (const line of steps.split('; ')) player.step(line);
     return `> ${steps}\n${printReport(reportOn(player.outcome().run).report)}`;
   });
   await expect(reports.join('\n')).toMatchFileSnapshot('exports/scripted.txt');

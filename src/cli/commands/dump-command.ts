@@ -71,13 +71,9 @@ async function dumpCluster(
       const dump = await withMember(flags, member, (client) => fetchDump(client, node, onProgress));
       await writeDump(join(folder, node), dump);
       dumps.push(dump);
-      if (flags.json !== true) {
-        terminal.out(`${node}: ${dump.entries.length} entries in ${join(folder, node)}\n`);
-      }
+      if (flags.json !== true) terminal.out(`${node}: ${dump.entries.length} entries in ${join(folder, node)}\n`);
     } catch (error) {
-      if (!(error instanceof CommandError) || error.code !== EXIT.unavailable) {
-        throw error;
-      }
+      if (!(error instanceof CommandError) || error.code !== EXIT.unavailable) throw error;
       terminal.note(`${node}: ${error.message}\n`);
       code = EXIT.unavailable;
     }
@@ -112,15 +108,11 @@ async function fetchDump(client: HttpClient, node: NodeId, onProgress: OnProgres
   const addEvent = (line: string): void => {
     const event = parseBody(v.union([sentEventSchema, droppedSchema]), line);
     // The node leaves out its oldest events if there are too many for one response.
-    if (!('dropped' in event)) {
-      events.push(event);
-    }
+    if (!('dropped' in event)) events.push(event);
   };
   const recent = client.follow(client.url, '/events?recent&end', addEvent, EVENTS_IDLE_MS);
   await recent.ended.catch((error: unknown) => {
-    if (error instanceof NoResponseError) {
-      throw new CommandError(error.message, EXIT.unavailable);
-    }
+    if (error instanceof NoResponseError) throw new CommandError(error.message, EXIT.unavailable);
     throw error;
   });
   return { node, status, entries, events };
@@ -135,9 +127,7 @@ async function fetchLog(
   for (let from = firstIndex; from <= lastIndex;) {
     const { body } = await requireSuccess(client, { method: 'GET', path: `/log?from=${from}` });
     const { entries } = parseBody(logSchema, body);
-    if (entries.length === 0) {
-      break;
-    }
+    if (entries.length === 0) break;
     all.push(...entries);
     from = (entries.at(-1)?.index ?? lastIndex) + 1;
     onProgress(all.length, lastIndex - firstIndex + 1);
@@ -159,9 +149,7 @@ async function writeFiles(folder: string, files: Readonly<Record<string, string 
     await makeFolder(folder);
     await Promise.all(Object.entries(files).map(([name, text]) => writePrivateFile(join(folder, name), text)));
   } catch (error) {
-    if (!isSystemError(error)) {
-      throw error;
-    }
+    if (!isSystemError(error)) throw error;
     throw new CommandError(describeFolderError(folder, error), EXIT.invalid);
   }
 }

@@ -82,31 +82,19 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   if (flags.json === true && output === undefined) {
     return fail('--json needs --output, because the export itself goes to standard output.');
   }
-  if (key !== undefined && formatOf(format).hasOneKey !== true) {
-    return fail('--key needs --format knossos.');
-  }
+  if (key !== undefined && formatOf(format).hasOneKey !== true) return fail('--key needs --format knossos.');
   const read = await readInputFile(file, flags, terminal);
-  if (read.type === 'error') {
-    return fail(read.error);
-  }
-  if ('text' in read) {
-    return fail(refusals[read.type]);
-  }
+  if (read.type === 'error') return fail(read.error);
+  if ('text' in read) return fail(refusals[read.type]);
   const recording = recordingOf(read, terminal);
-  if (recording.remark !== undefined) {
-    terminal.note(`Note: ${recording.remark}\n`);
-  }
+  if (recording.remark !== undefined) terminal.note(`Note: ${recording.remark}\n`);
   const names = Object.entries(recording.names).map(([node, name]) => `${node} is ${name}`);
-  if (names.length > 0) {
-    terminal.note(`Note: ${listed(names)}.\n`);
-  }
+  if (names.length > 0) terminal.note(`Note: ${listed(names)}.\n`);
   const timeline = new Timeline(recording.config, { maxEvents: MAX_EXPORTED_EVENTS });
   const toUs = to === undefined ? undefined : to * 1_000;
   for (const part of recording.events) {
     timeline.append(part);
-    if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) {
-      break;
-    }
+    if (toUs !== undefined && (part.at(-1)?.atUs ?? 0) > toUs) break;
   }
   const filter = { fromUs: from === undefined ? undefined : from * 1_000, toUs, actors, kinds, heartbeats, key };
   const run = read.type === 'run' ? read.run.run : undefined;
@@ -121,12 +109,8 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
       link: run && (await linkTo(run, flags, terminal)),
     }),
   });
-  if ('error' in prepared) {
-    return fail(prepared.error);
-  }
-  if (prepared.remark !== undefined) {
-    terminal.note(`Note: ${prepared.remark}\n`);
-  }
+  if ('error' in prepared) return fail(prepared.error);
+  if (prepared.remark !== undefined) terminal.note(`Note: ${prepared.remark}\n`);
   let events = 0;
   let bytes = 0;
   const texts = function* (): Generator<string, void, void> {
@@ -136,9 +120,8 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
       yield piece.text;
     }
   };
-  if (output === undefined) {
-    for (const text of texts()) terminal.out(text);
-  } else {
+  if (output === undefined) for (const text of texts()) terminal.out(text);
+  else {
     try {
       const opened = await openPrivateFile(output);
       try {
@@ -168,41 +151,31 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
 function finish<Result>(steps: Generator<undefined, Result, void>): Result {
   for (;;) {
     const step = steps.next();
-    if (step.done === true) {
-      return step.value;
-    }
+    if (step.done === true) return step.value;
   }
 }
 
 async function linkTo(run: Run, { playground }: ExportFlags, terminal: Terminal): Promise<string | undefined> {
   const link = await encodeLink(run, { moment: { atUs: run.untilUs } });
-  if (link === undefined) {
-    terminal.note('Note: The run is too long for a link, so the report has none.\n');
-  }
+  if (link === undefined) terminal.note('Note: The run is too long for a link, so the report has none.\n');
   return link && `${playground}#${link}`;
 }
 
 function parsePage(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url?.protocol === 'http:' || url?.protocol === 'https:') {
-    return url.origin + url.pathname;
-  }
+  if (url?.protocol === 'http:' || url?.protocol === 'https:') return url.origin + url.pathname;
   throw new InvalidArgumentError('It must be an address that begins with http:// or https://.');
 }
 
 function parseMoment(text: string): number {
   const moment = Number(text);
-  if (text.trim() !== '' && Number.isFinite(moment)) {
-    return moment;
-  }
+  if (text.trim() !== '' && Number.isFinite(moment)) return moment;
   throw new InvalidArgumentError('It must be a number of milliseconds.');
 }
 
 function parseNames(text: string): readonly string[] {
   const names = text.split(',');
-  if (names.every((name) => /^(?:[nc][1-9]\d*|cluster|clients)$/.test(name))) {
-    return names;
-  }
+  if (names.every((name) => /^(?:[nc][1-9]\d*|cluster|clients)$/.test(name))) return names;
   throw new InvalidArgumentError('It must be a list such as n1,n2,clients.');
 }
 

@@ -16,21 +16,15 @@ const briefs = new WeakMap<ConfigurationEntry, string>();
 /** Names the change of a configuration entry, such as `add n6`. If the change is unknown, it counts the members: `voters: 5`. */
 export function configurationBrief(entry: ConfigurationEntry, source: EntrySource | undefined): string {
   const known = briefs.get(entry);
-  if (known !== undefined) {
-    return known;
-  }
+  if (known !== undefined) return known;
   const brief = nameChange(entry.configuration, source && findPrevious(entry, source));
-  if (source !== undefined) {
-    briefs.set(entry, brief);
-  }
+  if (source !== undefined) briefs.set(entry, brief);
   return brief;
 }
 
 function findPrevious({ index }: Entry, { base, log, firstVoters }: EntrySource): Configuration | undefined {
   const previous = log.findLast((entry) => entry.type === 'configuration' && entry.index < index);
-  if (previous?.type === 'configuration') {
-    return previous.configuration;
-  }
+  if (previous?.type === 'configuration') return previous.configuration;
   return base.index === 0 && firstVoters !== undefined ? configurationOf(nodeIds(firstVoters)) : undefined;
 }
 
@@ -41,13 +35,9 @@ function nameChange(after: Configuration, before: Configuration | undefined): st
     const removed = outgoing.filter((id) => !voters.includes(id)).map((id) => `-${id}`);
     return ['joint', ...added, ...removed].join(' ');
   }
-  if (before !== undefined && before.outgoing.length > 0) {
-    return 'leave joint';
-  }
+  if (before !== undefined && before.outgoing.length > 0) return 'leave joint';
   const [change, another] = before === undefined ? [] : listChanges(before, after);
-  if (change !== undefined && another === undefined) {
-    return change;
-  }
+  if (change !== undefined && another === undefined) return change;
   return `voters: ${voters.length}${learners.length > 0 ? ` + ${learners.length}` : ''}`;
 }
 
@@ -55,18 +45,10 @@ function nameChange(after: Configuration, before: Configuration | undefined): st
 function listChanges(before: Configuration, after: Configuration): readonly string[] {
   const [old, present] = [membersOf(before), membersOf(after)];
   return [...new Set([...old, ...present])].flatMap((id) => {
-    if (!old.includes(id)) {
-      return `add ${id}`;
-    }
-    if (!present.includes(id)) {
-      return `remove ${id}`;
-    }
-    if (before.disks?.[id] !== after.disks?.[id]) {
-      return `replace ${id}`;
-    }
-    if (before.voters.includes(id) === after.voters.includes(id)) {
-      return [];
-    }
+    if (!old.includes(id)) return `add ${id}`;
+    if (!present.includes(id)) return `remove ${id}`;
+    if (before.disks?.[id] !== after.disks?.[id]) return `replace ${id}`;
+    if (before.voters.includes(id) === after.voters.includes(id)) return [];
     return `${after.voters.includes(id) ? 'promote' : 'demote'} ${id}`;
   });
 }

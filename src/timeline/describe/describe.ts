@@ -49,9 +49,7 @@ export function describe({ atUs, actor, event }: TimelineEvent, context?: View, 
     const { section, text: why } = ruleCatalog[event.rule];
     return { text, why, rule: event.rule, section, kind, noise };
   }
-  if (event.type === 'action') {
-    return { text, why: explainAction(event.action), kind, noise };
-  }
+  if (event.type === 'action') return { text, why: explainAction(event.action), kind, noise };
   const why = reasonOf(event);
   return { text, ...(why !== undefined && { why }), kind, noise };
 }
@@ -79,13 +77,9 @@ const kindByType: ReadonlyMap<string, EventKind> = new Map(
 
 /** The kind alone, without the cost of the text: a filter asks for it for every event. */
 export function kindOf(event: EventBody): EventKind {
-  if (event.type === 'action' && event.action.type === 'request') {
-    return 'client';
-  }
+  if (event.type === 'action' && event.action.type === 'request') return 'client';
   // The first start of a node is no fault.
-  if (event.type === 'started' && event.term === 0) {
-    return 'election';
-  }
+  if (event.type === 'started' && event.term === 0) return 'election';
   return kindByType.get(event.type) ?? 'fault';
 }
 
@@ -155,8 +149,6 @@ const allReasons: Readonly<Record<string, string | undefined>> = { ...eventReaso
 
 /** Why an event happened that names no rule and is no action. */
 function reasonOf(event: Exclude<EventBody, { readonly type: 'action' }>): string | undefined {
-  if (event.type === 'message-sent') {
-    return allReasons[event.message.type];
-  }
+  if (event.type === 'message-sent') return allReasons[event.message.type];
   return allReasons[event.type === 'message-received' ? event.messageType : event.type];
 }

@@ -92,15 +92,9 @@ const harmfulActions: ReadonlySet<Action['type']> = new Set([
 ] as const);
 
 function lookOf(event: EventBody, { kind, noise }: EventDescription): string {
-  if (event.type === 'action') {
-    return harmfulActions.has(event.action.type) ? 'fault' : 'action';
-  }
-  if (event.type === 'halted') {
-    return 'fault';
-  }
-  if (event.type === 'became-leader') {
-    return 'leader';
-  }
+  if (event.type === 'action') return harmfulActions.has(event.action.type) ? 'fault' : 'action';
+  if (event.type === 'halted') return 'fault';
+  if (event.type === 'became-leader') return 'leader';
   return noise || kind === 'message' || kind === 'disk' ? 'quiet' : '';
 }
 
@@ -127,11 +121,8 @@ function lanesOf({ actor, event }: TimelineEvent, lanes: readonly string[], view
     const color = hue === undefined ? '' : `h${hue}`;
     const state = isDown ? 'down' : node?.role === 'leader' ? `leads ${color}` : '';
     const mark = place === own ? markOf(event, node?.term, color, place, lanes) : '';
-    if (state === '' && mark === '') {
-      plain += 1;
-    } else {
-      cells += `${takePlain()}<td${classOf(state)}>${mark}</td>`;
-    }
+    if (state === '' && mark === '') plain += 1;
+    else cells += `${takePlain()}<td${classOf(state)}>${mark}</td>`;
   }
   return cells + takePlain();
 }
@@ -145,9 +136,7 @@ function markOf(
   lanes: readonly string[],
 ): string {
   const span = event.type === 'message-sent' ? laneOf(event.to, lanes) - own : 0;
-  if (event.type !== 'message-sent' || span === 0) {
-    return `<mark${classOf(color)}>${term ?? ''}</mark>`;
-  }
+  if (event.type !== 'message-sent' || span === 0) return `<mark${classOf(color)}>${term ?? ''}</mark>`;
   const look = classOf(color, span < 0 ? 'back' : '', event.delivery === 'sent' ? '' : 'lost');
   return `<i${look} style="--span: ${Math.abs(span)}"></i>`;
 }

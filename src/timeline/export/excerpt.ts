@@ -106,9 +106,7 @@ export function excerptOf(timeline: Timeline, filter: ExportFilter, context: Exp
 
 function firstIndexFrom(timeline: Timeline, fromUs: number): number {
   let index = timeline.indexAt(fromUs);
-  while (index >= timeline.first && timeline.at(index)?.atUs === fromUs) {
-    index -= 1;
-  }
+  while (index >= timeline.first && timeline.at(index)?.atUs === fromUs) index -= 1;
   return index + 1;
 }
 
@@ -145,17 +143,13 @@ export function describeRow({ event, before }: Row): EventDescription {
 }
 
 export function isActorExported({ actors }: ExportFilter, actor: ActorId): boolean {
-  if (actors === undefined || actors.includes(actor)) {
-    return true;
-  }
+  if (actors === undefined || actors.includes(actor)) return true;
   return actors.includes('clients') && /^c\d/.test(actor);
 }
 
 function createMatcher(filter: ExportFilter): (event: TimelineEvent, before: View) => boolean {
   const { kinds, heartbeats = false, key } = filter;
-  if (key !== undefined) {
-    return createKeyMatcher(key);
-  }
+  if (key !== undefined) return createKeyMatcher(key);
   const chosenKinds = kinds && new Set(kinds);
   return ({ actor, event }, before) =>
     isActorExported(filter, actor) &&
@@ -166,12 +160,8 @@ function createMatcher(filter: ExportFilter): (event: TimelineEvent, before: Vie
 function createKeyMatcher(key: string): (event: TimelineEvent) => boolean {
   const open = new Set<string>();
   return ({ event }) => {
-    if (event.type === 'request-ended') {
-      return open.delete(event.requestId);
-    }
-    if (event.type !== 'request-submitted' || event.operation.key !== key) {
-      return false;
-    }
+    if (event.type === 'request-ended') return open.delete(event.requestId);
+    if (event.type !== 'request-submitted' || event.operation.key !== key) return false;
     open.add(event.requestId);
     return true;
   };
@@ -180,8 +170,6 @@ function createKeyMatcher(key: string): (event: TimelineEvent) => boolean {
 /** The ids of the messages that were received. A message that was sent and is not among them was lost, or is still in flight. */
 export function receivedMessages(events: readonly TimelineEvent[]): ReadonlySet<string> {
   const received = new Set<string>();
-  for (const { event } of events) {
-    if (event.type === 'message-received') received.add(event.messageId);
-  }
+  for (const { event } of events) if (event.type === 'message-received') received.add(event.messageId);
   return received;
 }

@@ -182,9 +182,7 @@ export function prepareExport(timeline: Timeline, { format, filter = {}, ...cont
     return { pieces: writePieces(excerpt, write), ...(losesFailure && { remark: LOST_FAILURE }) };
   }
   const choice = chooseRegisterKey(excerpt.events, filter.key);
-  if ('error' in choice) {
-    return choice;
-  }
+  if ('error' in choice) return choice;
   const { key, remark } = choice;
   return { pieces: writePieces({ ...excerpt, filter: { ...excerpt.filter, key } }, write), remark };
 }
@@ -192,9 +190,7 @@ export function prepareExport(timeline: Timeline, { format, filter = {}, ...cont
 /** The export of a timeline in pieces. Throws if the format cannot express the chosen events. */
 export function exportTimeline(timeline: Timeline, request: ExportRequest): Generator<ExportPiece, void, void> {
   const prepared = prepareExport(timeline, request);
-  if ('error' in prepared) {
-    throw new Error(prepared.error);
-  }
+  if ('error' in prepared) throw new Error(prepared.error);
   return prepared.pieces;
 }
 
@@ -202,15 +198,11 @@ function* writePieces(excerpt: Excerpt, write: ExportFormat['write']): Generator
   let events = 0;
   const counted = function* (): Generator<readonly Row[], void, void> {
     for (const rows of rowsOf(excerpt)) {
-      for (const { isExported } of rows) {
-        if (isExported) events += 1;
-      }
+      for (const { isExported } of rows) if (isExported) events += 1;
       yield rows;
     }
   };
-  for (const text of write(excerpt, counted())) {
-    yield { text, events };
-  }
+  for (const text of write(excerpt, counted())) yield { text, events };
 }
 
 /** Mermaid draws no diagram that is longer. */
@@ -230,13 +222,9 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
   const everybody = [...new Set([names.get(actors[0] ?? ''), names.get(actors.at(-1) ?? '')])].join(',');
   const lineOf = (row: Row): string | undefined => {
     const { actor, event } = row.event;
-    if (event.type === 'message-received') {
-      return undefined;
-    }
+    if (event.type === 'message-received') return undefined;
     const place = actor === 'cluster' ? everybody : names.get(actor);
-    if (event.type !== 'message-sent') {
-      return `  Note over ${place}: ${escapeMermaid(describeRow(row).text)}\n`;
-    }
+    if (event.type !== 'message-sent') return `  Note over ${place}: ${escapeMermaid(describeRow(row).text)}\n`;
     const arrow = event.delivery !== 'sent' ? '-x' : received.has(event.messageId) ? '->>' : '-)';
     const to = names.get(event.to);
     return to === undefined
@@ -251,21 +239,15 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
     let piece = '';
     for (const row of rows) {
       const line = row.isExported ? lineOf(row) : undefined;
-      if (line === undefined) {
-        continue;
-      }
+      if (line === undefined) continue;
       if (omitted === 0 && line.length <= room) {
         piece += line;
         room -= line.length;
-      } else {
-        omitted += 1;
-      }
+      } else omitted += 1;
     }
     yield piece;
   }
-  if (omitted === 0) {
-    return;
-  }
+  if (omitted === 0) return;
   const limit = 'Mermaid draws no longer diagram';
   yield `  Note over ${everybody}: ${pluralize(omitted, 'further event')} left out, because ${limit}\n`;
 }
@@ -302,9 +284,7 @@ function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<s
         piece += `${textOf(row)}\n${actor} ${JSON.stringify(clock)}\n`;
       }
       clocks.set(actor, clock);
-      if (event.type === 'message-sent' && event.delivery === 'sent') {
-        carried.set(event.messageId, clock);
-      }
+      if (event.type === 'message-sent' && event.delivery === 'sent') carried.set(event.messageId, clock);
     }
     yield piece;
   }
@@ -312,9 +292,7 @@ function* writeShiviz(_: Excerpt, pieces: Iterable<readonly Row[]>): Generator<s
 
 function latestOf(one: Clock, other: Clock): Clock {
   const latest: Record<ActorId, number> = { ...one };
-  for (const [actor, count] of Object.entries(other)) {
-    latest[actor] = Math.max(count, latest[actor] ?? 0);
-  }
+  for (const [actor, count] of Object.entries(other)) latest[actor] = Math.max(count, latest[actor] ?? 0);
   return latest;
 }
 

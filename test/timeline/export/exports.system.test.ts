@@ -65,9 +65,7 @@ function write(format: FormatName, filter: ExportFilter = {}, from = timeline): 
 
 function read(text: string): Trace {
   const result = readTrace(text);
-  if (result === undefined || 'error' in result) {
-    throw new Error(result?.error ?? 'unknown format');
-  }
+  if (result === undefined || 'error' in result) throw new Error(result?.error ?? 'unknown format');
   return result.trace;
 }
 
@@ -133,14 +131,10 @@ describe('The NDJSON export', () => {
     expect(byTerm.size).toBeGreaterThan(TERM_HUES);
     for (const filter of [{ fromUs: 4_000_000 }, { actors: ['n5'] }]) {
       const content = await readOpenedFile(new File([write('ndjson', filter, run)], 'part.timeline.ndjson'));
-      if (!('recorded' in content)) {
-        throw new Error('The file is no timeline.');
-      }
+      if (!('recorded' in content)) throw new Error('The file is no timeline.');
       let opened: Timeline | undefined;
       content.recorded.subscribe((update) => {
-        if (update.type === 'started') {
-          opened = update.timeline;
-        }
+        if (update.type === 'started') opened = update.timeline;
       });
       expect(opened?.view.termHues.byTerm.toJS()).toEqual(byTerm.toJS());
     }
@@ -203,9 +197,7 @@ describe('The HTML export', () => {
     const whole = write('html', { heartbeats: true });
     const count = (tag: string): number => whole.split(tag).length - 1;
     expect(count('<table>')).toBeGreaterThan(1);
-    for (const tag of ['table', 'details', 'article']) {
-      expect(count(`</${tag}>`)).toBe(count(`<${tag}>`));
-    }
+    for (const tag of ['table', 'details', 'article']) expect(count(`</${tag}>`)).toBe(count(`<${tag}>`));
   });
 
   it('escapes all texts from the run', () => {
@@ -232,9 +224,7 @@ describe('The HTML export', () => {
     const drawing = ['svg', 'g', 'line', 'rect', 'circle', 'text', 'path'];
     expect(tags).toEqual(new Set([...head, ...table, ...lanes, ...story, ...drawing]));
     // A text from the run cannot end an attribute early.
-    for (const [, title] of page.matchAll(/ title="([^"]*)"/g)) {
-      expect(title).not.toMatch(/[<>]/);
-    }
+    for (const [, title] of page.matchAll(/ title="([^"]*)"/g)) expect(title).not.toMatch(/[<>]/);
   });
 
   it('is self-contained: it has no scripts, links or images', () => {
@@ -306,9 +296,7 @@ describe('The CSV export', () => {
     for (const [, row = ''] of rows) {
       const cells = [...`${row},`.matchAll(/("(?:[^"]|"")*"|[^",]*),/g)].map(([, cell = '']) => cell);
       expect(cells).toHaveLength(6);
-      for (const cell of cells) {
-        expect(cell).not.toMatch(/^"?[=+@]/);
-      }
+      for (const cell of cells) expect(cell).not.toMatch(/^"?[=+@]/);
     }
   });
 
@@ -319,9 +307,7 @@ describe('The CSV export', () => {
     const csv = writeNote(['a', '=1+1', '+1', '-1', '@A1', ' =1', '"=1', 'b'].join(separator));
     const cells = csv.split(separator);
     expect(cells.length).toBeGreaterThan(7);
-    for (const cell of cells) {
-      expect(cell).not.toMatch(/^[ "]*[=+\-@]/);
-    }
+    for (const cell of cells) expect(cell).not.toMatch(/^[ "]*[=+\-@]/);
   });
 
   it('quotes a cell with a further separator, and changes only text that starts a formula', () => {
@@ -349,9 +335,7 @@ function parseShiviz(
     counts.set(host, count);
   }
   for (const { clock } of parsed) {
-    for (const [host, count] of Object.entries(clock)) {
-      expect(count).toBeLessThanOrEqual(counts.get(host) ?? 0);
-    }
+    for (const [host, count] of Object.entries(clock)) expect(count).toBeLessThanOrEqual(counts.get(host) ?? 0);
   }
   return parsed;
 }
@@ -425,9 +409,7 @@ describe('The Chrome trace', () => {
       ends.set(thread, ts + dur);
     }
     for (const { ph, ...event } of slices) {
-      if (ph === 's' || ph === 'f') {
-        expect(typeof (event as { id?: unknown }).id).toBe('number');
-      }
+      if (ph === 's' || ph === 'f') expect(typeof (event as { id?: unknown }).id).toBe('number');
     }
   });
 
@@ -487,9 +469,7 @@ describe('The client history', () => {
 
   it('is read by whitewater check and is linearizable', () => {
     const result = readHistory(text, { model: undefined, initial: undefined, fail: 'no-effect' });
-    if ('error' in result) {
-      throw new Error(result.error);
-    }
+    if ('error' in result) throw new Error(result.error);
     const { operations, initial } = result.history;
     // All requests but the stale read.
     expect(operations).toHaveLength(hostile.length + 2);
@@ -506,11 +486,8 @@ describe('The client history', () => {
       expect(Number(index)).toBe(position);
       expect(Number(time)).toBeGreaterThanOrEqual(900_000_000);
       expect(open.has(process)).toBe(type !== ':invoke');
-      if (type === ':invoke') {
-        open.add(process);
-      } else {
-        open.delete(process);
-      }
+      if (type === ':invoke') open.add(process);
+      else open.delete(process);
     }
     expect(text).toContain(':type :fail, :f :cas, ');
   });
@@ -553,9 +530,7 @@ describe('The history of one key', () => {
 
   it('is a linearizable register for whitewater check', () => {
     const result = readHistory(write('knossos', {}, run), { model: undefined, initial: undefined, fail: 'no-effect' });
-    if ('error' in result) {
-      throw new Error(result.error);
-    }
+    if ('error' in result) throw new Error(result.error);
     const { model, operations: all, initial } = result.history;
     expect({ model, count: all.length }).toEqual({ model: 'register', count: 5 });
     expect(checkHistory(all, { initial, limits: DEFAULT_SEARCH_LIMITS }).type).toBe('linearizable');

@@ -22,9 +22,7 @@ describe.each(seeds)('The report of the random run %i', (seed) => {
       ...episodes.slice(0, -1).map((one) => one.endIndex),
     ]);
     expect(episodes.reduce((sum, { events }) => sum + events, 0)).toBe(timeline.length);
-    for (const { sentences } of episodes) {
-      expect([2, 3], printReport(report)).toContain(sentences.length);
-    }
+    for (const { sentences } of episodes) expect([2, 3], printReport(report)).toContain(sentences.length);
     expect(printReport(report)).not.toMatch(/undefined|NaN|Infinity/);
 
     // The fuzzer's rules are intact and its disks are honest.
@@ -48,9 +46,7 @@ function findNewCommit(events: readonly TimelineEvent[], endUs = Infinity): Time
   const appended = new Set<string>();
   return events.find(({ event, atUs }) => {
     if (event.type === 'entries-appended' && event.from === undefined) {
-      for (const { type, index, term } of event.entries) {
-        if (type === 'command') appended.add(`${index}/${term}`);
-      }
+      for (const { type, index, term } of event.entries) if (type === 'command') appended.add(`${index}/${term}`);
     }
     return event.type === 'applied' && atUs < endUs && appended.has(`${event.entry.index}/${event.entry.term}`);
   });
@@ -60,12 +56,8 @@ it('calls a write lost when broken rules let a leader without it win, and never 
   const titles = [1, 2, 3, 4, 5, 6].map((seed) => {
     const { report, excerpt } = reportOn(drawRun(seed, { sabotages: ['longer-log-wins'] }));
     const { lost } = findWriteFates(report.chronicle, excerpt);
-    if (lost.length > 0) {
-      expect(excerpt.violations).not.toEqual([]);
-    }
-    if (excerpt.violations.length > 0) {
-      expect(report.title).not.toMatch(/no (acknowledged )?write/);
-    }
+    if (lost.length > 0) expect(excerpt.violations).not.toEqual([]);
+    if (excerpt.violations.length > 0) expect(report.title).not.toMatch(/no (acknowledged )?write/);
     return report.title;
   });
   expect(titles).toContainEqual(expect.stringMatching(/ acknowledged writes? (was|were) lost$/));

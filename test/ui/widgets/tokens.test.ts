@@ -17,9 +17,7 @@ type Triple = readonly [number, number, number];
 
 function token(block: string, name: string): Oklch {
   const found = new RegExp(`--${name}: oklch\\(([\\d.]+)% ([\\d.]+) ([\\d.]+)\\)`).exec(block);
-  if (found === null) {
-    throw new Error(`--${name} is not a plain oklch colour`);
-  }
+  if (found === null) throw new Error(`--${name} is not a plain oklch colour`);
   const [, lightness, chroma, hue] = found.map(Number);
   return { lightness: (lightness ?? 0) / 100, chroma: chroma ?? 0, hue: hue ?? 0 };
 }
@@ -116,9 +114,7 @@ describe.each([
         expect(contrast(token(block, name), token(block, paper)), `${name} on ${paper}`).toBeGreaterThanOrEqual(4.5);
       }
       // On the stage a hue is a line or a fill, and never a text.
-      if (paper === 'stage') {
-        continue;
-      }
+      if (paper === 'stage') continue;
       for (const [term, color] of terms.entries()) {
         expect(contrast(color, token(block, paper)), `term ${term} on ${paper}`).toBeGreaterThanOrEqual(4.5);
       }
@@ -135,14 +131,10 @@ describe.each([
 
   it.each(Object.keys(visionMatrices))('neighbouring terms look different with %s', (name) => {
     const eye = visionMatrices[name];
-    if (eye === undefined) {
-      throw new Error(name);
-    }
+    if (eye === undefined) throw new Error(name);
     for (const [term, color] of terms.entries()) {
       const next = terms[(term + 1) % TERM_HUES];
-      if (next === undefined) {
-        throw new Error('no next term');
-      }
+      if (next === undefined) throw new Error('no next term');
       const [one, other] = [perceivedColor(color, eye), perceivedColor(next, eye)];
       const apart = Math.hypot(...one.map((value, axis) => value - (other[axis] ?? 0)));
       expect(apart, `term ${term} and the next`).toBeGreaterThan(0.06);

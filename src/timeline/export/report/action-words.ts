@@ -22,9 +22,7 @@ export function commandOf({ action, before }: NotedAction): string {
 /** The shortest name, for the diagram. */
 export function labelOf(noted: NotedAction): string {
   const { action } = noted;
-  if (action.type === 'crash') {
-    return `${action.node} ${action.isUnreachable === true ? 'unreachable' : 'crashes'}`;
-  }
+  if (action.type === 'crash') return `${action.node} ${action.isUnreachable === true ? 'unreachable' : 'crashes'}`;
   return shortLabels[action.type] ?? capitalize(commandOf(noted));
 }
 
@@ -81,12 +79,8 @@ export function wordsOf({ action, before, atUs }: NotedAction): ActionWords {
     case 'split':
     case 'heal': {
       const world = changeWorld(before.world, action, atUs);
-      if (world.cuts.size === 0) {
-        return harmless(before.world.cuts.size > 0 ? 'The network is repaired' : undefined);
-      }
-      if (action.type === 'heal') {
-        return harmless(undefined);
-      }
+      if (world.cuts.size === 0) return harmless(before.world.cuts.size > 0 ? 'The network is repaired' : undefined);
+      if (action.type === 'heal') return harmless(undefined);
       const sides = sidesOf(world).map((side) => side.join(' '));
       return sides.length > 1
         ? { clause: `The network splits into ${sides.join(' | ')}`, fault: 'the network was split' }

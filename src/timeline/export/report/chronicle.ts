@@ -87,9 +87,7 @@ export function* readChronicle(excerpt: Excerpt): Generator<string, Chronicle, v
   const { filter } = excerpt;
   const writer = new ChronicleWriter(excerpt);
   for (const rows of rowsOf({ ...excerpt, filter: { ...filter, heartbeats: true } })) {
-    for (const row of rows) {
-      writer.see(row, filter.heartbeats === true);
-    }
+    for (const row of rows) writer.see(row, filter.heartbeats === true);
     yield '';
   }
   return writer.chronicle;
@@ -135,9 +133,7 @@ class ChronicleWriter {
     const { index, event, before, after } = row;
     const isQuiet = isNoise(event.event, before);
     const isLeftOut = row.isExported && isQuiet && !exportsHeartbeats;
-    if (isLeftOut) {
-      chronicle.heartbeats += 1;
-    }
+    if (isLeftOut) chronicle.heartbeats += 1;
     chronicle.after = after;
     const noted = { index, atUs: event.atUs };
     const hadOutage = isOpen(chronicle.outages);
@@ -158,12 +154,8 @@ class ChronicleWriter {
     switch (event.type) {
       case 'action': {
         const { action } = event;
-        if (action.type === 'request') {
-          return;
-        }
-        if (action.type === 'crash' && action.isUnreachable === true) {
-          this.#unreachable.add(action.node);
-        }
+        if (action.type === 'request') return;
+        if (action.type === 'crash' && action.isUnreachable === true) this.#unreachable.add(action.node);
         chronicle.actions.push({ ...noted, action, before });
         this.#followWorld(after, noted);
         return;
@@ -186,9 +178,7 @@ class ChronicleWriter {
       case 'became-leader': {
         const votes = Object.entries(after.nodes[actor]?.votes ?? {});
         const voters = votes.flatMap(([id, isGranted]) => (isGranted && id !== actor ? [id] : []));
-        if (after.leaderChanges.at(-1)?.leader === actor) {
-          this.#electedAfter = event.lastIndex;
-        }
+        if (after.leaderChanges.at(-1)?.leader === actor) this.#electedAfter = event.lastIndex;
         const inOrder = after.world.nodes.filter((id) => voters.includes(id));
         chronicle.elections.push({ ...noted, leader: actor, term: event.term, voters: inOrder });
         return;
@@ -199,29 +189,19 @@ class ChronicleWriter {
         return;
       }
       case 'snapshot-installed':
-        if (!event.keepsLog) {
-          chronicle.repairs.push({ ...noted, node: actor, type: 'installed', entries: event.index });
-        }
+        if (!event.keepsLog) chronicle.repairs.push({ ...noted, node: actor, type: 'installed', entries: event.index });
         return;
       case 'entries-appended':
-        if (event.from !== undefined || !isOpen(chronicle.outages)) {
-          return;
-        }
+        if (event.from !== undefined || !isOpen(chronicle.outages)) return;
         for (const { type, index, term } of event.entries) {
-          if (type === 'command') {
-            this.#appendedDuring.set(`${index}/${term}`, chronicle.outages.length);
-          }
+          if (type === 'command') this.#appendedDuring.set(`${index}/${term}`, chronicle.outages.length);
         }
         return;
       case 'applied': {
         const { index, term } = event.entry;
-        if (this.#appendedDuring.get(`${index}/${term}`) === chronicle.outages.length) {
-          this.#interruptOutage(noted);
-        }
+        if (this.#appendedDuring.get(`${index}/${term}`) === chronicle.outages.length) this.#interruptOutage(noted);
         const known = chronicle.applied.get(index) ?? [];
-        if (!known.some((one) => one.term === term)) {
-          chronicle.applied.set(index, [...known, event.entry]);
-        }
+        if (!known.some((one) => one.term === term)) chronicle.applied.set(index, [...known, event.entry]);
         return;
       }
       case 'request-submitted':
@@ -251,9 +231,7 @@ class ChronicleWriter {
       }
       case 'request-attempted': {
         const request = this.#openRequests.get(event.requestId);
-        if (request === undefined) {
-          return;
-        }
+        if (request === undefined) return;
         request.firstNode ??= event.node;
         request.lastNode = event.node;
         request.attempts = event.attempt;
@@ -261,9 +239,7 @@ class ChronicleWriter {
       }
       case 'request-ended': {
         const request = this.#openRequests.get(event.requestId);
-        if (request !== undefined) {
-          Object.assign(request, { end: noted, outcome: event.outcome });
-        }
+        if (request !== undefined) Object.assign(request, { end: noted, outcome: event.outcome });
         this.#openRequests.delete(event.requestId);
       }
     }
@@ -272,9 +248,7 @@ class ChronicleWriter {
   /** A write that was accepted during an outage can commit before a leader is ready again, such as during a transfer. */
   #interruptOutage(noted: Noted): void {
     const { outages } = this.chronicle;
-    if (!isOpen(outages)) {
-      return;
-    }
+    if (!isOpen(outages)) return;
     follow(outages, false, noted);
     outages.push({ start: noted, end: undefined });
   }
@@ -284,16 +258,10 @@ class ChronicleWriter {
     for (const node of new Set([...view.world.nodes, ...this.#openStops.keys()])) {
       const state = this.#stateOf(view, node);
       const open = this.#openStops.get(node);
-      if (open?.state === state) {
-        continue;
-      }
-      if (open !== undefined) {
-        open.end = noted;
-      }
+      if (open?.state === state) continue;
+      if (open !== undefined) open.end = noted;
       this.#openStops.delete(node);
-      if (state === undefined) {
-        continue;
-      }
+      if (state === undefined) continue;
       const stop = { start: noted, end: undefined, node, state };
       this.chronicle.stops.push(stop);
       this.#openStops.set(node, stop);
@@ -302,13 +270,9 @@ class ChronicleWriter {
 
   #stateOf({ world, nodes }: View, node: NodeId): Stop['state'] | undefined {
     const status = world.machines[node]?.status;
-    if (status === 'down') {
-      return this.#unreachable.has(node) ? 'unreachable' : 'down';
-    }
+    if (status === 'down') return this.#unreachable.has(node) ? 'unreachable' : 'down';
     this.#unreachable.delete(node);
-    if (status === 'paused') {
-      return status;
-    }
+    if (status === 'paused') return status;
     return nodes[node]?.halted === undefined ? undefined : 'halted';
   }
 
@@ -317,17 +281,11 @@ class ChronicleWriter {
    * program, which need not report its commits.
    */
   #hasOutage({ leadership, leaderChanges, nodes }: View): boolean {
-    if (leadership.lostUs !== undefined) {
-      return true;
-    }
+    if (leadership.lostUs !== undefined) return true;
     const last = leaderChanges.at(-1);
-    if (this.#origin === 'program' || last === undefined || last.committedUs !== undefined) {
-      return false;
-    }
+    if (this.#origin === 'program' || last === undefined || last.committedUs !== undefined) return false;
     const leader = nodes[last.leader];
-    if (leader?.role !== 'leader' || leader.term !== last.term) {
-      return false;
-    }
+    if (leader?.role !== 'leader' || leader.term !== last.term) return false;
     const first = entryAt(leader, this.#electedAfter + 1);
     return first?.type === 'no-op' && leader.commitIndex < first.index;
   }
@@ -341,16 +299,10 @@ function isOpen(stretches: readonly Stretch[]): boolean {
 /** Opens or closes the last stretch. One that begins at the moment when the last one ended continues it. */
 function follow(stretches: Stretch[], holds: boolean, noted: Noted): void {
   const last = stretches.at(-1);
-  if (holds === isOpen(stretches)) {
-    return;
-  }
-  if (last !== undefined && !holds) {
-    last.end = noted;
-  } else if (last !== undefined && last.end?.atUs === noted.atUs) {
-    last.end = undefined;
-  } else {
-    stretches.push({ start: noted, end: undefined });
-  }
+  if (holds === isOpen(stretches)) return;
+  if (last !== undefined && !holds) last.end = noted;
+  else if (last !== undefined && last.end?.atUs === noted.atUs) last.end = undefined;
+  else stretches.push({ start: noted, end: undefined });
 }
 
 /** The length of a stretch in microseconds. An open one lasts until `endUs`. */

@@ -49,22 +49,14 @@ export class EpisodeCutter {
     if (cause !== undefined) {
       const outages = seen.hadOutage ? 1 : 0;
       // An excerpt can begin with an action, and then has no episode before it.
-      if (this.#current.index === index) {
-        this.cuts.pop();
-      }
+      if (this.#current.index === index) this.cuts.pop();
       this.#current = { cause, index, fromUs: event.atUs, before, toUs: event.atUs, events: 0, outages };
       this.cuts.push(this.#current);
     }
     const current = this.#current;
-    if (!seen.isQuiet) {
-      current.toUs = event.atUs;
-    }
-    if (seen.isExported) {
-      current.events += 1;
-    }
-    if (seen.hasOutage && !seen.hadOutage) {
-      current.outages += 1;
-    }
+    if (!seen.isQuiet) current.toUs = event.atUs;
+    if (seen.isExported) current.events += 1;
+    if (seen.hasOutage && !seen.hadOutage) current.outages += 1;
   }
 
   #findCause({ event: { atUs, actor, event }, before }: Row, { hadOutage, hasOutage }: Seen): Cut['cause'] | undefined {
@@ -74,16 +66,12 @@ export class EpisodeCutter {
       const isSetUp = cause === 'start' && hadOutage && sinceUs <= BURST_US;
       return isSetUp || (cause === 'action' && sinceUs <= BURST_US) ? undefined : 'action';
     }
-    if (hadOutage) {
-      return undefined;
-    }
+    if (hadOutage) return undefined;
     if (event.type === 'action' || event.type === 'request-submitted') {
       const isBusy = before.world.load !== undefined || before.traffic.pending > 0;
       return isBusy || (cause === 'request' && sinceUs === 0) ? undefined : 'request';
     }
-    if (!hasOutage && !(event.type === 'became-candidate' && reachesLeader(before, actor))) {
-      return undefined;
-    }
+    if (!hasOutage && !(event.type === 'became-candidate' && reachesLeader(before, actor))) return undefined;
     const isExpected = (cause === 'action' || cause === 'election') && outages === 0 && sinceUs < this.#consequenceUs;
     // An election can end an outage for no time, before its leader appends the no-op.
     return isExpected || event.type === 'entries-appended' ? undefined : 'election';

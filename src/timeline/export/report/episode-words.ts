@@ -62,18 +62,12 @@ function titleOf(episode: Episode): string {
       return outcome === undefined ? command : `${command}: ${outcome}`;
     }
     const isWinner = first.action.type === 'time-out-now' && first.action.node === elections.at(-1)?.leader;
-    if (outcome !== undefined && isWinner && violations.length === 0) {
-      return outcome;
-    }
-    if (outcome !== undefined) {
-      return `${clause}, and ${outcome}`;
-    }
+    if (outcome !== undefined && isWinner && violations.length === 0) return outcome;
+    if (outcome !== undefined) return `${clause}, and ${outcome}`;
     const hasCaughtUp = actions.length === 1 && 'node' in first.action && findCaughtUp(episode).has(first.action.node);
     return hasCaughtUp ? `${clause} and catches up` : clause;
   }
-  if (outcome !== undefined && (elections.length > 0 || requests.length === 0)) {
-    return capitalize(outcome);
-  }
+  if (outcome !== undefined && (elections.length > 0 || requests.length === 0)) return capitalize(outcome);
   return violations.length > 0
     ? 'Safety is violated'
     : (nameRequests(episode) ?? (episode.firstIndex === 0 ? 'The nodes start' : 'The cluster runs'));
@@ -83,39 +77,25 @@ function titleOf(episode: Episode): string {
 function nameActions(actions: readonly NotedAction[]): string | undefined {
   const clauses = actions.map((one) => wordsOf(one).clause);
   const [first, second] = clauses;
-  if (clauses.length === 1) {
-    return first;
-  }
+  if (clauses.length === 1) return first;
   const nodes = actions.flatMap(({ action }) => ('node' in action ? [action.node] : []));
   const areAll = (type: string): boolean => actions.every(({ action }) => action.type === type);
-  if (areAll('kill') && new Set(nodes).size === nodes.length) {
-    return `${listedFew(inOrder(nodes), 4)} are killed`;
-  }
-  if (areAll('revive') && new Set(nodes).size === nodes.length) {
-    return `${listedFew(inOrder(nodes), 4)} return`;
-  }
+  if (areAll('kill') && new Set(nodes).size === nodes.length) return `${listedFew(inOrder(nodes), 4)} are killed`;
+  if (areAll('revive') && new Set(nodes).size === nodes.length) return `${listedFew(inOrder(nodes), 4)} return`;
   const isReload = actions.map(({ action }) => action.type).join() === 'power-failure,power-return';
   return isReload && first === 'The power fails' && second !== undefined ? 'The power fails and returns' : undefined;
 }
 
 function nameOutcome({ elections, before, after, outages, candidacies }: Episode): string | undefined {
   const last = elections.at(-1);
-  if (elections.length > 2) {
-    return `${countOf(elections.length)} leaders are elected`;
-  }
+  if (elections.length > 2) return `${countOf(elections.length)} leaders are elected`;
   if (last === undefined) {
-    if (outages.length === 0 || after.leadership.lostUs === undefined) {
-      return undefined;
-    }
-    if (after.leadership.state === 'no-quorum') {
-      return 'no majority is left';
-    }
+    if (outages.length === 0 || after.leadership.lostUs === undefined) return undefined;
+    if (after.leadership.state === 'no-quorum') return 'no majority is left';
     return after.leadership.state === 'leader' || candidacies.length === 0 ? undefined : 'no node wins an election';
   }
   const previous = elections.at(-2)?.leader ?? before.leaderChanges.at(-1)?.leader ?? workingLeader(before)?.id;
-  if (previous === undefined) {
-    return `${last.leader} wins the first election`;
-  }
+  if (previous === undefined) return `${last.leader} wins the first election`;
   return previous === last.leader ? `${last.leader} is elected again` : `${last.leader} takes over`;
 }
 
@@ -137,14 +117,10 @@ function countRequests(requests: readonly NotedRequest[]): string {
 function nameRequests(episode: Episode): string | undefined {
   const { requests } = episode;
   const [first] = requests;
-  if (first === undefined) {
-    return undefined;
-  }
+  if (first === undefined) return undefined;
   const haveSucceeded = requests.every((one) => hasSucceeded(episode, one));
   const verb = requests.some(({ operation }) => operation.type === 'get') ? 'answered' : 'committed';
-  if (requests.length > 1) {
-    return `${countRequests(requests)} are ${haveSucceeded ? verb : 'sent'}`;
-  }
+  if (requests.length > 1) return `${countRequests(requests)} are ${haveSucceeded ? verb : 'sent'}`;
   return `${startWith(nameRequest(first.operation))} is ${haveSucceeded ? verb : 'sent'}`;
 }
 
@@ -152,84 +128,48 @@ function labelEpisode(episode: Episode): string {
   const { actions, requests, elections, candidacies, violations, outages, firstIndex } = episode;
   const [action] = actions;
   const [request] = requests;
-  if (violations.length > 0) {
-    return 'Violation';
-  }
-  if (action !== undefined) {
-    return actions.length > 1 ? pluralize(actions.length, 'action') : labelOf(action);
-  }
-  if (elections.length + candidacies.length > 0) {
-    return 'Election';
-  }
-  if (request === undefined) {
-    return outages.length > 0 && firstIndex > 0 ? 'Outage' : 'Start';
-  }
-  if (requests.length > 1) {
-    return countRequests(requests);
-  }
+  if (violations.length > 0) return 'Violation';
+  if (action !== undefined) return actions.length > 1 ? pluralize(actions.length, 'action') : labelOf(action);
+  if (elections.length + candidacies.length > 0) return 'Election';
+  if (request === undefined) return outages.length > 0 && firstIndex > 0 ? 'Outage' : 'Start';
+  if (requests.length > 1) return countRequests(requests);
   return request.operation.type === 'set' ? nameRequest(request.operation) : countRequests(requests);
 }
 
 function tellActions({ actions }: Episode): string | undefined {
   const [first] = actions;
-  if (first === undefined) {
-    return undefined;
-  }
+  if (first === undefined) return undefined;
   if (actions.length > 1) {
     const commands = actions.slice(0, 4).map((one) => oneLine(commandOf(one), MAX_TITLE_COMMAND_LENGTH));
     const more = actions.length > 4 ? `; and ${countOf(actions.length - 4)} more` : '';
     return `The actions were: ${commands.join('; ')}${more}.`;
   }
   const { action, before } = first;
-  if (action.type === 'crash') {
-    return action.isUnreachable === true ? explainAction(action) : action.reason;
-  }
-  if (action.type === 'time-out-now') {
-    return `The election timer of ${action.node} was made to run out.`;
-  }
-  if (action.type === 'resume') {
-    return `${action.node} continued, first with the messages that had waited.`;
-  }
-  if (action.type === 'restart') {
-    return `${action.node} stopped, and started again from its disk.`;
-  }
-  if (action.type === 'revive') {
-    return `${action.node} started again as a follower.`;
-  }
+  if (action.type === 'crash') return action.isUnreachable === true ? explainAction(action) : action.reason;
+  if (action.type === 'time-out-now') return `The election timer of ${action.node} was made to run out.`;
+  if (action.type === 'resume') return `${action.node} continued, first with the messages that had waited.`;
+  if (action.type === 'restart') return `${action.node} stopped, and started again from its disk.`;
+  if (action.type === 'revive') return `${action.node} started again as a follower.`;
   const leader = workingLeader(before);
   const stopsLeader = (action.type === 'kill' || action.type === 'pause') && action.node === leader?.id;
-  if (stopsLeader) {
-    return `${leader.id} was the leader of term ${leader.term}, so the heartbeats stopped.`;
-  }
-  if (action.type === 'kill') {
-    return `${action.node} lost all state that was not on its disk.`;
-  }
-  if (action.type === 'pause') {
-    return `${action.node} stopped handling messages and timers.`;
-  }
-  if (action.type === 'isolate') {
-    return `All links of ${action.node} were cut in both directions.`;
-  }
-  if (action.type === 'split' || action.type === 'cut' || action.type === 'heal') {
-    return tellLinks(first);
-  }
+  if (stopsLeader) return `${leader.id} was the leader of term ${leader.term}, so the heartbeats stopped.`;
+  if (action.type === 'kill') return `${action.node} lost all state that was not on its disk.`;
+  if (action.type === 'pause') return `${action.node} stopped handling messages and timers.`;
+  if (action.type === 'isolate') return `All links of ${action.node} were cut in both directions.`;
+  if (action.type === 'split' || action.type === 'cut' || action.type === 'heal') return tellLinks(first);
   return wordsOf(first).clause === undefined ? explainAction(action) : `The action was: ${commandOf(first)}.`;
 }
 
 function tellLinks(noted: NotedAction): string {
   const { clause, fault } = wordsOf(noted);
-  if (fault === undefined) {
-    return clause === undefined ? explainAction(noted.action) : 'No link is cut any more.';
-  }
+  if (fault === undefined) return clause === undefined ? explainAction(noted.action) : 'No link is cut any more.';
   return noted.action.type === 'cut' ? `The action was: ${commandOf(noted)}.` : 'A cut link delivers no message.';
 }
 
 function tellHalts({ stops, after }: Episode): string | undefined {
   const halted = stops.filter(({ state }) => state === 'halted').map(({ node }) => node);
   const [node] = halted;
-  if (node === undefined) {
-    return undefined;
-  }
+  if (node === undefined) return undefined;
   const reason = halted.length === 1 ? after.nodes[node]?.halted : undefined;
   const names = listedFew(inOrder(halted), 4);
   return reason === undefined ? `${names} halted.` : `${node} halted: ${oneLine(reason).replace(/\.$/, '')}.`;
@@ -238,9 +178,7 @@ function tellHalts({ stops, after }: Episode): string | undefined {
 function tellFirstCandidate({ candidacies, actions, elections }: Episode, { provenance }: Excerpt): string | undefined {
   const [first] = candidacies;
   // An action or another program can start an election without a timer.
-  if (first === undefined || actions.length > 0 || elections.length === 0) {
-    return undefined;
-  }
+  if (first === undefined || actions.length > 0 || elections.length === 0) return undefined;
   return provenance.origin === 'simulator' && first.term <= 1
     ? `The election timer of ${first.node} ran out first.`
     : `${first.node} started an election.`;
@@ -250,23 +188,17 @@ function tellElections({ elections, candidacies }: Episode): string | undefined 
   const last = elections.at(-1);
   if (last !== undefined) {
     const won = `${last.leader} won term ${last.term}${tellVotes(last)}`;
-    if (elections.length > 1) {
-      return `${countOf(elections.length)} leaders were elected, and at last ${won}.`;
-    }
+    if (elections.length > 1) return `${countOf(elections.length)} leaders were elected, and at last ${won}.`;
     const losers = candidacies.filter(
       ({ node, isPreVote, index }) => node !== last.leader && !isPreVote && index < last.index,
     );
     const others = listedFew(inOrder(losers.map(({ node }) => node)), 3);
     return losers.length === 0 ? `${won}.` : `${won}, after ${others} had campaigned too.`;
   }
-  if (candidacies.length === 0) {
-    return undefined;
-  }
+  if (candidacies.length === 0) return undefined;
   const real = candidacies.filter(({ isPreVote }) => !isPreVote);
   const nodes = listedFew(inOrder((real.length > 0 ? real : candidacies).map(({ node }) => node)), 4);
-  if (real.length === 0) {
-    return `${nodes} asked for pre-votes, but started no election.`;
-  }
+  if (real.length === 0) return `${nodes} asked for pre-votes, but started no election.`;
   return real.length === 1
     ? `${nodes} started an election, and had not won it by the end.`
     : `${nodes} started ${countOf(real.length)} elections, and won none.`;
@@ -278,28 +210,20 @@ function tellVotes({ voters }: Election): string {
 
 function tellOutage({ outages, endIndex, after, before }: Episode, excerpt: Excerpt): string | undefined {
   const last = outages.at(-1);
-  if (last === undefined) {
-    return undefined;
-  }
+  if (last === undefined) return undefined;
   const isOver = (end: typeof last.end): boolean => end !== undefined && end.index < endIndex;
   const isPlain = followsRules(excerpt);
   if (!isOver(last.end)) {
     if (after.leadership.state === 'no-quorum') {
-      if (excerpt.provenance.origin !== 'simulator') {
-        return 'No node was known to reach a majority of the voters.';
-      }
+      if (excerpt.provenance.origin !== 'simulator') return 'No node was known to reach a majority of the voters.';
       return `No node reached a majority of the voters${isPlain ? ', so no new write could commit' : ''}.`;
     }
-    if (after.leadership.state !== 'leader') {
-      return 'At the end, no leader had a majority.';
-    }
+    if (after.leadership.state !== 'leader') return 'At the end, no leader had a majority.';
     return isPlain ? 'At the end, the leader was not yet able to commit new writes.' : undefined;
   }
   // The wait for the first leader is no outage.
   const later = outages.filter(({ start }) => start.index > 0 || before.leaderChanges.length > 0);
-  if (later.length === 0) {
-    return undefined;
-  }
+  if (later.length === 0) return undefined;
   const total = durationOf(later.reduce((sum, one) => sum + lengthOf(one, 0), 0));
   const subject = isPlain ? 'No new write could commit' : 'No leader was ready with a majority';
   return later.length === 1
@@ -320,12 +244,8 @@ function tellRepairs({ repairs }: Episode): string | undefined {
 function tellRequests(episode: Episode): string | undefined {
   const { requests } = episode;
   const [first] = requests;
-  if (first === undefined) {
-    return undefined;
-  }
-  if (requests.length === 1) {
-    return tellRequest(episode, first);
-  }
+  if (first === undefined) return undefined;
+  if (requests.length === 1) return tellRequest(episode, first);
   const ended = requests.filter((one) => hasEnded(episode, one));
   const succeeded = ended.filter((one) => hasSucceeded(episode, one));
   const unknown = ended.filter(({ outcome }) => outcome?.type === 'unknown').length;
@@ -342,28 +262,20 @@ function tellRequests(episode: Episode): string | undefined {
     [requests.length - ended.length, 'still waited at the end'],
   ];
   const whole = counts.find(([count]) => count === requests.length);
-  if (whole !== undefined) {
-    return `All ${all} ${whole[1]}.`;
-  }
+  if (whole !== undefined) return `All ${all} ${whole[1]}.`;
   return `Of ${all}, ${listed(counts.flatMap(([count, what]) => (count === 0 ? [] : [`${countOf(count)} ${what}`])))}.`;
 }
 
 function tellRequest(episode: Episode, request: NotedRequest): string {
   const { operation, outcome, firstNode, lastNode, attempts } = request;
   const name = startWith(nameRequest(operation));
-  if (outcome === undefined || !hasEnded(episode, request)) {
-    return `${name} had no answer by the end of this episode.`;
-  }
+  if (outcome === undefined || !hasEnded(episode, request)) return `${name} had no answer by the end of this episode.`;
   const time = durationOf(lengthOf(request, 0));
-  if (outcome.type === 'failed') {
-    return `${name} failed after ${time}, and was never applied.`;
-  }
+  if (outcome.type === 'failed') return `${name} failed after ${time}, and was never applied.`;
   if (outcome.type === 'unknown') {
     return `${name} ended after ${time} without an answer, so its client cannot know its outcome.`;
   }
-  if (outcome.result.type !== 'ok') {
-    return `${name} was answered after ${time}, but changed nothing.`;
-  }
+  if (outcome.result.type !== 'ok') return `${name} was answered after ${time}, but changed nothing.`;
   const result = operation.type === 'get' ? 'was answered' : `was committed as entry ${outcome.index} and acknowledged`;
   const isRedirected = attempts > 1 && firstNode !== lastNode;
   return isRedirected
@@ -374,19 +286,13 @@ function tellRequest(episode: Episode, request: NotedRequest): string {
 /** Counts the logs that hold the entry of the only write. */
 function tellCopies(episode: Episode): string | undefined {
   const [request, other] = episode.requests;
-  if (request === undefined || other !== undefined || !hasSucceeded(episode, request)) {
-    return undefined;
-  }
-  if (request.operation.type === 'get' || request.outcome?.type !== 'committed') {
-    return undefined;
-  }
+  if (request === undefined || other !== undefined || !hasSucceeded(episode, request)) return undefined;
+  if (request.operation.type === 'get' || request.outcome?.type !== 'committed') return undefined;
   const { index } = request.outcome;
   const term = episode.after.committed.find(({ from, to }) => from <= index && index <= to)?.term;
   const nodes = nodesOf(episode.after);
   const count = nodes.filter((node) => index <= node.base.index || termAt(node, index) === term).length;
-  if (term === undefined || count === 0 || nodes.length === 1) {
-    return undefined;
-  }
+  if (term === undefined || count === 0 || nodes.length === 1) return undefined;
   return `At the end, ${count === nodes.length ? 'all' : `${count} of`} ${nodes.length} nodes had that entry.`;
 }
 
@@ -394,15 +300,11 @@ function tellCopies(episode: Episode): string | undefined {
 function findCaughtUp({ before, after }: Episode): ReadonlyMap<NodeId, number> {
   const last = before.committed.at(-1);
   const caughtUp = new Map<NodeId, number>();
-  if (last === undefined) {
-    return caughtUp;
-  }
+  if (last === undefined) return caughtUp;
   for (const { id, ...node } of nodesOf(before)) {
     const wasAway = before.world.machines[id]?.status !== 'up' || before.world.cuts.size > 0;
     const missed = last.to - lastIndexOf(node);
-    if (wasAway && missed > 0 && (after.nodes[id]?.commitIndex ?? 0) >= last.to) {
-      caughtUp.set(id, missed);
-    }
+    if (wasAway && missed > 0 && (after.nodes[id]?.commitIndex ?? 0) >= last.to) caughtUp.set(id, missed);
   }
   return caughtUp;
 }
@@ -410,9 +312,7 @@ function findCaughtUp({ before, after }: Episode): ReadonlyMap<NodeId, number> {
 function tellCatchUp(episode: Episode): string | undefined {
   const caughtUp = [...findCaughtUp(episode)];
   const [first] = caughtUp;
-  if (first === undefined || episode.repairs.some(({ type }) => type === 'installed')) {
-    return undefined;
-  }
+  if (first === undefined || episode.repairs.some(({ type }) => type === 'installed')) return undefined;
   // After a truncation a node has received more than the difference of the lengths.
   if (caughtUp.length > 1 || episode.repairs.length > 0) {
     const nodes = caughtUp.map(([id]) => id);
@@ -427,17 +327,13 @@ function tellViolation({ violations: [first] }: Episode): string | undefined {
 
 function tellLeader({ before, after, outages, elections }: Episode, { provenance }: Excerpt): string | undefined {
   const leader = workingLeader(after);
-  if (leader === undefined || after.leadership.state !== 'leader') {
-    return undefined;
-  }
+  if (leader === undefined || after.leadership.state !== 'leader') return undefined;
   if (outages.length === 0 && workingLeader(before)?.term === leader.term) {
     return `${leader.id} stayed the leader of term ${leader.term}.`;
   }
   const [elected] = elections;
   const isFirst = elected !== undefined && before.leaderChanges.length === 0 && provenance.origin === 'simulator';
-  if (isFirst) {
-    return `The cluster had its first leader after ${durationOf(elected.atUs)}.`;
-  }
+  if (isFirst) return `The cluster had its first leader after ${durationOf(elected.atUs)}.`;
   return `At the end, ${leader.id} was the leader of term ${leader.term}.`;
 }
 

@@ -91,9 +91,7 @@ export function findEpisodes(chronicle: Chronicle, excerpt: Excerpt): readonly E
 
 function groupCuts(cuts: readonly Cut[]): readonly Group[] {
   let groups: readonly Group[] = cuts.map((cut) => ({ first: cut, last: cut, events: cut.events, weight: weigh(cut) }));
-  if (groups.length > MAX_SINGLE_EPISODES) {
-    groups = mergeWhere(groups, (one, next) => one.weight + next.weight === 0);
-  }
+  if (groups.length > MAX_SINGLE_EPISODES) groups = mergeWhere(groups, (one, next) => one.weight + next.weight === 0);
   for (let limit = 1; groups.length > MAX_EPISODES; limit = Math.ceil(limit * 1.25)) {
     let excess = groups.length - MAX_EPISODES;
     groups = mergeWhere(groups, (one, next) => one.weight + next.weight <= limit && (excess -= 1) >= 0);
@@ -110,9 +108,8 @@ function mergeWhere(groups: readonly Group[], merges: (one: Group, next: Group) 
   const merged: Group[] = [];
   for (const next of groups) {
     const one = merged.at(-1);
-    if (one === undefined || !merges(one, next)) {
-      merged.push(next);
-    } else {
+    if (one === undefined || !merges(one, next)) merged.push(next);
+    else {
       const [events, weight] = [one.events + next.events, one.weight + next.weight];
       merged[merged.length - 1] = { first: one.first, last: next.last, events, weight };
     }

@@ -7,9 +7,7 @@ import { describeOperation } from '../../describe/describe-message.ts';
 
 /** A write as people type it, `x=5`. Other requests are in quotes, because their names are phrases. */
 export function nameRequest(operation: Operation): string {
-  if (operation.type === 'set') {
-    return `${shown(operation.key)}=${shown(operation.value)}`;
-  }
+  if (operation.type === 'set') return `${shown(operation.key)}=${shown(operation.value)}`;
   return operation.type === 'get' ? `the read of ${shown(operation.key)}` : `“${describeOperation(operation)}”`;
 }
 

@@ -35,9 +35,7 @@ const MAX_CELL_LENGTH = 40;
 export function findFinalLogs(view: View, { provenance, config }: Excerpt): FinalLogs | undefined {
   const nodes = nodesOf(view);
   const last = Math.max(0, ...nodes.map(lastIndexOf));
-  if (last === 0) {
-    return undefined;
-  }
+  if (last === 0) return undefined;
   const count = Math.min(last, MAX_LOG_COLUMNS);
   const indexes = Array.from({ length: count }, (_, place) => last - count + 1 + place);
   const firstVoters = provenance.origin === 'simulator' ? config.nodes : undefined;
@@ -46,9 +44,7 @@ export function findFinalLogs(view: View, { provenance, config }: Excerpt): Fina
     const commitIndex = state === 'down' ? undefined : node.commitIndex;
     const cells = indexes.map((index) => {
       const entry = entryAt(node, index);
-      if (entry === undefined) {
-        return index <= node.base.index ? 'snapshot' : undefined;
-      }
+      if (entry === undefined) return index <= node.base.index ? 'snapshot' : undefined;
       const isCommitted =
         commitIndex === undefined
           ? view.committed.some(({ term, from, to }) => term === entry.term && from <= index && index <= to)
@@ -62,27 +58,17 @@ export function findFinalLogs(view: View, { provenance, config }: Excerpt): Fina
 
 function stateOf({ world }: View, { id, role, halted }: NodeView): LogRow['state'] {
   const status = world.machines[id]?.status;
-  if (status !== 'up') {
-    return status;
-  }
-  if (halted !== undefined) {
-    return 'halted';
-  }
+  if (status !== 'up') return status;
+  if (halted !== undefined) return 'halted';
   return role === 'leader' ? role : undefined;
 }
 
 function textOf(entry: Entry, { base, log }: NodeView, firstVoters: number | undefined): string {
-  if (entry.type === 'no-op') {
-    return 'no-op';
-  }
-  if (entry.type === 'configuration') {
-    return configurationBrief(entry, { base, log, firstVoters });
-  }
+  if (entry.type === 'no-op') return 'no-op';
+  if (entry.type === 'configuration') return configurationBrief(entry, { base, log, firstVoters });
   const operation = operationOf(entry);
   // The traces of other programs have commands of any form, as text.
-  if (operation === undefined) {
-    return typeof entry.command === 'string' ? entry.command : 'session';
-  }
+  if (operation === undefined) return typeof entry.command === 'string' ? entry.command : 'session';
   const { key } = operation;
   switch (operation.type) {
     case 'set':

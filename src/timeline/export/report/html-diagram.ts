@@ -23,9 +23,7 @@ type Scale = (atUs: number) => number;
 /** Draws the nodes' terms and roles over time. All places are in percent, so the drawing fits any width and its text keeps its size. */
 export function drawDiagram(report: Report, excerpt: Excerpt): string {
   const { fromUs, toUs, spans } = excerpt;
-  if (toUs <= fromUs) {
-    return '';
-  }
+  if (toUs <= fromUs) return '';
   const scale: Scale = (atUs) =>
     (Math.round((STEPS * (Math.min(Math.max(atUs, fromUs), toUs) - fromUs)) / (toUs - fromUs)) * 100) / STEPS;
   const { partitions, stops } = report.chronicle;
@@ -86,9 +84,7 @@ function drawStretches(
 
 function drawSpan({ fromUs, toUs, role, term, status }: NodeSpan, y: number, scale: Scale, excerpt: Excerpt): string {
   const [left, right] = [scale(fromUs), scale(toUs)];
-  if (left === right || status === 'down' || status === 'halted') {
-    return '';
-  }
+  if (left === right || status === 'down' || status === 'halted') return '';
   const hue = hueOf(term, excerpt.termHues);
   const color = hue === undefined ? '' : `h${hue}`;
   if (status === 'paused' || role !== 'leader') {

@@ -70,9 +70,7 @@ ${drawLogs(episode, excerpt)}${fold}`;
 
 function drawLogs({ after }: ToldEpisode, excerpt: Excerpt): string {
   const logs = findFinalLogs(after, excerpt);
-  if (logs === undefined) {
-    return '';
-  }
+  if (logs === undefined) return '';
   const { indexes, rows } = logs;
   const heads = indexes.map((index) => `<span class="index">${index}</span>`).join('');
   const lines = rows.map((row) => `<div>${drawLog(row, indexes, excerpt.termHues)}</div>`);
@@ -88,17 +86,11 @@ function drawLog(row: LogRow, indexes: readonly number[], hues: TermHues): strin
   const mark = state === 'leader' ? CROWN : state === undefined ? '' : `<small>${state}</small>`;
   const name = `<span class="node ${colorOf(term)}">${escapeHtml(node)} ${mark}</span>`;
   const isBehind = lastIndex > 0 && lastIndex < (indexes[0] ?? 0);
-  if (isBehind) {
-    return `${name}<span class="behind">ends at entry ${lastIndex}</span>`;
-  }
+  if (isBehind) return `${name}<span class="behind">ends at entry ${lastIndex}</span>`;
   const entries = cells.map((cell, place) => {
-    if (cell === undefined) {
-      return '';
-    }
+    if (cell === undefined) return '';
     const bar = indexes[place] === commitIndex ? ' commit' : '';
-    if (cell === 'snapshot') {
-      return `<span class="entry snapshot${bar}"><code>snapshot</code></span>`;
-    }
+    if (cell === 'snapshot') return `<span class="entry snapshot${bar}"><code>snapshot</code></span>`;
     const text = escapeHtml(cell.text);
     const look = `entry ${colorOf(cell.term)}${cell.isCommitted ? ' committed' : ''}${bar}`;
     return `<span class="${look}" title="${text}"><small>${cell.term}</small> <code>${text}</code></span>`;

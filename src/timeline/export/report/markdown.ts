@@ -28,13 +28,9 @@ export function* writeMarkdownReport(
   let place = 0;
   for (const rows of pieces) {
     for (const row of rows) {
-      while (row.index >= (episodes[place]?.endIndex ?? Infinity)) {
-        place += 1;
-      }
+      while (row.index >= (episodes[place]?.endIndex ?? Infinity)) place += 1;
       const list = lists[place];
-      if (!row.isExported || list === undefined || list.length > room) {
-        continue;
-      }
+      if (!row.isExported || list === undefined || list.length > room) continue;
       const line = `${(row.event.atUs / 1_000).toFixed(3).padStart(10)} ms  ${describeRow(row).text}\n`;
       list.lines.push(line);
       list.length += line.length;
@@ -57,18 +53,14 @@ function findShare(lengths: readonly number[], room: number): number {
   let left = room;
   for (const [place, length] of [...lengths].sort((one, other) => one - other).entries()) {
     const share = left / (lengths.length - place);
-    if (length > share) {
-      return share;
-    }
+    if (length > share) return share;
     left -= length;
   }
   return Infinity;
 }
 
 function foldEvents({ events }: ToldEpisode, lines: readonly string[], share: number): string {
-  if (events === 0) {
-    return '';
-  }
+  if (events === 0) return '';
   let length = 0;
   const kept = lines.filter((line) => (length += line.length) <= share);
   const rest = events - kept.length;
@@ -92,9 +84,7 @@ function writeHead({ title, about, caveat, facts }: Report, { link }: Excerpt): 
 function writeEpisode({ title, time, sentences, after }: ToldEpisode, number: number, excerpt: Excerpt): string {
   const story = `## ${number}. ${escapeMarkdown(title)}\n\n_${time}._ ${escapeMarkdown(sentences.join(' '))}\n\n`;
   const logs = findFinalLogs(after, excerpt);
-  if (logs === undefined) {
-    return story;
-  }
+  if (logs === undefined) return story;
   const { indexes, rows } = logs;
   const table = [['Log', ...indexes], ['---', ...indexes.map(() => '---')], ...rows.map(cellsOf)];
   return `${story}${table.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}\n`;
@@ -102,9 +92,7 @@ function writeEpisode({ title, time, sentences, after }: ToldEpisode, number: nu
 
 function cellsOf({ node, state, cells }: LogRow): readonly string[] {
   const entries = cells.map((cell) => {
-    if (cell === undefined || cell === 'snapshot') {
-      return cell ?? '';
-    }
+    if (cell === undefined || cell === 'snapshot') return cell ?? '';
     const text = `${escapeMarkdown(cell.text)} (${cell.term})`.trim();
     return cell.isCommitted ? `**${text}**` : text;
   });
@@ -119,9 +107,7 @@ function escapeMarkdown(text: string): string {
 /** A Gantt chart with a row for each node. It has only our own words and the names of nodes, so nothing needs an escape. */
 function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
   const { fromUs, toUs, spans, knowsRoles } = excerpt;
-  if (toUs <= fromUs) {
-    return '';
-  }
+  if (toUs <= fromUs) return '';
   const timeOf = (atUs: number): string => clockTimeOf(Math.min(Math.max(atUs, fromUs), toUs));
   interface Bar {
     readonly name: string;

@@ -53,9 +53,7 @@ function describeTime({ fromUs, toUs }: Episode): string {
 }
 
 function describeStart({ firstIndex, dropped, fromUs }: Excerpt): string | undefined {
-  if (firstIndex === 0) {
-    return undefined;
-  }
+  if (firstIndex === 0) return undefined;
   const start = `This report begins at ${momentOf(fromUs)}, and says nothing about the time before.`;
   return firstIndex > dropped ? start : `${start} The first ${countOf(dropped)} events were dropped.`;
 }

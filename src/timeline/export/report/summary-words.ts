@@ -39,9 +39,7 @@ export function laterOutages({ outages }: Chronicle): readonly Stretch[] {
 }
 
 function titleOf(chronicle: Chronicle, fates: WriteFates, excerpt: Excerpt, isBroken: boolean): string {
-  if (excerpt.provenance.examFailure !== undefined) {
-    return 'The program broke a rule of Raft';
-  }
+  if (excerpt.provenance.examFailure !== undefined) return 'The program broke a rule of Raft';
   const faults = nameFaults(chronicle);
   const result = nameResult(fates, excerpt, isBroken);
   const clauses = [
@@ -57,18 +55,10 @@ function nameResult(
   excerpt: Excerpt,
   isBroken: boolean,
 ): string | undefined {
-  if (lost.length > 1) {
-    return `${countOf(lost.length)} acknowledged writes were lost`;
-  }
-  if (lost.length === 1) {
-    return 'an acknowledged write was lost';
-  }
-  if (isBroken) {
-    return 'safety was violated';
-  }
-  if (unproven.length > 0 || kept.length + unanswered.length === 0) {
-    return undefined;
-  }
+  if (lost.length > 1) return `${countOf(lost.length)} acknowledged writes were lost`;
+  if (lost.length === 1) return 'an acknowledged write was lost';
+  if (isBroken) return 'safety was violated';
+  if (unproven.length > 0 || kept.length + unanswered.length === 0) return undefined;
   const isWhole = hasAllRequests(excerpt.provenance) && excerpt.firstIndex === 0;
   return `no ${unanswered.length > 0 ? 'acknowledged ' : ''}write ${isWhole ? '' : 'in this report '}was lost`;
 }
@@ -77,23 +67,17 @@ function nameResult(
 function nameFaults({ actions }: Chronicle): readonly string[] {
   const byFault = new Map<string, ActionWords[]>();
   for (const words of actions.map(wordsOf)) {
-    if (words.fault === undefined) {
-      continue;
-    }
+    if (words.fault === undefined) continue;
     const same = byFault.get(words.fault) ?? [];
     same.push(words);
     byFault.set(words.fault, same);
   }
-  if (byFault.size > 2) {
-    return [`there were ${countOf([...byFault.values()].flat().length)} faults`];
-  }
+  if (byFault.size > 2) return [`there were ${countOf([...byFault.values()].flat().length)} faults`];
   const [firstVictim] = [...byFault.values()].flat().map(({ victim }) => victim);
   return [...byFault].map(([fault, same], place) => {
     const times = same.length === 1 ? '' : ` ${timesOf(same.length)}`;
     const victims = same.flatMap(({ victim }) => victim ?? []);
-    if (victims.length === 0) {
-      return fault + times;
-    }
+    if (victims.length === 0) return fault + times;
     const leaders = victims.filter(({ isLeader }) => isLeader).length;
     if (leaders === victims.length) {
       const isOther =
@@ -101,9 +85,7 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
       return `${isOther ? 'another' : 'the'} leader ${fault}${times}`;
     }
     const nodes = new Set(victims.map(({ node }) => node)).size;
-    if (nodes === 1) {
-      return `a node ${fault}${times}`;
-    }
+    if (nodes === 1) return `a node ${fault}${times}`;
     const subject = leaders === 1 ? `the leader and ${pluralize(nodes - 1, 'other node')}` : `${nodes} nodes`;
     return `${subject} ${fault.startsWith('was ') ? `were ${fault.slice('was '.length)}` : fault}`;
   });
@@ -112,36 +94,20 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
 /** What happened in a run without an injected fault. */
 function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): string {
   const { stops, partitions, elections } = chronicle;
-  if (stops.length > 0) {
-    return stops.every(({ state }) => state === 'halted') ? 'a node halted' : 'a node was stopped';
-  }
-  if (partitions.length > 0) {
-    return 'links were cut';
-  }
-  if (!knowsRoles) {
-    return 'nodes exchanged messages';
-  }
-  if (elections.length > 1) {
-    return `${countOf(elections.length)} leaders were elected`;
-  }
-  if (laterOutages(chronicle).length > 0) {
-    return 'the cluster had an outage';
-  }
-  if (chronicle.after.leadership.state !== 'leader') {
-    return 'no leader was elected yet';
-  }
+  if (stops.length > 0) return stops.every(({ state }) => state === 'halted') ? 'a node halted' : 'a node was stopped';
+  if (partitions.length > 0) return 'links were cut';
+  if (!knowsRoles) return 'nodes exchanged messages';
+  if (elections.length > 1) return `${countOf(elections.length)} leaders were elected`;
+  if (laterOutages(chronicle).length > 0) return 'the cluster had an outage';
+  if (chronicle.after.leadership.state !== 'leader') return 'no leader was elected yet';
   return provenance.origin === 'program' ? 'the cluster kept its leader' : 'no node failed';
 }
 
 function tellStretches(stretches: readonly Stretch[], endUs: number): string {
   const total = durationOf(stretches.reduce((sum, one) => sum + lengthOf(one, endUs), 0));
   const isOpen = stretches.some(({ end }) => end === undefined);
-  if (stretches.every(({ start }) => start.atUs >= endUs)) {
-    return 'at the end';
-  }
-  if (stretches.length === 1) {
-    return isOpen ? `for the last ${total}` : `for ${total}`;
-  }
+  if (stretches.every(({ start }) => start.atUs >= endUs)) return 'at the end';
+  if (stretches.length === 1) return isOpen ? `for the last ${total}` : `for ${total}`;
   return `${timesOf(stretches.length)}, for ${total} together`;
 }
 
@@ -159,9 +125,7 @@ function tellFaults({ stops, partitions, actions }: Chronicle, { toUs, provenanc
   const alike = new Map<string, string[]>();
   for (const same of byNode.values()) {
     const [first] = same;
-    if (first === undefined || same.every((one) => one.end?.atUs === one.start.atUs)) {
-      continue;
-    }
+    if (first === undefined || same.every((one) => one.end?.atUs === one.start.atUs)) continue;
     const rest = `${first.state} ${tellStretches(same, toUs)}`;
     alike.set(rest, [...(alike.get(rest) ?? []), first.node]);
   }
@@ -174,9 +138,7 @@ function tellFaults({ stops, partitions, actions }: Chronicle, { toUs, provenanc
     stopped.length <= MAX_NAMED
       ? stopped
       : [`${pluralize(nodes.length, 'node')} stopped ${timesOf(stops.length)}, for ${durationOf(longestUs)} at most.`];
-  if (partitions.length > 0) {
-    sentences.push(`Links were cut ${tellStretches(partitions, toUs)}.`);
-  }
+  if (partitions.length > 0) sentences.push(`Links were cut ${tellStretches(partitions, toUs)}.`);
   const others = actions.filter(
     (one) =>
       one.action.type === 'restart' ||
@@ -190,9 +152,7 @@ function tellFaults({ stops, partitions, actions }: Chronicle, { toUs, provenanc
     const more = others.length > 2 ? `; and ${countOf(others.length - 2)} more` : '';
     sentences.push(`${sentences.length > 0 ? 'Other actions' : 'Actions'}: ${named.join('; ')}${more}.`);
   }
-  if (sentences.length > 0) {
-    return sentences.join(' ');
-  }
+  if (sentences.length > 0) return sentences.join(' ');
   return provenance.origin === 'simulator'
     ? 'No node stopped, and no link was cut.'
     : 'The events show no node that stopped, and no cut link.';
@@ -210,9 +170,7 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   const { toUs, knowsRoles } = excerpt;
   const { origin } = excerpt.provenance;
   const isPlain = followsRules(excerpt);
-  if (!knowsRoles) {
-    return 'Unknown, because the file does not say which nodes led.';
-  }
+  if (!knowsRoles) return 'Unknown, because the file does not say which nodes led.';
   const later = laterOutages(chronicle);
   const first = chronicle.outages.find(({ start }) => start.index === 0);
   if (first !== undefined && first.end === undefined) {
@@ -263,15 +221,9 @@ function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, e
 }
 
 function tellChecks({ violations: [first], provenance: { examFailure }, checked }: Excerpt): string {
-  if (examFailure !== undefined) {
-    return describeRecordedFailure(examFailure);
-  }
-  if (first !== undefined) {
-    return `“${first.property}” failed at ${momentOf(first.atUs)}: ${first.description}`;
-  }
-  if (checked === undefined || checked.invariants === 0) {
-    return 'No invariant was checked.';
-  }
+  if (examFailure !== undefined) return describeRecordedFailure(examFailure);
+  if (first !== undefined) return `“${first.property}” failed at ${momentOf(first.atUs)}: ${first.description}`;
+  if (checked === undefined || checked.invariants === 0) return 'No invariant was checked.';
   const { invariants, areAll, isLinearizable } = checked;
   const held = areAll
     ? `All ${invariants} invariants held`

@@ -18,16 +18,10 @@ export function findWriteFates(chronicle: Chronicle, excerpt: Excerpt): WriteFat
   const judge = createJudge(chronicle, excerpt);
   for (const request of chronicle.requests) {
     const { operation, outcome } = request;
-    if (operation.type === 'get') {
-      continue;
-    }
-    if (outcome === undefined || outcome.type === 'unknown') {
-      fates.unanswered.push(request);
-    } else if (outcome.type === 'failed' || outcome.result.type !== 'ok') {
-      fates.refused.push(request);
-    } else {
-      fates[judge(outcome.index, operation)].push(request);
-    }
+    if (operation.type === 'get') continue;
+    if (outcome === undefined || outcome.type === 'unknown') fates.unanswered.push(request);
+    else if (outcome.type === 'failed' || outcome.result.type !== 'ok') fates.refused.push(request);
+    else fates[judge(outcome.index, operation)].push(request);
   }
   return fates;
 }
@@ -52,15 +46,11 @@ function createJudge(
   return (index, operation) => {
     const entries = applied.get(index) ?? [];
     const own = entries.length === 1 ? entries : entries.filter((entry) => isEntryOf(entry, operation));
-    if (entries.length > 1 && own.length !== 1) {
-      return 'unproven';
-    }
+    if (entries.length > 1 && own.length !== 1) return 'unproven';
     const term = own[0]?.term;
     const holders = nodes.filter((node) => holds(node, index, term));
     const isMissing = holders.length === 0 || (leader !== undefined && !holders.includes(leader));
-    if (isMissing) {
-      return areLogsKnown && term !== undefined && !isOnOtherDisk(after) ? 'lost' : 'unproven';
-    }
+    if (isMissing) return areLogsKnown && term !== undefined && !isOnOtherDisk(after) ? 'lost' : 'unproven';
     return isBroken || (isAtRisk && leader === undefined) ? 'unproven' : 'kept';
   };
 }
@@ -75,12 +65,8 @@ const riskyActions: ReadonlySet<string> = new Set(['damage-disk', 'empty-disk', 
 
 /** Without the term of the entry, only a node that has committed that far is known to hold it. */
 function holds(node: NodeView, index: number, term: number | undefined): boolean {
-  if (index <= node.base.index) {
-    return true;
-  }
-  if (term === undefined) {
-    return index <= node.commitIndex;
-  }
+  if (index <= node.base.index) return true;
+  if (term === undefined) return index <= node.commitIndex;
   return index <= lastIndexOf(node) && termAt(node, index) === term;
 }
 

@@ -31,9 +31,7 @@ export function OwnNode({ hosted, children }: OwnNodeProps) {
   const [title, detail] = useThrottledSelector(({ view }) =>
     id === undefined ? '' : describeOwnNode(view, id, namesIn(hosted)).join('\n'),
   ).split('\n');
-  if (id === undefined) {
-    return null;
-  }
+  if (id === undefined) return null;
   return (
     <section className="own-node" aria-label="Your node">
       <div className="own-words">
@@ -116,11 +114,8 @@ function FaultButtons({ id }: { readonly id: NodeId }) {
   const act = (key: string): void => {
     const { view, clock } = store.getState();
     const item = itemOfKey(view, id, key, clock);
-    if (item?.reason !== undefined) {
-      actions.notify('info', item.reason);
-    } else if (item !== undefined) {
-      actions.act(item.action);
-    }
+    if (item?.reason !== undefined) actions.notify('info', item.reason);
+    else if (item !== undefined) actions.act(item.action);
   };
   const buttons = listNodeButtons({ world }, id).filter(({ label }) => label !== 'Pause');
   return (

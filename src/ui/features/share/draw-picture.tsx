@@ -108,12 +108,8 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     draw(subject, playground, stretch) {
       const { view } = playground;
       const frame = { width: WIDTH, height: HEIGHT, caption: describeSource(subject, playground, stretch), ink };
-      if (subject === 'ring') {
-        return framePicture({ ...frame, markup: drawRing(playground), ground: 'var(--stage)' });
-      }
-      if (subject === 'diagram') {
-        return framePicture({ ...frame, markup: drawStretch(playground, stretch) });
-      }
+      if (subject === 'ring') return framePicture({ ...frame, markup: drawRing(playground), ground: 'var(--stage)' });
+      if (subject === 'diagram') return framePicture({ ...frame, markup: drawStretch(playground, stretch) });
       const layout = layOutLogs(
         view,
         countFirstVoters(playground),
@@ -135,8 +131,6 @@ function describeSource(subject: Subject, playground: Playground, { fromUs, toUs
   const { shownUs, seed, clock } = playground;
   const time = subject === 'diagram' ? `${secondsOf(fromUs)} to ${secondsOf(toUs)} s` : `${secondsOf(shownUs)} s`;
   const title = subject === 'logs' ? `${headlineOf(playground).title}. ` : '';
-  if (clock.real !== undefined) {
-    return `${title}${clock.real.cluster}, real time ${time}. Whitewater`;
-  }
+  if (clock.real !== undefined) return `${title}${clock.real.cluster}, real time ${time}. Whitewater`;
   return `${title}Virtual time ${time}, seed ${seed}. Whitewater`;
 }

@@ -42,9 +42,7 @@ export function useExport({ timeline, seed, clock }: Playground, options: Export
   const link = isReport && linked.link !== undefined ? addressOfLink(linked.link) : undefined;
   const waitsForLink = isReport && linked.link === undefined && linked.problem === undefined;
   useEffect(() => {
-    if (waitsForLink) {
-      return undefined;
-    }
+    if (waitsForLink) return undefined;
     let isWanted = true;
     const publish = (written: Written): void => setLast({ options, written });
     const write = async (): Promise<void> => {
@@ -53,9 +51,7 @@ export function useExport({ timeline, seed, clock }: Playground, options: Export
       let step = checks?.next();
       for (; step?.done === false; step = checks?.next()) {
         await yieldToEventLoop();
-        if (!isWanted) {
-          return;
-        }
+        if (!isWanted) return;
       }
       const context = { seed, provenance: provenanceOf(status), untilUs: status.nowUs, checked: step?.value, link };
       const prepared = prepareExport(timeline, { ...options, ...context });
@@ -70,18 +66,12 @@ export function useExport({ timeline, seed, clock }: Playground, options: Export
         const blob = new Blob([piece.text]);
         pieces.push(blob);
         bytes += blob.size;
-        if (start.length < PREVIEW_LENGTH || events < START_EVENTS) {
-          start += piece.text;
-        }
+        if (start.length < PREVIEW_LENGTH || events < START_EVENTS) start += piece.text;
         ({ events } = piece);
-        if (performance.now() < untilMs) {
-          continue;
-        }
+        if (performance.now() < untilMs) continue;
         publish({ events, bytes, start });
         await yieldToEventLoop();
-        if (!isWanted) {
-          return;
-        }
+        if (!isWanted) return;
         untilMs = performance.now() + SLICE_MS;
       }
       publish({ events, bytes, start, pieces, remark: prepared.remark });

@@ -20,9 +20,7 @@ export function useLink(playground: Playground): Linked {
   const actions = useActions();
   const [linked, setLinked] = useState<Linked>({});
   useEffect(() => {
-    if (!hasRun(playground.clock)) {
-      return;
-    }
+    if (!hasRun(playground.clock)) return;
     nameOfRun(store, actions)
       .then((name) => createLink(playground, name))
       .then(

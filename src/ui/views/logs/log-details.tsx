@@ -40,14 +40,10 @@ export function PlaceDetails({ place: { node, index } }: { readonly place: LogPl
 /** Describes one entry in the log of one node, line by line. */
 export function explainPlace(view: View, nodeId: string, index: number, hasStorage = true): readonly string[] {
   const node = view.nodes[nodeId];
-  if (node === undefined) {
-    return [];
-  }
+  if (node === undefined) return [];
   const entry = entryAt(node, index);
   const gone = node.overwritten.findLast((one) => one.entry.index === index)?.entry;
-  if (entry === undefined && index <= node.base.index) {
-    return describeCompacted(node, index);
-  }
+  if (entry === undefined && index <= node.base.index) return describeCompacted(node, index);
   if (entry === undefined) {
     return gone === undefined
       ? [`${nodeId} has no entry ${index}`]
@@ -58,9 +54,7 @@ export function explainPlace(view: View, nodeId: string, index: number, hasStora
   }
   const lines = [`Entry ${index} of term ${entry.term}: ${commandOf(entry)}`, describeCommit(view, entry)];
   const durable = index <= node.durableIndex ? `On the disk of ${nodeId}` : `Not yet on the disk of ${nodeId}`;
-  if (hasStorage) {
-    lines.push(`${durable}${index <= node.lastApplied ? ', applied' : ''}.`);
-  }
+  if (hasStorage) lines.push(`${durable}${index <= node.lastApplied ? ', applied' : ''}.`);
   if (gone !== undefined && gone.term !== entry.term) {
     lines.push(`It replaced an entry of term ${gone.term}: ${commandOf(gone)}.`);
   }
@@ -68,13 +62,9 @@ export function explainPlace(view: View, nodeId: string, index: number, hasStora
 }
 
 function commandOf(entry: Entry): string {
-  if (entry.type === 'configuration') {
-    return `configuration: ${describeConfiguration(entry.configuration)}`;
-  }
+  if (entry.type === 'configuration') return `configuration: ${describeConfiguration(entry.configuration)}`;
   const operation = operationOf(entry);
-  if (operation !== undefined) {
-    return describeOperation(operation);
-  }
+  if (operation !== undefined) return describeOperation(operation);
   return foreignCommand(entry) ?? 'no-op (first entry of a new leader)';
 }
 
@@ -90,9 +80,7 @@ function describeCompacted(node: NodeView, index: number): readonly string[] {
 
 /** Entries in a snapshot are committed, so all nodes have the same ones. */
 function hasEntry(node: NodeView | undefined, entry: Entry): boolean {
-  if (node === undefined) {
-    return false;
-  }
+  if (node === undefined) return false;
   return entry.index <= node.base.index || entryAt(node, entry.index)?.term === entry.term;
 }
 
@@ -104,9 +92,7 @@ function describeCommit(view: View, entry: Entry): string {
     const isKnown = isCommitted(entry, 0, view.committed);
     return `${held}; ${isKnown ? 'committed, but no running node knows it' : 'not known to be committed'}.`;
   }
-  if (knowing.length === view.world.nodes.length) {
-    return `${held}; committed, and all nodes know it.`;
-  }
+  if (knowing.length === view.world.nodes.length) return `${held}; committed, and all nodes know it.`;
   return `${held}; committed, and ${listed(knowing)} ${knowing.length === 1 ? 'knows' : 'know'} it.`;
 }
 
@@ -134,9 +120,7 @@ type Known = Pick<Progress, 'matchIndex' | 'nextIndex' | 'state' | 'inFlight'>;
 /** Describes the progress of replication: of a leader, each follower; of a follower, what its leader knows. */
 export function explainProgress(view: View, config: RunConfig, nodeId: string): readonly string[] {
   const node = view.nodes[nodeId];
-  if (node === undefined) {
-    return [];
-  }
+  if (node === undefined) return [];
   const limit = inFlightLimit(config);
   if (node.role === 'leader' && view.world.machines[nodeId]?.status !== 'down') {
     const peers = Object.entries(node.progress);
@@ -176,13 +160,9 @@ const briefs = new WeakMap<Entry, string>();
 
 /** An entry's command in its shortest form: `x=5`, `no-op`, `add n6`. */
 export function entryBrief(entry: Entry, source?: EntrySource): string {
-  if (entry.type === 'configuration') {
-    return configurationBrief(entry, source);
-  }
+  if (entry.type === 'configuration') return configurationBrief(entry, source);
   const known = briefs.get(entry);
-  if (known !== undefined) {
-    return known;
-  }
+  if (known !== undefined) return known;
   const operation = operationOf(entry);
   const brief = operation === undefined ? nameOfOther(entry) : operationBrief(operation);
   briefs.set(entry, brief);

@@ -176,20 +176,14 @@ function useLogWindow(
   });
   const { isFollowing, follow, reveal: revealPlace } = span;
   // Another width would move the entries that a person has scrolled to.
-  if (isFollowing && letters !== wanted) {
-    setLetters(wanted);
-  }
+  if (isFollowing && letters !== wanted) setLetters(wanted);
   useLayoutEffect(() => {
-    if (isFollowing) {
-      follow();
-    }
+    if (isFollowing) follow();
   }, [isFollowing, follow, layout]);
   const pointedIndex = point.find((target) => target.type === 'entry')?.index;
   const isScrolling = count > layout.columns;
   useEffect(() => {
-    if (pointedIndex === undefined || !isScrolling) {
-      return undefined;
-    }
+    if (pointedIndex === undefined || !isScrolling) return undefined;
     revealPlace(pointedIndex - 1);
     return follow;
   }, [pointedIndex, isScrolling, revealPlace, follow]);
@@ -208,9 +202,7 @@ function offerBreakpoints(target: Element, entries: number, active: LogPlace | u
   const index = Number(cell?.getAttribute('data-index') ?? active?.index ?? 0);
   const actor = cell?.closest('[data-node]')?.getAttribute('data-node') ?? active?.node;
   const next = { event: 'entries-appended', index: entries + 1 } as const;
-  if (index === 0 || actor === undefined) {
-    return [next];
-  }
+  if (index === 0 || actor === undefined) return [next];
   return [{ event: 'commit-advanced', actor, index }, { event: 'entries-truncated', actor, index }, next];
 }
 
