@@ -338,7 +338,7 @@ describe('The screen', () => {
     const html = await saveExport(page, 'html');
     const exported = await opened.context.newPage();
     await exported.setContent(html);
-    expect(await exported.locator('tbody').textContent()).toContain('<b>5</b>');
+    expect(await exported.locator('tbody').allTextContents()).toContainEqual(expect.stringContaining('<b>5</b>'));
     expect(await exported.locator('b').count()).toBe(0);
     expect(await exported.locator('script').count()).toBe(0);
     await exported.close();

@@ -219,7 +219,7 @@ describe('The HTML export', () => {
       'footer',
       'figure',
       'figcaption',
-      'b',
+      'em',
     ];
     const drawing = ['svg', 'g', 'line', 'rect', 'circle', 'text', 'path'];
     expect(tags).toEqual(new Set([...head, ...table, ...lanes, ...story, ...drawing]));

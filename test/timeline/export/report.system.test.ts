@@ -5,6 +5,7 @@ import { MAX_EPISODES } from '../../../src/timeline/export/report/episodes.ts';
 import { MAX_MARKDOWN_LENGTH } from '../../../src/timeline/export/report/markdown.ts';
 import { findWriteFates } from '../../../src/timeline/export/report/write-fates.ts';
 import type { TimelineEvent } from '../../../src/timeline/events/event.ts';
+import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { printReport, reportOn } from '../../support/reported.ts';
 
 /** In the runs 7 and 26, a write commits although no leader is ready. */
@@ -61,4 +62,23 @@ it('calls a write lost when broken rules let a leader without it win, and never 
     return report.title;
   });
   expect(titles).toContainEqual(expect.stringMatching(/ acknowledged writes? (was|were) lost$/));
+});
+
+it('does not say that a real leader crashed or that writes stopped, if the page only lost contact', () => {
+  const { timeline } = reportOn({
+    ...drawRun(1),
+    config: defaultRunConfig,
+    actions: ['n1', 'n2', 'n3'].map((node) => ({ atUs: 900_000, action: { type: 'crash', node, reason: 'Silent.' } })),
+    untilUs: 1_500_000,
+  });
+  const pieces = exportTimeline(timeline, {
+    format: 'markdown',
+    seed: 1,
+    provenance: { origin: 'real' },
+    filter: { kinds: [] },
+  });
+  const text = [...pieces].map((piece) => piece.text).join('');
+  expect(text).toContain('n1, n2 and n3 were unreachable');
+  expect(text).toContain('The page saw no working leader');
+  expect(text).not.toMatch(/crash|Writes stopped|could commit/);
 });

@@ -153,8 +153,10 @@ class ChronicleWriter {
     const { chronicle } = this;
     switch (event.type) {
       case 'action': {
-        const { action } = event;
-        if (action.type === 'request') return;
+        if (event.action.type === 'request') return;
+        // A page cannot tell a real node that has crashed from one that it does not reach. Older files do not mark that.
+        const isSilent = event.action.type === 'crash' && this.#origin === 'real';
+        const action = isSilent ? { ...event.action, isUnreachable: true as const } : event.action;
         if (action.type === 'crash' && action.isUnreachable === true) this.#unreachable.add(action.node);
         chronicle.actions.push({ ...noted, action, before });
         this.#followWorld(after, noted);

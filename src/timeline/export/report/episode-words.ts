@@ -9,7 +9,7 @@ import type { Excerpt } from '../excerpt.ts';
 import { commandOf, labelOf, wordsOf } from './action-words.ts';
 import { type Election, lengthOf, type NotedAction, type NotedRequest } from './chronicle.ts';
 import type { Episode } from './episodes.ts';
-import { followsRules, inOrder, listedFew, nameRequest, startWith } from './fact-words.ts';
+import { inOrder, listedFew, nameLeaderless, nameRequest, startWith, stopsWrites } from './fact-words.ts';
 
 export interface EpisodeWords {
   readonly title: string;
@@ -26,7 +26,7 @@ const MAX_TITLE_COMMAND_LENGTH = 70;
 export function tellEpisode(episode: Episode, excerpt: Excerpt): EpisodeWords {
   // In the order of the story. If there are too many, those with the highest rank stay.
   const told: readonly (readonly [rank: number, sentence: string | undefined])[] = [
-    [episode.actions.length > 1 ? 11 : 3, tellActions(episode)],
+    [episode.actions.length > 1 ? 11 : 3, tellActions(episode, excerpt)],
     [10, tellHalts(episode)],
     [1, tellFirstCandidate(episode, excerpt)],
     [episode.elections.length > 0 ? 9 : 5, tellElections(episode)],
@@ -35,29 +35,30 @@ export function tellEpisode(episode: Episode, excerpt: Excerpt): EpisodeWords {
     [7, tellRequests(episode)],
     [2, tellCopies(episode)],
     [4, tellCatchUp(episode)],
-    [12, tellViolation(episode)],
+    [12, tellViolation(episode, excerpt)],
     [0, excerpt.knowsRoles ? tellLeader(episode, excerpt) : 'The file does not say which nodes led.'],
   ];
   const known = told.flatMap(([rank, sentence]) => (sentence === undefined ? [] : [{ rank, sentence }]));
   const kept = [...known].sort((one, other) => other.rank - one.rank).slice(0, MAX_SENTENCES);
   const sentences = known.filter((one) => kept.includes(one)).map(({ sentence }) => sentence);
   return {
-    title: titleOf(episode),
+    title: titleOf(episode, excerpt),
     label: oneLine(labelEpisode(episode), MAX_LABEL_LENGTH),
     sentences: sentences.length > 1 ? sentences : [...sentences, tellRunning(episode, excerpt)],
   };
 }
 
-function titleOf(episode: Episode): string {
+function titleOf(episode: Episode, excerpt: Excerpt): string {
   const { actions, elections, requests, violations } = episode;
   const [first] = actions;
-  const outcome = violations.length > 0 ? 'safety is violated' : nameOutcome(episode);
+  const outcome = violations.length > 0 ? 'safety is violated' : nameOutcome(episode, excerpt);
   if (first !== undefined) {
     const clause = nameActions(actions);
     if (clause === undefined) {
       // A new node is started first, and then added.
-      const [main = first, ...others] = actions.filter(({ action }) => action.type !== 'start-node');
-      const more = others.length > 0 ? `, and ${pluralize(others.length, 'more action')}` : '';
+      const named = actions.filter(({ action }) => action.type !== 'start-node');
+      const main = named.find((one) => wordsOf(one).fault !== undefined) ?? named[0] ?? first;
+      const more = named.length > 1 ? `, and ${pluralize(named.length - 1, 'more action')}` : '';
       const command = capitalize(oneLine(commandOf(main), MAX_TITLE_COMMAND_LENGTH)) + more;
       return outcome === undefined ? command : `${command}: ${outcome}`;
     }
@@ -86,12 +87,17 @@ function nameActions(actions: readonly NotedAction[]): string | undefined {
   return isReload && first === 'The power fails' && second !== undefined ? 'The power fails and returns' : undefined;
 }
 
-function nameOutcome({ elections, before, after, outages, candidacies }: Episode): string | undefined {
+function nameOutcome(
+  { elections, before, after, outages, candidacies }: Episode,
+  { provenance }: Excerpt,
+): string | undefined {
   const last = elections.at(-1);
   if (elections.length > 2) return `${countOf(elections.length)} leaders are elected`;
   if (last === undefined) {
     if (outages.length === 0 || after.leadership.lostUs === undefined) return undefined;
-    if (after.leadership.state === 'no-quorum') return 'no majority is left';
+    if (after.leadership.state === 'no-quorum') {
+      return provenance.origin === 'real' ? 'no majority is in reach' : 'no majority is left';
+    }
     return after.leadership.state === 'leader' || candidacies.length === 0 ? undefined : 'no node wins an election';
   }
   const previous = elections.at(-2)?.leader ?? before.leaderChanges.at(-1)?.leader ?? workingLeader(before)?.id;
@@ -136,7 +142,7 @@ function labelEpisode(episode: Episode): string {
   return request.operation.type === 'set' ? nameRequest(request.operation) : countRequests(requests);
 }
 
-function tellActions({ actions }: Episode): string | undefined {
+function tellActions({ actions }: Episode, { provenance }: Excerpt): string | undefined {
   const [first] = actions;
   if (first === undefined) return undefined;
   if (actions.length > 1) {
@@ -149,6 +155,7 @@ function tellActions({ actions }: Episode): string | undefined {
   if (action.type === 'time-out-now') return `The election timer of ${action.node} was made to run out.`;
   if (action.type === 'resume') return `${action.node} continued, first with the messages that had waited.`;
   if (action.type === 'restart') return `${action.node} stopped, and started again from its disk.`;
+  if (action.type === 'revive' && provenance.origin === 'real') return `${action.node} answered again.`;
   if (action.type === 'revive') return `${action.node} started again as a follower.`;
   const leader = workingLeader(before);
   const stopsLeader = (action.type === 'kill' || action.type === 'pause') && action.node === leader?.id;
@@ -212,8 +219,9 @@ function tellOutage({ outages, endIndex, after, before }: Episode, excerpt: Exce
   const last = outages.at(-1);
   if (last === undefined) return undefined;
   const isOver = (end: typeof last.end): boolean => end !== undefined && end.index < endIndex;
-  const isPlain = followsRules(excerpt);
+  const isPlain = stopsWrites(excerpt);
   if (!isOver(last.end)) {
+    if (excerpt.provenance.origin === 'real') return `${nameLeaderless(excerpt)} at the end.`;
     if (after.leadership.state === 'no-quorum') {
       if (excerpt.provenance.origin !== 'simulator') return 'No node was known to reach a majority of the voters.';
       return `No node reached a majority of the voters${isPlain ? ', so no new write could commit' : ''}.`;
@@ -225,7 +233,7 @@ function tellOutage({ outages, endIndex, after, before }: Episode, excerpt: Exce
   const later = outages.filter(({ start }) => start.index > 0 || before.leaderChanges.length > 0);
   if (later.length === 0) return undefined;
   const total = durationOf(later.reduce((sum, one) => sum + lengthOf(one, 0), 0));
-  const subject = isPlain ? 'No new write could commit' : 'No leader was ready with a majority';
+  const subject = isPlain ? 'No new write could commit' : nameLeaderless(excerpt);
   return later.length === 1
     ? `${subject} for ${total}.`
     : `${subject} during ${pluralize(later.length, 'outage')}, of ${total} together.`;
@@ -321,7 +329,13 @@ function tellCatchUp(episode: Episode): string | undefined {
   return `${first[0]} received the ${first[1] === 1 ? 'entry' : `${countOf(first[1])} entries`} that it had missed.`;
 }
 
-function tellViolation({ violations: [first] }: Episode): string | undefined {
+function tellViolation({ violations: [first], endIndex }: Episode, excerpt: Excerpt): string | undefined {
+  // A run of the exam ends with its failure.
+  const { examFailure } = excerpt.provenance;
+  const isLast = endIndex === excerpt.firstIndex + excerpt.events.length;
+  if (isLast && examFailure !== undefined && examFailure.atUs <= excerpt.toUs) {
+    return `The exam has found: ${examFailure.what}`;
+  }
   return first && `The check “${first.property}” failed: ${first.description}`;
 }
 

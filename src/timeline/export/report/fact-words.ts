@@ -34,11 +34,16 @@ export function momentOf(us: number): string {
 }
 
 /**
- * Returns true if a cluster without a working leader is known to commit nothing. With a broken rule a minority may commit, and
- * another program has rules of its own.
+ * Returns true if a cluster without a working leader is known to commit nothing. With a broken rule a minority may commit, another
+ * program has rules of its own, and a real leader can work where the page does not see it.
  */
-export function followsRules({ provenance, config }: Excerpt): boolean {
-  return provenance.origin !== 'program' && !hasBrokenRules({ config });
+export function stopsWrites({ provenance, config }: Excerpt): boolean {
+  return provenance.origin === 'simulator' && !hasBrokenRules({ config });
+}
+
+/** Names an outage that is not known to stop all writes. */
+export function nameLeaderless({ provenance }: Excerpt): string {
+  return provenance.origin === 'real' ? 'The page saw no working leader' : 'No leader was ready with a majority';
 }
 
 /** `n2` before `n10`. */

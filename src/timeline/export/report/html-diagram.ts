@@ -55,10 +55,10 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
   ];
   const markers = Object.entries(markerWidths).map(([name, width]) => drawMarkers(report, scale, name, width));
   const legend = [
-    '<span><b class="leads"></b>leader</span><span><b></b>running, in the colour of its term</span>',
-    stops.some(({ state }) => state !== 'paused') ? '<span><b class="stop">×</b>stopped</span>' : '',
-    stops.some(({ state }) => state === 'paused') ? '<span><b class="paused"></b>paused</span>' : '',
-    outages.length > 0 ? '<span><b class="outage"></b>outage</span>' : '',
+    '<span><em class="leads"></em>leader</span><span><em></em>running, in the colour of its term</span>',
+    stops.some(({ state }) => state !== 'paused') ? '<span><em class="stop">×</em>stopped</span>' : '',
+    stops.some(({ state }) => state === 'paused') ? '<span><em class="paused"></em>paused</span>' : '',
+    outages.length > 0 ? '<span><em class="outage"></em>outage</span>' : '',
   ];
   const label = 'The terms and leaders of the nodes over time. The episodes below tell the same.';
   return `<figure>${markers.join('')}

@@ -31,11 +31,11 @@ figure .name { font-weight: 600; text-anchor: end; }
 figure .tick { fill: var(--ink-soft); font-size: 12px; }
 text.stop { fill: var(--broken); stroke: var(--paper); stroke-width: 3px; paint-order: stroke; font-size: 22px; font-weight: 600; }
 figcaption { display: flex; flex-wrap: wrap; gap: 0 16px; color: var(--ink-soft); font-size: 12px; }
-figcaption b { display: inline-block; width: 18px; height: 2px; margin-right: 6px; background: var(--ink-soft); vertical-align: middle; }
-figcaption b.leads { height: 10px; border-radius: 5px; }
-figcaption b.paused { border-top: 2px dotted; background: none; }
-figcaption b.outage { height: 12px; background: var(--broken); opacity: 0.2; }
-figcaption b.stop { width: auto; height: auto; background: none; color: var(--broken); font-size: 16px; }
+figcaption em { display: inline-block; width: 18px; height: 2px; margin-right: 6px; background: var(--ink-soft); vertical-align: middle; }
+figcaption em.leads { height: 10px; border-radius: 5px; }
+figcaption em.paused { border-top: 2px dotted; background: none; }
+figcaption em.outage { height: 12px; background: var(--broken); opacity: 0.2; }
+figcaption em.stop { width: auto; height: auto; background: none; color: var(--broken); font-size: 16px; font-style: normal; font-weight: 600; }
 article { display: grid; grid-template-columns: minmax(0, 1fr) auto; grid-template-rows: auto auto 1fr; gap: 0 32px; padding: 16px 0; border-top: 1px solid var(--line); }
 article > :is(h2, p), summary { padding-left: 40px; overflow-wrap: anywhere; }
 h2 { position: relative; grid-area: 1 / 1; margin: 0 0 4px; font-size: 18px; line-height: 26px; }

@@ -4,7 +4,7 @@ import type { Excerpt } from '../excerpt.ts';
 import { hasAllRequests } from '../provenance.ts';
 import { type ActionWords, commandOf, wordsOf } from './action-words.ts';
 import { type Chronicle, lengthOf, type NotedRequest, type Stop, type Stretch } from './chronicle.ts';
-import { followsRules, inOrder, listedFew, momentOf, nameRequest, timesOf } from './fact-words.ts';
+import { inOrder, listedFew, momentOf, nameLeaderless, nameRequest, stopsWrites, timesOf } from './fact-words.ts';
 import type { WriteFates } from './write-fates.ts';
 
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
@@ -169,15 +169,12 @@ function isInstant(index: number, stops: readonly Stop[]): boolean {
 function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   const { toUs, knowsRoles } = excerpt;
   const { origin } = excerpt.provenance;
-  const isPlain = followsRules(excerpt);
+  const isPlain = stopsWrites(excerpt);
   if (!knowsRoles) return 'Unknown, because the file does not say which nodes led.';
   const later = laterOutages(chronicle);
   const first = chronicle.outages.find(({ start }) => start.index === 0);
   if (first !== undefined && first.end === undefined) {
-    const what =
-      origin === 'simulator' && isPlain
-        ? 'No leader could commit a write'
-        : 'No leader was seen to be ready with a majority';
+    const what = isPlain ? 'No leader could commit a write' : 'No leader was seen to be ready with a majority';
     return `${what} in the whole ${durationOf(lengthOf(first, toUs))}.`;
   }
   // The first outage of a real cluster is only the wait for its first reports.
@@ -188,13 +185,13 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
     const kept = start === '' ? 'a leader kept its majority once there was one.' : 'it kept its majority.';
     return start + capitalize(view + (first === undefined ? 'a leader had a majority all the time.' : kept));
   }
-  const subject = isPlain ? 'writes stopped' : 'no leader was ready with a majority';
+  const subject = isPlain ? 'Writes stopped' : nameLeaderless(excerpt);
   const longestUs = later.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
   const isOpen = later.at(-1)?.end === undefined;
   const once = later.length === 1 && !isOpen && isPlain ? 'once, ' : '';
   const longest = later.length > 1 ? ` The longest outage took ${durationOf(longestUs)}.` : '';
   const open = isOpen ? ` ${later.length > 1 ? 'The last one' : 'The outage'} was not over at the end.` : '';
-  return `${capitalize(`${view}${subject}`)} ${once}${tellStretches(later, toUs)}.${longest}${open}`;
+  return `${subject} ${once}${tellStretches(later, toUs)}.${longest}${open}`;
 }
 
 function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, excerpt: Excerpt): string {
