@@ -49,7 +49,7 @@ export async function run(report: Report): Promise<void> {
     }
     const html = tries[0]?.html ?? '';
     const [openMs, taskMs] = [median(tries.map((one) => one.openMs)), median(tries.map((one) => one.taskMs))];
-    report('events in the file', html.split('<th scope="row">').length - 1, 'events');
+    report('events in the file', html.match(/<th scope="row">|\d\.\d{3} ms {2}/g)?.length ?? 0, 'events');
     report('size of the file', html.length / 1e6, 'MB');
     report(`making the file, median of ${TRIES}`, median(tries.map(({ makeMs }) => makeMs)), 'ms');
     report('longest pause of the page meanwhile', taskMs, 'ms');

@@ -21,6 +21,7 @@ import {
   prepareExport,
 } from '../../../src/timeline/export/formats.ts';
 import { exportRealHtml } from '../../../src/timeline/export/remembered-events.ts';
+import { MAX_TABLE_EVENTS } from '../../../src/timeline/export/report/html.ts';
 import { defaultRunConfig } from '../../../src/timeline/run/run.ts';
 import { TERM_HUES } from '../../../src/timeline/view/term-hues.ts';
 import { Timeline } from '../../../src/timeline/timeline.ts';
@@ -191,6 +192,18 @@ describe('The HTML export', () => {
     const faults = rowsIn(page).filter((row) => row.startsWith('<tr class="fault"'));
     expect(faults).toEqual([expect.stringContaining('Kill n1')]);
     expect(page).toContain('n1 starts as a follower');
+  });
+
+  it('lists very many events as lines of text, and loses none', () => {
+    const notes = Array.from({ length: MAX_TABLE_EVENTS + 1 }, (_, atUs) => ({
+      atUs,
+      actor: 'n1',
+      event: { type: 'note', text: `<i>${atUs}` } as const,
+    }));
+    const long = write('html', {}, timelineOf(notes));
+    expect(long.match(/ ms {2}.*&lt;i&gt;\d+/g)).toHaveLength(notes.length);
+    expect(long).not.toMatch(/<table|<i>/);
+    expect(long.split('</pre>')).toHaveLength(long.split('<pre ').length);
   });
 
   it('closes every table of a long timeline', () => {

@@ -44,6 +44,7 @@ h2 .number { position: absolute; left: 0; width: 26px; border-radius: 13px; back
 article > p { grid-area: 2 / 1; margin: 0 0 4px; }
 details { grid-area: 3 / 1; font-size: 14px; line-height: 20px; }
 details[open] { grid-area: 4 / 1 / auto / -1; }
+pre.events { margin: 0; contain-intrinsic-size: auto 20000px; font: 12px/20px ui-monospace, monospace; white-space: pre-wrap; overflow-wrap: anywhere; }
 summary { width: fit-content; padding-block: 4px; color: var(--ink-soft); cursor: pointer; }
 .logs { display: grid; grid-area: 1 / 2 / 4; gap: 3px; align-content: start; width: 400px; font-size: 14px; }
 .logs > div { display: grid; grid-template-columns: 72px repeat(${MAX_LOG_COLUMNS}, minmax(0, 1fr)); gap: 4px; align-items: center; }

@@ -1,12 +1,16 @@
 import { escapeHtml, htmlHead } from '../../../base/html.ts';
 import { pluralize } from '../../../base/text.ts';
 import { hueOf, type TermHues } from '../../view/term-hues.ts';
+import { EventLists } from '../event-list.ts';
 import { EventTables, openBody } from '../event-table.ts';
 import type { Excerpt, Row } from '../excerpt.ts';
 import { findFinalLogs, type LogRow } from './final-logs.ts';
 import { drawDiagram } from './html-diagram.ts';
 import { reportStyle } from './html-style.ts';
 import { createReport, type Report, type ToldEpisode } from './report.ts';
+
+/** A report with more events lists them as text, so that it opens quickly. */
+export const MAX_TABLE_EVENTS = 20_000;
 
 const LANES_LEGEND =
   'In the tables of events, a mark shows the term of its node, an arrow is a message, a thick lane is a leader, and a node without a lane is down.';
@@ -20,7 +24,8 @@ export function* writeHtmlReport(excerpt: Excerpt, pieces: Iterable<readonly Row
   const columns = { time: 'Time (ms)', timeWidth: 96, lanes: [...excerpt.nodes, 'clients'] };
   yield htmlHead(`${report.title} · Whitewater timeline`, reportStyle) + openBody(columns);
   yield writeHead(report, excerpt) + drawDiagram(report, excerpt);
-  const tables = new EventTables(columns);
+  const hasTables = episodes.reduce((sum, { events }) => sum + events, 0) <= MAX_TABLE_EVENTS;
+  const tables = hasTables ? new EventTables(columns) : new EventLists();
   let opened = 0;
   /** Ends the open episode and starts the next ones, up to the one with that event. */
   const advanceTo = (index: number): string => {
@@ -44,7 +49,9 @@ export function* writeHtmlReport(excerpt: Excerpt, pieces: Iterable<readonly Row
     }
     yield piece;
   }
-  const notes = [...report.notes, LOGS_LEGEND, LANES_LEGEND].map((note) => `<p>${escapeHtml(note)}</p>`);
+  const notes = [...report.notes, LOGS_LEGEND, ...(hasTables ? [LANES_LEGEND] : [])].map(
+    (note) => `<p>${escapeHtml(note)}</p>`,
+  );
   yield `${advanceTo(Infinity)}${closeEpisode()}<footer>${notes.join('')}</footer>\n</body>\n</html>\n`;
 }
 
