@@ -107,6 +107,13 @@ describe('The reader of round trips', () => {
     ['A,B,<200', 'only a bound'],
     ['from,to,min,max\nA,B,1,2', 'Row 1: several columns'],
     ['A,0,1\nB,1,0', 'Row 1: a row with the names'],
+    [',A,B,Provider\nA,0,17,aws\nB,17,0,gcp', 'Row 1: the column Provider holds text'],
+    ['Region,Provider,A,B\nA,aws,0,17\nB,gcp,17,0', 'Row 1: the column Provider holds text'],
+    ['A\tB\tNote\nA\t0\t17\nB\t17\t0\tslow', 'Row 1: the column Note holds text'],
+    [',B,C\nA,17,30,aws\nB,,39,gcp', 'Row 1: column 4 holds text'],
+    ['id,Region,A,B\n1,A,0,17\n2,B,17,0', 'Row 1: the names of the regions are in column 2.'],
+    ['Pings\nProvider,Region,A,B\naws,A,0,17\ngcp,B,17,0', 'Row 2: the names of the regions are in column 2.'],
+    ['A,B,Region\n0,17,A\n17,0,B', 'Row 1: the names of the regions are in column 3.'],
     ['', 'No row has a round trip'],
   ])('refuses %j with its cause', (text, error) => {
     expect(readRoundTrips(text)).toHaveProperty('error', expect.stringContaining(error));
