@@ -78,8 +78,9 @@ export function excerptOf(timeline: Timeline, filter: ExportFilter, context: Exp
   const firstIndex = firstIndexFrom(timeline, filter.fromUs ?? -Infinity);
   const events = timeline.slice(firstIndex, timeline.indexAt(filter.toUs ?? Infinity) + 1);
   const before = timeline.viewAfter(firstIndex - 1);
-  const fromUs = Math.max(before.atUs, filter.fromUs ?? 0);
-  const toUs = Math.max(fromUs, Math.min(filter.toUs ?? Infinity, Math.max(view.atUs, context.untilUs ?? 0)));
+  const endUs = Math.max(view.atUs, context.untilUs ?? 0);
+  const fromUs = Math.max(before.atUs, Math.min(filter.fromUs ?? 0, endUs));
+  const toUs = Math.max(fromUs, Math.min(filter.toUs ?? Infinity, endUs));
   // The outline changes its open spans in place.
   const copy = (all: readonly NodeSpan[]): readonly NodeSpan[] =>
     all.filter((span) => span.toUs > fromUs && span.fromUs <= toUs).map((span) => ({ ...span }));

@@ -20,6 +20,11 @@ export interface Stretch {
   end: Noted | undefined;
 }
 
+export interface Outage extends Stretch {
+  /** Set for the wait for the first leader of the run. */
+  readonly isFirstWait?: true;
+}
+
 export interface NotedAction extends Noted {
   readonly action: Exclude<Action, { readonly type: 'request' }>;
   readonly before: View;
@@ -66,9 +71,10 @@ export interface Chronicle {
   readonly actions: NotedAction[];
   readonly elections: Election[];
   readonly candidacies: Candidacy[];
+  /** With those that were pending at the start. */
   readonly requests: NotedRequest[];
   /** The times in which no leader could commit a new write. The wait for the first leader is one of them. */
-  readonly outages: Stretch[];
+  readonly outages: Outage[];
   readonly stops: Stop[];
   /** The times in which any link was cut. */
   readonly partitions: Stretch[];
@@ -124,8 +130,23 @@ class ChronicleWriter {
       heartbeats: 0,
     };
     const start = { index: firstIndex, atUs: fromUs };
+    // The view does not say why a real node is silent.
+    if (this.#origin === 'real') for (const node of before.world.nodes) this.#unreachable.add(node);
     this.#followWorld(before, start);
-    follow(this.chronicle.outages, this.#hasOutage(before), start);
+    if (this.#hasOutage(before)) {
+      const isFirstWait = (before.leadership.lostUs ?? before.leaderChanges.at(-1)?.lostUs) === 0;
+      this.chronicle.outages.push({ start, end: undefined, ...(isFirstWait && { isFirstWait }) });
+    }
+    for (const { requestId, operation, submittedUs, outcome, node, attempts } of before.requests) {
+      if (outcome !== undefined) continue;
+      this.#openRequest(requestId, {
+        start: { index: firstIndex - 1, atUs: submittedUs },
+        operation,
+        firstNode: attempts === 1 ? node : undefined,
+        lastNode: node,
+        attempts,
+      });
+    }
   }
 
   see(row: Row, exportsHeartbeats: boolean): void {
@@ -218,23 +239,20 @@ class ChronicleWriter {
   #noteRequest(event: RequestEvent, noted: Noted): void {
     switch (event.type) {
       case 'request-submitted': {
-        const request: NotedRequest = {
+        const { requestId, operation } = event;
+        this.#openRequest(requestId, {
           start: noted,
-          end: undefined,
-          operation: event.operation,
+          operation,
           firstNode: undefined,
           lastNode: undefined,
           attempts: 0,
-          outcome: undefined,
-        };
-        this.chronicle.requests.push(request);
-        this.#openRequests.set(event.requestId, request);
+        });
         return;
       }
       case 'request-attempted': {
         const request = this.#openRequests.get(event.requestId);
         if (request === undefined) return;
-        request.firstNode ??= event.node;
+        if (request.attempts === 0) request.firstNode = event.node;
         request.lastNode = event.node;
         request.attempts = event.attempt;
         return;
@@ -245,6 +263,12 @@ class ChronicleWriter {
         this.#openRequests.delete(event.requestId);
       }
     }
+  }
+
+  #openRequest(requestId: string, known: Omit<NotedRequest, 'end' | 'outcome'>): void {
+    const request = { ...known, end: undefined, outcome: undefined };
+    this.chronicle.requests.push(request);
+    this.#openRequests.set(requestId, request);
   }
 
   /** A write that was accepted during an outage can commit before a leader is ready again, such as during a transfer. */

@@ -101,7 +101,10 @@ function nameOutcome(
     return after.leadership.state === 'leader' || candidacies.length === 0 ? undefined : 'no node wins an election';
   }
   const previous = elections.at(-2)?.leader ?? before.leaderChanges.at(-1)?.leader ?? workingLeader(before)?.id;
-  if (previous === undefined) return `${last.leader} wins the first election`;
+  if (previous === undefined) {
+    const knowsStart = provenance.origin !== 'real' && provenance.isPartial !== true;
+    return `${last.leader} wins ${knowsStart ? 'the first' : 'an'} election`;
+  }
   return previous === last.leader ? `${last.leader} is elected again` : `${last.leader} takes over`;
 }
 
@@ -136,8 +139,9 @@ function labelEpisode(episode: Episode): string {
   const [request] = requests;
   if (violations.length > 0) return 'Violation';
   if (action !== undefined) return actions.length > 1 ? pluralize(actions.length, 'action') : labelOf(action);
-  if (elections.length + candidacies.length > 0) return 'Election';
-  if (request === undefined) return outages.length > 0 && firstIndex > 0 ? 'Outage' : 'Start';
+  if (elections.length > 0 || (candidacies.length > 0 && request === undefined)) return 'Election';
+  const hasOutage = outages.some(({ isFirstWait }) => isFirstWait !== true);
+  if (request === undefined) return hasOutage && firstIndex > 0 ? 'Outage' : 'Start';
   if (requests.length > 1) return countRequests(requests);
   return request.operation.type === 'set' ? nameRequest(request.operation) : countRequests(requests);
 }
@@ -230,7 +234,7 @@ function tellOutage({ outages, endIndex, after, before }: Episode, excerpt: Exce
     return isPlain ? 'At the end, the leader was not yet able to commit new writes.' : undefined;
   }
   // The wait for the first leader is no outage.
-  const later = outages.filter(({ start }) => start.index > 0 || before.leaderChanges.length > 0);
+  const later = outages.filter(({ isFirstWait }) => isFirstWait !== true || before.leaderChanges.length > 0);
   if (later.length === 0) return undefined;
   const total = durationOf(later.reduce((sum, one) => sum + lengthOf(one, 0), 0));
   const subject = isPlain ? 'No new write could commit' : nameLeaderless(excerpt);
@@ -285,7 +289,7 @@ function tellRequest(episode: Episode, request: NotedRequest): string {
   }
   if (outcome.result.type !== 'ok') return `${name} was answered after ${time}, but changed nothing.`;
   const result = operation.type === 'get' ? 'was answered' : `was committed as entry ${outcome.index} and acknowledged`;
-  const isRedirected = attempts > 1 && firstNode !== lastNode;
+  const isRedirected = attempts > 1 && firstNode !== undefined && firstNode !== lastNode;
   return isRedirected
     ? `${name} went to ${firstNode} first, was sent again to ${lastNode}, and ${result} after ${time}.`
     : `${name} ${result} after ${time}.`;

@@ -8,9 +8,9 @@ import type {
   Noted,
   NotedAction,
   NotedRequest,
+  Outage,
   Repair,
   Stop,
-  Stretch,
 } from './chronicle.ts';
 import type { Cut } from './episode-cuts.ts';
 
@@ -35,7 +35,7 @@ export interface Episode {
   /** Those that begin or end in the episode. */
   readonly requests: readonly NotedRequest[];
   /** Those that overlap the episode. */
-  readonly outages: readonly Stretch[];
+  readonly outages: readonly Outage[];
   /** Those that begin in the episode. */
   readonly stops: readonly Stop[];
 }

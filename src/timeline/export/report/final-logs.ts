@@ -13,7 +13,7 @@ export interface FinalLogs {
 
 export interface LogRow {
   readonly node: NodeId;
-  readonly state: 'leader' | 'down' | 'paused' | 'halted' | undefined;
+  readonly state: 'leader' | 'down' | 'unreachable' | 'paused' | 'halted' | undefined;
   readonly term: number;
   readonly lastIndex: number;
   /** Undefined for a node that is down, because it has forgotten it. */
@@ -51,7 +51,16 @@ export function findFinalLogs(view: View, { provenance, config }: Excerpt): Fina
           : index <= commitIndex;
       return { term: entry.term, text: oneLine(textOf(entry, node, firstVoters), MAX_CELL_LENGTH), isCommitted };
     });
-    return { node: node.id, state, term: node.term, lastIndex: lastIndexOf(node), commitIndex, cells };
+    // A page cannot tell whether a real node that does not answer is down.
+    const isSilent = state === 'down' && provenance.origin === 'real';
+    return {
+      node: node.id,
+      state: isSilent ? 'unreachable' : state,
+      term: node.term,
+      lastIndex: lastIndexOf(node),
+      commitIndex,
+      cells,
+    };
   });
   return { indexes, rows };
 }

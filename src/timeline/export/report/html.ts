@@ -90,7 +90,9 @@ const CROWN =
 function drawLog(row: LogRow, indexes: readonly number[], hues: TermHues): string {
   const { node, state, term, cells, commitIndex, lastIndex } = row;
   const colorOf = (one: number): string => `h${hueOf(one, hues) ?? 'none'}`;
-  const mark = state === 'leader' ? CROWN : state === undefined ? '' : `<small>${state}</small>`;
+  // The column of the names has no room for a longer word.
+  const word = state === 'unreachable' ? 'silent' : state;
+  const mark = state === 'leader' ? CROWN : word === undefined ? '' : `<small>${word}</small>`;
   const name = `<span class="node ${colorOf(term)}">${escapeHtml(node)} ${mark}</span>`;
   const isBehind = lastIndex > 0 && lastIndex < (indexes[0] ?? 0);
   if (isBehind) return `${name}<span class="behind">ends at entry ${lastIndex}</span>`;

@@ -31,7 +31,7 @@ export function* writeMarkdownReport(
       while (row.index >= (episodes[place]?.endIndex ?? Infinity)) place += 1;
       const list = lists[place];
       if (!row.isExported || list === undefined || list.length > room) continue;
-      const line = `${(row.event.atUs / 1_000).toFixed(3).padStart(10)} ms  ${describeRow(row).text}\n`;
+      const line = `${(row.event.atUs / 1_000).toFixed(3).padStart(10)} ms  ${withoutBreaks(describeRow(row).text)}\n`;
       list.lines.push(line);
       list.length += line.length;
     }
@@ -99,9 +99,15 @@ function cellsOf({ node, state, cells }: LogRow): readonly string[] {
   return [escapeMarkdown(state === undefined ? node : `${node}, ${state}`), ...entries];
 }
 
+function withoutBreaks(text: string): string {
+  return text.replaceAll(/[\n\r]+/g, ' ');
+}
+
 /** Keys and values stay text: no markup, formula, emoji, link or mention. */
 function escapeMarkdown(text: string): string {
-  return text.replaceAll(/[\\`*_[\]<>|~&$#]|:(?=\S)|(?<=www)\./g, '\\$&').replaceAll('@', '@&ZeroWidthSpace;');
+  return withoutBreaks(text)
+    .replaceAll(/[\\`*_[\]<>|~&$#]|:(?=\S)|(?<=www)\./g, '\\$&')
+    .replaceAll('@', '@&ZeroWidthSpace;');
 }
 
 /** A Gantt chart with a row for each node. It has only our own words and the names of nodes, so nothing needs an escape. */

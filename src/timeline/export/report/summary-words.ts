@@ -1,4 +1,4 @@
-import { capitalize, countOf, durationOf, listed, oneLine, pluralize } from '../../../base/text.ts';
+import { capitalize, countOf, durationOf, listed, oneLine, percent, pluralize } from '../../../base/text.ts';
 import { describeRecordedFailure } from '../../describe/recorded-failure.ts';
 import type { Excerpt } from '../excerpt.ts';
 import { hasAllRequests } from '../provenance.ts';
@@ -25,17 +25,17 @@ export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Exce
   return {
     title: titleOf(chronicle, fates, excerpt, isBroken),
     facts: [
-      { subject: 'Faults', text: tellFaults(chronicle, excerpt), isBroken: false },
+      { subject: 'Faults', text: tellFaults(chronicle, excerpt) + tellLoss(excerpt), isBroken: false },
       { subject: 'Outages', text: tellOutages(chronicle, excerpt), isBroken: false },
       { subject: 'Writes', text: tellWrites(fates, excerpt), isBroken: fates.lost.length > 0 },
-      { subject: 'Checks', text: tellChecks(excerpt), isBroken },
+      { subject: 'Checks', text: tellChecks(chronicle, excerpt), isBroken },
     ],
   };
 }
 
 /** The outages after the wait for the first leader. */
 export function laterOutages({ outages }: Chronicle): readonly Stretch[] {
-  return outages.filter(({ start }) => start.index > 0);
+  return outages.filter(({ isFirstWait }) => isFirstWait !== true);
 }
 
 function titleOf(chronicle: Chronicle, fates: WriteFates, excerpt: Excerpt, isBroken: boolean): string {
@@ -94,13 +94,26 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
 /** What happened in a run without an injected fault. */
 function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): string {
   const { stops, partitions, elections } = chronicle;
-  if (stops.length > 0) return stops.every(({ state }) => state === 'halted') ? 'a node halted' : 'a node was stopped';
+  if (stops.length > 0) return nameStops(stops);
   if (partitions.length > 0) return 'links were cut';
   if (!knowsRoles) return 'nodes exchanged messages';
   if (elections.length > 1) return `${countOf(elections.length)} leaders were elected`;
+  if (provenance.origin === 'real') {
+    if (chronicle.after.leadership.state !== 'leader') return 'the page saw no working leader at the end';
+    return laterOutages(chronicle).length > 0
+      ? 'the page saw no working leader for a time'
+      : 'the page saw no node fail';
+  }
   if (laterOutages(chronicle).length > 0) return 'the cluster had an outage';
   if (chronicle.after.leadership.state !== 'leader') return 'no leader was elected yet';
   return provenance.origin === 'program' ? 'the cluster kept its leader' : 'no node failed';
+}
+
+function nameStops(stops: readonly Stop[]): string {
+  const count = new Set(stops.map(({ node }) => node)).size;
+  const [nodes, were] = count === 1 ? ['a node', 'was'] : [`${count} nodes`, 'were'];
+  if (stops.every(({ state }) => state === 'halted')) return `${nodes} halted`;
+  return `${nodes} ${were} ${stops.some(({ state }) => state === 'unreachable') ? 'unreachable' : 'stopped'}`;
 }
 
 function tellStretches(stretches: readonly Stretch[], endUs: number): string {
@@ -158,6 +171,12 @@ function tellFaults({ stops, partitions, actions }: Chronicle, { toUs, provenanc
     : 'The events show no node that stopped, and no cut link.';
 }
 
+/** No action tells of a loss in the settings. */
+function tellLoss({ provenance, config: { network } }: Excerpt): string {
+  const isLossy = provenance.origin === 'simulator' && network.loss > 0;
+  return isLossy ? ` The run began with a loss of ${percent(network.loss)} of the messages.` : '';
+}
+
 /** The faults whose effect is a stopped node or a cut link. */
 const toldAbove: ReadonlySet<string> = new Set(['kill', 'pause', 'crash', 'power-failure', 'isolate', 'cut', 'split']);
 
@@ -172,7 +191,7 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   const isPlain = stopsWrites(excerpt);
   if (!knowsRoles) return 'Unknown, because the file does not say which nodes led.';
   const later = laterOutages(chronicle);
-  const first = chronicle.outages.find(({ start }) => start.index === 0);
+  const first = chronicle.outages.find(({ isFirstWait }) => isFirstWait === true);
   if (first !== undefined && first.end === undefined) {
     const what = isPlain ? 'No leader could commit a write' : 'No leader was seen to be ready with a majority';
     return `${what} in the whole ${durationOf(lengthOf(first, toUs))}.`;
@@ -217,7 +236,13 @@ function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, e
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }
 
-function tellChecks({ violations: [first], provenance: { examFailure }, checked }: Excerpt): string {
+function tellChecks({ requests }: Chronicle, excerpt: Excerpt): string {
+  const {
+    violations: [first],
+    provenance: { examFailure },
+    checked,
+    config,
+  } = excerpt;
   if (examFailure !== undefined) return describeRecordedFailure(examFailure);
   if (first !== undefined) return `“${first.property}” failed at ${momentOf(first.atUs)}: ${first.description}`;
   if (checked === undefined || checked.invariants === 0) return 'No invariant was checked.';
@@ -225,5 +250,10 @@ function tellChecks({ violations: [first], provenance: { examFailure }, checked 
   const held = areAll
     ? `All ${invariants} invariants held`
     : `The ${pluralize(invariants, 'invariant')} that these events can test held`;
-  return `${held}${isLinearizable ? ', and the clients’ answers are linearizable' : ''}.`;
+  if (!isLinearizable) return `${held}.`;
+  // The check skips stale reads, because they promise nothing.
+  const hasStale = requests.some(
+    ({ operation }) => operation.type === 'get' && (operation.mode ?? config.reads) === 'stale',
+  );
+  return `${held}, and the clients’ answers are linearizable${hasStale ? ', apart from stale reads' : ''}.`;
 }
