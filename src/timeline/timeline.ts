@@ -180,6 +180,11 @@ export class Timeline {
     return events;
   }
 
+  /** Unpacks one part after the other. While the caller keeps the parts, `slice` of a long timeline takes little time. */
+  *unpack(): Generator<readonly TimelineEvent[], void, void> {
+    for (const block of this.#blocks) yield eventsOf(block);
+  }
+
   /** The view after the event at that index. For dropped events it is the view before the oldest event held. */
   viewAfter(index: number): View {
     if (index >= this.#length - 1) return this.#view;

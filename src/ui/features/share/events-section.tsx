@@ -56,7 +56,7 @@ export function EventsSection({ playground }: SectionProps) {
         ))}
         {!showsAll && (
           <button type="button" onClick={showAll}>
-            <span>More</span> <span className="note">CSV, Mermaid, traces…</span>
+            <span>More</span> <span className="note">CSV and traces</span>
           </button>
         )}
       </RadioGroup.Root>

@@ -30,6 +30,8 @@ interface Written {
 const nothing: Written = { events: 0, bytes: 0, start: '' };
 /** The start has at least this many events, because the first piece can be a head alone. */
 const START_EVENTS = 30;
+/** Each blob costs a call to the browser's main process, so the pieces are joined to this many characters. */
+const BLOB_LENGTH = 500_000;
 /** How long the page cannot draw, in milliseconds. A piece may take a little longer. */
 const SLICE_MS = 12;
 
@@ -46,34 +48,46 @@ export function useExport({ timeline, seed, clock }: Playground, options: Export
     let isWanted = true;
     const publish = (written: Written): void => setLast({ options, written });
     const write = async (): Promise<void> => {
+      let untilMs = performance.now() + SLICE_MS;
+      /** Lets the page draw if a slice is over. Resolves to false if the export is no longer wanted. */
+      const pause = async (): Promise<boolean> => {
+        if (performance.now() < untilMs) return true;
+        await yieldToEventLoop();
+        untilMs = performance.now() + SLICE_MS;
+        return isWanted;
+      };
+      const unpacked = [];
+      for (const part of timeline.unpack()) {
+        unpacked.push(part);
+        if (!(await pause())) return;
+      }
       const status = readClock();
       const checks = isReport ? checkTimeline(timeline, status) : undefined;
       let step = checks?.next();
-      for (; step?.done === false; step = checks?.next()) {
-        await yieldToEventLoop();
-        if (!isWanted) return;
-      }
+      for (; step?.done === false; step = checks?.next()) if (!(await pause())) return;
       const context = { seed, provenance: provenanceOf(status), untilUs: status.nowUs, checked: step?.value, link };
       const prepared = prepareExport(timeline, { ...options, ...context });
+      unpacked.length = 0;
       if ('error' in prepared) {
         publish({ ...nothing, problem: prepared.error });
         return;
       }
       const pieces: Blob[] = [];
-      let [bytes, events, start] = [0, 0, ''];
-      let untilMs = performance.now() + SLICE_MS;
+      let [bytes, events, start, text] = [0, 0, '', ''];
+      const store = (): void => {
+        pieces.push(new Blob([text]));
+        bytes += pieces.at(-1)?.size ?? 0;
+        text = '';
+        publish({ events, bytes, start });
+      };
       for (const piece of prepared.pieces) {
-        const blob = new Blob([piece.text]);
-        pieces.push(blob);
-        bytes += blob.size;
+        text += piece.text;
         if (start.length < PREVIEW_LENGTH || events < START_EVENTS) start += piece.text;
         ({ events } = piece);
-        if (performance.now() < untilMs) continue;
-        publish({ events, bytes, start });
-        await yieldToEventLoop();
-        if (!isWanted) return;
-        untilMs = performance.now() + SLICE_MS;
+        if (text.length > BLOB_LENGTH) store();
+        if (!(await pause())) return;
       }
+      store();
       publish({ events, bytes, start, pieces, remark: prepared.remark });
     };
     write().catch((error: unknown) => publish({ ...nothing, problem: errorMessage(error) }));
