@@ -23,7 +23,13 @@ export function Tagline() {
   const place = usePlace();
   // Learn, Build and Lab show other clusters than that of Play.
   if ((place !== 'play' && place !== 'inspect') || (title === undefined && sabotages.length === 0)) {
-    return <p className="header-tagline">A live Raft cluster. Try to break it.</p>;
+    return (
+      <p className="header-tagline">
+        <span>
+          A live Raft cluster. <span className="header-dare">Try to break it.</span>
+        </span>
+      </p>
+    );
   }
   return (
     <p className="header-tagline" data-special="">
