@@ -1,5 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
+import { openPage } from './browser.ts';
 import { openPlayground } from './playground.ts';
 import { findViolations, measureScreen, settle } from './screen-checks.ts';
 
@@ -95,4 +96,15 @@ it('the leader keeps its crown among 25 nodes on a phone, where no node has a la
   await page.locator('.stage [data-role=leader]').waitFor();
   expect(await page.locator('.stage [data-role=leader] .lucide-crown').count()).toBe(1);
   expect(await page.locator('.stage :is(.node-role, .node-commit)').count()).toBe(0);
+});
+
+it('a phone shows all nodes of the first challenge between its card and the clock', async () => {
+  const { page } = await openPage({ path: '#/learn', viewport, reducedMotion: 'reduce' });
+  await page.locator('.ladder').getByText('No leader', { exact: true }).click();
+  await page.locator('.challenge').getByText('Now: n1 leads').waitFor();
+  await settle(page);
+  const lowestPx = await page
+    .locator('.stage [data-node]')
+    .evaluateAll((nodes) => Math.max(...nodes.map((node) => node.getBoundingClientRect().bottom)));
+  expect((await page.locator('.time').boundingBox())?.y).toBeGreaterThan(lowestPx);
 });
