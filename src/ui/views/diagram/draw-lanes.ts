@@ -179,7 +179,7 @@ function fillBar(
 /** The least height of the head of a bar, and its room beside the text. */
 const HEAD_PX = 14;
 const PADDING_PX = 7;
-/** Thinner lanes do not all have their names. */
+/** Thinner lanes have no room for their names in one column. */
 export const MIN_NAMED_LANE_PX = 11;
 
 /** Writes the term on the head of each bar. A click there selects the election; the rest of the bar is only a moment. */

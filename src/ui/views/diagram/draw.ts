@@ -68,6 +68,8 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found, numbered }: Diagr
   return labels;
 }
 
+const NAME_COLUMN_PX = 24;
+
 function drawLaneNames({ context, lanes, palette }: Pen): void {
   const { commits, clients, nodes, left } = lanes;
   const nameX = left > 64 ? 20 : 12;
@@ -76,10 +78,14 @@ function drawLaneNames({ context, lanes, palette }: Pen): void {
   for (const { label, y } of [...clients, commits]) if (label !== '') context.fillText(label, nameX, y);
   context.font = palette.boldFont;
   context.fillStyle = palette.ink;
-  // With many nodes some names have no room.
+  // The names of thin lanes stand in two columns. With even more nodes some names have no room.
   const height = nodes[0]?.height ?? MIN_NAMED_LANE_PX;
-  const every = height >= MIN_NAMED_LANE_PX ? 1 : Math.ceil((MIN_NAMED_LANE_PX + 3) / height);
-  for (const [place, { label, y }] of nodes.entries()) if (place % every === 0) context.fillText(label, nameX, y + 0.5);
+  const isThin = height < MIN_NAMED_LANE_PX;
+  const hasColumns = isThin && 2 * height >= MIN_NAMED_LANE_PX && left >= nameX + 2 * NAME_COLUMN_PX;
+  const every = isThin && !hasColumns ? Math.ceil((MIN_NAMED_LANE_PX + 3) / height) : 1;
+  for (const [place, { label, y }] of nodes.entries()) {
+    if (place % every === 0) context.fillText(label, nameX + (hasColumns ? (place % 2) * NAME_COLUMN_PX : 0), y + 0.5);
+  }
 }
 
 /** Says from when on the timeline still holds all events. Of earlier ones only the outline is left. */
