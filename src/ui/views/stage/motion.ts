@@ -8,8 +8,9 @@ import { usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
 import { isBusy, isFlooded } from '../../state/busy.ts';
 import { type Box, lineOf, type Point, pointOn, type Scene, SMALL_RADIUS } from './geometry.ts';
 import { dotOf, Dots } from './message-dots.ts';
-import { type Chip, chipOf, drawChip } from './message-chip.ts';
+import { type Chip, chipOf, drawChip, measureChip } from './message-chip.ts';
 import { createStamps, drawBurst, type DrawMark, drawMessage, flightOf, shapeOf } from './message-mark.ts';
+import { moveOffTermBadge } from './term-badge.ts';
 import { createInk, type Ink } from '../../widgets/ink.ts';
 import { useMedia } from '../../widgets/use-media.ts';
 import { drawPointedMessages } from './pointed-messages.ts';
@@ -161,14 +162,15 @@ export function drawMessages(
     }
     const flight = flightOf(message, view.world, scene, isStepwise ? middleOfStep(message, nowUs) : nowUs);
     if (flight === undefined) continue;
-    const { at } = flight;
+    const hasChip = hasChips && chips.length < MAX_CHIPS && flight.state !== 'burst';
+    const chip = hasChip ? chipOf(message.message, labels) : undefined;
+    const at = chip === undefined ? flight.at : placeChip(flight.at, measureChip(context, chip), message, view, scene);
     places.push({ messageId: message.messageId, x: at.x, y: at.y });
     if (flight.state === 'burst') {
       drawAt(context, at, () => drawBurst(context, isStepwise ? 0.4 : flight.share, ink));
       continue;
     }
     const isFaded = flight.state === 'flying' && flight.faded;
-    const chip = hasChips && chips.length < MAX_CHIPS ? chipOf(message.message, labels) : undefined;
     const dot = isCrowded && chip === undefined ? dotOf(message.message, isFaded) : undefined;
     if (chip !== undefined) chips.push([chip, at, isFaded ? 0.4 : 1]);
     else if (dot === undefined) drawMark(shapeOf(message.message), view.termHues, at, flight.angle, isFaded ? 0.4 : 1);
@@ -187,6 +189,20 @@ export function drawMessages(
     places.push(...drawPointedMessages(context, pointed, { scene, ink, hues: view.termHues, labels }));
   }
   return places;
+}
+
+/** Keeps a chip clear of the terms of its sender and its receiver, which would cover its label. */
+function placeChip(
+  at: Point,
+  size: Pick<Box, 'width' | 'height'>,
+  { from, to }: MessageView,
+  view: View,
+  scene: Scene,
+): Point {
+  return [from, to].reduce((place, id) => {
+    const [center, node] = [scene.places.get(id), view.nodes[id]];
+    return center && node ? moveOffTermBadge(place, size, center, node.term, scene.nodeRadius) : place;
+  }, at);
 }
 
 /** Draws marks by their outlines, which saved pictures keep sharp at every size. */

@@ -9,22 +9,21 @@ import { usePlayground } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { chipLabel, followedWrites } from '../../narration/followed-writes.ts';
 import { SMALL_RADIUS } from './geometry.ts';
+import { measureTermBadge } from './term-badge.ts';
 import { findMajorityRule, tallyConfirmed } from '../../narration/node-status.ts';
 import { MajorityMark, measureMajorityMark } from '../../widgets/majority-mark.tsx';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 
 /** The widths of characters in badges, in pixels. Measuring a text would force a layout. */
-const DIGIT_WIDTH = 7.8;
 const WORD_WIDTH = 7.5;
 const MONO_WIDTH = 8.4;
 
 /** The term, on the lower rim of a node. */
 export const TermBadge = memo(function TermBadge({ term, radius }: { readonly term: number; readonly radius: number }) {
   const isLarge = radius >= SMALL_RADIUS;
-  const width = String(term).length * DIGIT_WIDTH + (isLarge ? 46 : 10);
-  const height = isLarge ? 22 : 16;
+  const { y, width, height } = measureTermBadge(term, radius);
   return (
-    <g className="term-badge" transform={`translate(0 ${radius + (isLarge ? 1 : 2)})`}>
+    <g className="term-badge" transform={`translate(0 ${y})`}>
       <rect x={-width / 2} y={-height / 2} width={width} height={height} rx={height / 2} />
       <text y={4}>{isLarge ? `term ${term}` : term}</text>
     </g>
