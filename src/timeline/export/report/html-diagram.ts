@@ -91,8 +91,9 @@ function drawSpan({ fromUs, toUs, role, term, status }: NodeSpan, y: number, sca
     const look = `${color}${status === 'paused' ? ' paused' : ''}`;
     return `<line class="${look}" x1="${left}%" x2="${right}%" y1="${y}" y2="${y}"/>`;
   }
-  // The inner drawing clips the name where the bar is too short for it.
-  const name = right - left < 8 ? '' : `<text class="term" x="8" y="8">term ${term}</text>`;
+  // The style sheet hides the name in a window where the bar is too short for it.
+  const length = right - left < 12 ? ' shortest' : right - left < 22 ? ' short' : '';
+  const name = right - left < 8 ? '' : `<text class="term${length}" x="8" y="8">term ${term}</text>`;
   const bar = `<rect class="${color}" width="100%" height="16" rx="8"><title>Leader of term ${term}</title></rect>`;
   return `<svg x="${left}%" y="${y - 8}" width="${(right - left).toFixed(1)}%" height="16">${bar}${name}</svg>`;
 }

@@ -17,6 +17,8 @@ figure > svg { display: block; width: 100%; overflow: visible; }
 figure .middle, figure .wide { display: none; }
 @container (min-width: 560px) { figure .narrow { display: none; } figure .middle { display: block; } }
 @container (min-width: 880px) { figure .middle { display: none; } figure .wide { display: block; } }
+@container (max-width: 559px) { .term.short { display: none; } }
+@container (max-width: 879px) { .term.shortest { display: none; } }
 figure text { fill: var(--ink); font-size: 14px; dominant-baseline: central; }
 figure line { stroke: var(--hue, var(--line)); stroke-width: 2; }
 figure line.paused { stroke-dasharray: 2 4; }
@@ -45,6 +47,7 @@ article > p { grid-area: 2 / 1; margin: 0 0 4px; }
 details { grid-area: 3 / 1; font-size: 14px; line-height: 20px; }
 details[open] { grid-area: 4 / 1 / auto / -1; }
 pre.events { margin: 0; contain-intrinsic-size: auto 20000px; font: 12px/20px ui-monospace, monospace; white-space: pre-wrap; overflow-wrap: anywhere; }
+@supports selector(::details-content) { details { display: contents; } summary { grid-area: 3 / 1; align-self: start; } details::details-content { grid-area: 4 / 1 / auto / -1; min-width: 0; } }
 summary { width: fit-content; padding-block: 4px; color: var(--ink-soft); cursor: pointer; }
 .logs { display: grid; grid-area: 1 / 2 / 4; gap: 3px; align-content: start; width: 400px; font-size: 14px; }
 .logs > div { display: grid; grid-template-columns: 72px repeat(${MAX_LOG_COLUMNS}, minmax(0, 1fr)); gap: 4px; align-items: center; }
@@ -71,6 +74,7 @@ footer p { margin: 0 0 4px; }
   .logs { width: auto; margin: 8px 0; }
   .logs > div { grid-template-columns: 64px repeat(${MAX_LOG_COLUMNS}, minmax(0, 1fr)); }
 }
+@page { margin: 14mm; }
 @media print {
   body { padding: 0; font-size: 14px; line-height: 20px; }
   article { gap: 0 16px; }
