@@ -29,6 +29,8 @@ export type ReadOptions = Omit<Extract<Operation, { readonly type: 'get' }>, 'ty
 
 /** `node` is the only node that gets the request. By default the client finds the leader. */
 export interface WriteOptions {
+  /** The client sends the write one time, and never retries. */
+  readonly once?: true;
   readonly node?: NodeId;
 }
 

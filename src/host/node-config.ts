@@ -58,6 +58,8 @@ export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId, timin
     ...raftTimingOf(timing),
     maxEntriesPerAppend: config.maxEntriesPerAppend,
     maxUncommittedEntries: config.maxUncommittedEntries,
+    manualElections: config.manualElections,
+    noOp: config.noOp,
     preVote: config.preVote ?? false,
     checkQuorum: config.checkQuorum ?? false,
     leaderStickiness: config.leaderStickiness ?? false,
@@ -84,10 +86,10 @@ export function raftConfigOf(id: NodeId, config: RunConfig, disk?: DiskId, timin
   };
 }
 
-/** The same with the times that actions have set. */
+/** The same with the times and the kind of elections that actions have set. */
 export function presentRaftConfigOf(id: NodeId, config: RunConfig, world: World): RaftConfig {
   const { timing, diskId } = world.machines[id] ?? {};
-  const raft = raftConfigOf(id, config, diskId, timing);
+  const raft = { ...raftConfigOf(id, config, diskId, timing), manualElections: world.manualElections };
   const { leaseMs, longestLeaseMs } = world;
   if (raft.lease === undefined || leaseMs === undefined || longestLeaseMs === undefined) return raft;
   return {

@@ -94,6 +94,7 @@ export type DriverInput =
           | 'create-cluster'
           | 'timer'
           | 'time-out-now'
+          | 'set-elections'
           | 'set-timing'
           | 'transfer-leadership'
           | 'change-membership';

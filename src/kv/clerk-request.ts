@@ -119,8 +119,8 @@ export function readMessage(requestId: string, read: PlannedRead, seenIndex: num
 /** The operation without the options that say how it is sent, which do not belong in the log. */
 export function loggedOperation(operation: Operation): Operation {
   if (operation.type === 'get') return { type: 'get', key: operation.key };
-  if (!('node' in operation)) return operation;
-  const { node: _, ...logged } = operation;
+  if (!('node' in operation || 'once' in operation)) return operation;
+  const { node: _node, once: _once, ...logged } = operation;
   return logged;
 }
 
@@ -171,6 +171,13 @@ export function outcomeOfRefusal({ maybeAcceptedBy }: PendingRequest, why: strin
   return maybeAcceptedBy.size === 0
     ? { type: 'failed', reason: `${why}. No other node was asked.` }
     : { type: 'unknown', reason: `${why}. It may still be applied.` };
+}
+
+/** The outcome of a write that is sent once, after its only attempt. `why` is a clause. */
+export function outcomeOfOnlyAttempt({ maybeAcceptedBy }: PendingRequest, why: string): RequestOutcome {
+  return maybeAcceptedBy.size === 0
+    ? { type: 'failed', reason: `It was sent once: ${why}.` }
+    : { type: 'unknown', reason: `It was sent once: ${why}. It may still be applied.` };
 }
 
 /** The outcome of a command for which the cluster has no space. Without a limit, disks are nearly full. */

@@ -10,6 +10,7 @@ import {
   notLeaderClause,
   outcomeOfExpired,
   outcomeOfFull,
+  outcomeOfOnlyAttempt,
   outcomeOfRefusal,
   outcomeOfTimeout,
   type OwnNumber,
@@ -18,7 +19,7 @@ import {
   suspectAcceptance,
   unreachableNode,
 } from './clerk-request.ts';
-import type { ClientReadMode, Operation } from './command.ts';
+import { type ClientReadMode, isSentOnce, type Operation } from './command.ts';
 import { checkOperation, MAX_CLIENT_BYTES, SESSION_WINDOW } from './limits.ts';
 import { fits } from '../base/utf8.ts';
 import { TransientMap } from '../base/transient-map.ts';
@@ -377,6 +378,11 @@ export class Clerk {
       request.refusedBy.push(node);
       this.#selector.onRefusal(node);
     }
+    if (isSentOnce(request.operation)) {
+      if (hint !== undefined && this.#selector.isPromising(hint, request)) this.#selector.setLeader(hint);
+      this.#wait(nowUs, request, why);
+      return;
+    }
     if (needsLeader(request) && request.operation?.node !== undefined) {
       this.#end(request, outcomeOfRefusal(request, why));
       this.#startQueued(nowUs);
@@ -391,7 +397,13 @@ export class Clerk {
     this.#ask(nowUs, request, hint, why);
   }
 
+  /** Waits before the next attempt. A write that is sent once has none, so it ends. */
   #wait(nowUs: number, request: PendingRequest, why: string): void {
+    if (isSentOnce(request.operation)) {
+      this.#end(request, outcomeOfOnlyAttempt(request, why));
+      this.#startQueued(nowUs);
+      return;
+    }
     request.lastProblem = why;
     request.progress = { type: 'resting', untilUs: nowUs + this.#config.retryDelayUs, why };
   }
@@ -405,6 +417,10 @@ export class Clerk {
     // The reason that a running node gave explains more.
     if (!isUnreachable || request.lastProblem === undefined) request.lastProblem = why;
     this.#selector.onTimeout(node);
+    if (isSentOnce(request.operation)) {
+      this.#end(request, outcomeOfOnlyAttempt(request, why));
+      return;
+    }
     if (isUnreachable && request.operation?.node !== undefined) {
       this.#end(request, outcomeOfRefusal(request, why));
       return;

@@ -15,7 +15,7 @@ export const READ_MODES = ['log', 'read-index', 'lease', 'follower', 'stale'] as
 
 /**
  * An operation of a client on the store. Only `node`, if it is set, gets the request from the client: if that node does not lead,
- * it can refuse. By default the client finds the leader.
+ * it can refuse. By default the client finds the leader. A write with `once` is sent one time and never again.
  */
 export type Operation =
   | {
@@ -27,10 +27,16 @@ export type Operation =
       /** The result must include the entry at this index, or everything that this client has `seen`. */
       readonly notBefore?: number | 'seen';
     }
-  | { readonly type: 'set'; readonly key: string; readonly value: string; readonly node?: NodeId }
-  | { readonly type: 'delete'; readonly key: string; readonly node?: NodeId }
+  | { readonly type: 'set'; readonly key: string; readonly value: string; readonly node?: NodeId; readonly once?: true }
+  | { readonly type: 'delete'; readonly key: string; readonly node?: NodeId; readonly once?: true }
   /** Appends to the value. If the key is absent, it behaves like `set`. */
-  | { readonly type: 'append'; readonly key: string; readonly value: string; readonly node?: NodeId }
+  | {
+      readonly type: 'append';
+      readonly key: string;
+      readonly value: string;
+      readonly node?: NodeId;
+      readonly once?: true;
+    }
   /** Writes `value` only if the key holds `expected`. If `expected` is undefined, the key must be absent. */
   | {
       readonly type: 'compare-and-set';
@@ -38,7 +44,12 @@ export type Operation =
       readonly expected: string | undefined;
       readonly value: string;
       readonly node?: NodeId;
+      readonly once?: true;
     };
+
+export function isSentOnce(operation: Operation | undefined): boolean {
+  return operation !== undefined && operation.type !== 'get' && operation.once === true;
+}
 
 /** A command in the log: an operation with its client and sequence number, by which the store recognises retries (§8, thesis 6.3). */
 export interface KvCommand {

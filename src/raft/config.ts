@@ -17,7 +17,7 @@ export interface RaftTiming {
   readonly heartbeatUs: number;
 }
 
-/** The configuration of one node. Only its {@link RaftTiming} and the length of its lease can change while the node runs. Times are in microseconds. */
+/** The configuration of one node. Only its {@link RaftTiming}, `manualElections` and the length of its lease can change while the node runs. Times are in microseconds. */
 export interface RaftConfig extends RaftTiming {
   readonly id: NodeId;
   /** The voters of a new cluster, in a fixed order. Empty for a node that joins a running cluster. */
@@ -65,6 +65,13 @@ export interface RaftConfig extends RaftTiming {
   readonly commitDelayUs?: number | undefined;
   /** One step applies at most this many entries, so that a long log does not block the node. The host must call the next step. Default: no limit. */
   readonly maxAppliedPerStep?: number | undefined;
+  /** The election timer never expires, so only `time-out-now` or a transfer starts an election. It can change while the node runs. Default: false. */
+  readonly manualElections?: boolean | undefined;
+  /**
+   * A new leader appends a no-op (§8). Without one it commits earlier entries, serves reads outside the log and changes the
+   * membership only after a client has written in its term. Default: true.
+   */
+  readonly noOp?: boolean | undefined;
   /** A node asks a majority whether it would win before it starts an election (thesis 9.6). Default: false. */
   readonly preVote?: boolean | undefined;
   /** A leader steps down if no majority answers it for the maximum election timeout (thesis 6.2). Default: false. */

@@ -329,6 +329,11 @@ export class RaftCore {
     if (this.observe) this.emit({ type: 'commit-advanced', commitIndex: index, from, rule });
   }
 
+  /** With manual elections only a leader has a timer, for its heartbeats. `deadlineUs` of the other nodes means nothing. */
+  get isTimerStopped(): boolean {
+    return this.config.manualElections === true && this.role !== 'leader';
+  }
+
   setDeadline(deadlineUs: number): void {
     if (deadlineUs === this.deadlineUs) return;
     this.deadlineUs = deadlineUs;
@@ -345,6 +350,7 @@ export class RaftCore {
 
   /** Each timeout has a new random length, so that split votes are rare and do not repeat (§5.2). */
   resetElectionTimer(): void {
+    if (this.config.manualElections === true) return;
     this.setDeadline(this.nowUs + this.drawElectionTimeout());
   }
 

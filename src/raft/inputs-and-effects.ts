@@ -30,6 +30,8 @@ export type Input =
   | { readonly type: 'persisted'; readonly sequence: number }
   /** Start an election as if the election timer had expired. A leader ignores it. */
   | { readonly type: 'time-out-now' }
+  /** Stop the election timer, or start it again. */
+  | { readonly type: 'set-elections'; readonly isManual: boolean }
   /** Use these times from now on. */
   | { readonly type: 'set-timing'; readonly timing: RaftTiming; readonly leaseUs?: number | undefined }
   /** Transfer leadership to `to` (thesis 3.10). If the node cannot start that, it answers with `transfer-refused`. */

@@ -24,7 +24,9 @@ export function becomeLeader(core: RaftCore): void {
   reads.confirmedRound = 0;
   reads.open.length = 0;
   resetLease(core);
-  if (rules.appendsNoOp()) core.append([{ type: 'no-op', index: log.lastIndex + 1, term }], undefined);
+  if (config.noOp !== false && rules.appendsNoOp()) {
+    core.append([{ type: 'no-op', index: log.lastIndex + 1, term }], undefined);
+  }
   requestHeartbeat(core);
 }
 

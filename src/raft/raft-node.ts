@@ -84,9 +84,9 @@ export class RaftNode {
     return core.endTurn();
   }
 
-  /** When the node needs a `timer` input: its election deadline or next heartbeat. Infinity once it has halted. */
+  /** When the node needs a `timer` input: its election deadline or next heartbeat. Infinity once it has halted, and while its timer is stopped. */
   get deadlineUs(): number {
-    return this.core.halted === undefined ? this.core.deadlineUs : Infinity;
+    return this.core.halted === undefined && !this.core.isTimerStopped ? this.core.deadlineUs : Infinity;
   }
 
   get id(): NodeId {
@@ -241,7 +241,7 @@ function handleInput(core: RaftCore, input: Input): void {
       core.initialize(input.configuration);
       break;
     case 'timer':
-      if (core.nowUs < core.deadlineUs) break;
+      if (core.nowUs < core.deadlineUs || core.isTimerStopped) break;
       if (core.role === 'leader') requestHeartbeat(core);
       else handleElectionTimeout(core);
       break;
@@ -253,6 +253,10 @@ function handleInput(core: RaftCore, input: Input): void {
       break;
     case 'time-out-now':
       if (core.role !== 'leader') handleElectionTimeout(core);
+      break;
+    case 'set-elections':
+      core.config = { ...core.config, manualElections: input.isManual };
+      if (core.role !== 'leader') core.resetElectionTimer();
       break;
     case 'set-timing':
       core.setTiming(input.timing);

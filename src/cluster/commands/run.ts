@@ -1,6 +1,6 @@
 import { capitalize } from '../../base/text.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
-import type { Operation, OperationResult } from '../../kv/command.ts';
+import { isSentOnce, type Operation, type OperationResult } from '../../kv/command.ts';
 import { assertUnreachable } from '../../raft/types.ts';
 import { changesTiming } from '../../timeline/analysis/timing-warnings.ts';
 import type { Action } from '../../timeline/run/action.ts';
@@ -30,8 +30,11 @@ export async function runCommand(
   switcher?: ClusterSwitcher,
 ): Promise<string> {
   switch (command.type) {
-    case 'operation':
-      return outcomeText(command.operation, await submit(control, command.operation));
+    case 'operation': {
+      const { operation } = command;
+      const addressed = isSentOnce(operation) ? await addressToLeader(control, operation) : operation;
+      return outcomeText(operation, await submit(control, addressed));
+    }
     case 'action': {
       const isReplacing = command.action.type === 'split' && (await control.status()).cuts.length > 0;
       await control.act(command.action);
@@ -157,6 +160,12 @@ function changeMembership(control: ClusterControl, change: MembershipCommand): P
     default:
       return assertUnreachable(change);
   }
+}
+
+/** A write that is sent once cannot follow a redirect, so it goes to the leader unless it names a node. */
+async function addressToLeader(control: ClusterControl, operation: Operation): Promise<Operation> {
+  const node = operation.node ?? (await control.status()).leader;
+  return node === undefined ? operation : { ...operation, node };
 }
 
 function submit(control: ClusterControl, operation: Operation): Promise<RequestOutcome> {

@@ -54,6 +54,8 @@ function unsupportedKind(action: Action, unsupported: UnsupportedCommands): stri
       return (
         unsupported.links ?? 'The links of a real cluster cannot clog or flap. Cut them or slow them down instead.'
       );
+    case 'set-elections':
+      return 'The election timers of real nodes cannot be stopped.';
     case 'set-timing':
       return 'Real nodes read their timeouts from their configuration when they start.';
     case 'change-message':

@@ -354,8 +354,8 @@ function forceOf({ force = false }: ForceOptions = {}): { readonly force?: true 
   return force ? { force: true } : {};
 }
 
-function targetOf({ node }: WriteOptions = {}): WriteOptions {
-  return node === undefined ? {} : { node };
+function targetOf({ node, once }: WriteOptions = {}): WriteOptions {
+  return { ...(node !== undefined && { node }), ...(once === true && { once }) };
 }
 
 /** The callers that wait for the outcome of a request. */

@@ -26,6 +26,8 @@ export function programLimitOf(action: Action): string | undefined {
       return NO_TRANSFER;
     case 'time-out-now':
       return 'Your program runs its own timers: let the clock of the node jump ahead instead.';
+    case 'set-elections':
+      return 'Your program runs its own timers, so the playground cannot stop them.';
     case 'set-timing':
       return OWN_TIMEOUTS;
     case 'move':

@@ -86,6 +86,7 @@ export class NodeHost implements Actor {
   /** The times that the node uses. A paused node gets new ones when it is resumed. */
   #timing: Timing | undefined;
   #leaseMs: number | undefined;
+  #hasManualElections: boolean;
   #writing: { readonly write: Persist; readonly dueUs: number } | undefined;
   /** Nothing is handled before this moment. A resumed node then handles everything that became due during the pause. */
   #wakeUs: number;
@@ -104,6 +105,7 @@ export class NodeHost implements Actor {
     this.#readMachine();
     this.#timing = timing;
     this.#leaseMs = world.leaseMs;
+    this.#hasManualElections = world.manualElections === true;
     this.#wakeUs = nowUs;
     this.#batchesInputs = config.batchesInputs === true;
     if (recovered.torn !== undefined) this.#emit(nowUs, { type: 'torn-write-dropped', index: recovered.torn });
@@ -209,6 +211,11 @@ export class NodeHost implements Actor {
         { type: 'set-timing', timing: raftTimingOf(timing), leaseUs: leaseMs && microseconds(leaseMs) },
       ]);
     }
+    const isManual = this.#world.manualElections === true;
+    if (isManual !== this.#hasManualElections && !this.#isPaused) {
+      this.#hasManualElections = isManual;
+      this.#driver.handle(atUs, [{ type: 'set-elections', isManual }]);
+    }
     if (action.type === 'snapshot' && action.node === this.id && !this.#isPaused) this.#driver.takeSnapshot(atUs);
     if (action.type === 'transfer' && action.from === this.id && !this.#isPaused) {
       this.#driver.handle(atUs, [{ type: 'transfer-leadership', to: action.to }]);
@@ -239,9 +246,11 @@ export class NodeHost implements Actor {
     const { role, lease } = this.#driver.core;
     const momentOf = (readingUs: number): number | undefined =>
       readingUs === 0 ? undefined : momentOfReading(this.#clock, readingUs);
+    // Files cannot hold the infinite deadline of a stopped timer.
+    const isStopped = this.#hasManualElections && role !== 'leader';
     this.#emit(atUs, {
       type: 'clock-changed',
-      deadlineUs: this.#deadlineUs(),
+      deadlineUs: isStopped ? atUs : this.#deadlineUs(),
       heldUntilUs: momentOf(lease.heldUntilUs),
       promisedUntilUs: momentOf(lease.promisedUntilUs),
       waitUntilUs: role === 'leader' ? momentOf(lease.waitUntilUs) : undefined,

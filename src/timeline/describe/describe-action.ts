@@ -1,3 +1,4 @@
+import { isSentOnce } from '../../kv/command.ts';
 import { assertUnreachable, type NodeId } from '../../raft/types.ts';
 import type { Action, Delay, DiskDamage, DiskWrites, Lateness, LinkQuality, MessageChange } from '../run/action.ts';
 import { changeEffects, describeChange } from './describe-membership.ts';
@@ -22,6 +23,7 @@ const commands: {
   resume: describeOnNode,
   isolate: describeOnNode,
   'time-out-now': ({ node }) => `time out ${node} now`,
+  'set-elections': ({ isManual }) => `${isManual ? 'stop' : 'start'} the election timers`,
   snapshot: ({ node }) => `take a snapshot on ${node}`,
   transfer: ({ from, to }) => `transfer leadership from ${from} to ${to}`,
   'start-node': ({ node }) => `start ${node}, a new node`,
@@ -101,6 +103,10 @@ const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type])
   pause: () => 'Its process stops handling messages and timers; arriving messages wait.',
   resume: () => 'Its process continues, first with the messages that arrived during the pause.',
   'time-out-now': () => 'Its election timer expires now; a leader ignores it.',
+  'set-elections': ({ isManual }) =>
+    isManual
+      ? 'No node campaigns until you start an election. A leader still sends heartbeats.'
+      : 'A node that hears from no leader for an election timeout starts an election (§5.2).',
   snapshot: () => 'It saves its applied state as a snapshot and discards its log up to there (§7).',
   transfer: () => 'The leader brings the target up to date and tells it to start an election at once (thesis §3.10).',
   'start-node': () => 'It is not a member yet and waits for a leader to contact it.',
@@ -144,7 +150,10 @@ const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type])
     load === undefined
       ? 'The clients of the load send no more requests. Pending ones go on.'
       : `A client sends no further request while ${load.maxPending ?? MAX_PENDING_LOAD} of its requests have no outcome.`,
-  request: () => 'The client finds the leader and retries.',
+  request: ({ operation }) =>
+    isSentOnce(operation)
+      ? 'The client sends it to one node and never retries.'
+      : 'The client finds the leader and retries.',
   'power-failure': () => 'All state that is not on their disks is lost at once.',
   'power-return': () => 'The nodes that are down start again from their disks.',
   crash: ({ isUnreachable }) =>

@@ -1,5 +1,11 @@
 import type { ClientReply, RequestOutcome } from '../../kv/client-message.ts';
-import type { ClientReadMode, LogCommand, Operation, OperationResult } from '../../kv/command.ts';
+import {
+  type ClientReadMode,
+  isSentOnce,
+  type LogCommand,
+  type Operation,
+  type OperationResult,
+} from '../../kv/command.ts';
 import { assertUnreachable } from '../../raft/types.ts';
 import type { ActorId, AnyMessage } from '../events/event.ts';
 import { isHeartbeat } from '../view/step.ts';
@@ -10,7 +16,7 @@ import { byteCount, countOf, milliseconds, oneLine, shown } from '../../base/tex
 /** Describes an operation: `set x to 5`. */
 export function describeOperation(operation: Operation): string {
   const key = shown(operation.key);
-  const at = operation.node === undefined ? '' : ` on ${operation.node}`;
+  const at = `${operation.node === undefined ? '' : ` on ${operation.node}`}${isSentOnce(operation) ? ' once' : ''}`;
   switch (operation.type) {
     case 'get': {
       const { mode, notBefore } = operation;

@@ -130,6 +130,7 @@ function nodesOf(action: Action): readonly NodeId[] {
     case 'set-regions':
       return Object.keys(action.regions?.nodes ?? {});
     case 'set-load':
+    case 'set-elections':
       return [];
     default:
       if ('node' in action) return [action.node];
@@ -403,6 +404,7 @@ const noChanges: { readonly [Type in TriedAction['type']]: (action: TriedByType[
   'set-disk': () => 'The disk is set to this already.',
   'set-handling': () => 'The message delay is set to this already.',
   'set-timing': () => 'The nodes use these times already.',
+  'set-elections': ({ isManual }) => `The election timers are ${isManual ? 'stopped' : 'running'} already.`,
   'set-clock': () => 'The clock speed is set to this already.',
   'jump-clock': () => 'The clock would not move.',
   'set-load': (_, world) => (world.load === undefined ? 'There is no load.' : 'The load is set to this already.'),

@@ -73,6 +73,8 @@ export type Action =
   | { readonly type: 'resume'; readonly node: NodeId }
   /** The node's election timer expires now. */
   | { readonly type: 'time-out-now'; readonly node: NodeId }
+  /** With `isManual`, no election timer expires by itself. Otherwise all timers start again. */
+  | { readonly type: 'set-elections'; readonly isManual: boolean }
   /** `from`, if it is the leader, transfers leadership to `to` (thesis 3.10). */
   | { readonly type: 'transfer'; readonly from: NodeId; readonly to: NodeId }
   /** The node takes a snapshot of its applied state and compacts its log (§7). */

@@ -48,6 +48,8 @@ export function inverseOf(world: World, action: Action, atUs: number): readonly 
       return restoreHandling(world, after);
     case 'set-timing':
       return restoreTiming(world, after);
+    case 'set-elections':
+      return [{ type: 'set-elections', isManual: !action.isManual }];
     case 'set-clock':
       return restoreClocks(world, after);
     case 'set-load':

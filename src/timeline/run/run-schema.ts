@@ -122,6 +122,8 @@ export const configFields = {
   disk: delay,
   maxEntriesPerAppend: wholeWithin(1, MAX_ENTRIES_LIMIT),
   maxUncommittedEntries: wholeWithin(1, MAX_ENTRIES_LIMIT),
+  manualElections: v.exactOptional(yesOrNo),
+  noOp: v.exactOptional(yesOrNo),
   preVote: v.exactOptional(yesOrNo),
   checkQuorum: v.exactOptional(yesOrNo),
   leaderStickiness: v.exactOptional(yesOrNo),
@@ -195,6 +197,7 @@ const cutLinks = v.array(v.strictObject({ from: nodeOrClients, to: nodeOrClients
 const region = v.exactOptional(regionName);
 const nodes = v.array(node, list);
 const target = { key: text, node: v.exactOptional(node) };
+const writeTarget = { ...target, once: v.exactOptional(v.literal(true, 'must be true')) };
 
 const notBefore = v.union(
   [v.literal('seen'), wholeWithin(0, Number.MAX_SAFE_INTEGER)],
@@ -228,10 +231,10 @@ export const operationSchema: v.GenericSchema<unknown, Operation> = v.variant(
   'type',
   [
     strictOf('get', { ...target, mode: v.exactOptional(readMode), notBefore: v.exactOptional(notBefore) }),
-    strictOf('set', { ...target, value: text }),
-    strictOf('delete', target),
-    strictOf('append', { ...target, value: text }),
-    strictOf('compare-and-set', { ...target, expected: maybe(text), value: text }),
+    strictOf('set', { ...writeTarget, value: text }),
+    strictOf('delete', writeTarget),
+    strictOf('append', { ...writeTarget, value: text }),
+    strictOf('compare-and-set', { ...writeTarget, expected: maybe(text), value: text }),
   ],
   'must be get, set, delete, append or compare-and-set',
 );
@@ -315,6 +318,7 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
       heartbeatMs: v.exactOptional(timeout),
       leaseMs: v.exactOptional(timeout),
     }),
+    strictOf('set-elections', { isManual: yesOrNo }),
     strictOf('set-clock', { nodes: maybe(nodes), driftPpm: wholeWithin(STOPPED_PPM, MAX_DRIFT_PPM) }),
     strictOf('jump-clock', { nodes: maybe(nodes), byMs: numberWithin(0.001, MAX_JUMP_MS) }),
     strictOf('request', { client, requestId: shortText(MAX_REQUEST_ID_LENGTH), operation: operationSchema }),

@@ -78,6 +78,10 @@ export interface RunConfig extends Timing {
   readonly maxEntriesPerAppend: number;
   /** The limit for uncommitted entries, beyond which a leader refuses commands. */
   readonly maxUncommittedEntries: number;
+  /** No election timer expires by itself: the action `time-out-now` starts an election. The action `set-elections` changes it. Left out: no. */
+  readonly manualElections?: boolean;
+  /** A new leader appends a no-op (§8). Without one, earlier entries, reads outside the log and membership changes wait for the first write of its term. Left out: yes. */
+  readonly noOp?: boolean;
   /** A node runs a pre-vote before it starts an election (thesis 9.6). Left out: no. */
   readonly preVote?: boolean;
   /** A leader without contact to a majority for an election timeout steps down (thesis 6.2). Left out: no. */

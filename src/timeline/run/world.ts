@@ -35,6 +35,8 @@ export interface World extends LinkTroubles {
   readonly newDisk: Delay;
   /** The times of new machines. */
   readonly newTiming: Timing;
+  /** No election timer expires by itself. */
+  readonly manualElections?: boolean;
   /** The length of a leader's lease, virtual milliseconds. Undefined without leases. */
   readonly leaseMs: number | undefined;
   /** The longest lease so far, if the length has changed. A node that restarts may have promised it. */
@@ -130,6 +132,7 @@ export function initialWorld(config: RunConfig): World {
     machines: Object.fromEntries(nodes.map((node) => [node, newMachine(node, config.disk, timing, 0)])),
     newDisk: config.disk,
     newTiming: timing,
+    ...(config.manualElections === true && { manualElections: true }),
     leaseMs: config.leases?.durationMs,
     cuts: new Set(),
     clogs: {},
@@ -295,6 +298,8 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
       );
     case 'set-timing':
       return withLease(withTiming(world, action.nodes, action), action.leaseMs);
+    case 'set-elections':
+      return withElections(world, action.isManual);
     case 'set-clock':
       return withClocks(world, action.nodes, (clock) => clockWithDrift(clock, action.driftPpm, atUs));
     case 'jump-clock':
@@ -313,6 +318,12 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
     default:
       return assertUnreachable(action);
   }
+}
+
+function withElections(world: World, isManual: boolean): World {
+  const { manualElections = false, ...rest } = world;
+  if (manualElections === isManual) return world;
+  return isManual ? { ...rest, manualElections: true } : rest;
 }
 
 function withMove(world: World, actor: NodeId, region: string): World {

@@ -95,6 +95,8 @@ describe('the command language', () => {
     ['restart 1', { type: 'restart', node: 'n1' }],
     ['pause 3', { type: 'pause', node: 'n3' }],
     ['resume 3', { type: 'resume', node: 'n3' }],
+    ['elections manual', { type: 'set-elections', isManual: true }],
+    ['elections auto', { type: 'set-elections', isManual: false }],
     ['timeout 3', { type: 'time-out-now', node: 'n3' }],
     ['timing 200-400 heartbeat 40', { type: 'set-timing', electionTimeoutMs: { min: 200, max: 400 }, heartbeatMs: 40 }],
     ['timing heartbeat 20 on 3', { type: 'set-timing', nodes: ['n3'], heartbeatMs: 20 }],
@@ -445,7 +447,7 @@ describe('completion', () => {
   test('the start of a word completes commands and aliases', () => {
     expect(lines('reset fo')).toEqual(['reset forwarding ']);
     expect(lines('reset forwarding ')).not.toContain('reset forwarding forwarding ');
-    expect(lines('reset forwarding w')).toEqual(['reset forwarding window ', 'reset forwarding window-bytes ']);
+    expect(lines('reset forwarding win')).toEqual(['reset forwarding window ', 'reset forwarding window-bytes ']);
     expect(lines('reset nodes ')).toEqual([]);
     expect(lines('reset sabotage fig')).toEqual(['reset sabotage figure-8 ']);
     expect(lines('reset sabotage figure-8 sabotage ')).toHaveLength(sabotageNames.length - 1);
@@ -500,9 +502,9 @@ describe('completion', () => {
   });
 
   test('a write completes the node that is asked', () => {
-    expect(lines('x=5 ')).toEqual(['x=5 on ']);
+    expect(lines('x=5 ')).toEqual(['x=5 on ', 'x=5 once ']);
     expect(lines('x=5 on ')).toHaveLength(5);
-    expect(lines('cas x 5 6 o')).toEqual(['cas x 5 6 on ']);
+    expect(lines('cas x 5 6 o')).toEqual(['cas x 5 6 on ', 'cas x 5 6 once ']);
   });
 
   test('values have no completions', () => {

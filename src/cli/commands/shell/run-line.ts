@@ -3,7 +3,7 @@ import { ClusterError } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { parseWithNote } from '../../../cluster/commands/parse.ts';
 import { parseTypedLine } from '../../../cluster/commands/typed-line.ts';
-import type { Operation } from '../../../kv/command.ts';
+import { isSentOnce, type Operation } from '../../../kv/command.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { type HttpClient, type HttpRequest, NoResponseError } from '../../../server/net/http-client.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
@@ -79,6 +79,7 @@ async function runCommand(command: Command, context: ShellContext): Promise<numb
   switch (command.type) {
     case 'operation': {
       const { operation } = command;
+      if (isSentOnce(operation)) throw new CommandError('Only the playground can send a write once.', EXIT.invalid);
       if (operation.node === undefined) return runOperation(operation, context);
       return withNode(operation.node, context, (client) => runOperation(operation, { ...context, client }));
     }

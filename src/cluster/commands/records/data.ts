@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../raft/types.ts';
-import type { Operation } from '../../../kv/command.ts';
+import { isSentOnce, type Operation } from '../../../kv/command.ts';
 import { checkOperation } from '../../../kv/limits.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
 import {
@@ -29,10 +29,14 @@ const ofWrites = { group: 'data', places: everywhere, move: 'write' } as const;
 export const dataCommands: readonly CommandRecord[] = [
   {
     name: 'set',
-    usage: 'KEY=VALUE or set KEY VALUE [on NODE]',
+    usage: 'KEY=VALUE or set KEY VALUE [on NODE] [once]',
     example: 'x=5',
     summary: 'write a value under a key, or ask only one node to do so',
     aliases: ['put', 'write'],
+    options: [
+      ['on NODE', 'only that node is asked'],
+      ['once', 'the client sends it one time and never retries'],
+    ],
     ...ofWrites,
     textCount: 2,
     parse: (given) => {
@@ -85,7 +89,7 @@ export const dataCommands: readonly CommandRecord[] = [
   },
   {
     name: 'del',
-    usage: 'del KEY [on NODE]',
+    usage: 'del KEY [on NODE] [once]',
     example: 'del x',
     summary: 'delete a key',
     aliases: ['delete'],
@@ -103,7 +107,7 @@ export const dataCommands: readonly CommandRecord[] = [
   },
   {
     name: 'append',
-    usage: 'append KEY TEXT [on NODE]',
+    usage: 'append KEY TEXT [on NODE] [once]',
     example: 'append x 7',
     summary: 'add text to the end of a value',
     ...ofWrites,
@@ -121,7 +125,7 @@ export const dataCommands: readonly CommandRecord[] = [
   },
   {
     name: 'cas',
-    usage: 'cas KEY EXPECTED VALUE [on NODE]',
+    usage: 'cas KEY EXPECTED VALUE [on NODE] [once]',
     example: 'cas x 5 6',
     summary: 'write only if the key has the expected value (none: if it does not exist)',
     ...ofWrites,
@@ -147,20 +151,42 @@ export const dataCommands: readonly CommandRecord[] = [
   },
 ];
 
-/** Parses `count` texts, and the node after them: `x 5 on 3`. The texts can contain the word `on`. */
+/** How a write is sent. */
+interface Sending {
+  readonly node?: NodeId;
+  readonly once?: true;
+}
+
+const isOnce = isWord('once');
+
+/** Takes `once` from the words after the `count` texts of a write. It can come before or after `on NODE`. */
+function takeOnce(
+  words: readonly Word[],
+  count: number,
+): { readonly words: readonly Word[]; readonly sending: Sending } {
+  const place = words.findIndex((word, position) => position >= count && isOnce(word));
+  if (place < 0) return { words, sending: {} };
+  return { words: words.filter((_, position) => position !== place), sending: { once: true } };
+}
+
+/** Parses `count` texts, and the options after them: `x 5 on 3 once`. The texts can contain the words `on` and `once`. */
 function parseWrite(
   given: Arguments,
   count: number,
   what: string,
-): { readonly texts: readonly string[]; readonly target: { readonly node?: NodeId } } {
-  const [on, node, more] = given.words.slice(count);
-  if (on === undefined || !isOn(on) || more !== undefined) return { texts: parseTexts(given, count, what), target: {} };
-  const texts = given.words.slice(0, count).map(({ text }) => text);
-  return { texts, target: { node: parseNodeAfterOn(given, node) } };
+): { readonly texts: readonly string[]; readonly target: Sending } {
+  const { words, sending } = takeOnce(given.words, count);
+  const [on, node, more] = words.slice(count);
+  if (on === undefined || !isOn(on) || more !== undefined) {
+    return { texts: parseTexts({ ...given, words }, count, what), target: sending };
+  }
+  const texts = words.slice(0, count).map(({ text }) => text);
+  return { texts, target: { node: parseNodeAfterOn(given, node), ...sending } };
 }
 
 /** The words of `x=5` or `x=5 on 3`, without the `=`. */
-function parseAssignment(given: Arguments, words: readonly Word[]): Command {
+function parseAssignment(given: Arguments, all: readonly Word[]): Command {
+  const { words } = takeOnce(all, 2);
   const [key, value, more] = words;
   const hasOnlyNode = value !== undefined && isOn(value) && more !== undefined;
   if (key === undefined || value === undefined || hasOnlyNode) {
@@ -170,7 +196,7 @@ function parseAssignment(given: Arguments, words: readonly Word[]): Command {
   if (more !== undefined && !(isOn(more) && words.length <= 4)) {
     throw new CommandParseError(`A value with spaces needs quotes: ${truncate(key.text)}="${truncate(value.text)} …".`);
   }
-  const { texts, target } = parseWrite({ ...given, words }, 2, 'a key and a value');
+  const { texts, target } = parseWrite({ ...given, words: all }, 2, 'a key and a value');
   const [name = '', text = ''] = texts;
   return operationCommand({ type: 'set', key: name, value: text, ...target });
 }
@@ -234,17 +260,20 @@ function printExpected(expected: string | undefined, style: PrintStyle): string 
   return /^none$/i.test(expected) ? `"${expected}"` : printText(expected, style);
 }
 
-function printTarget({ node }: Operation, style: PrintStyle): Words {
-  return printOption('on', style === 'brief' ? node?.slice(1) : node);
+function printTarget(operation: Operation, style: PrintStyle): Words {
+  const { node } = operation;
+  return [...printOption('on', style === 'brief' ? node?.slice(1) : node), ...(isSentOnce(operation) ? ['once'] : [])];
 }
 
 const targetChoice: Choice = ['on', 'the only node that is asked'];
+const onceChoice: Choice = ['once', 'send it one time, without retries'];
 
 /** Offers the key, and the node after the `count` texts of a write. */
 function completeWrite(typing: Typing, count: number): readonly Completion[] {
   const { named } = typing;
   if (named.length === 0) return offerKeys(typing, count > 1 ? ' ' : '');
-  if (named.length === count) return offerWords(typing, [targetChoice], ' ');
+  if (named.length === count) return offerWords(typing, [targetChoice, onceChoice], ' ');
+  if (named.length === count + 2 && named[count] === 'on') return offerWords(typing, [onceChoice], ' ');
   return named.length > count && named.at(-1) === 'on' ? offerNodes({ ...typing, named: named.slice(count) }) : [];
 }
 

@@ -31,6 +31,11 @@ import { actOnNode } from './nodes.ts';
 
 const common = { group: 'disks and clocks', places: inSimulator } as const;
 
+const electionChoices: readonly Choice[] = [
+  ['manual', 'no node campaigns until you start an election'],
+  ['auto', 'the election timers run'],
+];
+
 export const machineCommands: readonly CommandRecord[] = [
   {
     name: 'disk',
@@ -137,6 +142,23 @@ export const machineCommands: readonly CommandRecord[] = [
       ...printNodes(nodes),
     ]),
     complete: completeTiming,
+  },
+  {
+    name: 'elections',
+    usage: 'elections manual or elections auto',
+    example: 'elections manual',
+    summary: 'stop the election timers, so that only timeout starts an election, or start them again',
+    ...common,
+    parse: (given) => {
+      const [word, more] = given.words;
+      const isManual = word !== undefined && isWord('manual')(word);
+      if (word === undefined || more !== undefined || !(isManual || isWord('auto')(word))) {
+        throw usageError(given, 'needs manual or auto');
+      }
+      return actionCommand({ type: 'set-elections', isManual });
+    },
+    print: printAction('set-elections', ({ isManual }) => [isManual ? 'manual' : 'auto']),
+    complete: (typing) => (typing.named.length === 0 ? offerWords(typing, electionChoices) : []),
   },
   {
     name: 'drift',

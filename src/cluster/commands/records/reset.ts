@@ -46,6 +46,8 @@ const resetSwitches: Readonly<
   'pre-vote': { config: { preVote: true }, meaning: 'ask for pre-votes before an election' },
   'check-quorum': { config: { checkQuorum: true }, meaning: 'a leader without contact to a majority steps down' },
   stickiness: { config: { leaderStickiness: true }, meaning: 'nodes that hear a leader ignore vote requests' },
+  'manual-elections': { config: { manualElections: true }, meaning: 'only timeout starts an election' },
+  'without-no-op': { config: { noOp: false }, meaning: 'a new leader appends no no-op' },
   'no-pipelining': { config: { pipelining: false }, meaning: 'each append waits for its reply' },
   'probe-silent': { config: { probeSilent: true }, meaning: 'a silent follower gets one append at a time' },
   'eager-commit': { config: { eagerCommit: true }, meaning: 'report commits to followers at once' },

@@ -35,6 +35,7 @@ const shortLabels: Partial<Record<NotedAction['action']['type'], string>> = {
   'set-links': 'Links',
   'set-load': 'Load',
   'set-disk': 'Disks',
+  'set-elections': 'Timers',
   'set-timing': 'Timing',
   'set-regions': 'Regions',
   'change-membership': 'Members',
