@@ -31,6 +31,7 @@ const folders = {
     folders: ['src/check', 'src/storage', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
     packages: [],
   },
+  'src/positions': { folders: simulator, packages: [] },
   'src/lab': { folders: simulator, packages: [] },
   'src/exam/core': {
     folders: ['src/sim', 'src/check', 'src/host', 'src/timeline', 'src/kv', 'src/raft'],
@@ -42,14 +43,22 @@ const folders = {
     packages: ['@noble/hashes', 'valibot'],
   },
   workers: {
-    folders: ['src/attach', 'src/postmortem', 'src/exam/sandbox', 'src/exam/core', 'src/lab', ...simulator],
+    folders: [
+      'src/attach',
+      'src/postmortem',
+      'src/exam/sandbox',
+      'src/exam/core',
+      'src/lab',
+      'src/positions',
+      ...simulator,
+    ],
     packages: ['comlink'],
   },
   'src/cluster': {
     folders: ['workers', 'src/attach', ...simulator],
     packages: ['@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
   },
-  'src/learn': { folders: ['src/cluster', 'src/yaml', ...simulator], packages: ['valibot', 'yaml'] },
+  'src/learn': { folders: ['src/cluster', 'src/yaml', 'src/positions', ...simulator], packages: ['valibot', 'yaml'] },
   'src/exam/browser': {
     folders: ['src/cluster', 'workers', 'src/exam/sandbox', 'src/exam/core', 'src/attach', ...simulator],
     packages: ['valibot'],
@@ -57,6 +66,7 @@ const folders = {
   'src/ui': {
     folders: [
       'src/learn',
+      'src/positions',
       'src/lab',
       'src/exam/browser',
       'src/exam/core',
@@ -132,6 +142,7 @@ const folders = {
       'src/exam/core',
       'src/server',
       'src/learn',
+      'src/positions',
       'src/lab',
       'src/cluster',
       'src/yaml',

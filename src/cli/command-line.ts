@@ -6,6 +6,7 @@ import { addRecoverCommands } from './commands/recovery-commands.ts';
 import { addClusterCommand } from './commands/cluster-command.ts';
 import { addCompletionCommand } from './commands/completion-command.ts';
 import { addDumpCommand } from './commands/dump-command.ts';
+import { addAnalyzeCommand } from './commands/analyze-command.ts';
 import { addExportCommand } from './commands/export-command.ts';
 import { addInitCommand } from './commands/init-command.ts';
 import { addKvCommands } from './commands/kv-commands.ts';
@@ -45,6 +46,7 @@ const commandGroups: Readonly<Record<string, readonly AddCommand[]>> = {
     addOpenCommand,
     addCheckCommand,
     addExportCommand,
+    addAnalyzeCommand,
     addLabCommand,
     addMaelstromCommand,
   ],

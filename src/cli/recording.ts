@@ -73,8 +73,12 @@ export function timeUnitOption(): Option {
 
 /** Reads a file, or standard input for `-`. */
 export async function readInputFile(file: string, options: ReadOptions, terminal: Terminal): Promise<ReadFile> {
-  const bytes = file === '-' ? await terminal.readInput(MAX_FILE_BYTES) : await readBytes(file);
+  const bytes = await readInputBytes(file, terminal);
   return 'error' in bytes ? { type: 'error', error: bytes.error } : readFile(bytes, options);
+}
+
+export function readInputBytes(file: string, terminal: Terminal): Promise<Uint8Array | { readonly error: string }> {
+  return file === '-' ? terminal.readInput(MAX_FILE_BYTES) : readBytes(file);
 }
 
 async function readBytes(path: string): Promise<Uint8Array | { readonly error: string }> {

@@ -1,0 +1,94 @@
+import { writeFile } from 'node:fs/promises';
+import { decodeSpreadsheet } from '../../base/decode-text.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { type Analysis, analyze } from '../../positions/analyze.ts';
+import { type Answer, ASSUMPTIONS, tellAnalysis, type ToldAnalysis } from '../../positions/answer-words.ts';
+import { runOfHistory } from '../../positions/history-run.ts';
+import { MAX_NODES, MAX_TERM, type Position } from '../../positions/position.ts';
+import { printLogs } from '../../positions/print-logs.ts';
+import { readLogs } from '../../positions/read-logs.ts';
+import { formatRun } from '../../timeline/input/run-file.ts';
+import { helpText } from '../help-text.ts';
+import { parseUpTo } from '../option-parsers.ts';
+import { readInputBytes } from '../recording.ts';
+import { type AddCommand, EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../terminal.ts';
+
+interface AnalyzeFlags extends OutputOptions {
+  readonly maxTerm?: number;
+  readonly nodes?: number;
+  readonly out?: string;
+}
+
+const help = `
+The file has a line for each node, with the terms of its entries. "-" is an empty log, and "down" marks a node that cannot vote.
+
+Example:
+  echo '1 2 4 | 1 2 | 1 2 | 1 | 1 3' | whitewater analyze -
+
+With --json, the result has possible (true, false or null), reason, canWin (names) and safe (the last safe index).
+
+Exit codes:
+  0  the logs are possible
+  1  they are impossible
+  2  the file cannot be read
+  3  the search is undecided`;
+
+/** `whitewater analyze FILE`: says whether Raft can produce some logs, who can win, and which entries are safe. */
+export const addAnalyzeCommand: AddCommand = (program, terminal, exit) => {
+  program
+    .command('analyze')
+    .description('Say whether Raft can produce given logs, who can win, and which entries are safe')
+    .argument('<file>', 'logs as text; - for standard input')
+    .option('--max-term <term>', 'highest term of the history (default: any)', parseUpTo(MAX_TERM))
+    .option('--nodes <count>', 'size of the cluster; the logs of further nodes are unknown', parseUpTo(MAX_NODES))
+    .option('--out <run>', 'save the history as a run that the playground opens')
+    .option('--json', 'print the result as JSON')
+    .addHelpText('after', helpText(help))
+    .action(async (file: string, flags: AnalyzeFlags) => {
+      exit(await analyzeFile(file, flags, terminal));
+    });
+};
+
+const exitCodes = { possible: EXIT.ok, impossible: EXIT.no, undecided: EXIT.unknown } as const;
+
+async function analyzeFile(file: string, flags: AnalyzeFlags, terminal: Terminal): Promise<number> {
+  const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
+  const bytes = await readInputBytes(file, terminal);
+  const read = 'error' in bytes ? bytes : readLogs(decodeSpreadsheet(bytes), flags);
+  if ('error' in read) return fail(read.error);
+  const { position, notes } = read;
+  for (const note of notes) terminal.note(`Note: ${note}\n`);
+  const analysis = analyze(position, flags);
+  const { possibility } = analysis;
+  const { out } = flags;
+  if (out !== undefined && possibility.type === 'possible') {
+    try {
+      await writeFile(out, formatRun(runOfHistory(position, possibility.history)));
+    } catch (error) {
+      return fail(`Cannot write ${out}: ${errorMessage(error)}`);
+    }
+    terminal.note(`The history is saved as ${out}. Its nodes are n1, n2 and so on, in the order of the logs.\n`);
+  } else if (out !== undefined) terminal.note(`Note: ${out} is not written, because no history was found.\n`);
+  const told = tellAnalysis(position, analysis);
+  printResult(terminal, flags, { ...resultOf(position, analysis, told), notes }, printAnswers(position, told));
+  return exitCodes[possibility.type];
+}
+
+function resultOf({ nodes }: Position, { possibility, chances, safe }: Analysis, { possible }: ToldAnalysis): object {
+  const history = possible.history.map(({ term, text }) => `Term ${term}: ${text}`);
+  return {
+    possible: possibility.type === 'undecided' ? null : possibility.type === 'possible',
+    reason: [...history, ...possible.sentences].join(' '),
+    canWin:
+      chances === undefined ? null : nodes.filter((_, node) => chances[node]?.canWin === true).map(({ name }) => name),
+    safe: safe ?? null,
+  };
+}
+
+function printAnswers(position: Position, { possible, winners, safe }: ToldAnalysis): string {
+  const print = ({ question, title, sentences }: Answer, first: readonly string[] = []): string =>
+    [`${question} ${title}.`, ...[...first, ...sentences].map((line) => `  ${line}`)].join('\n');
+  const history = possible.history.map(({ term, text }) => `Term ${term}: ${text}`);
+  const answers = [winners, safe].flatMap((answer) => (answer === undefined ? [] : [print(answer)]));
+  return `${[printLogs(position), print(possible, history), ...answers, ASSUMPTIONS].join('\n\n')}\n`;
+}

@@ -1,0 +1,71 @@
+import { BackwardSearch, type LostElection } from './backward-search.ts';
+import { findFlaw, type Flaw } from './flaws.ts';
+import { applyStep, emptyLogs, endsIn, type History } from './history.ts';
+import { countShared, type EntryPlace, type Log } from './position.ts';
+import { addVanishedEntries } from './vanished-entries.ts';
+
+export type Possibility =
+  | { readonly type: 'possible'; readonly history: History }
+  /** A proof. `causes` are the entries that the reason names. */
+  | { readonly type: 'impossible'; readonly reason: Reason; readonly causes: readonly EntryPlace[] }
+  /** The search found neither a history nor a proof. */
+  | { readonly type: 'undecided' };
+
+export type Reason = Flaw | ({ readonly type: 'too-few-votes' } & LostElection);
+
+/** The most plans with vanished entries that are tried. */
+const MAX_PLANS = 200;
+
+/** Decides whether some history of Raft ends in these logs, without a term above `maxTerm`. An unknown log can be anything. */
+export function findPossibility(finals: readonly (Log | undefined)[], maxTerm = Infinity): Possibility {
+  const flaw = findFlaw(
+    finals.map((log = []) => log),
+    maxTerm,
+  );
+  if (flaw !== undefined) return { type: 'impossible', reason: flaw, causes: flaw.causes };
+  const searchWith = (maxSilentTerms: number, allowsVanishedEntries: boolean): BackwardSearch =>
+    new BackwardSearch(finals, { maxTerm, maxSilentTerms, allowsVanishedEntries });
+  const plain = searchWith(Infinity, false);
+  if (plain.plans().next().done !== true) {
+    // The history with the fewest elections. Each silent term copies entries to at least one node.
+    for (const silentTerms of finals.keys()) {
+      const [plan] = searchWith(silentTerms, false).plans();
+      if (plan !== undefined) return { type: 'possible', history: copyEarly(plan, finals) };
+    }
+  }
+  const relaxed = searchWith(Infinity, true);
+  let plans = 0;
+  for (const plan of relaxed.plans()) {
+    const history = addVanishedEntries(plan, finals);
+    if (history !== undefined) return { type: 'possible', history: copyEarly(history, finals) };
+    plans += 1;
+    if (plans === MAX_PLANS) break;
+  }
+  const lost = plain.lostElection;
+  if (plans > 0 || relaxed.hasGivenUp || lost === undefined) return { type: 'undecided' };
+  return { type: 'impossible', reason: { type: 'too-few-votes', ...lost }, causes: [lost.entry, ...lost.newer] };
+}
+
+/** The search copies entries as late as it can. A teacher would copy them at once, unless a later election needs a node without them. */
+function copyEarly(late: History, finals: readonly (Log | undefined)[]): History {
+  let history: History = late.map(({ term, leader, appends, copies }) => ({ term, leader, appends, copies }));
+  let logs = emptyLogs(finals.length);
+  for (const [place, first] of history.entries()) {
+    let step = first;
+    const own = applyStep(logs, step)[step.leader] ?? [];
+    for (const [node, final = []] of finals.entries()) {
+      const count = countShared(own, final);
+      const eager = { ...step, copies: step.copies.with(node, count) };
+      if (count > (step.copies[node] ?? 0) && endsIn(history.with(place, eager), finals)) step = eager;
+      history = history.with(place, step);
+    }
+    // Copies of what a node already has are left out.
+    const [before, after] = [logs, applyStep(logs, step)];
+    const copies = step.copies.map((count, node) =>
+      node === first.leader || after[node] === before[node] ? 0 : count,
+    );
+    history = history.with(place, { ...step, copies });
+    logs = after;
+  }
+  return history;
+}
