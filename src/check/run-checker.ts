@@ -23,7 +23,9 @@ const SLICE_EVENTS = 512;
 /** A longer search ends with the verdict "unknown", so that the page does not freeze. */
 const LIVE_LIMITS = { ...DEFAULT_SEARCH_LIMITS, maxConfigurations: 50_000 };
 
-type Checker = Pick<InvariantChecker, 'violation' | 'checkCount'> & { readonly see: (event: TimelineEvent) => unknown };
+type Checker = Pick<InvariantChecker, 'violation' | 'violations' | 'checkCount'> & {
+  readonly see: (event: TimelineEvent) => unknown;
+};
 
 interface CheckedProvenance extends Provenance {
   readonly invariants?: readonly InvariantName[] | undefined;
@@ -74,8 +76,10 @@ export class RunChecker {
   /** Set for a file that ends with a failure of the exam, whether or not an invariant shows it. */
   readonly examFailure: RecordedFailure | undefined;
   readonly #provenance: CheckedProvenance;
+  readonly #continues: boolean;
   #from: number;
   #seen = 0;
+  #hasGap = false;
   #invariants: Checker;
   #clients: LinearizabilityChecker;
   #verdict: Verdict = { type: 'linearizable', configurations: 0 };
@@ -84,7 +88,14 @@ export class RunChecker {
   #judged = 0;
   #atUs = 0;
 
-  constructor(timeline: Timeline, config: RunConfig, origin: RunOrigin = {}) {
+  /** With `continues` it checks on after the first violation. */
+  constructor(
+    timeline: Timeline,
+    config: RunConfig,
+    origin: RunOrigin = {},
+    { continues = false }: { readonly continues?: boolean } = {},
+  ) {
+    this.#continues = continues;
     this.#timeline = timeline;
     this.#config = config;
     this.#provenance = provenanceOf(origin);
@@ -105,6 +116,11 @@ export class RunChecker {
       culprit: this.#culprit,
       ended: this.#ended,
     };
+  }
+
+  /** The first violation, and the later ones if the checker continues. */
+  get violations(): readonly Violation[] {
+    return this.#invariants.violations;
   }
 
   get names(): readonly InvariantName[] {
@@ -169,11 +185,18 @@ export class RunChecker {
   }
 
   #createInvariantChecker(): Checker {
-    if (this.isReal) return new RealInvariantChecker(this.#config, this.#from, this.names);
+    if (this.isReal) return new RealInvariantChecker(this.#config, this.#from, this.names, this.#continues);
     const { world } = this.#timeline.viewAfter(this.#from - 1);
     const isPartial = this.#from > 0 || this.#provenance.isPartial === true;
     const findEvent = (index: number): TimelineEvent | undefined => this.#timeline.at(index);
-    return new InvariantChecker(this.#config, { dropped: this.#from, world, only: this.names, isPartial, findEvent });
+    return new InvariantChecker(this.#config, {
+      dropped: this.#from,
+      world,
+      only: this.names,
+      isPartial,
+      findEvent,
+      continues: this.#continues,
+    });
   }
 
   /** Skips stale reads, because they promise nothing. */
@@ -188,10 +211,10 @@ export class RunChecker {
   #see(event: TimelineEvent): void {
     this.#seen += 1;
     this.#atUs = event.atUs;
-    const hadViolation = this.#invariants.violation !== undefined;
-    this.#invariants.see(event);
-    const { violation } = this.#invariants;
-    if (!hadViolation && violation !== undefined) {
+    const known = this.violations.length;
+    if (!this.#hasGap) this.#invariants.see(event);
+    const violation = this.violations[known];
+    if (violation !== undefined) {
       this.#mark(this.#next - 1, event.atUs, invariantCatalog[violation.invariant].title, violation.description);
     }
     if (this.#canJudgeClients) this.#clients.see(event);
@@ -204,7 +227,9 @@ export class RunChecker {
     this.#seen = 0;
     this.#ended = 0;
     this.#judged = 0;
-    if (this.#invariants.violation === undefined) this.#invariants = this.#createInvariantChecker();
+    // A checker that has missed events would report violations that are none, so it only keeps what it has found.
+    if (this.violations.length === 0) this.#invariants = this.#createInvariantChecker();
+    else this.#hasGap = true;
     if (this.#verdict.type !== 'not-linearizable') this.#clients = this.#createClientChecker();
   }
 }

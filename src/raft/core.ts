@@ -168,7 +168,7 @@ export class RaftCore {
     if (this.halted !== undefined) return effects.filter(({ type }) => type !== 'persist' && type !== 'send');
     if (write !== undefined) {
       write.sequence = this.durability.begin(this.term, this.votedFor, log.lastIndex);
-      write.term = this.term;
+      write.term = this.rules.termToPersist(this.term, log.lastTerm);
       write.votedFor = this.rules.voteToPersist(this.votedFor);
       if (this.changedFrom > 0) {
         if (this.changedFrom <= this.lastIndexBefore) write.truncateFrom = this.changedFrom;

@@ -32,6 +32,8 @@ export const defaultRules = {
     role === 'candidate' && replyTerm === currentTerm && !isCounted,
   /** §5.2: the node whose vote a reply is: its sender. `missing` is a voter that has not replied, if there is one. */
   creditVoteTo: (from: NodeId, _isCounted: boolean, _missing: NodeId | undefined): NodeId => from,
+  /** Figure 2, persistent state: the term that is written to disk. It can be later than that of the last entry. */
+  termToPersist: (currentTerm: number, _lastTerm: number): number => currentTerm,
   /** Figure 2, persistent state: the vote that is written to disk with the term. */
   voteToPersist: (votedFor: NodeId | undefined): NodeId | undefined => votedFor,
   /** §5.2, §5.3: how many of `members` form a majority. */
@@ -216,6 +218,7 @@ const brokenRules = {
   },
   'half-is-majority': { majoritySize: (members) => Math.ceil(members / 2) },
   'vote-not-on-disk': { voteToPersist: () => undefined },
+  'term-not-on-disk': { termToPersist: (_currentTerm, lastTerm) => lastTerm },
   'old-leader-obeyed': {
     compareTerms: (messageTerm, currentTerm) => (messageTerm > currentTerm ? 'higher' : 'current'),
   },
@@ -229,6 +232,7 @@ const brokenRules = {
   'commit-past-log': { followerCommitIndex: (leaderCommit) => leaderCommit },
   'log-committed-at-start': { commitIndexAtStart: (_snapshotIndex, lastIndex) => lastIndex },
   'one-majority-in-joint': { jointQuorumIndex: (incoming) => incoming },
+  'removed-leader-leaves-at-once': { stepsDownWhenRemoved: () => true },
   'learner-counted': { countsInQuorum: () => true },
   'born-membership-at-restart': { configurationAtStart: (_stored, initial) => initial },
   'empty-disk-counted': { isDiskOfMember: () => true },

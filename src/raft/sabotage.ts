@@ -207,6 +207,12 @@ export const sabotageCatalog: Readonly<Record<SabotageName, Sabotage>> = {
     kind: 'elections',
     needs: ['restarts', 'elections'],
   },
+  'term-not-on-disk': {
+    description: 'A node does not save its term, so it restarts in the term of its last entry.',
+    section: 'Figure 2',
+    kind: 'elections',
+    needs: ['restarts', 'elections'],
+  },
   'old-leader-obeyed': {
     description: 'Nodes treat messages of older terms as messages of the current term.',
     section: '§5.1',
@@ -262,6 +268,13 @@ export const sabotageCatalog: Readonly<Record<SabotageName, Sabotage>> = {
     section: '§6',
     kind: 'membership',
     needs: ['membership', 'joint'],
+  },
+  'removed-leader-leaves-at-once': {
+    description: 'A leader that removes itself steps down at once, before its removal is committed.',
+    section: 'thesis §4.2.2',
+    kind: 'membership',
+    needs: ['membership'],
+    stalls: true,
   },
   'learner-counted': {
     description: 'Votes and acknowledgements of learners count towards the majority.',

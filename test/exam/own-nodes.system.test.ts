@@ -43,6 +43,7 @@ const catches: readonly (readonly [SabotageName, scenario: string, ExamRuleId, O
   ['old-votes-counted', 'ignores-old-votes', 'leads-without-majority'],
   ['half-is-majority', 'needs-a-majority', 'leads-without-majority'],
   ['vote-not-on-disk', 'remembers-its-vote', 'vote-not-saved'],
+  ['term-not-on-disk', 'remembers-its-vote', 'term-not-saved'],
   ['old-leader-obeyed', 'refuses-an-old-leader', 'stale-append'],
   ['previous-term-unchecked', 'repairs-a-conflict', 'accepts-gap'],
   ['new-leader-drops-tail', 'keeps-uncommitted-entries', 'leader-rewrites-log'],

@@ -27,7 +27,12 @@ export interface InvariantCheckerOptions {
   readonly only?: readonly InvariantName[];
   /** Where the checker finds earlier events again. Without it, it keeps them. */
   readonly findEvent?: FindEvent;
+  /** Checks on after the first violation, and collects the later ones. Default: no. */
+  readonly continues?: boolean;
 }
+
+/** A broken rule can violate an invariant with every message, so only the first few violations of each are kept. */
+export const MAX_VIOLATIONS_OF_ONE = 3;
 
 interface Listener {
   readonly invariant: Invariant;
@@ -56,11 +61,13 @@ export class InvariantChecker {
     new NoHalt(),
   ];
   readonly #listeners = new Map<string, Listener[]>();
+  readonly #continues: boolean;
   #index: number;
-  #violation: Violation | undefined;
+  #violations: readonly Violation[] = [];
 
   constructor(config: RunConfig, options: InvariantCheckerOptions = {}) {
-    const { dropped = 0, world, only, isPartial = dropped > 0, findEvent } = options;
+    const { dropped = 0, world, only, isPartial = dropped > 0, findEvent, continues = false } = options;
+    this.#continues = continues;
     this.#cluster = new TrackedCluster(config, isPartial, world, findEvent);
     this.#index = dropped;
     for (const invariant of this.#invariants) {
@@ -75,7 +82,12 @@ export class InvariantChecker {
 
   /** The first violation. */
   get violation(): Violation | undefined {
-    return this.#violation;
+    return this.#violations[0];
+  }
+
+  /** In the order of their events. The list is replaced when it grows. */
+  get violations(): readonly Violation[] {
+    return this.#violations;
   }
 
   /** The number of events of the run so far, including those before the first checked one. */
@@ -92,28 +104,30 @@ export class InvariantChecker {
     this.#index += 1;
   }
 
-  /** Checks the next event and returns the violation, if it is the first one. After a violation, nothing more is checked. */
+  /** Checks the next event and returns the violation, if it is the first one. Unless it `continues`, nothing is checked after that. */
   see(event: TimelineEvent): Violation | undefined {
-    if (this.#violation !== undefined) return undefined;
+    const hadViolation = this.#violations.length > 0;
+    if (hadViolation && !this.#continues) return undefined;
     const at = { index: this.#index, event };
     this.#index += 1;
     for (const listener of this.#listeners.get(event.event.type) ?? []) {
       const details = listener.check(event.event, at, this.#cluster);
       if (details === undefined) continue;
-      const { name } = listener.invariant;
-      const { description, nodes, entries = [] } = details;
-      const earlier = details.earlier === undefined ? undefined : this.#cluster.recall(details.earlier);
-      this.#violation = {
-        invariant: name,
-        section: invariantCatalog[name].section,
-        description,
-        events: earlier === undefined ? [at] : [earlier, at],
-        nodes: [...new Set(nodes)],
-        entries,
-      };
-      return this.#violation;
+      this.#record(listener.invariant.name, details, at);
+      if (!this.#continues) return this.violation;
     }
     this.#cluster.apply(at);
-    return undefined;
+    return hadViolation ? undefined : this.violation;
+  }
+
+  #record(invariant: InvariantName, details: ViolationDetails, at: EventRef): void {
+    const { description, nodes, entries = [] } = details;
+    const known = this.#violations.filter((violation) => violation.invariant === invariant);
+    if (known.length >= MAX_VIOLATIONS_OF_ONE || known.some((other) => other.description === description)) return;
+    const earlier = details.earlier === undefined ? undefined : this.#cluster.recall(details.earlier);
+    const { section } = invariantCatalog[invariant];
+    const events = earlier === undefined ? [at] : [earlier, at];
+    const violation = { invariant, section, description, events, nodes: [...new Set(nodes)], entries };
+    this.#violations = [...this.#violations, violation];
   }
 }

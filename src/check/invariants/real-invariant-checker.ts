@@ -20,12 +20,19 @@ interface Progress {
 export class RealInvariantChecker {
   readonly #config: RunConfig;
   readonly #only: readonly InvariantName[];
+  readonly #continues: boolean;
   readonly #progress = new Map<NodeId, Progress>();
   #checker: InvariantChecker;
   #index: number;
 
   /** `first` is the timeline's index of the first event to come. A file of chosen events has `only` some of the invariants. */
-  constructor(config: RunConfig, first: number, only: readonly InvariantName[] = realInvariantNames) {
+  constructor(
+    config: RunConfig,
+    first: number,
+    only: readonly InvariantName[] = realInvariantNames,
+    continues = false,
+  ) {
+    this.#continues = continues;
     this.#only = only;
     this.#config = config;
     this.#index = first;
@@ -34,6 +41,10 @@ export class RealInvariantChecker {
 
   get violation(): Violation | undefined {
     return this.#checker.violation;
+  }
+
+  get violations(): readonly Violation[] {
+    return this.#checker.violations;
   }
 
   checkCount(name: InvariantName): number {
@@ -48,7 +59,7 @@ export class RealInvariantChecker {
   }
 
   #createChecker(): InvariantChecker {
-    return new InvariantChecker(this.#config, { dropped: this.#index, only: this.#only });
+    return new InvariantChecker(this.#config, { dropped: this.#index, only: this.#only, continues: this.#continues });
   }
 
   #recordProgress({ actor, event }: TimelineEvent): void {

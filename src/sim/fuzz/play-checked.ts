@@ -11,7 +11,7 @@ import type { Action } from '../../timeline/run/action.ts';
 const STEP_US = 200_000;
 
 /** A fraction of a second per key, because a history with many unknown outcomes could take the time of many runs. */
-const SEARCH_LIMITS: SearchLimits = { maxConfigurations: 30_000, maxCacheWords: 1 << 20, maxStates: 30_000 };
+export const SEARCH_LIMITS: SearchLimits = { maxConfigurations: 30_000, maxCacheWords: 1 << 20, maxStates: 30_000 };
 
 export interface Played {
   /** The first failure. */

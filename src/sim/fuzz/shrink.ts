@@ -25,6 +25,8 @@ export interface ShrinkOptions {
   readonly maxPlays?: number;
   /** Plays a run of another program, and returns its failure. The configuration and the seed then stay, because they were fitted to it. */
   readonly play?: (run: Run) => Failure | undefined;
+  /** Plays a run of our own nodes, and returns its failure. Default: the first failure of any check. */
+  readonly check?: (run: Run) => Failure | undefined;
   /** Ends the search early. */
   readonly shouldStop?: () => boolean;
 }
@@ -159,7 +161,7 @@ class Shrinker {
   #try(run: Run): boolean {
     if (this.isSpent || (this.#failure.kind === 'progress' && !isGoalReachable(run))) return false;
     this.#plays += 1;
-    const { play, isSame = isSameFailure } = this.#options;
+    const { check, play = check, isSame = isSameFailure } = this.#options;
     const failure = play === undefined ? playChecked(run).failure : play(run);
     if (failure === undefined || !isSame(failure, this.#failure)) return false;
     this.#failure = failure;

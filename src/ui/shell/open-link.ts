@@ -9,6 +9,9 @@ import type { WiredPlayground } from '../state/playground.ts';
 import { savedRunsOf, UNNAMED } from '../state/runs/saved-runs.ts';
 import { showBeside, showLinked } from '../state/runs/links.ts';
 
+/** `#rule=figure-8` shows the harm of a broken rule. */
+const RULE_PREFIX = '#rule=';
+
 /** Starts the page with a run that is not its own cluster. */
 type StartPage = (control: ClusterControl, title: string) => WiredPlayground;
 
@@ -24,6 +27,11 @@ export async function openLink(page: WiredPlayground | StartPage): Promise<void>
   if (typeof page !== 'function') {
     if (hash.startsWith(`#${STORY_PREFIX}`)) {
       await openLinkedStory(page);
+      return;
+    }
+    if (hash.startsWith(RULE_PREFIX)) {
+      history.replaceState(history.state, '', location.pathname + location.search);
+      await (await import('../state/runs/show-harm.ts')).showHarm(page, hash.slice(RULE_PREFIX.length));
       return;
     }
     const step = Number(recall('story-step', 'sessionStorage'));

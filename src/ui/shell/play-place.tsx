@@ -8,6 +8,7 @@ import {
   DIAGRAM_ID,
   DiagramPanel,
   FileCard,
+  HarmCard,
   HostedCard,
   InvitePanel,
   JoinDialog,
@@ -111,17 +112,19 @@ function WholeCluster({
   );
 }
 
-/** The card of a story, of a challenge, of a program, of a real cluster or of an opened file. */
+/** The card of a story, of a challenge, of a broken rule, of a program, of a real cluster or of an opened file. */
 function Guide({ isHosted, showsNode }: HostedProps) {
   const isOpened = usePlayground(({ opened }) => opened !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const hasNode = usePlayground(({ clock }) => clock.real?.member !== undefined);
   const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
+  const hasHarm = usePlayground(({ harm }) => harm !== undefined);
   return (
     <div className="side-guide">
       {isProgram && <ProgramCard />}
       {isOpened && <ChallengeCard />}
+      {hasHarm && <HarmCard />}
       {isHosted && <HostedCard showsNode={showsNode} />}
       {isFile ? <FileCard /> : isReal && !(isHosted && hasNode) && <RealCard />}
     </div>

@@ -58,6 +58,10 @@ export const ChallengeCard = lazyPart(
   'The challenge',
   async () => (await import('../features/learn/challenge/challenge-card.tsx')).ChallengeCard,
 );
+export const HarmCard = lazyPart(
+  'The card of the broken rule',
+  async () => (await import('../features/checks/harm-card.tsx')).HarmCard,
+);
 export const RealCard = lazyPart(
   'The card of the real cluster',
   async () => (await import('../features/inspect/real-card.tsx')).RealCard,

@@ -1,3 +1,4 @@
+import type { HarmComparison } from '../../check/harm/harm.ts';
 import type { TimeUnit } from '../../check/traces/trace.ts';
 import { createStore } from 'zustand/vanilla';
 import type { ClockStatus, ClusterControl, ClusterSwitcher, RunControl } from '../../cluster/cluster-control.ts';
@@ -50,6 +51,8 @@ export interface Playground {
   /** The title of a run that is shown beside the page's own cluster. */
   readonly opened?: string | undefined;
   readonly challenge?: ShownChallenge | undefined;
+  /** Set while the run shown is that of a broken rule, or the same with the rule in place. */
+  readonly harm?: (HarmComparison & { readonly hasRule: boolean }) | undefined;
   /** The name of the opened file that shows what the last report on servers is about. */
   readonly reported?: string | undefined;
   /** The file of events that was opened last, so that it can be read again with another unit of time. */

@@ -15,7 +15,7 @@ import type { RunChecker, RunReport } from '../../../check/run-checker.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
-import { ClientEvidence, ExamEvidence, ViolationEvidence } from './violation-evidence.tsx';
+import { ClientEvidence, ExamEvidence, LaterViolations, ViolationEvidence } from './violation-evidence.tsx';
 import { countOf, pluralize, secondsOf } from '../../../base/text.ts';
 import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
 import './checks.css';
@@ -53,6 +53,7 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
       {run.examFailure !== undefined && <ExamEvidence failure={run.examFailure} />}
       {violation !== undefined && <ViolationEvidence violation={violation} />}
       <ClientEvidence report={report} />
+      {hasViolation && <LaterViolations violations={run.violations.slice(1)} />}
       <div className="checks-summary">
         {!hasViolation && (
           <h3>
@@ -80,7 +81,13 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
               title={title}
               section={section}
               text={text}
-              result={violation?.invariant === name ? 'violated' : checkCount === 0 ? 'untested' : 'holds'}
+              result={
+                run.violations.some(({ invariant }) => invariant === name)
+                  ? 'violated'
+                  : checkCount === 0
+                    ? 'untested'
+                    : 'holds'
+              }
               count={checkCount === 0 ? '' : pluralize(checkCount, 'check')}
             />
           );

@@ -1,7 +1,11 @@
+import { Play } from 'lucide-react';
 import { type SyntheticEvent, useState } from 'react';
+import { hasHarmRun } from '../../../learn/harm/harm-runs.ts';
+import { classicRules } from '../../../learn/harm/scripts.ts';
 import { type SabotageName, sabotageNames } from '../../../raft/rules.ts';
 import { sabotageCatalog, type SabotageNeed } from '../../../raft/sabotage.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { showHarm } from '../../state/runs/show-harm.ts';
 import { useReplacingDialog } from '../../state/use-replacing-dialog.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
@@ -9,7 +13,7 @@ import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { capitalize, pluralize } from '../../../base/text.ts';
 import './sabotage-dialog.css';
 
-/** Starts a new cluster with the present settings, whose nodes break the chosen rules. */
+/** Shows the harm of each broken rule, or starts a new cluster with the present settings, whose nodes break the chosen rules. */
 export function SabotageDialog() {
   const [isOpen, setOpen] = useReplacingDialog('break-rules');
   return (
@@ -17,12 +21,22 @@ export function SabotageDialog() {
       isOpen={isOpen}
       setOpen={setOpen}
       title="Break rules on purpose"
-      lead="Starts a new cluster with the present size, seed and settings, in which every node has these bugs. Most show only with faults: crashes, cut links and elections."
+      lead="“Show me” plays a short run in which the broken rule does harm. Or choose rules, and start a new cluster with the present size, seed and settings, in which every node has these bugs."
     >
       <SabotageForm close={() => setOpen(false)} />
     </ModalDialog>
   );
 }
+
+const otherRules = sabotageNames.filter((name) => !classicRules.includes(name));
+
+const groups: readonly { readonly title: string; readonly names: readonly SabotageName[] }[] = [
+  { title: 'Five classic rules', names: classicRules },
+  ...[...new Set(otherRules.map((name) => sabotageCatalog[name].kind))].map((kind) => ({
+    title: capitalize(kind),
+    names: otherRules.filter((name) => sabotageCatalog[name].kind === kind),
+  })),
+];
 
 function SabotageForm({ close }: { readonly close: () => void }) {
   const actions = useActions();
@@ -31,6 +45,10 @@ function SabotageForm({ close }: { readonly close: () => void }) {
   const [selected, setSelected] = useState(present);
   const toggle = (name: SabotageName): void =>
     setSelected(sabotageNames.filter((one) => selected.includes(one) !== (one === name)));
+  const show = (name: SabotageName): void => {
+    actions.attempt(() => showHarm({ store, actions }, name));
+    close();
+  };
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
     const { control, seed, config, liveTimeline } = store.getState();
@@ -47,16 +65,25 @@ function SabotageForm({ close }: { readonly close: () => void }) {
   };
   return (
     <form className="sabotage-form" onSubmit={submit}>
-      {[...new Set(sabotageNames.map((name) => sabotageCatalog[name].kind))].map((kind) => (
-        <fieldset key={kind}>
-          <legend>{capitalize(kind)}</legend>
-          {sabotageNames
-            .filter((name) => sabotageCatalog[name].kind === kind)
-            .map((name) => (
-              <Checkbox key={name} checked={selected.includes(name)} onChange={() => toggle(name)}>
+      {groups.map(({ title, names }) => (
+        <fieldset key={title}>
+          <legend>{title}</legend>
+          {names.map((name) => (
+            <div key={name} className="sabotage-row">
+              <Checkbox checked={selected.includes(name)} onChange={() => toggle(name)}>
                 <SabotageLabel name={name} />
               </Checkbox>
-            ))}
+              {hasHarmRun(name) ? (
+                <Button icon={Play} aria-label={`Show me: ${name}`} onClick={() => show(name)}>
+                  Show me
+                </Button>
+              ) : (
+                <span className="note" title="The fuzzer has searched for a minute. A longer search may find a harm.">
+                  No harm known
+                </span>
+              )}
+            </div>
+          ))}
         </fieldset>
       ))}
       <div className="form-buttons">

@@ -1,12 +1,13 @@
-import { ShieldX } from 'lucide-react';
+import { Play, ShieldX } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { type EventRef, invariantCatalog, type Violation } from '../../../check/invariants/invariant-catalog.ts';
 import type { RunReport } from '../../../check/run-checker.ts';
-import { hasRun } from '../../../cluster/cluster-control.ts';
+import { hasRun, isSimulated } from '../../../cluster/cluster-control.ts';
 import type { RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import { termColor } from '../../../timeline/view/term-hues.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { describeOnScreen, OWN_CLIENT } from '../../narration/event-words.ts';
+import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { listed, secondsOf } from '../../../base/text.ts';
 import './violation-evidence.css';
@@ -32,6 +33,42 @@ export function ViolationEvidence({ violation }: { readonly violation: Violation
         <ExplainedText text={`The rule (${section}): ${text}`} />
       </p>
     </Evidence>
+  );
+}
+
+/** Lists the violations after the first one, and offers to continue a run that has stopped. */
+export function LaterViolations({ violations }: { readonly violations: readonly Violation[] }) {
+  const { playback } = useActions();
+  const canContinue = usePlayground(
+    ({ clock, playback: past }) => isSimulated(clock) && !(past?.isPlaying ?? clock.playing),
+  );
+  return (
+    <>
+      {violations.length > 0 && (
+        <section className="violation" aria-label="Later violations">
+          <h3>Later violations</h3>
+          <ol className="violation-events later-violations">
+            {violations.map(({ invariant, description, events }) => {
+              const last = events.at(-1);
+              return (
+                last && (
+                  <li key={`${invariant} ${last.index}`}>
+                    <EventButton {...last}>
+                      <strong>{invariantCatalog[invariant].title}.</strong> {description}
+                    </EventButton>
+                  </li>
+                )
+              );
+            })}
+          </ol>
+        </section>
+      )}
+      {canContinue && (
+        <Button className="continue-run" icon={Play} onClick={playback.play}>
+          Continue past the violation
+        </Button>
+      )}
+    </>
   );
 }
 
@@ -99,7 +136,7 @@ function Evidence({ title, description, events, children }: EvidenceProps) {
 }
 
 /** An event; a click shows the cluster just after it. */
-function EventButton({ index, event }: EventRef) {
+function EventButton({ index, event, children }: EventRef & { readonly children?: ReactNode }) {
   const actions = useActions();
   const isShown = usePlayground(({ cursor, timeline }) => (cursor ?? timeline.length - 1) === index);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
@@ -116,7 +153,7 @@ function EventButton({ index, event }: EventRef) {
     >
       <span className="moment-time">{`${secondsOf(event.atUs)} s`}</span>
       <span className="moment-dot" />
-      <span>{describeOnScreen(event, { isFile }).text}</span>
+      <span>{children ?? describeOnScreen(event, { isFile }).text}</span>
     </button>
   );
 }

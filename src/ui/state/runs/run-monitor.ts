@@ -15,13 +15,13 @@ interface RunMonitorOptions {
   readonly actions: Pick<PlaygroundActions, 'attempt' | 'show' | 'rewind'>;
   readonly scheduler: FrameScheduler;
   readonly wallMs: () => number;
-  /** True while a violation must not interrupt the run, because a challenge asks for damage. */
+  /** True while a violation must not interrupt the run, because a challenge asks for damage, or the run is there to show it. */
   readonly isQuiet?: () => boolean;
 }
 
 /**
  * Checks every event of the run on the screen. The first violation of a run stops the clock, opens the panel, and shows the cluster
- * just after the event that violates the invariant.
+ * just after the event that violates the invariant. If the run continues, later violations are only listed.
  */
 export class RunMonitor {
   readonly #options: RunMonitorOptions;
@@ -79,7 +79,7 @@ export class RunMonitor {
 
   #take(update: ClusterUpdate): void {
     if (update.type === 'started') {
-      this.#run = new RunChecker(update.timeline, update.config, update.clock);
+      this.#run = new RunChecker(update.timeline, update.config, update.clock, { continues: true });
       this.#hasReported = false;
       if (update.clock.task === undefined) this.#reported = undefined;
       this.#toShow = undefined;

@@ -13,7 +13,7 @@ export function useRunMonitor(): RunMonitor {
   const actions = useActions();
   const scheduler = useScheduler();
   const [monitor] = useState(() => {
-    const isQuiet = (): boolean => store.getState().challenge !== undefined;
+    const isQuiet = (): boolean => (store.getState().challenge ?? store.getState().harm) !== undefined;
     const known =
       monitors.get(store) ?? new RunMonitor({ control, actions, scheduler, isQuiet, wallMs: () => performance.now() });
     monitors.set(store, known);

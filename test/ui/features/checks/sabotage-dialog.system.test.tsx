@@ -33,7 +33,7 @@ test('the dialog has a switch for every rule, and starts the present cluster ane
   expect(form.querySelectorAll('[role=checkbox]')).toHaveLength(sabotageNames.length);
   for (const name of sabotageNames) expect(form.textContent).toContain(`${name}, ${sabotageCatalog[name].section}`);
   await drawn.click(form.querySelector('[role=checkbox]'));
-  expect(await start(form)).toEqual({ ...before, electionTimeoutMs, sabotages: ['longer-log-wins'] });
+  expect(await start(form)).toEqual({ ...before, electionTimeoutMs, sabotages: ['half-is-majority'] });
   expect(drawn.playground.store.getState().seed).toBe(5);
 });
 

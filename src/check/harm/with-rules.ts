@@ -1,0 +1,7 @@
+import type { Run } from '../../timeline/run/run.ts';
+
+/** Returns the same seed, settings and actions with all rules in place. */
+export function withRules(run: Run): Run {
+  const { sabotages: _broken, ...config } = run.config;
+  return { ...run, config };
+}

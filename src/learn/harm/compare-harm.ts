@@ -1,0 +1,12 @@
+import { loadHarmRun } from './harm-runs.ts';
+import type { HarmComparison } from '../../check/harm/harm.ts';
+import { withRules } from '../../check/harm/with-rules.ts';
+import type { SabotageName } from '../../raft/rules.ts';
+import { findHarm } from '../../sim/harm/find-harm.ts';
+
+/** Plays the run of a broken rule in the simulator, with and without the rule. Resolves to undefined if no harm is known. */
+export async function compareHarm(name: SabotageName): Promise<HarmComparison | undefined> {
+  const run = await loadHarmRun(name);
+  const harm = run && findHarm(run).harm;
+  return run && harm && { name, run, harm, withRule: findHarm(withRules(run)) };
+}

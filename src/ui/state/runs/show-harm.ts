@@ -1,0 +1,69 @@
+import { shown } from '../../../base/text.ts';
+import { withRules } from '../../../check/harm/with-rules.ts';
+import { ClusterError, loadChunk } from '../../../cluster/cluster-control.ts';
+import { encodeLink } from '../../../cluster/run/run-link.ts';
+import { sabotageNames } from '../../../raft/rules.ts';
+import { remember } from '../../widgets/memory.ts';
+import type { PlaygroundContextValue } from '../hooks.ts';
+import { openPlace } from '../places.ts';
+import { showBeside } from './links.ts';
+import { savedRunsOf } from './saved-runs.ts';
+
+/** At this speed a person can read each step of a script. */
+const MIN_SPEED = 0.05;
+/** A longer run plays faster, so that it takes about this many real microseconds. */
+const WATCH_US = 30_000_000;
+
+/**
+ * Shows the run in which a broken rule does harm beside the page's own cluster, and plays it from its start. With `hasRule` the same
+ * actions are played with the rule in place. Rejects if there is no such rule, or no harm is known.
+ */
+export async function showHarm(
+  page: Pick<PlaygroundContextValue, 'store' | 'actions'>,
+  rule: string,
+  hasRule = false,
+): Promise<void> {
+  const { store, actions } = page;
+  const name = sabotageNames.find((known) => known === rule);
+  if (name === undefined) {
+    throw new ClusterError(`There is no broken rule ${shown(rule)}. “Break a rule” in Checks lists them.`);
+  }
+  const { compareHarm } = await loadChunk(import('../../../learn/harm/compare-harm.ts'));
+  const comparison = await compareHarm(name);
+  if (comparison === undefined) {
+    throw new ClusterError(`No harm is known for ${name}: the fuzzer found none in a minute.`);
+  }
+  const run = hasRule ? withRules(comparison.run) : comparison.run;
+  const harm = { ...comparison, hasRule };
+  const link = await encodeLink(run);
+  openPlace('play');
+  await actions.whenShown(() =>
+    actions.outOfSight(async () => {
+      const control = await showBeside(
+        page,
+        run,
+        hasRule ? 'The same actions, with the rule' : 'The harm of a broken rule',
+      );
+      // What a person adds to the run is saved, as for a link.
+      remember('link-run', link === undefined ? '' : `#${link}`, 'sessionStorage');
+      store.setState({ harm });
+      try {
+        await control.status();
+        savedRunsOf(store, actions).startAnew();
+        await control.advanceTo(run.untilUs / 1_000);
+      } catch (error) {
+        store.setState({ harm: undefined });
+        throw error;
+      }
+    }),
+  );
+  // A branch or another run has another outcome.
+  const { liveTimeline } = store.getState();
+  const unsubscribe = store.subscribe((next) => {
+    if (next.liveTimeline === liveTimeline) return;
+    unsubscribe();
+    if (next.harm === harm) store.setState({ harm: undefined });
+  });
+  const speed = Math.max(MIN_SPEED, Math.round((20 * run.untilUs) / WATCH_US) / 20);
+  actions.playback.watch({ fromUs: 0, untilUs: run.untilUs, speed });
+}
