@@ -6,10 +6,10 @@ import { PlaygroundContext } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
 import { NoticeStrip } from './notice-strip.tsx';
 import { PaletteOpener } from './palette-opener.tsx';
-import { usePlace } from '../state/places.ts';
+import { useIsEditingLogs, usePlace } from '../state/places.ts';
 import { PlayPlace } from './play-place.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
-import { dialogs, InvariantWatcher, placePages } from './registry.ts';
+import { dialogs, InvariantWatcher, LogEditor, placePages } from './registry.ts';
 import { useShortcuts } from '../state/shortcuts.ts';
 import './app.css';
 
@@ -26,14 +26,15 @@ export function App({ playground }: { readonly playground: WiredPlayground }) {
 function Screen({ playground }: { readonly playground: WiredPlayground }) {
   const drop = useFileDrop();
   const place = usePlace();
-  const Page = place === 'play' ? undefined : placePages[place];
+  const isEditingLogs = useIsEditingLogs();
+  const Page = place !== 'play' ? placePages[place] : isEditingLogs ? LogEditor : undefined;
   useShortcuts();
   return (
     <div className="app" {...drop.handlers}>
       <Header />
       <NoticeStrip />
       <main>
-        <Activity mode={place === 'play' ? 'visible' : 'hidden'}>
+        <Activity mode={Page === undefined ? 'visible' : 'hidden'}>
           <ChallengeEmphasis>
             <PlayPlace playground={playground} />
           </ChallengeEmphasis>

@@ -15,6 +15,7 @@ import {
   NodeTabs,
   ProgramCard,
   RealCard,
+  TypedLogsCard,
   WriteBox,
 } from './registry.ts';
 import { useIsPhone } from '../state/phone.ts';
@@ -113,6 +114,7 @@ function WholeCluster({
 }
 
 /** The card of a story, of a challenge, of a broken rule, of a program, of a real cluster or of an opened file. */
+/** The card of a story, of a challenge, of typed logs, of a program, of a real cluster or of an opened file. */
 function Guide({ isHosted, showsNode }: HostedProps) {
   const isOpened = usePlayground(({ opened }) => opened !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
@@ -125,6 +127,7 @@ function Guide({ isHosted, showsNode }: HostedProps) {
       {isProgram && <ProgramCard />}
       {isOpened && <ChallengeCard />}
       {hasHarm && <HarmCard />}
+      {isOpened && <TypedLogsCard />}
       {isHosted && <HostedCard showsNode={showsNode} />}
       {isFile ? <FileCard /> : isReal && !(isHosted && hasNode) && <RealCard />}
     </div>

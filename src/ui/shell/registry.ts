@@ -12,6 +12,12 @@ export const placePages: Readonly<Record<Exclude<PlaceId, 'play'>, LazyPart>> = 
   inspect: lazyPart('Inspect', async () => (await import('../features/inspect/inspect-page.tsx')).InspectPage),
 };
 
+/** Takes the place of Play while the address has typed logs. */
+export const LogEditor = lazyPart(
+  'The editor of logs',
+  async () => (await import('../features/edit-logs/log-editor.tsx')).LogEditor,
+);
+
 export const loadChallengeOpener = () => import('../features/learn/challenge/open-challenge.ts');
 export const loadFileOpener = () => import('../features/inspect/open-files.ts');
 export const loadStoryOpener = () => import('../features/learn/open-story.ts');
@@ -69,6 +75,10 @@ export const RealCard = lazyPart(
 export const ProgramCard = lazyPart(
   'The card of the program',
   async () => (await import('../features/build/program-card.tsx')).ProgramCard,
+);
+export const TypedLogsCard = lazyPart(
+  'The card of the typed logs',
+  async () => (await import('../features/edit-logs/typed-logs-card.tsx')).TypedLogsCard,
 );
 export const FileCard = lazyPart(
   'The card of the file',
@@ -139,6 +149,13 @@ export const dialogs: readonly Overlay[] = [
   {
     Part: lazyPart('The help', async () => (await import('../features/help/host-dialog.tsx')).HostDialog),
     requests: ['how-to-host'],
+  },
+  {
+    Part: lazyPart(
+      'The editor of logs',
+      async () => (await import('../features/edit-logs/editor-opener.ts')).EditorOpener,
+    ),
+    requests: ['edit-logs'],
   },
   {
     Part: ShareDialog,

@@ -3,7 +3,7 @@ import { pluralize } from '../../base/text.ts';
 import { countDevices } from '../narration/devices.ts';
 import { Button } from '../widgets/button.tsx';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
-import { openPlace, usePlace } from '../state/places.ts';
+import { openPlace, useIsEditingLogs, usePlace } from '../state/places.ts';
 import { SabotageMark } from './registry.ts';
 import { returnToOwnCluster } from '../state/runs/own-cluster.ts';
 
@@ -21,8 +21,9 @@ export function Tagline() {
   // A guest of a hosted cluster has no cluster of its own to go back to. The card of the cluster has Detach.
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const place = usePlace();
-  // Learn, Build and Lab show other clusters than that of Play.
-  if ((place !== 'play' && place !== 'inspect') || (title === undefined && sabotages.length === 0)) {
+  const isEditingLogs = useIsEditingLogs();
+  // Learn, Build, Lab and the editor of logs show other clusters than that of Play.
+  if (isEditingLogs || (place !== 'play' && place !== 'inspect') || (title === undefined && sabotages.length === 0)) {
     return (
       <p className="header-tagline">
         <span>

@@ -36,6 +36,26 @@ export function chapterInAddress(): string | undefined {
   return location.hash.startsWith(CHAPTER_PREFIX) && id !== '' ? id : undefined;
 }
 
+const LOGS_PREFIX = '#logs=';
+
+export function addressOfLogs(text: string): string {
+  // Chat tools leave a closing bracket at the end out of a link. Half a surrogate pair cannot be encoded.
+  const encoded = encodeURIComponent(text.replaceAll(/\p{Surrogate}/gu, '\uFFFD')).replace(/\)$/, '%29');
+  return `${addressOf('play')}${LOGS_PREFIX}${encoded}`;
+}
+
+/** The typed logs whose editor fills Play, if it does. */
+export function logsInAddress(): string | undefined {
+  if (!location.hash.startsWith(LOGS_PREFIX)) return undefined;
+  const encoded = location.hash.slice(LOGS_PREFIX.length);
+  try {
+    return decodeURIComponent(encoded);
+  } catch {
+    // The link was cut off within an escape. This decoder leaves such an escape as it is.
+    return new URLSearchParams(`logs=${encoded}`).get('logs') ?? '';
+  }
+}
+
 /** Every other address, such as a link to a run, belongs to Play. */
 export function placeInAddress(): PlaceId {
   if (location.hash === '' && new URLSearchParams(location.search).has('lab')) return 'lab';
@@ -45,10 +65,12 @@ export function placeInAddress(): PlaceId {
 
 const placeStore = createStore<PlaceId>()(() => 'play');
 const chapterStore = createStore<string | undefined>()(() => undefined);
+const logsStore = createStore<string | undefined>()(() => undefined);
 
 function showPlace(place: PlaceId): void {
   placeStore.setState(place, true);
   chapterStore.setState(chapterInAddress(), true);
+  logsStore.setState(logsInAddress(), true);
   document.title = places.find(({ id }) => id === place)?.tabTitle ?? document.title;
 }
 
@@ -63,10 +85,12 @@ export function startPlaces(): void {
 /** Shows a place. The browser's Back button returns to the present one. */
 export function openPlace(place: PlaceId): void {
   const present = placeStore.getState();
-  if (place === present && chapterStore.getState() === undefined) return;
+  if (place === present && (chapterStore.getState() ?? logsStore.getState()) === undefined) return;
   const { pathname, search } = location;
   // An experiment that was put into the address moves on to the lab. Otherwise Back would open the lab again.
-  if (place === 'lab') history.replaceState(history.state, '', addressOf(present));
+  if (place === 'lab' && logsStore.getState() === undefined) {
+    history.replaceState(history.state, '', addressOf(present));
+  }
   history.pushState(null, '', place === 'lab' ? `${pathname}${search}#/lab` : addressOf(place));
   showPlace(place);
   scrollTo(0, 0);
@@ -80,10 +104,28 @@ export function openChapter(id: string | undefined, entry: 'push' | 'replace' = 
   showPlace('learn');
 }
 
-/** A person shares the story or the measurement on the screen, and not the cluster in Play. */
+/** Shows the editor of logs with this text. The browser's Back button returns to the present address. */
+export function openLogs(text: string): void {
+  history.pushState(null, '', addressOfLogs(text));
+  showPlace('play');
+  scrollTo(0, 0);
+}
+
+/** Changes the text of the open editor. */
+export function replaceLogs(text: string): void {
+  logsStore.setState(text, true);
+  try {
+    history.replaceState(null, '', addressOfLogs(text));
+  } catch {
+    // Safari refuses more than 100 addresses within seconds. The next change brings the address up to date.
+  }
+}
+
+/** A person shares the story, the typed logs or the measurement on the screen, and not the cluster in Play. */
 export function adaptToPlace(request: ScreenRequest): ScreenRequest {
   if (request !== 'export') return request;
   if (placeStore.getState() === 'lab') return 'share-lab';
+  if (logsStore.getState() !== undefined) return 'share-logs';
   return chapterStore.getState() === undefined ? request : 'share-story';
 }
 
@@ -96,6 +138,8 @@ const requestsInPlace: ReadonlySet<ScreenRequest> = new Set([
   'invariants',
   'share-story',
   'share-lab',
+  'share-logs',
+  'edit-logs',
   'story-faults',
 ]);
 
@@ -113,6 +157,14 @@ export function openPlaceOf(request: ScreenRequest): void {
 
 export function useChapter(): string | undefined {
   return useStore(chapterStore);
+}
+
+export function useTypedLogs(): string | undefined {
+  return useStore(logsStore);
+}
+
+export function useIsEditingLogs(): boolean {
+  return useStore(logsStore, (text) => text !== undefined);
 }
 
 export function usePlace(): PlaceId {

@@ -1,8 +1,8 @@
 import { useEffect } from 'react';
 import { useActions } from './hooks.ts';
-import { placeInAddress } from './places.ts';
+import { logsInAddress, placeInAddress } from './places.ts';
 
-function historyKeyOf({ ctrlKey, metaKey, shiftKey, altKey, key }: KeyboardEvent): 'undo' | 'redo' | undefined {
+export function historyKeyOf({ ctrlKey, metaKey, shiftKey, altKey, key }: KeyboardEvent): 'undo' | 'redo' | undefined {
   // AltGr counts as Ctrl and Alt, and Cmd-Y opens the browser's history.
   if (altKey) return undefined;
   if (key.toLowerCase() === 'z' && (ctrlKey || metaKey)) return shiftKey ? 'redo' : 'undo';
@@ -20,7 +20,7 @@ export function useShortcuts(): void {
       event.preventDefault();
       if (historyKey === undefined) actions.show('help');
       // Elsewhere the person would not see what is undone.
-      else if (placeInAddress() === 'play') actions[historyKey]();
+      else if (placeInAddress() === 'play' && logsInAddress() === undefined) actions[historyKey]();
     };
     addEventListener('keydown', listen);
     return () => removeEventListener('keydown', listen);

@@ -248,6 +248,8 @@ export type ScreenRequest =
   | 'learn'
   | 'share-story'
   | 'share-lab'
+  | 'share-logs'
+  | 'edit-logs'
   | 'story-faults'
   | 'post-mortem'
   | 'invariants'

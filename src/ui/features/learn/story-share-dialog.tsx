@@ -1,12 +1,11 @@
-import { Copy, Download } from 'lucide-react';
-import { useRef, useState } from 'react';
-import { errorMessage } from '../../../base/errors.ts';
+import { Download } from 'lucide-react';
+import { useState } from 'react';
 import { encodeStory } from '../../../cluster/run/run-link.ts';
 import { htmlOfStoryFrame } from '../../state/embed-parts.ts';
 import { useActions, useShown } from '../../state/hooks.ts';
 import { addressOfLink, remarkOnLength } from '../../state/runs/copy-link.ts';
 import { Button } from '../../widgets/button.tsx';
-import { copyField } from '../../state/copy-field.ts';
+import { CopyRow } from '../../views/copy-row.tsx';
 import { download } from '../../widgets/download.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 
@@ -43,35 +42,5 @@ export function StoryShareDialog({
         Save story file
       </Button>
     </ModalDialog>
-  );
-}
-
-interface CopyRowProps {
-  readonly label: string;
-  readonly action: string;
-  readonly text: string;
-  readonly look?: 'primary';
-}
-
-function CopyRow({ label, action, text, look }: CopyRowProps) {
-  const field = useRef<HTMLInputElement>(null);
-  const [outcome, setOutcome] = useState('');
-  const copy = (): void =>
-    void copyField(field.current)
-      .then(() => 'Copied.', errorMessage)
-      .then(setOutcome);
-  return (
-    <div className="story-copy">
-      <label>
-        {label}
-        <input ref={field} className="field-input" readOnly value={text} onFocus={({ target }) => target.select()} />
-      </label>
-      <Button look={look} icon={Copy} onClick={copy}>
-        {action}
-      </Button>
-      <p className="note" role="status">
-        {outcome}
-      </p>
-    </div>
   );
 }

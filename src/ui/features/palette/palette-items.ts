@@ -89,6 +89,7 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   requestItem('Open file…', 'Run', 'open-run'),
   requestItem('Save picture or animation…', 'Run', 'picture'),
   requestItem('Saved runs and branches', 'Run', 'runs'),
+  requestItem('Edit logs: can this happen, who can win, what is safe?', 'Run', 'edit-logs'),
   requestItem('Leader changes and outages', 'Run', 'leader-changes'),
   requestItem('Legend of the stage', 'Run', 'legend'),
   { ...requestItem('Fuzz for bugs…', 'Checks', 'fuzz'), programLimit: FIXED_CLUSTER },

@@ -1,6 +1,6 @@
 import { encodeLink, MAX_LINK_LENGTH, type Shown } from '../../../cluster/run/run-link.ts';
 import { htmlOfFrame, parseFrameParts } from '../embed-parts.ts';
-import { chapterInAddress, placeInAddress } from '../places.ts';
+import { chapterInAddress, logsInAddress, placeInAddress } from '../places.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { drawnViewOf } from '../stage-view.ts';
 import { saveRun } from './files.ts';
@@ -39,6 +39,10 @@ export async function copyLink(
   }
   if (placeInAddress() === 'lab') {
     actions.show('share-lab');
+    return;
+  }
+  if (logsInAddress() !== undefined) {
+    actions.show('share-logs');
     return;
   }
   const { control, shownUs, challenge } = store.getState();

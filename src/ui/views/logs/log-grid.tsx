@@ -126,7 +126,7 @@ export function LogGrid({ height, showsProgress, isPlain = false }: LogGridProps
           <p>
             {entries === 0
               ? 'Entries appear here when a leader appends them.'
-              : 'Small number: term. Filled: committed. Bar: commit index.'}
+              : 'Small number: term. Filled:\u00A0committed. Bar:\u00A0commit\u00A0index.'}
           </p>
         )}
       </div>

@@ -34,7 +34,7 @@ export function LogsAndData() {
           : { gridTemplateRows: `${logsPx}px minmax(${LEAST_DATA_PX}px, 1fr)` }
       }
     >
-      <LogsPanel />
+      <LogsPanel canEdit />
       <StatePanel />
     </div>
   );

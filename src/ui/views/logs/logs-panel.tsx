@@ -1,9 +1,11 @@
+import { Pencil } from 'lucide-react';
 import { useRef } from 'react';
-import { usePlayground } from '../../state/hooks.ts';
+import { useActions, usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { findLongestLog, LogGrid } from './log-grid.tsx';
 import { LogOptions, useSwitch } from './log-options.tsx';
 import { countOf } from '../../../base/text.ts';
+import { Button } from '../../widgets/button.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './logs.css';
 
@@ -13,7 +15,7 @@ const DenseLogs = lazyPart('The dense view', async () => (await import('./dense-
 const FEW_NODES = 9;
 
 /** The logs of all nodes, entry by entry, or all entries at once as the colours of their terms. */
-export function LogsPanel() {
+export function LogsPanel({ canEdit = false }: { readonly canEdit?: boolean }) {
   const panel = useRef<HTMLElement>(null);
   const { height } = useBoxSize(panel);
   const dense = useSwitch('dense-logs');
@@ -37,7 +39,23 @@ export function LogsPanel() {
         <LogGrid height={height} showsProgress={progress.isOn} />
       )}
       {hasOptions && <LogOptions dense={dense} progress={progress} />}
+      {canEdit && untold === undefined && <EditButton />}
     </section>
+  );
+}
+
+function EditButton() {
+  const actions = useActions();
+  return (
+    <Button
+      look="quiet"
+      className="log-edit"
+      icon={Pencil}
+      title="Type any logs, and see whether they can happen, who can win and what is safe"
+      onClick={() => actions.show('edit-logs')}
+    >
+      Edit logs
+    </Button>
   );
 }
 

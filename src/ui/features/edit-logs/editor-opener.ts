@@ -1,0 +1,36 @@
+import { examples } from '../../../positions/examples.ts';
+import { positionAt } from '../../../positions/moment-position.ts';
+import { printLogs } from '../../../positions/print-logs.ts';
+import { usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import { logsInAddress, openLogs } from '../../state/places.ts';
+
+/** What the editor must know about the moment that it started from. It holds while the text is unchanged. */
+interface Origin {
+  readonly text: string;
+  /** The assumption of the model that the moment breaks. */
+  readonly broken?: string | undefined;
+  /** Why the editor has an example in place of the logs of that moment. */
+  readonly refusal?: string;
+}
+
+let origin: Origin | undefined;
+
+export function originOf(text: string): Origin | undefined {
+  return origin?.text === text ? origin : undefined;
+}
+
+/** Opens the editor with the logs of the moment shown, on the request `edit-logs`. */
+export function EditorOpener(): null {
+  const store = usePlaygroundStore();
+  useShown('edit-logs', () => {
+    if (logsInAddress() !== undefined) return;
+    const { timeline, view, config } = store.getState();
+    const found = positionAt(timeline, view, config);
+    origin =
+      'error' in found
+        ? { text: examples[0]?.text ?? '', refusal: `${found.error} This is an example instead.` }
+        : { text: printLogs(found.position), broken: found.broken };
+    openLogs(origin.text);
+  });
+  return null;
+}

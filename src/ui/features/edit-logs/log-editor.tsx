@@ -1,0 +1,167 @@
+import { ArrowRight, Grid3x3, Plus, TextAlignStart, Undo2, X } from 'lucide-react';
+import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
+import { ASSUMPTIONS } from '../../../positions/answer-words.ts';
+import { findLimit, type Position } from '../../../positions/position.ts';
+import { printLogs } from '../../../positions/print-logs.ts';
+import { readLogs } from '../../../positions/read-logs.ts';
+import { useIsPhone } from '../../state/phone.ts';
+import { openPlace, useTypedLogs } from '../../state/places.ts';
+import { Button, IconButton } from '../../widgets/button.tsx';
+import { Answers } from './answers.tsx';
+import { originOf } from './editor-opener.ts';
+import { addNode } from './edits.ts';
+import { ExamplesMenu } from './examples-menu.tsx';
+import { LogsShareDialog } from './logs-share-dialog.tsx';
+import { TypedGrid } from './typed-grid.tsx';
+import { useAnswerRuns } from './use-answer-runs.ts';
+import { useAnswers } from './use-answers.ts';
+import { useHeldClock } from './use-held-clock.ts';
+import { useUndo } from './use-undo.ts';
+import './log-editor.css';
+
+/** The logs in the address as a grid or a text, and the answers about them. The text is the only state of the logs. */
+export function LogEditor() {
+  const text = useTypedLogs() ?? '';
+  const read = useMemo(() => readLogs(text), [text]);
+  const position = 'error' in read ? undefined : read.position;
+  const origin = originOf(text);
+  const answers = useAnswers(position, origin?.broken);
+  const { analyzed, told, isSearching, isImpossible, failure } = answers;
+  const runs = useAnswerRuns(text, isSearching ? undefined : analyzed);
+  const { change, undo } = useUndo(text);
+  const [isText, setText] = useState(false);
+  const [refused, setRefused] = useState<{ readonly text: string; readonly limit: string }>();
+  const board = useRef<HTMLDivElement>(null);
+  const isPhone = useIsPhone();
+  useHeldClock();
+  usePastedLogs(change);
+  // The button that had the focus is gone.
+  useEffect(() => board.current?.querySelector('h2')?.focus({ preventScroll: true }), []);
+  // The text must not turn into the grid while a person repairs it.
+  if (position === undefined && !isText) setText(true);
+
+  const changePosition = (next: Position): boolean => {
+    const limit = findLimit(next);
+    setRefused(limit === undefined ? undefined : { text, limit: `That is too much. ${limit}` });
+    if (limit === undefined) change(printLogs(next));
+    return limit === undefined;
+  };
+  const add = (): void => {
+    if (position === undefined || !flushSync(() => changePosition(addNode(position)))) return;
+    [...(board.current?.querySelectorAll('input') ?? [])].at(-1)?.focus();
+  };
+  const problem = 'error' in read ? read.error : refused?.text === text ? refused.limit : undefined;
+  const notes = origin?.refusal ?? ('error' in read ? '' : read.notes.join(' '));
+  const usage = isText
+    ? 'One line for each node, such as “n1: 1 1 2”. Write “-” for an empty log, and “down” after the log of a stopped node.'
+    : `Type the term of each entry, or paste logs. ${isPhone ? 'Tap' : 'Click'} a name to mark a node as down.`;
+  const headline = position === undefined ? 'These logs cannot be read' : (told?.headline ?? 'Edit logs');
+
+  return (
+    <div className="log-editor">
+      <div ref={board} className="editor-board">
+        <h2 tabIndex={-1} data-broken={isImpossible ? '' : undefined}>
+          {headline}
+        </h2>
+        <p className="editor-hint" role="status" data-broken={problem === undefined ? undefined : ''}>
+          {problem ?? (notes || usage)}
+        </p>
+        <div className="editor-tools floating">
+          <ExamplesMenu text={text} onChoose={change} />
+          <IconButton icon={X} label="Close the editor" onClick={close} />
+        </div>
+        {isText || position === undefined ? (
+          <textarea
+            className="editor-text"
+            aria-label="Logs as text"
+            aria-invalid={position === undefined}
+            autoCapitalize="off"
+            autoCorrect="off"
+            spellCheck={false}
+            value={text}
+            onChange={({ target }) => change(target.value)}
+          />
+        ) : (
+          <TypedGrid position={position} marks={answers.marks} onChange={changePosition} onSelect={answers.choose} />
+        )}
+        <div className="editor-foot">
+          <Button look="quiet" icon={Plus} disabled={position === undefined} onClick={add}>
+            Add a node
+          </Button>
+          <Button
+            look="quiet"
+            icon={isText ? Grid3x3 : TextAlignStart}
+            disabled={position === undefined}
+            onClick={() => setText(!isText)}
+          >
+            {isText ? 'As grid' : 'As text'}
+          </Button>
+          <Button look="quiet" icon={Undo2} aria-disabled={undo === undefined} onClick={undo}>
+            Undo
+          </Button>
+          <Button
+            className="editor-continue"
+            aria-disabled={analyzed?.analysis.possibility.type !== 'possible' || runs.pending === 'continue'}
+            title="Start a cluster with these logs. That needs logs that can happen."
+            onClick={() => runs.play?.({ type: 'continue' })}
+          >
+            Continue in Play
+            <ArrowRight size={16} aria-hidden="true" />
+          </Button>
+        </div>
+      </div>
+      <section
+        className="editor-answers"
+        aria-label="Answers"
+        aria-busy={isSearching}
+        tabIndex={isPhone ? undefined : 0}
+      >
+        {analyzed && told && (
+          <Answers
+            analyzed={analyzed}
+            told={told}
+            isImpossible={isImpossible}
+            chosen={answers.chosen}
+            onChoose={answers.choose}
+            runs={runs}
+          />
+        )}
+        {failure !== undefined && <p data-broken="">{failure}</p>}
+        <p className="note">{ASSUMPTIONS}</p>
+      </section>
+      <div role="status" className="editor-wait">
+        {(isSearching || runs.pending !== undefined) && (
+          <p className="floating">{isSearching ? 'Searching for a history…' : 'Preparing the run…'}</p>
+        )}
+      </div>
+      <p className="visually-hidden" role="status">
+        {!isSearching &&
+          [told?.possible, told?.winners, told?.safe]
+            .flatMap((one) => (one ? `${one.question} ${one.title}.` : []))
+            .join(' ')}
+      </p>
+      <LogsShareDialog text={text} />
+    </div>
+  );
+}
+
+function close(): void {
+  flushSync(() => openPlace('play'));
+  document.querySelector<HTMLElement>('.log-edit')?.focus({ preventScroll: true });
+}
+
+/** A text that is pasted outside of a text field replaces all logs. */
+function usePastedLogs(change: (text: string) => void): void {
+  const onPaste = useEffectEvent((event: ClipboardEvent): void => {
+    const pasted = event.clipboardData?.getData('text') ?? '';
+    if (event.defaultPrevented || pasted.trim() === '') return;
+    if (event.target instanceof Element && event.target.closest('textarea, [role="dialog"]')) return;
+    event.preventDefault();
+    change(pasted);
+  });
+  useEffect(() => {
+    addEventListener('paste', onPaste);
+    return () => removeEventListener('paste', onPaste);
+  }, []);
+}

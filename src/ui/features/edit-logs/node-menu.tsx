@@ -1,0 +1,53 @@
+import { CircleHelp, Eraser, type LucideIcon, Power, Trash2 } from 'lucide-react';
+import { DropdownMenu } from 'radix-ui';
+import type { Position } from '../../../positions/position.ts';
+import { changeNode, removeNode } from './edits.ts';
+
+interface NodeMenuProps {
+  readonly position: Position;
+  readonly node: number;
+  readonly onChange: (next: Position) => void;
+  readonly onArrowRight: () => void;
+}
+
+/** The name of a node, which opens the actions on it. */
+export function NodeMenu({ position, node, onChange, onArrowRight }: NodeMenuProps) {
+  const { name = '', log, isDown = false } = position.nodes[node] ?? {};
+  const item = (Icon: LucideIcon, label: string, next: () => Position, isDisabled = false) => (
+    <DropdownMenu.Item className="menu-item" disabled={isDisabled} onSelect={() => onChange(next())}>
+      <span className="menu-item-label">
+        <Icon size={16} aria-hidden="true" />
+        {label}
+      </span>
+    </DropdownMenu.Item>
+  );
+  return (
+    <DropdownMenu.Root modal={false}>
+      <DropdownMenu.Trigger
+        className="typed-name"
+        aria-label={isDown ? `${name}, down` : name}
+        title={`${name}: mark as down, clear or remove`}
+        onKeyDown={(event) => {
+          if (event.key !== 'ArrowRight') return;
+          event.preventDefault();
+          onArrowRight();
+        }}
+      >
+        <span className="one-line">{name}</span>
+      </DropdownMenu.Trigger>
+      <DropdownMenu.Portal container={document.querySelector('main')}>
+        <DropdownMenu.Content className="menu" align="start" sideOffset={4} collisionPadding={8}>
+          {item(Power, isDown ? 'Mark as up' : 'Mark as down', () => changeNode(position, node, { isDown: !isDown }))}
+          {item(Eraser, 'Clear log', () => changeNode(position, node, { log: [] }), log?.length === 0)}
+          {item(
+            CircleHelp,
+            'Mark log as unknown',
+            () => changeNode(position, node, { log: undefined }),
+            log === undefined,
+          )}
+          {item(Trash2, 'Remove node', () => removeNode(position, node), position.nodes.length === 1)}
+        </DropdownMenu.Content>
+      </DropdownMenu.Portal>
+    </DropdownMenu.Root>
+  );
+}

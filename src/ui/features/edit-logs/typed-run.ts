@@ -1,0 +1,64 @@
+import * as v from 'valibot';
+import { encodeLink } from '../../../cluster/run/run-link.ts';
+import type { Run } from '../../../timeline/run/run.ts';
+import type { PlaygroundContextValue } from '../../state/hooks.ts';
+import { openPlace } from '../../state/places.ts';
+import { showBeside } from '../../state/runs/links.ts';
+import { savedRunsOf } from '../../state/runs/saved-runs.ts';
+import { recall, remember } from '../../widgets/memory.ts';
+import { releaseClock } from './use-held-clock.ts';
+
+/** An answer as a run. */
+interface TypedRun {
+  readonly run: Run;
+  readonly title: string;
+  /** Says what the run shows. */
+  readonly lead: string;
+  /** The typed logs, for the way back. */
+  readonly text: string;
+  /** The run plays from this moment, and pauses at its end. Without it the cluster continues from the end. */
+  readonly fromUs: number | undefined;
+}
+
+const TITLE = 'Typed logs';
+/** A run plays at the first speed with which it takes at most `MAX_WATCH_US` of real time. */
+const SPEEDS = [1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2];
+const MAX_WATCH_US = 30_000_000;
+
+/** Shows the run in Play, beside the page's own cluster, which is only paused. */
+export async function showTypedRun(
+  page: Pick<PlaygroundContextValue, 'store' | 'actions'>,
+  typed: TypedRun,
+): Promise<void> {
+  const { store, actions } = page;
+  const { run, title, lead, text, fromUs } = typed;
+  const link = `#${(await encodeLink(run)) ?? ''}`;
+  await releaseClock(store.getState().control);
+  await actions.outOfSight(async () => {
+    const control = await showBeside(page, run, TITLE);
+    // As for the run of a link, a person's changes are then saved when they leave it.
+    remember('link-run', link, 'sessionStorage');
+    remember('typed-run', JSON.stringify({ link, title, lead, text }), 'sessionStorage');
+    await control.advanceTo(run.untilUs / 1_000);
+    savedRunsOf(store, actions).startAnew();
+  });
+  store.setState(({ panels }) => ({ panels: [...new Set(['logs', ...panels])], maximized: undefined }));
+  if (fromUs === undefined) actions.playback.play();
+  else {
+    const speed = SPEEDS.find((one) => (run.untilUs - fromUs) / one <= MAX_WATCH_US) ?? 1;
+    actions.playback.watch({ fromUs, untilUs: run.untilUs, speed });
+  }
+  openPlace('play');
+}
+
+const keptSchema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({ link: v.string(), title: v.string(), lead: v.string(), text: v.string() }),
+);
+
+/** Describes the run in Play if it comes from typed logs, also after a reload. */
+export function recallTypedRun(): Pick<TypedRun, 'title' | 'lead' | 'text'> | undefined {
+  const kept = v.safeParse(keptSchema, recall('typed-run', 'sessionStorage'));
+  return kept.success && kept.output.link === recall('link-run', 'sessionStorage') ? kept.output : undefined;
+}

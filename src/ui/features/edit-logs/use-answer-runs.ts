@@ -1,0 +1,91 @@
+import { useEffect, useRef, useState } from 'react';
+import { listed } from '../../../base/text.ts';
+import { runJob } from '../../../cluster/jobs/run-jobs.ts';
+import { tellLoss } from '../../../positions/answer-words.ts';
+import type { EntryPlace, Position } from '../../../positions/position.ts';
+import type { Run } from '../../../timeline/run/run.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { termAt } from './marks.ts';
+import { showTypedRun } from './typed-run.ts';
+import type { Analyzed } from './use-analysis.ts';
+
+type AnswerRun = { readonly type: 'history' | 'continue' } | { readonly type: 'loss'; readonly entry: EntryPlace };
+
+export interface AnswerRuns {
+  /** The run that is being prepared. */
+  readonly pending: AnswerRun['type'] | undefined;
+  /** Shows a run in Play. Undefined while the text has no history. */
+  readonly play: ((wanted: AnswerRun) => void) | undefined;
+}
+
+const startWorker = (): Worker =>
+  new Worker(new URL('../../../../workers/answer-run-worker.ts', import.meta.url), {
+    type: 'module',
+    name: 'answer-run',
+  });
+
+/** Turns the answers about `text` into runs. A worker prepares one at a time, and ends when the text changes. */
+export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): AnswerRuns {
+  const page = { store: usePlaygroundStore(), actions: useActions() };
+  const [pending, setPending] = useState<AnswerRun['type']>();
+  const job = useRef<AbortController>(undefined);
+  useEffect(() => () => job.current?.abort(), [text]);
+  if (analyzed?.analysis.possibility.type !== 'possible') return { pending, play: undefined };
+  const { position } = analyzed;
+  const { history } = analyzed.analysis.possibility;
+  const prepare = async (wanted: AnswerRun): Promise<void> => {
+    job.current = new AbortController();
+    const { signal } = job.current;
+    const task = { position, history, lost: wanted.type === 'loss' ? wanted.entry : undefined };
+    try {
+      const { run, fromUs } = await runJob<never, { run: Run; fromUs: number }>(task, {
+        subject: 'The run',
+        startWorker,
+        signal,
+      });
+      const { title, lead } = tellRun(position, wanted);
+      await showTypedRun(page, {
+        run,
+        text,
+        title,
+        lead: lead + tellNames(position),
+        fromUs: wanted.type === 'continue' ? undefined : fromUs,
+      });
+    } catch (error) {
+      if (error !== signal.reason) throw error;
+    } finally {
+      setPending(undefined);
+    }
+  };
+  return {
+    pending,
+    play(wanted) {
+      if (pending !== undefined) return;
+      setPending(wanted.type);
+      page.actions.attempt(() => prepare(wanted));
+    },
+  };
+}
+
+function tellRun(position: Position, wanted: AnswerRun): { readonly title: string; readonly lead: string } {
+  if (wanted.type === 'loss') {
+    const { node, index } = wanted.entry;
+    return {
+      title: `How entry ${index} of term ${termAt(position, wanted.entry)} is lost`,
+      lead: tellLoss(position, node, index),
+    };
+  }
+  return wanted.type === 'history'
+    ? { title: 'How it happens', lead: 'The run starts with empty logs, and pauses at yours.' }
+    : {
+        title: 'A cluster with your logs',
+        lead: 'The election timers are stopped. Click a node to start an election.',
+      };
+}
+
+/** The nodes of a run are always n1, n2 and so on. */
+function tellNames({ nodes }: Position): string {
+  if (nodes.every(({ name }, node) => name === `n${node + 1}`)) return '';
+  const ids = nodes.length === 1 ? 'n1 is' : `n1 to n${nodes.length} are`;
+  return ` Here ${ids} ${listed(nodes.map(({ name }) => name))}.`;
+}
