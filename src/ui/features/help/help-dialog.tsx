@@ -21,7 +21,7 @@ const pageKeys: readonly (readonly [key: string, effect: string])[] = [
   [', and .', 'Step back or forward by one event'],
   ...jumpKinds.map(({ key, label }) => [key, `Show the next ${label.toLowerCase()}`] as const),
   ['Shift', 'With these letters: show the previous one'],
-  [commandKey('K'), 'Find an action by name'],
+  [commandKey('K'), 'Find an action or a topic'],
   [commandKey('Z'), 'Undo'],
   [commandKey('Shift Z'), 'Redo; also with Ctrl Y'],
   ['Esc', 'Close a menu, or return to live from the event list'],

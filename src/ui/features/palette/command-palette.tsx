@@ -1,7 +1,8 @@
 import { Search } from 'lucide-react';
 import { Dialog } from 'radix-ui';
-import { type KeyboardEvent, useId, useState } from 'react';
+import { type KeyboardEvent, useEffect, useId, useState } from 'react';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { describeLoadFailure } from '../../state/load-failure.ts';
 import { openPlace } from '../../state/places.ts';
 import { glossary } from '../../widgets/explained-text.tsx';
 import { findItems, type PaletteItem, paletteItems } from './palette-items.ts';
@@ -14,7 +15,7 @@ interface CommandPaletteProps {
   readonly takeTyped: () => string;
 }
 
-/** Finds every action by name. */
+/** Finds every action by name, and the chapters, challenges, examples and rules on a topic. */
 export function CommandPalette({ isOpen, setOpen, takeTyped }: CommandPaletteProps) {
   return (
     <Dialog.Root open={isOpen} onOpenChange={setOpen}>
@@ -34,6 +35,26 @@ interface PaletteProps {
   readonly takeTyped: () => string;
 }
 
+interface AnswerSearch {
+  readonly find: (text: string) => readonly PaletteItem[];
+}
+
+/** The course is large, so it loads only when the palette opens. Undefined until then. */
+function useAnswerSearch(): AnswerSearch | undefined {
+  const actions = useActions();
+  const [search, setSearch] = useState<AnswerSearch>();
+  useEffect(() => {
+    import('./answers.ts').then(
+      ({ findAnswers }) => setSearch({ find: findAnswers }),
+      () => {
+        actions.notify('problem', describeLoadFailure('The search of the course'));
+        setSearch({ find: () => [] });
+      },
+    );
+  }, [actions]);
+  return search;
+}
+
 function Palette({ close, takeTyped }: PaletteProps) {
   const store = usePlaygroundStore();
   const actions = useActions();
@@ -42,7 +63,8 @@ function Palette({ close, takeTyped }: PaletteProps) {
   const [position, setPosition] = useState(0);
   // The list does not change while the palette is open. An action that has become impossible reports that when chosen.
   const [items] = useState(() => paletteItems(store.getState()));
-  const found = findItems(text, items, store.getState());
+  const search = useAnswerSearch();
+  const found = findItems(text, items, store.getState(), search?.find(text));
   const term = glossary.find(({ forms }) => new RegExp(`^(?:${forms})$`, 'i').test(text.trim()));
 
   const choose = (item: PaletteItem | undefined): void => {
@@ -70,11 +92,11 @@ function Palette({ close, takeTyped }: PaletteProps) {
         type="text"
         className="palette-input"
         role="combobox"
-        aria-label="Find an action, or type a command"
+        aria-label="Find an action or a topic, or type a command"
         aria-expanded="true"
         aria-controls={list}
         aria-activedescendant={found.length === 0 ? undefined : `${list}-${position}`}
-        placeholder="Find an action, or type x=5"
+        placeholder="Find an action or a topic"
         autoComplete="off"
         spellCheck={false}
         value={text}
@@ -99,6 +121,7 @@ function Palette({ close, takeTyped }: PaletteProps) {
             role="option"
             aria-selected={index === position}
             aria-disabled={item.reason !== undefined}
+            title={item.label}
             onPointerMove={() => setPosition(index)}
             onClick={() => choose(item)}
             ref={index === position ? (element) => element?.scrollIntoView({ block: 'nearest' }) : undefined}
@@ -108,8 +131,8 @@ function Palette({ close, takeTyped }: PaletteProps) {
           </button>
         ))}
       </div>
-      {found.length === 0 && term === undefined && (
-        <p className="palette-none">No action has that name. Try kill, split, heal or x=5.</p>
+      {found.length === 0 && term === undefined && search !== undefined && (
+        <p className="palette-none">Nothing has that name. Try kill, x=5, split brain or figure 8.</p>
       )}
     </>
   );

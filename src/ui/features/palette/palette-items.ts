@@ -42,6 +42,8 @@ export interface PaletteItem {
   readonly reason: string | undefined;
   /** Without it, Play is shown first, so that the person sees the effect. */
   readonly keepsPlace?: boolean;
+  /** Other names under which people look for it. */
+  readonly keywords?: readonly string[] | undefined;
 }
 
 /** The parts of the page that the commands of the palette use. */
@@ -159,6 +161,7 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       reason: redo === undefined ? 'There is nothing to redo.' : undefined,
     },
     ...withLimits(clusterActions(view), clock).map((item) => actionItem('Network', item.label, item)),
+    ...withLimits([electionsItem(view)], clock).map((item) => actionItem('Cluster', item.label, item)),
     view.world.load === undefined
       ? commandItem(
           'Client',
@@ -251,6 +254,12 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
   ];
 }
 
+function electionsItem({ world }: View): ActionItem {
+  const isManual = world.manualElections !== true;
+  const label = isManual ? 'Elections only when I say: stop the timers' : 'Elections by themselves: start the timers';
+  return { type: 'item', label, action: { type: 'set-elections', isManual }, reason: undefined };
+}
+
 function regionItems(view: View): readonly PaletteItem[] {
   return listRegionCommands(view.world).flatMap(([label, line]) => {
     const parsed = parseCommandLine(line, view.world.nodes, undefined, view.world);
@@ -263,11 +272,23 @@ function regionItems(view: View): readonly PaletteItem[] {
 /** The labels that change when the name of a node follows. */
 const labelsBeforeNode: Readonly<Record<string, string>> = {
   'Transfer leadership here': 'Transfer leadership to',
+  'Start election': 'Start election on',
   'Heal cuts': 'Heal cuts of',
 };
 
+const actionKeywords: Readonly<Partial<Record<ActionItem['action']['type'], readonly string[]>>> = {
+  split: ['network partition'],
+  'set-elections': ['manual elections'],
+};
+
 function actionItem(group: string, label: string, { action, reason, risk }: ActionItem): PaletteItem {
-  return { label, group: risk ?? group, run: ({ actions }) => actions.act(action), reason };
+  return {
+    label,
+    group: risk ?? group,
+    run: ({ actions }) => actions.act(action),
+    reason,
+    keywords: actionKeywords[action.type],
+  };
 }
 
 function playbackItem(label: string, act: (playback: PlaybackActions) => void, reason?: string): PaletteItem {
@@ -289,21 +310,28 @@ function commandItem(group: string, label: string, command: Command, reason?: st
 
 /**
  * Finds the items whose name holds all words of the text; those that start with it come first. If the text is itself a command,
- * that leads the list, except one that starts a new cluster. Without a text, only possible actions are listed.
+ * that leads the list, except one that starts a new cluster. Without a text, only possible actions are listed. `answers` to the
+ * text follow the actions.
  */
-export function findItems(text: string, items: readonly PaletteItem[], { view }: Playground): readonly PaletteItem[] {
+export function findItems(
+  text: string,
+  items: readonly PaletteItem[],
+  { view }: Playground,
+  answers: readonly PaletteItem[] = [],
+): readonly PaletteItem[] {
   const search = text.trim().toLowerCase().replace(/\s+/g, ' ');
   if (search === '') return items.filter(({ reason }) => reason === undefined).slice(0, MAX_LISTED);
   const parsed = parseCommandLine(text, view.world.nodes, leaderOf(view), view.world);
   const typed = 'command' in parsed ? typedItem(text.trim(), parsed.command, view) : [];
   const found = items.filter((item) => {
-    const name = `${item.label} ${item.group}`.toLowerCase();
+    const name = [item.label, item.group, ...(item.keywords ?? [])].join(' ').toLowerCase();
     return search.split(' ').every((word) => name.includes(word));
   });
   const first = found.filter((item) => item.label.toLowerCase().startsWith(search));
   const others = found.filter((item) => !first.includes(item));
   const isReset = 'command' in parsed && parsed.command.type === 'reset';
-  return (isReset ? [...first, ...typed, ...others] : [...typed, ...first, ...others]).slice(0, MAX_LISTED);
+  const named = isReset ? [...first, ...typed, ...others] : [...typed, ...first, ...others];
+  return [...named.slice(0, MAX_LISTED - answers.length), ...answers];
 }
 
 function typedItem(text: string, command: Command, view: View): readonly PaletteItem[] {

@@ -1,0 +1,37 @@
+import { describe, expect, it } from 'vitest';
+import { course, ladder } from '../../../../src/learn/library.ts';
+import { findAnswers } from '../../../../src/ui/features/palette/answers.ts';
+import { challengeKeywords, chapterKeywords } from '../../../../src/ui/features/palette/keywords.ts';
+
+const find = (question: string): readonly string[] =>
+  findAnswers(question).map(({ group, label }) => `${group}: ${label}`);
+
+describe('The search for answers', () => {
+  it.each([
+    ['split brain', 'Chapter 5: Partitions'],
+    ['Split-brain', 'Challenge: Two leaders'],
+    ['partition', 'Chapter 5: Partitions'],
+    ['stale read', 'Chapter 13: Stale reads'],
+    ['stale reads', 'Challenge: A stale read'],
+    ['figure 8', 'Chapter 10: Why counting copies is not enough'],
+    ['fig8', 'Example of logs: Figure 8 (c)'],
+    ['What happens when the leader dies?', 'Chapter 4: Failures'],
+    ['log compac', 'Chapter 12: Snapshots'],
+  ])('finds for “%s” the answer “%s” among the first five', (question, answer) => {
+    expect(find(question).slice(0, 5)).toContain(answer);
+  });
+
+  it('finds a broken rule by its name, and tells Figure 7 from Figure 8', () => {
+    expect(find('figure 8').join()).toContain('Broken rule');
+    expect(find('figure 7')).toEqual(['Example of logs: Figure 7']);
+  });
+
+  it.each(['', 'x=5', 'kill n3', 'what is', '((('])('finds nothing for “%s”', (question) => {
+    expect(find(question)).toEqual([]);
+  });
+
+  it('has keywords for exactly the chapters and challenges that exist', () => {
+    expect(Object.keys(chapterKeywords)).toEqual(course.flatMap(({ chapters }) => chapters.map(({ id }) => id)));
+    expect(Object.keys(challengeKeywords)).toEqual(ladder.map(({ id }) => id));
+  });
+});
