@@ -88,10 +88,14 @@ function findProblem(situation: Situation, leaders: readonly Leader[], sides: re
   if (causes.every((cause) => cause !== undefined)) {
     return causes.find((cause) => cause.type !== 'no-majority') ?? findLostQuorum(situation);
   }
-  const trouble = findShortTiming(view, config, nowUs, measured) ?? findUnrest(situation);
+  const isManual = view.world.manualElections === true;
+  const short = findShortTiming(view, config, nowUs, measured);
+  // Stopped timers cause no elections, and nothing delays them.
+  const trouble = isManual ? (short?.type === 'short-lease' ? short : undefined) : (short ?? findUnrest(situation));
   if (trouble !== undefined) return trouble;
   const leader = working && view.nodes[working.id];
-  return leader === undefined ? findOldMessages(view) : findSnapshotLoop(view, leader);
+  if (leader !== undefined) return findSnapshotLoop(view, leader);
+  return isManual ? undefined : findOldMessages(view);
 }
 
 function findLostQuorum(situation: Situation): Problem | undefined {

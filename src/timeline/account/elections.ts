@@ -34,6 +34,25 @@ export function chanceOf(situation: Situation, id: NodeId): Chance {
     : { type: 'log-behind', ahead: voters.filter((voter) => !granting.includes(voter)).map((voter) => voter.id) };
 }
 
+const voteMessages: ReadonlySet<string> = new Set(['request-vote', 'request-vote-reply', 'pre-vote', 'pre-vote-reply']);
+
+/** Returns true for a candidate that has all the answers that it will get, and whose stopped timer starts no new election. */
+export function hasGivenUp({ view }: Situation, { id, role }: NodeView): boolean {
+  if (view.world.manualElections !== true || (role !== 'candidate' && role !== 'pre-candidate')) return false;
+  // Requests and votes leave a node only once they are on its disk.
+  const isSaving = ({ term, votedFor, disk }: NodeView): boolean => disk.term !== term || disk.votedFor !== votedFor;
+  return (
+    !runningAmong(view, view.world.nodes).some(isSaving) &&
+    !view.messages.some(
+      ({ delivery, from, to, message }) =>
+        delivery === 'sent' &&
+        view.world.machines[to]?.status !== 'down' &&
+        voteMessages.has(message.type) &&
+        (from === id || to === id),
+    )
+  );
+}
+
 /** Returns true if the configuration of `candidate` counts the vote of `voter`. */
 function votesIn(situation: Situation, { configuration }: NodeView, { id, diskId }: NodeView): boolean {
   return isVoter(configuration, id) && rulesIn(situation).isDiskOfMember(configuration.disks?.[id], diskId);

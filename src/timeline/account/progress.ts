@@ -1,4 +1,5 @@
 import { type Configuration, isJoint, type NodeId } from '../../raft/types.ts';
+import { findShortTiming } from '../analysis/short-timing.ts';
 import { isSameData } from '../run/world.ts';
 import { presentConfiguration } from '../view/membership.ts';
 import type { MessageView, NodeView } from '../view/view.ts';
@@ -58,7 +59,7 @@ export function judgeByRaft(situation: Situation, side: readonly NodeId[]): Prog
   if (presentConfiguration(view).voters.length === 0) return unknown;
   if (!nodes.some(isConnected)) return { type: 'cannot', cause: { type: 'no-majority' } };
   const group: Group = { situation, nodes, configurations, isPrompt: connectPromptly(situation, nodes) };
-  const can = findWay(group);
+  const can = view.world.manualElections === true ? findLastingLeader(group) : findWay(group);
   if (can !== undefined) return mayBeFull(situation, nodes) ? unknown : can;
   const cause = findBlockage(group, nodes.filter(isConnected));
   return cause === undefined ? unknown : { type: 'cannot', cause };
@@ -135,6 +136,28 @@ function findWay(group: Group): Progress | undefined {
   const free = nodes.filter((node) => !held.has(node));
   if (!canSettleElections(situation, free) || !hasWinner(group, free, leaders)) return undefined;
   return { type: 'can', leader: working?.id };
+}
+
+/** With stopped timers, only a leader that nothing deposes is sure to commit, because no election follows by itself. */
+function findLastingLeader(group: Group): Progress | undefined {
+  const { situation, nodes } = group;
+  const { view, config, nowUs } = situation;
+  const leader = nodes.find((node) => node.role === 'leader' && nodes.every(({ term }) => term <= node.term));
+  if (leader === undefined || leader.transferTo !== undefined || isLeaving(leader)) return undefined;
+  const mayStepDown =
+    nodes.some(({ role }) => role === 'pre-candidate') ||
+    hasMessage(situation, nodes, (message) => mayDepose(message, leader)) ||
+    ((config.checkQuorum === true || config.leases !== undefined) &&
+      findShortTiming(view, config, nowUs) !== undefined);
+  if (mayStepDown || hasLateMessages(situation, nodes) || !hasPromptQuorum(group, leader, nodes)) return undefined;
+  return { type: 'can', leader: leader.id };
+}
+
+function mayDepose(message: MessageView['message'], leader: NodeView): boolean {
+  return (
+    message.type === 'timeout-now' ||
+    (message.type !== 'pre-vote' && 'term' in message && (message.term ?? 0) > leader.term)
+  );
 }
 
 /** A leader that leaves has copied its configuration to the new voters before it steps down, so they can elect one of them. */
@@ -238,16 +261,15 @@ function findBlockage(group: Group, connected: readonly NodeView[]): Blockage | 
       ? { type: 'no-majority' }
       : { type: 'logs-behind', candidates: candidates.map(({ id }) => id) };
   }
+  // Heartbeats do not keep a person from starting an election.
+  if (view.world.manualElections === true) return undefined;
   const [leader] = leaders;
   if (leader === undefined || leaders.length > 1 || config.checkQuorum === true || config.leases !== undefined) {
     return undefined;
   }
   const { followers, isCertain } = predictReign(situation, leader, nodes);
   if (!isCertain || followers.length === 0 || leader.transferTo !== undefined) return undefined;
-  const isNews = (message: MessageView['message']): boolean =>
-    message.type === 'timeout-now' ||
-    (message.type !== 'pre-vote' && 'term' in message && (message.term ?? 0) > leader.term);
-  if (hasMessage(situation, [leader, ...followers], isNews)) return undefined;
+  if (hasMessage(situation, [leader, ...followers], (message) => mayDepose(message, leader))) return undefined;
   const free = nodes.filter((node) => !followers.includes(node));
   const canElect = candidates.some(
     (node) =>

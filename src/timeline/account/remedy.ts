@@ -7,7 +7,7 @@ import type { View } from '../view/view.ts';
 import { judgeByRaft } from './progress.ts';
 import type { Situation } from './situation.ts';
 
-/** The steps after which the cluster commits again. All of them are needed. */
+/** The steps after which the cluster commits again. All of them are needed. With stopped timers, a person may also have to start an election. */
 export interface Remedy {
   readonly healsCuts: boolean;
   /** Some links lose every message. */
@@ -81,6 +81,7 @@ function helps(situation: Situation, { healsCuts, endsLoss }: Repair, nodes: rea
     type: view.world.machines[node]?.status === 'paused' ? 'resume' : 'revive',
     node,
   }));
+  actions.push({ type: 'set-elections', isManual: false });
   if (healsCuts) actions.push({ type: 'heal', links: undefined });
   if (endsLoss) actions.push({ type: 'set-links', links: undefined, quality: { loss: 0 } });
   const world = actions.reduce((before, action) => changeWorld(before, action, nowUs), view.world);

@@ -5,6 +5,7 @@ import { losesAll } from '../run/world.ts';
 import { type MessageView, type NodeView, type RequestView, tellsLog, termAt, type View } from '../view/view.ts';
 import { accountOf, isStandstill } from './account.ts';
 import { countCopies, isCommitted, isReplaced } from './copies.ts';
+import { endOfLog } from './elections.ts';
 import { findLeaders } from './leaders.ts';
 import { canTalk, isRunning } from './network.ts';
 import { isQuorum, tally } from './quorum.ts';
@@ -199,6 +200,16 @@ function findDelay(situation: Situation, { operation, client, node, attempts }: 
   const status = world.machines[node]?.status;
   if (status === 'down' || status === 'paused') return status;
   return isLinkCut(world, client, node) || isLinkCut(world, node, client) ? 'cut-off' : undefined;
+}
+
+/** Returns the leader that holds back this read, because it has no entry of its own term to commit (thesis §6.4). */
+export function findIdleLeader(situation: Situation, { operation, outcome }: RequestView): NodeId | undefined {
+  const { view, config } = situation;
+  if (config.noOp !== false || operation.type !== 'get' || outcome !== undefined) return undefined;
+  const mode = operation.mode ?? config.reads ?? 'log';
+  const leader = view.nodes[findLeaders(situation).find(({ state }) => state === 'working')?.id ?? ''];
+  if (mode === 'log' || mode === 'stale' || leader === undefined) return undefined;
+  return endOfLog(leader).term < leader.term ? leader.id : undefined;
 }
 
 /** A redirect is no news. The attempt of a node that has logged the request says the most. */

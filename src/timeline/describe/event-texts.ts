@@ -201,7 +201,8 @@ const fault = {
     const log = lastIndex < commitIndex ? `committed up to ${commitIndex}` : `log up to index ${lastIndex}`;
     return `${node} reports its state: ${role} in term ${term}, ${log}`;
   },
-  'clock-changed': ({ deadlineUs }, node, atUs) => {
+  'clock-changed': ({ deadlineUs }, node, atUs, before) => {
+    if (before?.world.manualElections === true) return `${node}'s clock changes`;
     // A halted node has no timer.
     if (deadlineUs === Infinity) return `${node}'s clock changes`;
     return `${node}'s clock changes; its timer expires in ${milliseconds(Math.max(0, deadlineUs - atUs))}`;

@@ -52,6 +52,7 @@ export function initialView(config: RunConfig, termHues = noTermHues): View {
     interruptions: [],
     traffic: { pending: 0, failed: 0, misdirected: [] },
     termHues,
+    ...(config.noOp === false && { lacksNoOp: true }),
   };
 }
 
@@ -269,7 +270,7 @@ function addChange(draft: Draft, leader: string, term: number): void {
     lostUs,
     leaderlessUs,
     electedUs: atUs,
-    committedUs: undefined,
+    committedUs: draft.lacksNoOp === true ? atUs : undefined,
     waiting,
     retried: 0,
     failed,

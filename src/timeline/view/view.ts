@@ -11,6 +11,8 @@ import type { World } from '../run/world.ts';
  * readers can compare with `===`.
  */
 export interface View {
+  /** Set if new leaders append no no-op. */
+  readonly lacksNoOp?: true;
   /** The virtual time of the last event folded in, microseconds. */
   readonly atUs: number;
   /** How many events have been folded in since the start of the run. */
@@ -85,7 +87,7 @@ export interface LeaderChange {
   readonly electedUs: number;
   /** Set if this leader later stepped down because its lease ended, although it was connected to a majority. */
   readonly hasLostLease?: true;
-  /** When the new leader first committed an entry. Undefined before. */
+  /** When the new leader first committed an entry. Undefined before. Without a no-op it is `electedUs`, because the leader then waits for a client. */
   readonly committedUs: number | undefined;
   /** The requests that had no outcome when the leader was elected, and those in `retried`. */
   readonly waiting: number;
@@ -322,6 +324,7 @@ export function closeDraft(draft: Draft): View {
     leaderChanges,
     interruptions,
     traffic,
+    ...(draft.lacksNoOp && { lacksNoOp: true }),
   };
 }
 

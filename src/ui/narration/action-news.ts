@@ -16,6 +16,7 @@ import { hasOtherDisk, membershipIn, presentConfiguration } from '../../timeline
 import { entryAt, lastIndexOf, type NodeView } from '../../timeline/view/view.ts';
 import type { HostedStatus } from '../../cluster/cluster-control.ts';
 import { namesIn } from './devices.ts';
+import { NO_CAMPAIGN } from './election-news.ts';
 import { UNREACHABLE_MEANING } from './event-words.ts';
 import { type CaptionText, cite, nameNodes, type News, verbFor } from './news.ts';
 
@@ -76,6 +77,11 @@ function tellEffect(situation: Situation, action: Action, leader: NodeId): Capti
       };
     case 'change-membership':
       return wasLastChangeRefused(situation) ? undefined : tellMembership(situation, action.change, leader);
+    case 'set-elections':
+      return {
+        text: action.isManual ? `The election timers are stopped. ${NO_CAMPAIGN}` : 'The election timers run again.',
+        why: [],
+      };
     case 'set-load':
       if (action.load === undefined) return { text: 'The load has stopped.', why: [] };
       return {

@@ -3,7 +3,7 @@ import { findReload } from '../../timeline/account/recent-actions.ts';
 import { hasLostMembers, presentConfiguration } from '../../timeline/view/membership.ts';
 import { tellAction } from './action-news.ts';
 import { describeReturns, findMissingMajority, listAbsences, namesIn } from './devices.ts';
-import { tellElection, tellInterruption, tellLeaderless } from './election-news.ts';
+import { NO_CAMPAIGN, tellElection, tellInterruption, tellLeaderless } from './election-news.ts';
 import { type Narrated, situationOf } from './narrated.ts';
 import { type CaptionText, cite, type News } from './news.ts';
 import { tellProblem } from './problem-words.ts';
@@ -35,6 +35,7 @@ export function captionOf(narrated: Narrated): CaptionText {
   if (loss !== undefined && absences.some(({ remedy }) => remedy === 'open-tab' || remedy === 'reach-machine')) {
     return { text: `This page reaches no majority. ${describeReturns(loss, name)}`, why: cite('majority') };
   }
+  const isManual = view.world.manualElections === true;
   const reloadUs = findReload(situation);
   const isAfterReload = reloadUs !== undefined && (view.requests.last()?.submittedUs ?? -1) < reloadUs;
   const trouble = problem && tellProblem(situation, problem, challenge === undefined);
@@ -43,8 +44,8 @@ export function captionOf(narrated: Narrated): CaptionText {
     return isAfterReload ? { ...trouble, text: `Reloading restarted the nodes. ${trouble.text}` } : trouble;
   }
   if (isAfterReload) {
-    const next =
-      leader === undefined ? 'They elect a leader again.' : `${leader.id} leads now, and they apply their logs again.`;
+    const election = isManual ? NO_CAMPAIGN : 'They elect a leader again.';
+    const next = leader === undefined ? election : `${leader.id} leads now, and they apply their logs again.`;
     return { text: `${RELOAD} ${next}`, why: [RELOAD_RULE] };
   }
   if (leader === undefined) return tellLeaderless(situation, leaders, name);
@@ -60,12 +61,12 @@ export function captionOf(narrated: Narrated): CaptionText {
     (best, news) => (news !== undefined && news.atUs >= (best?.atUs ?? -1) ? news : best),
     undefined,
   );
+  const calm = isManual
+    ? `The leader sends heartbeats. ${NO_CAMPAIGN}`
+    : 'The leader sends heartbeats, so that no other node starts an election.';
   return (
     latest ?? {
-      text:
-        view.world.nodes.length === 1
-          ? 'The only node leads, and commits each write by itself.'
-          : 'The leader sends heartbeats, so that no other node starts an election.',
+      text: view.world.nodes.length === 1 ? 'The only node leads, and commits each write by itself.' : calm,
       why: cite('election-timeout'),
     }
   );

@@ -1,6 +1,6 @@
 import { describeTallies, neededIn } from '../../base/tally.ts';
 import { capitalize, durationOf, pluralize } from '../../base/text.ts';
-import { chanceOf, endOfLog } from '../../timeline/account/elections.ts';
+import { chanceOf, endOfLog, hasGivenUp } from '../../timeline/account/elections.ts';
 import type { Leader } from '../../timeline/account/leaders.ts';
 import { canPass, runningAmong } from '../../timeline/account/network.ts';
 import { findLastAction } from '../../timeline/account/recent-actions.ts';
@@ -12,12 +12,16 @@ import type { NameNode } from './devices.ts';
 import { type CaptionText, cite, nameNodes, type News } from './news.ts';
 import { tallyVotes } from './node-status.ts';
 
+export const NO_CAMPAIGN = 'No node campaigns until you start an election.';
+
 /** The nodes that campaign and reach a majority. Others campaign too, but that is no election to wait for. */
 export function findCandidates(situation: Situation): readonly NodeView[] {
   const { view } = situation;
   const campaigning = runningAmong(view, view.world.nodes).filter(
-    ({ id, role }) =>
-      (role === 'candidate' || role === 'pre-candidate') && chanceOf(situation, id).type !== 'no-majority',
+    (node) =>
+      (node.role === 'candidate' || node.role === 'pre-candidate') &&
+      chanceOf(situation, node.id).type !== 'no-majority' &&
+      !hasGivenUp(situation, node),
   );
   const term = Math.max(...campaigning.map((node) => node.term));
   return campaigning.filter((node) => node.term === term);
@@ -28,8 +32,21 @@ export function tellLeaderless(situation: Situation, leaders: readonly Leader[],
   const { view } = situation;
   const [first, ...others] = findCandidates(situation);
   if (first !== undefined) return tellCampaign(situation, first, others);
-  const next = 'The first node whose timer runs out asks for votes.';
-  const why = cite('election-timeout');
+  const isManual = view.world.manualElections === true;
+  const next = isManual ? NO_CAMPAIGN : 'The first node whose timer runs out asks for votes.';
+  const why = isManual
+    ? ['The election timers are stopped. Click a node, and choose Start election.', ...cite('election-timeout')]
+    : cite('election-timeout');
+  const term = Math.max(...nodesOf(view).map((node) => node.term));
+  const losers = runningAmong(view, view.world.nodes).filter(
+    (node) => node.term === term && hasGivenUp(situation, node),
+  );
+  if (losers.length > 0 && view.leaderChanges.at(-1)?.term !== term) {
+    return {
+      text: `${capitalize(nameNodes(losers.map(({ id }) => id)))} got too few votes. ${next}`,
+      why: [...losers.flatMap((node) => explainRefusals(view, node)), ...why],
+    };
+  }
   const former = view.leaderChanges.at(-1)?.leader;
   // The page can attach to a real cluster after its election.
   if (former === undefined && nodesOf(view).some((node) => node.term > 0)) {
@@ -41,7 +58,8 @@ export function tellLeaderless(situation: Situation, leaders: readonly Leader[],
   const status = view.world.machines[former]?.status;
   if (isUnseen(situation, former)) return { text: `The leader ${name(former)} has stopped answering. ${next}`, why };
   if (status !== 'up') {
-    return { text: `The leader ${name(former)} is ${status ?? 'gone'}, so its heartbeats have stopped. ${next}`, why };
+    const effect = isManual ? '' : ', so its heartbeats have stopped';
+    return { text: `The leader ${name(former)} is ${status ?? 'gone'}${effect}. ${next}`, why };
   }
   switch (leaders.find(({ id }) => id === former)?.state) {
     case 'stuck':
@@ -127,10 +145,9 @@ export function tellElection(
   if (lostUs === 0 && view.leaderChanges.length === 1) {
     const { world } = view;
     const hearers = world.nodes.every((id) => canPass(world, leader, id)) ? 'the others' : 'the nodes that it reaches';
-    const rest =
-      world.nodes.length === 1
-        ? 'It needed only its own vote.'
-        : `Its heartbeats keep the timers of ${hearers} from running out.`;
+    const calm =
+      world.manualElections === true ? NO_CAMPAIGN : `Its heartbeats keep the timers of ${hearers} from running out.`;
+    const rest = world.nodes.length === 1 ? 'It needed only its own vote.' : calm;
     return {
       atUs,
       text: `${name(leader)} won the election. ${rest}`,

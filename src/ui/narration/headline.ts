@@ -114,6 +114,7 @@ function describeLeaderless(situation: Situation, { leaders, problem }: Account,
   }
   if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
   if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
+  if (view.world.manualElections === true) return say('No leader', `For ${wait} now. The election timers are stopped.`);
   return say('No leader', `For ${wait} now. The election timers run.`);
 }
 

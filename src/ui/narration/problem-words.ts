@@ -70,7 +70,11 @@ function countVoters(loss: QuorumLoss): string {
 /** A challenge asks for harm, so it gets no advice. */
 export function tellProblem(situation: Situation, problem: Problem, givesAdvice: boolean): CaptionText {
   const advise = (text: string, advice: () => string): string => (givesAdvice ? `${text} ${advice()}`.trimEnd() : text);
-  const remedy = (): string => tellRemedy(situation, findRemedy(situation));
+  const remedy = (): string => {
+    const steps = tellRemedy(situation, findRemedy(situation));
+    const needsElection = steps !== '' && situation.view.world.manualElections === true;
+    return needsElection ? `${steps} If no node leads then, start an election.` : steps;
+  };
   switch (problem.type) {
     case 'no-quorum': {
       const effect = situation.origin === 'program' ? 'Raft must commit nothing new' : 'nothing new can commit';

@@ -3,7 +3,7 @@ import { capitalize, pluralize, shown } from '../../base/text.ts';
 import type { OperationResult } from '../../kv/command.ts';
 import { isCommitted } from '../../timeline/account/copies.ts';
 import { isQuorum } from '../../timeline/account/quorum.ts';
-import { accountOfRequest, type RequestAccount, type Stage } from '../../timeline/account/request.ts';
+import { accountOfRequest, findIdleLeader, type RequestAccount, type Stage } from '../../timeline/account/request.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { describeResult } from '../../timeline/describe/describe-message.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
@@ -46,6 +46,11 @@ export function tellRequest(situation: Situation): News | undefined {
       text: `${label} failed, and changed nothing.`,
       why: [capitalize(outcome.reason).replace(/\.?$/, '.')],
     };
+  }
+  const idle = findIdleLeader(situation, request);
+  if (idle !== undefined) {
+    const text = `The read waits for a write: without a no-op, ${idle} has committed nothing in its term.`;
+    return { atUs: submittedUs, text, why: cite('read-own-term', 'leader-no-op') };
   }
   if (operation.type === 'get') return tellRead(request);
   const account = accountOfRequest(situation, request);

@@ -30,7 +30,7 @@ export function nameBriefly(operation: Operation): string {
     case 'get':
       return `get ${shortenMiddle(key, MAX_NAME - 4)}`;
     default: {
-      const { node: _node, ...anywhere } = operation;
+      const { node: _node, once: _once, ...anywhere } = operation;
       return shortenMiddle(nameOf(anywhere), MAX_NAME);
     }
   }

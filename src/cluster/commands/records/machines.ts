@@ -149,6 +149,7 @@ export const machineCommands: readonly CommandRecord[] = [
     example: 'elections manual',
     summary: 'stop the election timers, so that only timeout starts an election, or start them again',
     ...common,
+    move: 'timing',
     parse: (given) => {
       const [word, more] = given.words;
       const isManual = word !== undefined && isWord('manual')(word);

@@ -84,6 +84,8 @@ function describeConfig(config: RunConfig): string {
     network.loss > 0 && `loss ${percent(network.loss)}`,
     network.duplication > 0 && `duplication ${percent(network.duplication)}`,
     `disk ${shownDelay(disk)}`,
+    config.manualElections === true && 'manual elections',
+    config.noOp === false && 'no no-op',
     config.preVote === true && 'pre-vote',
     config.checkQuorum === true && 'check quorum',
     config.leaderStickiness === true && 'leader stickiness',

@@ -54,6 +54,7 @@ function suggestRequests({ view, clock }: Playground): readonly Suggestion[] {
   const load = `load ${clients} every ${intervalMs} reads ${Math.round(readShare * 100)}%${reads === undefined ? '' : ` via ${reads}`}`;
   const examples = [
     ['set', `${key} = 5`, 'Write a value'],
+    ['set', `${key} = 5 once`, 'Write without retries'],
     ['get', `get ${key}`, 'Read a key'],
     ['delete', `del ${key}`, 'Delete a key'],
     ['append', `append ${key} 7`, 'Add to a value'],

@@ -7,8 +7,10 @@ export function presentConfig(config: RunConfig, view: View): RunConfig | undefi
   const { newTiming, newDisk, leaseMs } = view.world;
   const regions = regionsOfVoters(view);
   if (regions === undefined) return undefined;
+  // A measurement needs elections that start by themselves, and leaders that can serve reads at once.
+  const { manualElections: _manual, noOp: _noOp, ...settings } = config;
   return {
-    ...config,
+    ...settings,
     ...newTiming,
     ...(config.leases && { leases: { ...config.leases, durationMs: leaseMs ?? config.leases.durationMs } }),
     disk: newDisk,

@@ -80,15 +80,16 @@ interface PageStoryProps extends Omit<ComponentProps<typeof StoryScreen>, 'tools
 function PageStory({ chapterId, hasCluster = true, ending, ...screen }: PageStoryProps) {
   const actions = useActions();
   const store = usePlaygroundStore();
-  const openInPlay = async (): Promise<void> => {
+  /** A step opens paused, so that its scene lasts until the person acts. Without a moment the cluster runs on from the end. */
+  const openInPlay = async (atUs?: number): Promise<void> => {
     const story = parseStory(screen.yaml);
     const { run } = playStory(story);
     openPlace('play');
     await actions.outOfSight(async () => {
       const control = await showBeside({ store, actions }, run, story.title);
-      await control.advanceTo(run.untilUs / 1_000);
+      await control.advanceTo((atUs ?? run.untilUs) / 1_000);
       await control.endReplay();
-      await control.play();
+      if (atUs === undefined) await control.play();
     });
   };
   return (
@@ -96,6 +97,7 @@ function PageStory({ chapterId, hasCluster = true, ending, ...screen }: PageStor
       <h1 className="visually-hidden without-header">Whitewater</h1>
       <StoryScreen
         {...screen}
+        onContinue={(atUs) => actions.attempt(() => openInPlay(atUs))}
         tools={
           <>
             <IconButton
@@ -110,7 +112,7 @@ function PageStory({ chapterId, hasCluster = true, ending, ...screen }: PageStor
         ending={
           <>
             {hasCluster && (
-              <Button look="link" onClick={() => actions.attempt(openInPlay)}>
+              <Button look="link" onClick={() => actions.attempt(() => openInPlay())}>
                 Use this cluster in Play
               </Button>
             )}

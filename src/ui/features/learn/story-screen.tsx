@@ -2,7 +2,7 @@ import { ArrowLeft, ArrowRight, Repeat, RotateCcw } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';
 import { useStore } from 'zustand';
 import { useClicker } from '../../state/clicker.ts';
-import { PlaygroundContext } from '../../state/hooks.ts';
+import { PlaygroundContext, usePlaygroundStore } from '../../state/hooks.ts';
 import { Notices } from '../../views/notices.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { FaultList } from './faults-dialog.tsx';
@@ -22,6 +22,8 @@ interface Surroundings {
   readonly ending?: ReactNode;
   /** Where Next leads from the end. Left out: to the start. */
   readonly onward?: { readonly label: string; readonly go: () => void };
+  /** Opens the cluster of a step in Play. */
+  readonly onContinue?: (atUs: number) => void;
   /** Where Back leads from the start. */
   readonly onBackOut?: (() => void) | undefined;
 }
@@ -60,8 +62,10 @@ function Steps({
   ending,
   onward,
   onBackOut,
+  onContinue,
 }: Surroundings & { readonly session: StorySession }) {
   const { story } = session;
+  const playground = usePlaygroundStore();
   const state = useStore(session.store);
   const { step, phase } = state;
   const present = story.steps[step];
@@ -104,6 +108,20 @@ function Steps({
             <i key={at} data-reached={at <= step ? '' : undefined} />
           ))}
           <span>{`${Math.min(step + 1, length)} of ${length}`}</span>
+          {onContinue !== undefined && present !== undefined && present.scene === undefined && (
+            <Button
+              look="link"
+              className="story-continue"
+              title="Open the cluster of this step in Play"
+              onClick={() =>
+                onContinue(
+                  phase === 'playing' && !state.isSeeking ? playground.getState().clock.nowUs : session.momentUs,
+                )
+              }
+            >
+              Continue in Play
+            </Button>
+          )}
         </div>
       </div>
       <div ref={words} className="story-words" tabIndex={-1} aria-live="polite">

@@ -95,6 +95,12 @@ export class StorySession {
     this.#show(this.#startOf(0));
   };
 
+  /** The moment of the picture, in virtual microseconds. While a step plays: the moment at which it began. */
+  get momentUs(): number {
+    const { step, phase } = this.store.getState();
+    return this.#momentOf(phase === 'answered' ? step + 1 : step);
+  }
+
   get canGoBack(): boolean {
     return this.#lastPlayedStep >= 0;
   }

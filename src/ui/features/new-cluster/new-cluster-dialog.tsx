@@ -73,6 +73,7 @@ const switchGroups: readonly (readonly [legend: string, switches: readonly Switc
   [
     'Elections',
     [
+      { name: 'Elections only when I say', effect: 'timers are stopped', on: { manualElections: true } },
       {
         name: 'Pre-vote',
         effect: 'nodes ask for votes before they raise the term',
@@ -96,6 +97,7 @@ const switchGroups: readonly (readonly [legend: string, switches: readonly Switc
   [
     'Replication',
     [
+      { name: 'Without the no-op', effect: 'a new leader appends nothing', section: '§8', on: { noOp: false } },
       { name: 'No pipelining', effect: 'each append waits for its reply', on: { pipelining: false } },
       {
         // Few enough that a handful of writes reaches the limit.
@@ -184,7 +186,9 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
   const { regions, client, leases = leasesToSee } = defaults;
   const presentSeed = usePlayground((playground) => playground.seed);
   const [seed, setSeed] = useState(presentSeed);
-  const [switches, setSwitches] = useState(() => switchesOf(offered ? { ...config, leases } : config));
+  const [switches, setSwitches] = useState(() =>
+    switchesOf({ ...config, ...(offered && { leases }), manualElections: world.manualElections === true }),
+  );
   const { sabotages = [] } = config;
   const [keepsSabotages, setKeepsSabotages] = useState(true);
   const draft = draftConfig(defaults, switches);

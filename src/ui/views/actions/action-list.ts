@@ -39,7 +39,7 @@ export function nodeActions(view: View, node: NodeId): ActionGroups {
       status === 'down' ? one('Revive', { type: 'revive', node }, 'K') : one('Kill', { type: 'kill', node }, 'K'),
       one('Restart', { type: 'restart', node }, 'R'),
       status === 'paused' ? one('Resume', { type: 'resume', node }, 'P') : one('Pause', { type: 'pause', node }, 'P'),
-      one('Time out', { type: 'time-out-now', node }, 'T'),
+      one(view.world.manualElections === true ? 'Start election' : 'Time out', { type: 'time-out-now', node }, 'T'),
       transferItem(view, node),
     ],
     [

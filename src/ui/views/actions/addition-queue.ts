@@ -21,6 +21,8 @@ export function mustWaitToAdd(view: View): boolean {
   const node = nextNode(view.world);
   const world = changeWorld(view.world, { type: 'start-node', node }, 0);
   const refusal = findMembershipRefusal({ ...view, world }, leader, { type: 'add-learner', node });
+  // Without a no-op, the leader commits in its term only once a client writes.
+  if (refusal?.reason === 'nothing-committed' && view.lacksNoOp === true) return false;
   return refusal !== undefined && passingRefusals.has(refusal.reason) && refusal.missing === undefined;
 }
 

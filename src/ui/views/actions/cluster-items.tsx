@@ -1,3 +1,4 @@
+import { Check } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { FIXED_CLUSTER, programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
@@ -125,9 +126,31 @@ export function FaultItems() {
         isDisabled={noLoad !== undefined}
         onSelect={() => actions.show('load')}
       />
+      <ManualElectionsItem />
       <DropdownMenu.Separator className="menu-separator" />
       <ActionMenu groups={[withLimits(clusterActions(view), clock)]} onChoose={actions.act} />
     </>
+  );
+}
+
+function ManualElectionsItem() {
+  const actions = useActions();
+  const isManual = usePlayground(({ view }) => view.world.manualElections === true);
+  const action = { type: 'set-elections', isManual: !isManual } as const;
+  const limit = usePlayground(({ clock }) => limitOf(action, clock));
+  return (
+    <DropdownMenu.CheckboxItem
+      className="menu-item"
+      checked={isManual}
+      disabled={limit !== undefined}
+      onSelect={() => actions.act(action)}
+    >
+      <span className="menu-item-label">Elections only when I say</span>
+      {isManual && <Check size={16} aria-hidden="true" />}
+      <span className="menu-item-reason">
+        {limit ?? (isManual ? 'The timers are stopped' : 'Stop the election timers')}
+      </span>
+    </DropdownMenu.CheckboxItem>
   );
 }
 

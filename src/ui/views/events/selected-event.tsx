@@ -6,6 +6,7 @@ import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { WhatIfButton } from '../actions/branch-items.tsx';
+import { MessageFields } from '../message-fields.tsx';
 import { AffectedRequests } from './affected-requests.tsx';
 import type { EventIndex } from './event-index.ts';
 import { describeOnScreen } from '../../narration/event-words.ts';
@@ -44,6 +45,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
   const change = leaderChangeAt(timeline.view, event);
   const cause = causeOf(timeline, position);
   const causing = cause === undefined ? undefined : timeline.at(cause);
+  const sent = event.event.type === 'message-received' ? causing : event;
   return (
     <div className="explained" role="status">
       <div className="explained-head">
@@ -53,6 +55,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
       <p>
         <ExplainedText text={explainReason(timeline, position, description)} />
       </p>
+      {sent?.event.type === 'message-sent' && <MessageFields from={sent.actor} message={sent.event.message} />}
       {change !== undefined && (
         <p>
           {`${describeLeaderChange(change)}. `}

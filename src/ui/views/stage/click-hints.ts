@@ -40,6 +40,10 @@ export function describeClick(target: NonNullable<Target>, view: View, limits: L
       });
       // The links of a node that is down make no difference until it runs again.
       const isDown = view.world.machines[target.node]?.status === 'down';
+      const election = view.world.manualElections === true ? itemOfKey(view, target.node, 'T', limits) : undefined;
+      if (election !== undefined && election.reason === undefined) {
+        return 'Click to start its election, or for other actions.';
+      }
       return offer(
         buttons.filter(({ label }) => !isDown || label === 'Revive').map(({ label }) => label.toLowerCase()),
       );

@@ -8,18 +8,35 @@ import type { LinkCondition } from './link-conditions.ts';
 
 interface ConditionChipsProps {
   readonly conditions: readonly LinkCondition[];
+  readonly hasManualElections: boolean;
   /** False on a stage that is only a picture. */
   readonly canEnd: boolean;
 }
 
-/** Names what is wrong with all links. Otherwise a total loss looks like a cluster that fails for no reason. */
-export function ConditionChips({ conditions, canEnd }: ConditionChipsProps): ReactElement {
+/** Names stopped timers, and what is wrong with all links. Otherwise either looks like a cluster that fails for no reason. */
+export function ConditionChips({ conditions, hasManualElections, canEnd }: ConditionChipsProps): ReactElement {
   return (
-    <ul className="condition-chips" aria-label="Conditions of all links">
+    <ul
+      className="condition-chips"
+      aria-label={hasManualElections ? 'Conditions of the cluster' : 'Conditions of all links'}
+    >
+      {hasManualElections && <ElectionsChip canEnd={canEnd} />}
       {conditions.map((condition) => (
         <Chip key={condition.name} {...condition} canEnd={canEnd} />
       ))}
     </ul>
+  );
+}
+
+function ElectionsChip({ canEnd }: { readonly canEnd: boolean }): ReactElement {
+  const actions = useActions();
+  const end = { type: 'set-elections', isManual: false } as const;
+  const isPossible = usePlayground(({ clock }) => canEnd && limitOf(end, clock) === undefined);
+  return (
+    <li className="floating" data-condition="elections">
+      <span title="No node campaigns until you start an election">Timers stopped</span>
+      {isPossible && <IconButton icon={X} label="Start the election timers" onClick={() => actions.act(end)} />}
+    </li>
   );
 }
 

@@ -282,6 +282,7 @@ function timerLeft(
   if (role === 'leader') {
     return lease.heldUntilUs === undefined ? 0 : shareLeft(lease.extendedUs, lease.heldUntilUs, nowUs);
   }
+  if (view.world.manualElections === true) return 0;
   // The timer of a node without a vote has no effect.
   const canVote = (isVoter(configuration, id) && !isRemoved) || presentConfiguration(view).voters.length === 0;
   return canVote ? shareLeft(timerSetUs, deadlineUs, nowUs) : 0;

@@ -16,7 +16,7 @@ export function nodeFacts(
   nowUs: number,
   present: Configuration,
   rule: MajorityRule = majorityOf,
-  hasStorage = true,
+  { hasStorage = true, isTimerStopped = false } = {},
 ): readonly string[] {
   const role = roleText(node, machine);
   const isDown = machine?.status === 'down';
@@ -36,7 +36,8 @@ export function nodeFacts(
   }
   const hasElectionTimer =
     node.halted === undefined && !node.isRemoved && node.role !== 'leader' && isVoter(node.configuration, node.id);
-  if (hasElectionTimer && node.deadlineUs > nowUs) {
+  if (hasElectionTimer && isTimerStopped) lines.push('Its election timer is stopped.');
+  else if (hasElectionTimer && node.deadlineUs > nowUs) {
     lines.push(`Election timer: ${timeLeft(node.deadlineUs, nowUs)} left (§5.2).`);
   }
   return [...lines, ...leaseFacts(node, machine, nowUs), logFact(node, hasStorage), ...snapshotFacts(node)];

@@ -1,4 +1,4 @@
-import { Bandage, Ellipsis, Pause, Play, Power, Unplug } from 'lucide-react';
+import { Bandage, Ellipsis, Pause, Play, Power, Unplug, Vote } from 'lucide-react';
 import { Toolbar } from 'radix-ui';
 import { useEffect, useLayoutEffect, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
@@ -19,7 +19,17 @@ interface NodeToolbarProps {
   readonly onClose: (isByKey: boolean) => void;
 }
 
-const icons = { Kill: Power, Revive: Power, Isolate: Unplug, Reconnect: Bandage, Pause, Resume: Play };
+const startElection = { key: 'T', label: 'Start election' } as const;
+
+const icons = {
+  'Start election': Vote,
+  Kill: Power,
+  Revive: Power,
+  Isolate: Unplug,
+  Reconnect: Bandage,
+  Pause,
+  Resume: Play,
+};
 
 /** The most common actions on a node, at the node. It stays open, so that a killed node is revived with one more click. */
 export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) {
@@ -28,7 +38,8 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
   const world = usePlayground(({ view }) => view.world);
   const view = useThrottledSelector((playground) => playground.view, 250, selectWorld);
   const clock = useThrottledSelector((playground) => playground.clock, 250);
-  const buttons = listNodeButtons({ world }, node);
+  const buttons = [...(world.manualElections === true ? [startElection] : []), ...listNodeButtons({ world }, node)];
+  const first = world.manualElections === true ? 1 : 0;
   // The labels decide the width.
   const labels = buttons.map(({ label }) => label).join();
 
@@ -69,13 +80,14 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
         const item = itemOfKey(view, node, key, clock);
         return (
           // The key stays when the label changes, so that the button keeps the focus.
-          <Toolbar.Button key={'KIP'[place]} asChild>
+          <Toolbar.Button key={key === 'T' ? key : 'KIP'[place - first]} asChild>
             <Button
               look="quiet"
               icon={icons[label]}
               className={label === 'Kill' ? 'harmful' : ''}
+              data-key={key}
               aria-disabled={item?.reason !== undefined}
-              title={item?.reason ?? `${label} ${node} (${key})`}
+              title={item?.reason ?? `${label} ${key === 'T' ? 'on ' : ''}${node} (${key})`}
               onClick={() =>
                 item && (item.reason === undefined ? actions.act(item.action) : actions.notify('info', item.reason))
               }

@@ -8,6 +8,7 @@ import { type ActionGroups, withLimits } from '../actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../actions/cluster-items.tsx';
 import { ActionMenu, NodeBreakItems } from '../actions/action-menu.tsx';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { MessageFields } from '../message-fields.tsx';
 import { clientItems, moveItems, regionItems } from './region-items.ts';
 import type { Point, Target } from './geometry.ts';
 import { MESSAGE_KEY, WRITE_KEY, writeLineFor } from './use-node-keys.ts';
@@ -163,11 +164,9 @@ function MessageMenuItems({ messageId }: { readonly messageId: string }) {
   };
   return (
     <>
-      <ActionMenu
-        title={`${from} → ${to}: ${nameMessage(message.message)}`}
-        groups={[withLimits(messageActions(view, message), clock)]}
-        onChoose={actions.act}
-      />
+      <DropdownMenu.Label className="menu-label">{`${from} → ${to}: ${nameMessage(message.message)}`}</DropdownMenu.Label>
+      <MessageFields from={from} message={message.message} />
+      <ActionMenu groups={[withLimits(messageActions(view, message), clock)]} onChoose={actions.act} />
       <DropdownMenu.Separator className="menu-separator" />
       <DropdownMenu.Item
         className="menu-item"

@@ -2,8 +2,9 @@ import { useLayoutEffect, useRef, useState } from 'react';
 import { describeMessage } from '../../../timeline/describe/describe-message.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import type { View } from '../../../timeline/view/view.ts';
-import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
+import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
+import { MessageFields } from '../message-fields.tsx';
 import { describeClick } from './click-hints.ts';
 import type { Target } from './geometry.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
@@ -53,9 +54,17 @@ function Tooltip({ target, at, zoom, isGuided }: Pointed & TooltipProps) {
       {lines.map((line) => (
         <p key={line}>{line}</p>
       ))}
+      {!isGuided && target.type === 'message' && <PointedFields key={target.messageId} messageId={target.messageId} />}
       {!isGuided && <ClickHint key={JSON.stringify(target)} target={target} />}
     </div>
   );
+}
+
+/** The fields stay after the arrival of the message, like the text above them. */
+function PointedFields({ messageId }: { readonly messageId: string }) {
+  const store = usePlaygroundStore();
+  const [found] = useState(() => store.getState().view.messages.get(messageId));
+  return found && <MessageFields from={found.from} message={found.message} />;
 }
 
 /** Finding the possible actions is too slow for every frame. */
@@ -97,14 +106,10 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
       if (silence !== undefined) {
         return [title, `Unreachable ${silence}.`, machine?.failure ?? '', 'This page cannot tell whether it runs.'];
       }
-      const facts = nodeFacts(
-        node,
-        machine,
-        shownUs,
-        presentConfiguration(view),
-        findMajorityRule(config),
-        tellsStorage(playground),
-      );
+      const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view), findMajorityRule(config), {
+        hasStorage: tellsStorage(playground),
+        isTimerStopped: view.world.manualElections === true,
+      });
       return [title, ...facts, ...describeChance(playground, node.id), ...diskSpeedFacts(node.id, view.world)];
     }
     case 'message': {

@@ -54,7 +54,8 @@ export function Stage({
   const shape = stageShapeOf(size.width, size.height);
   const presentingScale = useTypeScale();
   const conditions = useLinkConditions();
-  const hasChips = !isGuided && conditions.length > 0;
+  const hasManualElections = usePlayground(({ view }) => view.world.manualElections === true);
+  const hasChips = !isGuided && (conditions.length > 0 || hasManualElections);
   const hasDevices = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
   const parts = useMemo(() => ({ hasTools, hasChips, hasDevices }), [hasTools, hasChips, hasDevices]);
@@ -103,7 +104,9 @@ export function Stage({
         />
       )}
       {room !== undefined && renderTools?.(scene && enlarge(scene, zoom), shape)}
-      {hasChips && <ConditionChips isNeeded conditions={conditions} canEnd={hasTools} />}
+      {hasChips && (
+        <ConditionChips isNeeded conditions={conditions} hasManualElections={hasManualElections} canEnd={hasTools} />
+      )}
       {isGuided ? undefined : cutting === undefined ? (
         <div className="caption">
           <Caption />

@@ -90,7 +90,7 @@ describe('the suggestions', () => {
     const playground = drawn.playground.store.getState();
     const starters = suggestStarters(playground);
     expect(starters.map(({ line }) => line.split(' ')[0]).join(' ')).toBe(
-      'x get del append cas load kill revive split heal help',
+      'x x get del append cas load kill revive split heal help',
     );
     for (const { line, reason } of starters) {
       expect(reason).toBeUndefined();
@@ -112,7 +112,7 @@ describe('the suggestions', () => {
     const drawn = await withKey(<WriteBox />);
     const leader = leaderIn(drawn);
     await drawn.click(field(drawn));
-    for (let row = 0; row < 7; row += 1) await drawn.press(field(drawn), 'ArrowDown');
+    for (let row = 0; row < 8; row += 1) await drawn.press(field(drawn), 'ArrowDown');
     await drawn.press(field(drawn), 'Enter');
     expect(drawn.text('.said')).toBe(`Done: kill ${leader}.`);
     expect(field(drawn)?.getAttribute('aria-expanded')).toBe('false');
