@@ -41,6 +41,8 @@ export const ruleKeywords: Keywords<SabotageName> = {
   'longer-log-wins': ['election restriction', 'up to date', 'longest log'],
   'vote-not-on-disk': ['persist votedFor', 'persistence', 'double vote', 'split brain'],
   'vote-before-disk': ['fsync', 'persist votedFor'],
+  'term-not-on-disk': ['persist currentTerm', 'persistence', 'two leaders in one term', 'split brain'],
+  'removed-leader-leaves-at-once': ['remove the leader', 'membership change'],
   'half-is-majority': ['split brain', 'quorum', 'even number of nodes'],
   'figure-8': ['previous term', 'earlier term', 'old term', 'current term', 'commit rule'],
   'previous-term-unchecked': ['log matching', 'consistency check', 'prevLogTerm'],
