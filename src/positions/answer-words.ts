@@ -195,7 +195,7 @@ function tellWinners(position: Position, chances: readonly Chance[]): Omit<Answe
   }
   const running = nodes.filter(({ isDown }) => !isDown).length;
   const sentences = [...byVoters.values()].map((same) => {
-    const { voters = [] } = chances[same[0] ?? 0] ?? {};
+    const voters = chances[same[0] ?? 0]?.voters ?? [];
     const others = same.length === 1 ? voters.filter((node) => node !== same[0]) : voters;
     const subject = same.length === 1 ? nameNodes(position, same) : `Each of ${nameNodes(position, same)}`;
     if (voters.length === running) return `${subject} gets ${running === 1 ? 'its own vote' : `all ${running} votes`}.`;

@@ -1,6 +1,6 @@
 import { majorityOf } from '../base/majority.ts';
 import type { Step } from './history.ts';
-import { countShared, type EntryPlace, type Log, rankOf, termsOf } from './position.ts';
+import { countShared, type EntryPlace, type Log, rankOf, replaceAt, termsOf } from './position.ts';
 
 // docs/internals/decisions/log-search.md proves that this search misses no history.
 
@@ -150,7 +150,7 @@ export class BackwardSearch {
     const debt = lastTerms.sort((one, other) => other - one)[this.#minority];
     if (debt === debts[leader] && copies.every((count) => count === 0)) return undefined;
     if (debts[leader] === undefined && copies.every((count) => count === 0)) return undefined;
-    const state = { lengths: earlier, debts: debts.with(leader, debt) };
+    const state = { lengths: earlier, debts: replaceAt(debts, leader, debt) };
     return { state, step: { leader, appends: 0, copies, needsVanishedEntry } };
   }
 

@@ -15,8 +15,8 @@ const PAUSE_US = 120_000;
 const MAX_WAIT_US = 60_000_000;
 
 /** Plays a history on our nodes, which are n1, n2 and so on. The run ends with the logs of the position, and without an old leader. */
-export function runOfHistory(position: Position, history: History): Run {
-  const director = new HistoryDirector(position.nodes.length);
+export function runOfHistory(position: Position, history: History, seed = SEED): Run {
+  const director = new HistoryDirector(position.nodes.length, seed);
   director.reach(position, history);
   return director.run;
 }
@@ -28,7 +28,7 @@ export function runOfLoss(
   node: number,
   index: number,
 ): { readonly run: Run; readonly fromUs: number } {
-  const director = new HistoryDirector(position.nodes.length);
+  const director = new HistoryDirector(position.nodes.length, SEED);
   director.reach(position, history);
   const fromUs = director.run.untilUs;
   director.reviveAll();
@@ -38,6 +38,7 @@ export function runOfLoss(
 
 /** Acts on a simulated cluster as a person would, with elections by hand, writes that are sent once, and cuts at the right moments. */
 class HistoryDirector {
+  readonly #seed: number;
   readonly #config: RunConfig;
   readonly #simulator: Simulator;
   readonly #actions: TimedAction[] = [];
@@ -45,7 +46,8 @@ class HistoryDirector {
   #logs: readonly Log[];
   #writes = 0;
 
-  constructor(nodes: number) {
+  constructor(nodes: number, seed: number) {
+    this.#seed = seed;
     // With one entry in flight, a cut can stop the copying after any entry.
     this.#config = {
       ...newClusterConfig,
@@ -55,7 +57,7 @@ class HistoryDirector {
       maxEntriesPerAppend: 1,
       pipelining: false,
     };
-    this.#simulator = new Simulator({ seed: SEED, config: this.#config });
+    this.#simulator = new Simulator({ seed, config: this.#config });
     this.#view = initialView(this.#config);
     this.#logs = emptyLogs(nodes);
     this.#wait(PAUSE_US / 4);
@@ -66,7 +68,7 @@ class HistoryDirector {
     return {
       format: 'whitewater-run',
       version: RUN_VERSION,
-      seed: SEED,
+      seed: this.#seed,
       config: this.#config,
       actions: [...this.#actions],
       untilUs,
@@ -115,12 +117,14 @@ class HistoryDirector {
       if (staying.length < connected.length) this.#act({ type: 'split', groups: this.#sidesOf(staying) });
       connected = staying;
     };
-    for (let length = own.length - appends; length <= own.length; length += 1) {
-      if (length > own.length - appends) this.#write(leader);
+    const copyUpTo = (length: number): void =>
       this.#until(() => {
         cutOffComplete();
         return connected.every((node) => has(node, length));
       });
+    for (let length = own.length - appends; length <= own.length; length += 1) {
+      if (length > own.length - appends) this.#write(leader);
+      copyUpTo(length);
     }
     this.#wait(PAUSE_US);
     this.#until(() =>

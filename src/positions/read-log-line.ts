@@ -36,12 +36,12 @@ export function readLogLine(line: string): LogLine | { readonly error: string } 
   }
   const body = rest.replace(/^ *[\t,;]?/, '').replace(/[\s,;.]+$/, '');
   const cells = body.split(/[\t,;]/);
-  const lastCell = cells.findLastIndex((cell) => /\d/.test(cell));
+  const lastCell = cells.map((cell) => /\d/.test(cell)).lastIndexOf(true);
   if (cells.slice(0, Math.max(0, lastCell)).some((cell) => cell.trim() === '')) return { error: GAP };
   const words = body.split(/[\s,;[\]()]+/).filter((word) => word !== '');
   const known = { name, isDown, isList: /\[|\t.*\t/.test(rest), isBare: body === '' && !isDown };
   if (words.length === 1 && (words[0] === '?' || words[0] === 'unknown')) return { ...known, numbers: undefined };
-  const count = words.findLastIndex((word) => !NO_ENTRY.test(word)) + 1;
+  const count = words.map((word) => NO_ENTRY.test(word)).lastIndexOf(false) + 1;
   const wrong = words.slice(0, count).find((word) => !/^\d+$/.test(word));
   if (wrong === undefined) return { ...known, numbers: words.slice(0, count) };
   return NO_ENTRY.test(wrong)

@@ -97,7 +97,7 @@ function readLines(rows: readonly Row[], notes: string[]): readonly NumberedLine
       const first = firstIndexOf(text);
       if (
         first !== undefined &&
-        (isHead || INDEX_ROW.test(text.trim()) || /^\t/.test(text) || (isUnnamed && hasNamedLogs))
+        (isHead || INDEX_ROW.test(text.trim()) || text.startsWith('\t') || (isUnnamed && hasNamedLogs))
       ) {
         notes.push(
           `Line ${line} was read as a row of indexes.${first === 1 ? '' : ` Its index ${first} is entry 1 here.`}`,

@@ -19,7 +19,7 @@ function* successorsOf(logs: Logs, term: string, maxEntries: number): Generator<
     if (!canLead(logs, before)) continue;
     for (let own = before; own.length <= maxEntries; own += term) {
       let all: Logs[] = [[own]];
-      for (const log of logs.toSpliced(logs.indexOf(before), 1)) {
+      for (const log of logs.filter((_, node) => node !== logs.indexOf(before))) {
         const prefixes = Array.from({ length: own.length + 1 }, (_, length) => own.slice(0, length));
         const choices = new Set(prefixes.map((prefix) => (log.startsWith(prefix) ? log : prefix)));
         all = all.flatMap((some) => [...choices].map((choice) => [...some, choice]));

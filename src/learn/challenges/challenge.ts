@@ -100,6 +100,7 @@ export function readChallenge(yaml: string): Challenge | { readonly faults: read
   else if (forbid.length > 0) limits.unshift(`Forbidden moves: ${listed(forbid)}.`);
   return {
     ...fields,
+    ...read.fromLogs,
     start,
     steps: resolveSteps(fields.steps, written),
     intro: fields.steps.flatMap(({ say, ask }) => (ask ? [say, `${ask.question} ${ask.because}`] : [say])),

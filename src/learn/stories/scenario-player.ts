@@ -26,6 +26,8 @@ const WAIT_PART_US = 1_000_000;
 interface ScenarioStart extends Pick<Run, 'seed' | 'config'> {
   /** The words for a write, by `key=value`. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** A run with the same seed and settings that is played first. */
+  readonly opening?: Run;
 }
 
 /** The run of a scenario, its events, and the index of the first event of each step. */
@@ -58,6 +60,16 @@ export class ScenarioPlayer {
     this.#simulator = new Simulator({ seed: start.seed, config: start.config });
     this.#view = initialView(start.config);
     this.#history = new History(start.config, start.labels);
+    this.#updateView();
+    if (start.opening !== undefined) this.#open(start.opening);
+  }
+
+  #open({ actions, untilUs }: Run): void {
+    for (const { atUs, action } of actions) {
+      this.#simulator.advance(atUs);
+      this.#act(action);
+    }
+    this.#simulator.advance(untilUs);
     this.#updateView();
   }
 

@@ -2,11 +2,12 @@ import * as v from 'valibot';
 import { closestName } from '../../base/closest-word.ts';
 import { isRecord } from '../../base/guards.ts';
 import { byteCount, capitalize, countOf, oneLine } from '../../base/text.ts';
-import { defaultRunConfig } from '../../timeline/run/run.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../timeline/run/run.ts';
 import { configSchema, seed } from '../../timeline/run/run-schema.ts';
 import { initialWorld, type World } from '../../timeline/run/world.ts';
 import { describeIssues } from '../../yaml/field-faults.ts';
 import { type Keys, readYaml, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
+import { openWithLogs } from './opening-logs.ts';
 import type { StoryFault } from './script-faults.ts';
 import { expandRegions } from '../../timeline/input/expand-regions.ts';
 import { mustHave } from '../../base/must-have.ts';
@@ -70,6 +71,7 @@ export const sharedFields = {
   seed,
   config: v.optional(settings, {}),
   labels: v.optional(labels, {}),
+  logs: v.exactOptional(v.string('must be a text with one log a line')),
   start: v.optional(lines),
 };
 
@@ -81,6 +83,8 @@ interface StoryFile<Fields> {
   readonly faults: readonly StoryFault[];
   /** The cluster at the start. Undefined if the config has a fault. */
   readonly world: World | undefined;
+  /** For a file with `logs`: the run that leads to them, and its settings. */
+  readonly fromLogs?: { readonly opening: Run; readonly config: RunConfig };
 }
 
 /** Reads the fields of a story or a challenge. Numbers are texts, except in `seed`, `config` and `numberFields`. */
@@ -106,7 +110,7 @@ export function readStoryFile<Fields>(
   const config = v.safeParse(sharedFields.config, valueAt(file, ['config']));
   // A fault of the config can be a misspelt `nodes`.
   const areNodesKnown = faults.every(({ keys, meant }) => keys[0] !== 'config' && meant !== 'config');
-  return {
+  const result = {
     file,
     fields: read.success ? read.output : undefined,
     faults: faults.map(({ keys, isKey = false, message }) => ({
@@ -115,6 +119,22 @@ export function readStoryFile<Fields>(
     })),
     world: areNodesKnown && config.success ? initialWorld(config.output) : undefined,
   };
+  return withLogs(result);
+}
+
+function withLogs<Fields>(read: StoryFile<Fields>): StoryFile<Fields> {
+  const { file } = read;
+  const [logs, given] = [valueAt(file, ['logs']), v.safeParse(seed, valueAt(file, ['seed']))];
+  if (typeof logs !== 'string') return read;
+  const opening =
+    valueAt(file, ['config']) === undefined
+      ? openWithLogs(logs, given.success ? given.output : 0)
+      : { error: 'A file with logs has no config, because the logs decide the settings of the cluster.' };
+  if (!('error' in opening)) {
+    return { ...read, world: initialWorld(opening.config), fromLogs: { opening, config: opening.config } };
+  }
+  const fault = { line: file.positionOf(['logs'], true).line, message: opening.error };
+  return { ...read, world: undefined, faults: [...read.faults, fault] };
 }
 
 function suggestOption({ type, input, expected }: v.BaseIssue<unknown>): string {

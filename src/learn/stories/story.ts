@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { listed, shown } from '../../base/text.ts';
-import type { RunConfig } from '../../timeline/run/run.ts';
+import type { Run, RunConfig } from '../../timeline/run/run.ts';
 import { nodeName } from '../../timeline/run/run-schema.ts';
 import { listFaults, type TextLine, type YamlFile } from '../../yaml/yaml-file.ts';
 import { ClusterError } from '../../cluster/cluster-control.ts';
@@ -55,6 +55,8 @@ export interface Story {
   readonly config: RunConfig;
   /** The words for a write, by `key=value`. */
   readonly labels: Readonly<Record<string, string>>;
+  /** The run that leads to the `logs` of the file. It comes before `start`. */
+  readonly opening?: Run;
   /** Lines that are played before the first step is shown. */
   readonly start: readonly TextLine[];
   readonly steps: readonly StoryStep[];
@@ -162,7 +164,7 @@ export function readStory(yaml: string): Story | { readonly faults: readonly Sto
     ...findUnusedLabels(file, [...start, ...written.flatMap(({ parts }) => parts.do)]),
   ];
   if (fields === undefined || faults.length > 0) return { faults };
-  return { ...fields, start, steps: resolveSteps(fields.steps, written) };
+  return { ...fields, ...read.fromLogs, start, steps: resolveSteps(fields.steps, written) };
 }
 
 /** Joins the fields of the steps with their lines. `show` and `hide` hold until a step has its own. */

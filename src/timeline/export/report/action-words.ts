@@ -82,9 +82,14 @@ export function wordsOf({ action, before, atUs }: NotedAction): ActionWords {
       const world = changeWorld(before.world, action, atUs);
       if (world.cuts.size === 0) return harmless(before.world.cuts.size > 0 ? 'The network is repaired' : undefined);
       if (action.type === 'heal') return harmless(undefined);
-      const sides = sidesOf(world).map((side) => side.join(' '));
+      const sides = [...sidesOf(world)].sort((one, other) => one.length - other.length);
+      const [smallest = []] = sides;
+      const apart = `${listed(smallest)} ${smallest.length === 1 ? 'is' : 'are'} split off`;
       return sides.length > 1
-        ? { clause: `The network splits into ${sides.join(' | ')}`, fault: 'the network was split' }
+        ? {
+            clause: sides.length === 2 ? apart : `The network splits into ${sides.length} parts`,
+            fault: 'the network was split',
+          }
         : { clause: 'Links are cut', fault: 'links were cut' };
     }
     case 'clog':

@@ -240,7 +240,7 @@ function tellOutage({ outages, endIndex, after, before }: Episode, excerpt: Exce
   const subject = isPlain ? 'No new write could commit' : nameLeaderless(excerpt);
   return later.length === 1
     ? `${subject} for ${total}.`
-    : `${subject} during ${pluralize(later.length, 'outage')}, of ${total} together.`;
+    : `${subject} during ${pluralize(later.length, 'outage')}, of ${total} in total.`;
 }
 
 function tellRepairs({ repairs }: Episode): string | undefined {

@@ -121,7 +121,7 @@ function tellStretches(stretches: readonly Stretch[], endUs: number): string {
   const isOpen = stretches.some(({ end }) => end === undefined);
   if (stretches.every(({ start }) => start.atUs >= endUs)) return 'at the end';
   if (stretches.length === 1) return isOpen ? `for the last ${total}` : `for ${total}`;
-  return `${timesOf(stretches.length)}, for ${total} together`;
+  return `${timesOf(stretches.length)}, for ${total} in total`;
 }
 
 /** The most sentences about stopped nodes. Beyond it the stops are counted. */

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { parseChallenge } from '../../src/learn/challenges/challenge.ts';
+import { trySolution } from '../../src/learn/challenges/play-challenge.ts';
+import { tryStory } from '../../src/learn/stories/play-story.ts';
+import { parseStory, readStory } from '../../src/learn/stories/story.ts';
+
+const head = (logs: string): string => `title: Figure 8\nsummary: Short.\nseed: 5\nlogs: ${logs}\n`;
+const FIGURE_8 = '|\n  n1: 1 2 4 down\n  n2: 1 2\n  n3: 1 2\n  n4: 1\n  n5: 1 3';
+
+it('a story starts from typed logs', () => {
+  const steps =
+    'steps:\n  - say: Look.\n    check: [entries 2 on n2, entries 1 on n4, n1 down]\n  - say: n5 wins.\n    do: |\n      timeout 5\n      until n5 leads\n';
+  expect(tryStory(parseStory(head(FIGURE_8) + steps))).toHaveProperty('run.config.nodes', 5);
+});
+
+it('a challenge starts from typed logs, and their history costs no move', () => {
+  const challenge = parseChallenge(`${head(FIGURE_8)}goal: n5 leads\nsolution: timeout 5\n`);
+  expect(trySolution(challenge)).toMatchObject({ moves: 1 });
+});
+
+it.each([
+  [head('1 | 2 | 3'), /^Raft cannot produce these logs\. The leader of term 3/],
+  [head('1 x'), /^logs cannot be read\. Line 1: x is not a term/],
+  [head('"a: 1"'), /^logs must name its nodes n1, n2/],
+  [`${head('1 | 1')}config: { nodes: 2 }\n`, /^A file with logs has no config/],
+])('logs that no run can start from are an error of the file: %#', (yaml, message) => {
+  expect(readStory(`${yaml}steps:\n  - say: Look.\n`)).toEqual({
+    faults: [{ line: 4, message: expect.stringMatching(message) as unknown }],
+  });
+});
