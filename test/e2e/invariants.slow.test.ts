@@ -66,6 +66,41 @@ describe('The invariant checker', () => {
     await violationShown(page);
   });
 
+  it('continues past a violation, and lists the later ones', async () => {
+    await brokenCluster(page);
+    await violationShown(page);
+    await page.getByRole('button', { name: 'Continue past the violation' }).click();
+    await page.getByRole('region', { name: 'Later violations' }).getByRole('button').first().waitFor();
+    await expect.poll(async () => (await getStatus(page)).clock.playing).toBe(true);
+  });
+
+  it('shows the harm of a broken rule, and the same actions with the rule, beside the own cluster', async () => {
+    const { seed } = await getStatus(page);
+    await page.getByRole('tab', { name: 'Checks' }).click();
+    await page.getByRole('button', { name: 'Break a rule…' }).click();
+    await page.getByRole('button', { name: 'Show me: vote-not-on-disk' }).click();
+    const card = page.getByRole('region', { name: 'Broken rule' });
+    await card.getByText('n1 and n3 are both elected in term 1.').waitFor();
+    await page.getByRole('tab', { name: 'Checks (violation found)' }).waitFor();
+    const { actions } = await getRun(page);
+    await card.getByRole('radio', { name: 'Rule in place' }).click();
+    await card.getByText('Only n1 wins term 1.').waitFor();
+    await page.getByText('With the rule', { exact: true }).waitFor();
+    await expect.poll(async () => (await getRun(page)).actions).toEqual(actions);
+    expect((await getRun(page)).config.sabotages).toBeUndefined();
+    await page.getByRole('button', { name: 'Back to my cluster' }).click();
+    await card.waitFor({ state: 'detached' });
+    expect((await getStatus(page)).seed).toBe(seed);
+  });
+
+  it('opens the run of a rule from the address, and drops its outcome when a person changes the run', async () => {
+    await page.evaluate(() => location.assign('#rule=figure-8'));
+    const card = page.getByRole('region', { name: 'Broken rule' });
+    await card.getByText('A committed write is lost').waitFor();
+    await page.getByRole('button', { name: 'Continue from here' }).click();
+    await card.waitFor({ state: 'detached' });
+  });
+
   it('marks its tab while another one is open, and announces a violation once', async () => {
     await brokenCluster(page);
     await violationShown(page);

@@ -40,7 +40,7 @@ export type HarmFacts =
       readonly request: ClientRequest;
       readonly requestId: string;
       readonly result: OperationResult;
-      readonly after: ClientRequest | undefined;
+      readonly after: (ClientRequest & { readonly requestId: string }) | undefined;
     }
   /** The healed cluster misses its goal until the run ends. `elections` is the number of leaders that it elects meanwhile. */
   | {

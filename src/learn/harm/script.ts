@@ -67,7 +67,7 @@ export const setDisk = (node: NodeId, meanMs: number): Action => ({
   latency: { meanMs, spreadMs: 0 },
 });
 
-/** Each client of a script sends one request. */
+/** The only request of that client. */
 export const request = (client: string, operation: Operation): Action => ({
   type: 'request',
   client,
@@ -77,3 +77,13 @@ export const request = (client: string, operation: Operation): Action => ({
 export const write = (client: string, key: string, value: string, node: NodeId): Action =>
   request(client, { type: 'set', key, value, node });
 export const read = (client: string, key: string, node: NodeId): Action => request(client, { type: 'get', key, node });
+
+/** Many writes of one client at once. */
+export function burst(client: string, count: number): readonly Action[] {
+  return Array.from({ length: count }, (_, place) => ({
+    type: 'request',
+    client,
+    requestId: `${client}-${place + 1}`,
+    operation: { type: 'set', key: 'k', value: String(place + 1) },
+  }));
+}

@@ -1,6 +1,7 @@
 import type { SabotageName } from '../../raft/rules.ts';
 import { defaultRunConfig } from '../../timeline/run/run.ts';
 import {
+  burst,
   delay,
   type HarmScript,
   heal,
@@ -345,6 +346,37 @@ export const harmScripts: Readonly<Partial<Record<SabotageName, HarmScript>>> = 
       [370, 'The network heals.', heal],
     ],
     untilMs: 600,
+  },
+  'writes-outlive-leadership': {
+    title: 'A former leader keeps its waiting writes',
+    config: {
+      maxAppliedPerStep: 1,
+      batchesInputs: true,
+      client: { attemptTimeoutMs: 700, deadlineMs: 3_000, retryDelayMs: 10 },
+    },
+    steps: [
+      firstElection,
+      [
+        150,
+        'n1 becomes slow, and gets 55 writes. It will take long to apply them.',
+        { type: 'set-handling', nodes: ['n1'], delay: { meanMs: 40, spreadMs: 0 } },
+        ...burst('c1', 28),
+        ...burst('c6', 27),
+      ],
+      [
+        350,
+        'n1 is cut off. It gets a=1, b=1 and x=1, which it cannot commit.',
+        isolate('n1'),
+        write('c2', 'a', '1', 'n1'),
+        write('c3', 'b', '1', 'n1'),
+        write('c4', 'x', '1', 'n1'),
+      ],
+      [450, 'n2 starts an election for term 2.', timeOut('n2')],
+      [520, 'The network heals, so n2 can overwrite the three entries.', heal],
+      [700, 'n1 starts an election for term 3.', timeOut('n1')],
+      [790, 'A client writes y=2 on n1, at the index that x=1 had. A retry of x=1 can follow.', write('c5', 'y', '2', 'n1')],
+    ],
+    untilMs: 2_000,
   },
   'lease-not-waited-out': {
     title: 'A new leader does not wait for the old lease',

@@ -202,7 +202,7 @@ class HarmWatcher {
       .filter((other) => other.operation.type !== 'get' && other.operation.key === operation.key)
       .filter((other) => other.result?.type === 'ok' && (other.ended?.index ?? Infinity) < submitted)
       .sort((one, other) => (other.ended?.index ?? 0) - (one.ended?.index ?? 0));
-    const after = last && { client: last.client, operation: last.operation };
+    const after = last && { client: last.client, operation: last.operation, requestId: last.requestId };
     return { type: 'wrong-answer', request: { client, operation }, requestId, result, after, atUs: ended.atUs };
   }
 

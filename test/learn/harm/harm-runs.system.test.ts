@@ -46,6 +46,11 @@ const harms: Readonly<Partial<Record<SabotageName, Pick<Harm, 'type'> & Readonly
   'lease-counts-from-answer': staleRead,
   'read-before-commit': missedWrite,
   'read-before-applied': missedWrite,
+  'writes-outlive-leadership': {
+    type: 'wrong-answer',
+    request: { operation: { key: 'x', value: '1' } },
+    result: { value: '2' },
+  },
   // Found by the fuzzer
   'born-membership-at-restart': { type: 'stall' },
   'commit-past-log': { type: 'stall' },
@@ -65,7 +70,6 @@ const harms: Readonly<Partial<Record<SabotageName, Pick<Harm, 'type'> & Readonly
   'timeout-now-asks-first': { type: 'stall' },
   'transfer-outlives-term': { type: 'stall' },
   'undurable-entries-counted': { type: 'lost-write' },
-  'writes-outlive-leadership': { type: 'wrong-answer' },
 };
 
 async function runOf(name: SabotageName): Promise<Run> {

@@ -1,4 +1,5 @@
 import { ChevronLeft, ChevronRight, List, ShieldCheck, ShieldX, Unlink } from 'lucide-react';
+import { secondsOf } from '../../../base/text.ts';
 import type { HarmScript } from '../../../learn/harm/script.ts';
 import { harmScripts } from '../../../learn/harm/scripts.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
@@ -52,7 +53,7 @@ export function HarmCard() {
       >
         <Mark size={18} aria-hidden="true" />
         <span>
-          <strong>{title}.</strong> {text}
+          <strong>{hasRule ? `${title}.` : `At ${secondsOf(harm.atUs)} s: ${title}.`}</strong> {text}
         </span>
       </button>
     </GuideCard>

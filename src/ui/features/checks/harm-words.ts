@@ -94,8 +94,15 @@ function describeAbsence(harm: Harm, { leaders, results, recoveryUs }: RunResult
     }
     case 'applied-twice':
       return 'No write is applied twice.';
-    case 'wrong-answer':
-      return `${describeAnswer(harm.request, results.get(harm.requestId))}. One order of the requests explains all answers.`;
+    case 'wrong-answer': {
+      const { request, requestId, after } = harm;
+      const result = results.get(requestId);
+      const answer = describeAnswer(request, result);
+      if (result === undefined) return `${answer}, instead of a wrong one.`;
+      return after === undefined || results.has(after.requestId)
+        ? `${answer}. One order of the requests explains all answers.`
+        : `${answer}. That is correct, because ${nameOf(after)} is not acknowledged.`;
+    }
     case 'stall':
       return `${reachedGoals[harm.goal]} ${durationOf(recoveryUs ?? 0)} after the network heals.`;
     default:

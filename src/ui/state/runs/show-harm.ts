@@ -39,24 +39,23 @@ export async function showHarm(
   openPlace('play');
   await actions.whenShown(() =>
     actions.outOfSight(async () => {
-      const control = await showBeside(
-        page,
-        run,
-        hasRule ? 'The same actions, with the rule' : 'The harm of a broken rule',
-      );
-      // What a person adds to the run is saved, as for a link.
-      remember('link-run', link === undefined ? '' : `#${link}`, 'sessionStorage');
-      store.setState({ harm });
+      // Set first, so that the card and its focus stay while the switch changes the run.
+      store.setState(({ panels }) => ({ harm, panels: [...new Set(['logs', ...panels])] }));
       try {
+        const control = await showBeside(page, run, hasRule ? 'With the rule' : 'The harm');
+        // What a person adds to the run is saved, as for a link.
+        remember('link-run', link === undefined ? '' : `#${link}`, 'sessionStorage');
         await control.status();
         savedRunsOf(store, actions).startAnew();
         await control.advanceTo(run.untilUs / 1_000);
       } catch (error) {
-        store.setState({ harm: undefined });
+        if (store.getState().harm === harm) store.setState({ harm: undefined });
         throw error;
       }
     }),
   );
+  // A person has asked for another rule meanwhile.
+  if (store.getState().harm !== harm) return;
   // A branch or another run has another outcome.
   const { liveTimeline } = store.getState();
   const unsubscribe = store.subscribe((next) => {
