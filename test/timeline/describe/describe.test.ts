@@ -263,6 +263,8 @@ it('describeAction gives a short command', () => {
     'set the election timeout of all nodes to 200–400 ms and the heartbeat interval of all nodes to 40 ms',
     'set the election timeout of n3 to 1,000–2,000 ms',
     'set the heartbeat interval of n3 to 20 ms',
+    'stop the election timers',
+    'start the election timers',
     'run the clock of n2 5 % fast',
     'run the clock of all nodes 200 ppm slow',
     'run the clock of n2 at normal speed',
