@@ -47,7 +47,9 @@ function testClaims(seed: number): readonly boolean[] {
 }
 
 it('with stopped timers, a side that is said to commit does so without a further election', () => {
-  const claims = Array.from({ length: SEEDS }, (_, seed) => testClaims(seed).map((isTrue) => ({ seed, isTrue }))).flat();
+  const claims = Array.from({ length: SEEDS }, (_, seed) =>
+    testClaims(seed).map((isTrue) => ({ seed, isTrue })),
+  ).flat();
   expect(claims.length).toBeGreaterThan(SEEDS / 20);
   expect(claims.filter(({ isTrue }) => !isTrue)).toEqual([]);
 });
