@@ -46,7 +46,9 @@ export function readLogLine(line: string): LogLine | { readonly error: string } 
   if (wrong === undefined) return { ...known, numbers: words.slice(0, count) };
   return NO_ENTRY.test(wrong)
     ? { error: GAP }
-    : { error: `${shown(wrong)} is not a term. Write the term of each entry as a number, such as “n1: 1 1 2”.` };
+    : {
+        error: `${shown(wrong)} is not a term. Write a colon after the name, and each term as a number, such as “n1: 1 1 2”.`,
+      };
 }
 
 function splitName(text: string): { readonly name: string | undefined; readonly rest: string } {

@@ -19,6 +19,8 @@ interface Row {
 type NumberedLine = LogLine & Pick<Row, 'line'>;
 
 const INDEX_ROW = /^(?:(?:log )?(?:index(?:es)?|indices|idx|entry|entries|slot|position)|#)[\s\d:=,;]*$/i;
+/** The head of a table, whose first cell is empty or names the column of the nodes. */
+const INDEX_CELLS = /^[ "]*(?:nodes?|servers?|names?|logs?|replicas?)?[ "]*[\t,;]/i;
 const LONG_RULE = /^[\s|+:]*[-=]{3}[\s|+:=-]*$/;
 const SHORT_RULE = /^\s*\|(?:\s*:?-+:?\s*\|)+\s*$/;
 
@@ -30,6 +32,7 @@ export function readLogs(text: string, { nodes: count }: { readonly nodes?: numb
   const notes: string[] = [];
   const lines = readLines(rowsOf(text), notes);
   if ('error' in lines) return lines;
+  noteIndexLikeLog(lines, notes);
   const isPacked = arePacked(lines, notes);
   const nodes: PositionNode[] = [];
   for (const { line, name = `n${nodes.length + 1}`, numbers, isDown } of lines) {
@@ -97,7 +100,7 @@ function readLines(rows: readonly Row[], notes: string[]): readonly NumberedLine
       const first = firstIndexOf(text);
       if (
         first !== undefined &&
-        (isHead || INDEX_ROW.test(text.trim()) || text.startsWith('\t') || (isUnnamed && hasNamedLogs))
+        (isHead || INDEX_ROW.test(text.trim()) || INDEX_CELLS.test(text) || (isUnnamed && hasNamedLogs))
       ) {
         notes.push(
           `Line ${line} was read as a row of indexes.${first === 1 ? '' : ` Its index ${first} is entry 1 here.`}`,
@@ -113,6 +116,18 @@ function readLines(rows: readonly Row[], notes: string[]): readonly NumberedLine
     lines.push({ ...read, line });
   }
   return lines;
+}
+
+/** A row of indexes with an unknown label, or without one, looks like a log. */
+function noteIndexLikeLog([first, ...others]: readonly NumberedLine[], notes: string[]): void {
+  const { numbers = [], name } = first ?? {};
+  const isLongest =
+    others.some(({ line }) => line !== first?.line) &&
+    others.every((one) => (one.numbers?.length ?? 0) <= numbers.length);
+  const isNamedAsNode = name !== undefined && PLAIN_NAME.test(name);
+  if (isLongest && !isNamedAsNode && numbers.length >= 3 && firstIndexOf(numbers.join(' ')) === 1) {
+    notes.push(`Line ${first?.line} was read as a log. If it is a row of indexes, start it with “index”.`);
+  }
 }
 
 /** Returns the first of the numbers of a row if they count up. */

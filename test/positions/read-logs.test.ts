@@ -16,7 +16,11 @@ describe('Logs are read', () => {
   it.each([
     ['n1: 1 2 4\nn2: -\nn3: 1 3 down\n', 'n1: 1 2 4 | n2: - | n3: 1 3 down'],
     ['1 2 4\r\n\r\n1 2\r\n-', 'n1: 1 2 4 | n2: 1 2 | n3: -'],
-    ['1 2 3\n1 2\n1', 'n1: 1 2 3 | n2: 1 2 | n3: 1'],
+    [
+      '1 2 3\n1 2\n1',
+      'n1: 1 2 3 | n2: 1 2 | n3: 1',
+      'Line 1 was read as a log. If it is a row of indexes, start it with “index”.',
+    ],
     ['S1 = [1, 2, 4]\nS2 = []\nS3 = [12]', 'S1: 1 2 4 | S2: - | S3: [12]'],
     ['(a) 1,2,4\n(b) 1 (crashed)', 'a: 1 2 4 | b: 1 down'],
     ['a) 1 2\nb) 1', 'a: 1 2 | b: 1'],
@@ -38,6 +42,9 @@ describe('Logs are read', () => {
     ['| node | 1 | 2 |\n| --- | --- | --- |\n| n1 | 1 | 3 |\n| n2 | 1 | |', 'n1: 1 3 | n2: 1', INDEXES],
     ['| Node | Log |\n|-|-|\n| n1 | 1 3 |\n| n2 | 1 |', 'n1: 1 3 | n2: 1', TITLE],
     ['\t1\t2\nn1\t1\t3\nn2\t1', 'n1: 1 3 | n2: 1', INDEXES],
+    ['node\t1\t2\nn1\t1\t3\nn2\t1', 'n1: 1 3 | n2: 1', INDEXES],
+    ['"Server","1","2"\nS1,1,3\nS2,1,', 'S1: 1 3 | S2: 1', INDEXES],
+    [',1,2\n,1,3\n,1,', 'n1: 1 3 | n2: 1', INDEXES],
     ['index: 1 2 3\n1 1 2\n1', 'n1: 1 1 2 | n2: 1', INDEXES],
     ['    1 2 3\nS1: 1 1 2\nS2: 1', 'S1: 1 1 2 | S2: 1', INDEXES],
     ['    10 11\nS1: 3\nS2: 3 4', 'S1: 3 | S2: 3 4', `${INDEXES} Its index 10 is entry 1 here.`],
