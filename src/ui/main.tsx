@@ -128,8 +128,8 @@ async function startServed(): Promise<void> {
   try {
     const { attachFromPage } = await import('../cluster/remote/attach-from-page.ts');
     const real = await attachFromPage(servedAddress()).catch(async (error: unknown) => {
-      // A link to a run or a story needs no token.
-      if (!(error instanceof TokenError) || isHostedPage() || /^#(?:run|story)=/.test(location.hash)) throw error;
+      // A link to a run, a story or typed logs needs no token.
+      if (!(error instanceof TokenError) || isHostedPage() || /^#(?:run|story|logs)=/.test(location.hash)) throw error;
       return (await import('./shell/token-prompt.tsx')).askForToken(reactRoot, error);
     });
     if (real === undefined) start(createWorkerCluster());

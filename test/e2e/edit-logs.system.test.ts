@@ -137,6 +137,13 @@ describe('Edit logs', () => {
     expect((await getStatus(page)).clock.playing).toBe(true);
   });
 
+  it('refuses a tenth node with the limit, and keeps the logs', async () => {
+    const { page } = await openPlayground({ viewport: LAPTOP, path: linkTo('1|1|1|1|1|1|1|1|1') });
+    await click(page, 'Add a node');
+    expect(await page.locator('.editor-hint').textContent()).toContain('the limit is 9');
+    expect(await page.getByRole('row').count()).toBe(9);
+  });
+
   it.each([LAPTOP, PHONE])(
     'shows all of Figure 7 at a width of $width pixels, also to screen readers',
     async (viewport) => {

@@ -113,8 +113,7 @@ function WholeCluster({
   );
 }
 
-/** The card of a story, of a challenge, of a broken rule, of a program, of a real cluster or of an opened file. */
-/** The card of a story, of a challenge, of typed logs, of a program, of a real cluster or of an opened file. */
+/** The card of a story, a challenge, a broken rule, typed logs, a program, a real cluster or an opened file. */
 function Guide({ isHosted, showsNode }: HostedProps) {
   const isOpened = usePlayground(({ opened }) => opened !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);

@@ -43,7 +43,7 @@ export function LogEditor() {
 
   const changePosition = (next: Position): boolean => {
     const limit = findLimit(next);
-    setRefused(limit === undefined ? undefined : { text, limit: `That is too much. ${limit}` });
+    setRefused(limit === undefined ? undefined : { text, limit: `That change is not possible. ${limit}` });
     if (limit === undefined) change(printLogs(next));
     return limit === undefined;
   };
