@@ -79,7 +79,7 @@ function tellRun(position: Position, wanted: AnswerRun): { readonly title: strin
     ? { title: 'How it happens', lead: 'The run starts with empty logs, and pauses at yours.' }
     : {
         title: 'A cluster with your logs',
-        lead: 'The election timers are stopped. Click a node to start an election.',
+        lead: 'It continues from your logs. Click a node to start an election.',
       };
 }
 
