@@ -48,7 +48,7 @@ function check(run: Run): Failure | undefined {
 }
 
 /** Begins a stall as early as possible, and ends it early: the search has shown that it outlasts the fuzzer's bound. */
-export function shortenStall(found: Run): Run {
+function shortenStall(found: Run): Run {
   if (findHarm(found).harm?.type !== 'stall') return found;
   const run =
     [10_000, 100_000, 300_000, 1_000_000, 2_000_000]

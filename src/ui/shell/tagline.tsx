@@ -20,6 +20,8 @@ export function Tagline() {
   const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
   // A guest of a hosted cluster has no cluster of its own to go back to. The card of the cluster has Detach.
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
+  // The card of a broken rule has the title, and the name of the rule needs the room.
+  const showsHarm = usePlayground(({ harm }) => harm?.hasRule === false);
   const place = usePlace();
   const isEditingLogs = useIsEditingLogs();
   // Learn, Build, Lab and the editor of logs show other clusters than that of Play.
@@ -34,7 +36,7 @@ export function Tagline() {
   }
   return (
     <p className="header-tagline" data-special="">
-      {title !== undefined && (
+      {title !== undefined && !showsHarm && (
         <span className="header-title one-line" title={title}>
           {title}
         </span>

@@ -3,7 +3,7 @@ import { hasHarmRun, loadHarmRun } from '../../../src/learn/harm/harm-runs.ts';
 import type { Harm } from '../../../src/check/harm/harm.ts';
 import { classicRules, harmScripts } from '../../../src/learn/harm/scripts.ts';
 import { withRules } from '../../../src/check/harm/with-rules.ts';
-import { InvariantChecker } from '../../../src/check/invariants/invariant-checker.ts';
+import { InvariantChecker, MAX_VIOLATIONS_OF_ONE } from '../../../src/check/invariants/invariant-checker.ts';
 import { type SabotageName, sabotageNames } from '../../../src/raft/rules.ts';
 import { findHarm } from '../../../src/sim/harm/find-harm.ts';
 import { playInParts } from '../../../src/sim/simulator.ts';
@@ -113,4 +113,11 @@ it('a removed leader that steps down at once is still elected again and again af
 it('a checker that continues past a vote that is not saved also finds the second vote and the second leader', async () => {
   const names = violationsOf(await runOf('vote-not-on-disk'));
   expect([...new Set(names)]).toEqual(['on-disk-first', 'one-vote', 'election-safety']);
+});
+
+it('a checker that continues keeps only the first few violations of one invariant', async () => {
+  const run = await runOf('vote-before-disk');
+  const config = { ...run.config, nodes: 5, manualElections: false };
+  const names = violationsOf({ ...run, config, actions: [], untilUs: 1_000_000 });
+  expect(names.filter((name) => name === 'on-disk-first')).toHaveLength(MAX_VIOLATIONS_OF_ONE);
 });
