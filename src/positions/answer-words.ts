@@ -161,7 +161,8 @@ function tellStep(position: Position, { term, leader, appends, copies }: Step, l
   for (const [node, log] of logs.entries()) {
     const [shared, count] = [countShared(log, own), copies[node] ?? 0];
     if (node === leader || count <= shared) continue;
-    const entries = nameEntries(shared + 1, count);
+    const isAppended = appends > 0 && shared === before.length && count === own.length;
+    const entries = isAppended ? (appends === 1 ? 'it' : 'them') : nameEntries(shared + 1, count);
     receivers.set(entries, [...(receivers.get(entries) ?? []), node]);
     if (log.length > shared) overwritten.push(node);
   }
@@ -239,7 +240,8 @@ function tellSafe(position: Position, safe: number, unsafe: EntryPlace | undefin
   }
   const kept = safeLogOf(logsOf(position), safe);
   const hasRivals = logsOf(position).some((log) => countShared(log, kept) < Math.min(log.length, safe));
-  const holder = logsOf(position).findIndex((log) => beginsWith(log, kept));
+  const holders = logsOf(position).flatMap((log, node) => (beginsWith(log, kept) ? [node] : []));
+  const holder = holders.find((node) => position.nodes[node]?.isDown === false) ?? holders[0] ?? 0;
   const whose = hasRivals ? ` of ${nameNodes(position, [holder])}` : '';
   return {
     title: safe === 0 ? 'No entry' : `Only ${nameEntries(1, safe)}${whose}`,
@@ -257,7 +259,11 @@ export function tellLoss(position: Position, node: number, index: number): strin
   if (loss === undefined || last === undefined) return `Every later leader has ${entry}.`;
   const copies = countCopies(logs, { node, index });
   const winner = nameNodes(position, [last.leader]);
-  const returns = position.nodes.some(({ isDown }) => isDown) ? ' once all nodes run' : '';
+  const isRunning = (one: number): boolean => position.nodes[one]?.isDown === false;
+  const canWinNow =
+    isRunning(last.leader) && votersOf(logs, last.leader).filter(isRunning).length >= majorityOf(logs.length);
+  const needsReturn = loss.length === 1 ? !canWinNow : !logs.every((_, one) => isRunning(one));
+  const returns = needsReturn ? ' once all nodes run' : '';
   if (loss.length === 1) {
     return `If ${winner} wins${returns}, it can overwrite ${entry} on ${pluralize(copies, 'node')}.`;
   }

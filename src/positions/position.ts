@@ -25,7 +25,7 @@ export interface EntryPlace {
 export const MAX_NODES = 9;
 export const MAX_ENTRIES = 30;
 /** The most different terms of all entries. */
-export const MAX_TERMS = 15;
+const MAX_TERMS = 15;
 /** The highest term. A run needs one election for each term. */
 export const MAX_TERM = 999;
 

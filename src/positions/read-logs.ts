@@ -6,7 +6,7 @@ import { type LogLine, PLAIN_NAME, readLogLine } from './read-log-line.ts';
 export type ReadLogs = { readonly position: Position; readonly notes: readonly string[] } | { readonly error: string };
 
 /** A longer text is no position. */
-export const MAX_TEXT_LENGTH = 20_000;
+const MAX_TEXT_LENGTH = 20_000;
 
 interface Row {
   /** The number of its line, from 1. */
