@@ -130,7 +130,7 @@ function tellReason(position: Position, reason: Reason): readonly string[] {
       ];
     }
     case 'too-few-votes': {
-      const { term, entry, newer } = reason;
+      const { term, entry, newer, maxTerm } = reason;
       const before = { ...entry, index: entry.index - 1 };
       const log =
         before.index === 0 ? 'an empty log' : `a log that ended with entry ${before.index} of term ${termOf(before)}`;
@@ -139,6 +139,7 @@ function tellReason(position: Position, reason: Reason): readonly string[] {
         `The leader of term ${term} was elected with ${log}, and needed ${pluralize(majorityOf(logs.length), 'vote')}.`,
         `By then at least ${newer.length} of the ${logs.length} nodes must have had a newer log, to account for ${listed(entries)}.`,
         'A node does not vote for a log that is behind its own (§5.4.1).',
+        ...(maxTerm === undefined ? [] : [`This proof assumes that no term is above ${maxTerm}.`]),
       ];
     }
   }
@@ -234,11 +235,14 @@ function findMostCopied(logs: readonly Log[], safe: number): EntryPlace | undefi
 }
 
 function tellSafe(position: Position, safe: number, unsafe: EntryPlace | undefined): Omit<Answer, 'question'> {
-  const meaning = 'Safe means that every later leader has the entry. It need not be committed yet.';
+  const kept = safeLogOf(logsOf(position), safe);
+  // Logs do not show that a node without these entries has won a term, and has yet to append in it (Figure 8).
+  const meaning = logsOf(position).every((log) => beginsWith(log, kept))
+    ? 'Safe means that every later leader has the entry. It need not be committed yet.'
+    : 'Safe means that every later leader has the entry, if no deposed leader still adds entries. It need not be committed yet.';
   if (unsafe === undefined) {
     return { title: safe === 0 ? 'There is no entry' : 'All entries', sentences: safe === 0 ? [] : [meaning] };
   }
-  const kept = safeLogOf(logsOf(position), safe);
   const hasRivals = logsOf(position).some((log) => countShared(log, kept) < Math.min(log.length, safe));
   const holders = logsOf(position).flatMap((log, node) => (beginsWith(log, kept) ? [node] : []));
   const holder = holders.find((node) => position.nodes[node]?.isDown === false) ?? holders[0] ?? 0;

@@ -11,7 +11,10 @@ export type Possibility =
   /** The search found neither a history nor a proof. */
   | { readonly type: 'undecided' };
 
-export type Reason = Flaw | ({ readonly type: 'too-few-votes' } & LostElection);
+export type Reason =
+  | Flaw
+  /** `maxTerm` is set if the proof rests on it. */
+  | ({ readonly type: 'too-few-votes'; readonly maxTerm: number | undefined } & LostElection);
 
 /** The most plans with vanished entries that are tried. */
 const MAX_PLANS = 200;
@@ -43,7 +46,9 @@ export function findPossibility(finals: readonly (Log | undefined)[], maxTerm = 
   }
   const lost = plain.lostElection;
   if (plans > 0 || relaxed.hasGivenUp || lost === undefined) return { type: 'undecided' };
-  return { type: 'impossible', reason: { type: 'too-few-votes', ...lost }, causes: [lost.entry, ...lost.newer] };
+  const needsLimit = maxTerm < Infinity && findPossibility(finals).type !== 'impossible';
+  const reason = { type: 'too-few-votes', maxTerm: needsLimit ? maxTerm : undefined, ...lost } as const;
+  return { type: 'impossible', reason, causes: [lost.entry, ...lost.newer] };
 }
 
 /** The search copies entries as late as it can. A teacher would copy them at once, unless a later election needs a node without them. */

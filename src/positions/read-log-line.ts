@@ -14,12 +14,17 @@ export interface LogLine {
 
 const MAX_NAME_LENGTH = 24;
 const GAP = 'a log has no gaps, but this one has an empty cell before an entry.';
+const GROUPS =
+  'the numbers are in several groups, which could be logs or entries. Write one line for each node, with only the terms of its entries.';
 
 /** A name that needs no colon after it. */
 export const PLAIN_NAME =
   /^(?:(?:server|node|follower|replica|peer) ?(?:\d+|[a-z])|[a-z]\d*|leader|follower)(?=$|[\s,;[])/i;
 const MARKED_NAME = /^(?:\(([^()]+)\)\s*[:=]?|([^:=[\t]+?)\s*(?:[:=]|->|→)|(\w+)[).](?=\s)|([^\t]*\p{L}[^\t]*)(?=\t))/u;
 const DOWN = /\(?\b(?:down|crashed|dead|offline)\b\)?/i;
+/** Labels of lines that stand beside logs on a slide. */
+const NOT_A_NODE =
+  /^(?:(?:log|commit|next|match)?[ _]?index(?:es)?|indices|idx|commit(?:ted)?|current[ _]?term|last[ _]?applied|voted[ _]?for)$/i;
 const NO_ENTRY = /^(?:[-–—∅_]+|empty|none)$/i;
 
 /** Reads a line such as `n1: 1 2 4`, `S1 = [1, 2, 4]` or `(a) 1,2,4 down`. Tabs separate the cells of a table. */
@@ -27,12 +32,16 @@ export function readLogLine(line: string): LogLine | { readonly error: string } 
   const isDown = DOWN.test(line);
   const text = line
     .replace(DOWN, '')
-    .replaceAll(/["“”`*]/g, '')
+    // `1*3` must not become 13.
+    .replaceAll(/(?<![\d"“”`*])["“”`*]+|["“”`*]+(?![\d"“”`*])/g, '')
     .replace(/^ *[-•] +(?=[^-\s])/, '')
     .replace(/^ +/, '');
   const { name, rest } = splitName(text);
   if (name !== undefined && name.length > MAX_NAME_LENGTH) {
     return { error: `the name ${shown(name)} has more than ${MAX_NAME_LENGTH} characters.` };
+  }
+  if (name !== undefined && NOT_A_NODE.test(name)) {
+    return { error: `${shown(name)} is not a node. Leave out this line, and write only the logs.` };
   }
   const body = rest.replace(/^ *[\t,;]?/, '').replace(/[\s,;.]+$/, '');
   const cells = body.split(/[\t,;]/);
@@ -43,12 +52,20 @@ export function readLogLine(line: string): LogLine | { readonly error: string } 
   if (words.length === 1 && (words[0] === '?' || words[0] === 'unknown')) return { ...known, numbers: undefined };
   const count = words.map((word) => NO_ENTRY.test(word)).lastIndexOf(false) + 1;
   const wrong = words.slice(0, count).find((word) => !/^\d+$/.test(word));
-  if (wrong === undefined) return { ...known, numbers: words.slice(0, count) };
+  if (wrong === undefined) return hasGroups(body) ? { error: GROUPS } : { ...known, numbers: words.slice(0, count) };
   return NO_ENTRY.test(wrong)
     ? { error: GAP }
     : {
         error: `${shown(wrong)} is not a term. Write a colon after the name, and each term as a number, such as “n1: 1 1 2”.`,
       };
+}
+
+/** Returns true for `1 2; 1` and `(1,1) (2,1)`: one separator parts the numbers, and another joins some of them. */
+function hasGroups(body: string): boolean {
+  return [/[\t;]/, /[\t,;]/, /[\])][\s,;]*[[(]/].some((separator) => {
+    const counts = body.split(separator).flatMap((group) => group.match(/\d+/g)?.length ?? []);
+    return counts.length > 1 && counts.some((count) => count > 1);
+  });
 }
 
 function splitName(text: string): { readonly name: string | undefined; readonly rest: string } {
@@ -57,8 +74,8 @@ function splitName(text: string): { readonly name: string | undefined; readonly 
     ?.slice(1)
     .find((group?: string) => group !== undefined)
     ?.trim();
-  // `(1, 2)` is a log.
-  const isLog = marked?.[1] !== undefined && text.slice(marked[0].length).trim() === '' && !/\p{L}/u.test(marked[1]);
+  // `(1, 2)` and `(1) (2)` have no name.
+  const isLog = marked?.[1] !== undefined && /^[\s,;]*(?:$|\(\d+[,)])/.test(text.slice(marked[0].length)) && !/\p{L}/u.test(marked[1]);
   if (marked !== null && name !== undefined && !isLog && !NO_ENTRY.test(name)) {
     return { name: /^\d+$/.test(name) ? `n${name}` : oneLine(name), rest: text.slice(marked[0].length) };
   }

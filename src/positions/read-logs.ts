@@ -21,6 +21,8 @@ type NumberedLine = LogLine & Pick<Row, 'line'>;
 const INDEX_ROW = /^(?:(?:log )?(?:index(?:es)?|indices|idx|entry|entries|slot|position)|#)[\s\d:=,;]*$/i;
 /** The head of a table, whose first cell is empty or names the column of the nodes. */
 const INDEX_CELLS = /^[ "]*(?:nodes?|servers?|names?|logs?|replicas?)?[ "]*[\t,;]/i;
+/** Below such a head, a number in the first cell names a node. */
+const NODE_COLUMN = /^[ "*]*(?:nodes?|servers?|names?|replicas?|id)[ "*]*[\t,;]/i;
 const LONG_RULE = /^[\s|+:]*[-=]{3}[\s|+:=-]*$/;
 const SHORT_RULE = /^\s*\|(?:\s*:?-+:?\s*\|)+\s*$/;
 
@@ -89,10 +91,15 @@ function rowsOf(text: string): readonly Row[] {
 /** Leaves out the titles and the row of indexes above the logs, and notes that. */
 function readLines(rows: readonly Row[], notes: string[]): readonly NumberedLine[] | { readonly error: string } {
   const lines: NumberedLine[] = [];
+  let hasNodeColumn = false;
   for (const [place, { line, text, isHead }] of rows.entries()) {
-    const read = readLogLine(text);
+    const read = readLogLine(hasNodeColumn ? text.replace(/^[ "]*(\d+)[ "]*(?=[\t,;]|$)/, 'n$1') : text);
     const others = rows.slice(place + 1);
     if (lines.length === 0 && others.some((row) => row.line > line)) {
+      if (namesColumns(text)) {
+        return { error: `Line ${line}: the nodes are the columns here, but each node needs a line, such as “n1: 1 1 2”.` };
+      }
+      hasNodeColumn ||= NODE_COLUMN.test(text);
       const hasNamedLogs = others
         .map((row) => readLogLine(row.text))
         .every((one) => 'error' in one || one.name !== undefined);
@@ -116,6 +123,17 @@ function readLines(rows: readonly Row[], notes: string[]): readonly NumberedLine
     lines.push({ ...read, line });
   }
   return lines;
+}
+
+/** Returns true for a head such as `index n1 n2 n3`, but not for `Logs of n1 and n2`. */
+function namesColumns(text: string): boolean {
+  const cells = text
+    .replaceAll(/["*]/g, '')
+    .split(text.includes('\t') ? '\t' : /[ ,;]/)
+    .map((cell) => cell.trim())
+    .filter((cell) => cell !== '');
+  const isName = (cell: string): boolean => PLAIN_NAME.exec(cell)?.[0] === cell;
+  return cells.filter(isName).length >= 2 && cells.slice(1).every(isName);
 }
 
 /** A row of indexes with an unknown label, or without one, looks like a log. */

@@ -40,6 +40,18 @@ it('a limit on the terms forbids leaders that leave no entry', async () => {
   expect(await ask('1 | 1 | 3 4', '--max-term', '5')).toMatchObject({ code: 0, possible: true });
 });
 
+it('a "no" names the limit on the terms only if a history needs later ones', async () => {
+  expect((await ask('1 | 1 | 3 4', '--max-term', '4'))['reason']).toContain('no term is above 4');
+  expect((await ask('1 | 2 | 3', '--max-term', '4'))['reason']).not.toContain('no term is above');
+});
+
+it('"safe" names its assumption where a deposed leader could still undo it', async () => {
+  // n3 wins term 3. n1 wins term 4, and copies entry 2 to n2. Only then n3 appends an entry, with which it wins term 5.
+  const tell = async (logs: string): Promise<string> => (await runInProcess(['analyze', '-'], logs)).out;
+  expect(await tell('1 2 | 1 2 | 1')).toContain('no deposed leader');
+  expect(await tell('1 2 | 1 2 | 1 2 3')).not.toContain('no deposed leader');
+});
+
 it('logs are possible even if their history needs an entry that no log has any more', async () => {
   // The writer of term 1 appends an entry in term 3. With it, it wins after term 5, and copies entry 1 to two nodes.
   const { possible, reason } = await ask('4 | 2 | 4 4 | 4 5 | 1 | 1');
