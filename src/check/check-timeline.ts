@@ -5,7 +5,7 @@ import { RunChecker, type RunOrigin } from './run-checker.ts';
 
 /** Checks a whole timeline for its report, in steps. Violations are marked in the outline of the timeline. */
 export function* checkTimeline(timeline: Timeline, origin: RunOrigin): Generator<undefined, Checked, void> {
-  const checker = new RunChecker(timeline, timeline.config, origin);
+  const checker = new RunChecker(timeline, timeline.config, origin, { continues: true });
   for (;;) {
     // Without time to spend, it checks one slice of events.
     checker.advance(0, () => 0);

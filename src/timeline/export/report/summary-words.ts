@@ -238,13 +238,17 @@ function tellWrites({ kept, lost, unproven, refused, unanswered }: WriteFates, e
 
 function tellChecks({ requests }: Chronicle, excerpt: Excerpt): string {
   const {
-    violations: [first],
+    violations: [first, ...later],
     provenance: { examFailure },
     checked,
     config,
   } = excerpt;
   if (examFailure !== undefined) return describeRecordedFailure(examFailure);
-  if (first !== undefined) return `“${first.property}” failed at ${momentOf(first.atUs)}: ${first.description}`;
+  if (first !== undefined) {
+    const others = new Set(later.map(({ property }) => property).filter((property) => property !== first.property));
+    const rest = others.size === 0 ? '' : ` Later, ${listed([...others].map((property) => `“${property}”`))} failed too.`;
+    return `“${first.property}” failed at ${momentOf(first.atUs)}: ${first.description}${rest}`;
+  }
   if (checked === undefined || checked.invariants === 0) return 'No invariant was checked.';
   const { invariants, areAll, isLinearizable } = checked;
   const held = areAll
