@@ -75,7 +75,10 @@ function splitName(text: string): { readonly name: string | undefined; readonly 
     .find((group?: string) => group !== undefined)
     ?.trim();
   // `(1, 2)` and `(1) (2)` have no name.
-  const isLog = marked?.[1] !== undefined && /^[\s,;]*(?:$|\(\d+[,)])/.test(text.slice(marked[0].length)) && !/\p{L}/u.test(marked[1]);
+  const isLog =
+    marked?.[1] !== undefined &&
+    /^[\s,;]*(?:$|\(\d+[,)])/.test(text.slice(marked[0].length)) &&
+    !/\p{L}/u.test(marked[1]);
   if (marked !== null && name !== undefined && !isLog && !NO_ENTRY.test(name)) {
     return { name: /^\d+$/.test(name) ? `n${name}` : oneLine(name), rest: text.slice(marked[0].length) };
   }

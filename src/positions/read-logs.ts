@@ -97,7 +97,9 @@ function readLines(rows: readonly Row[], notes: string[]): readonly NumberedLine
     const others = rows.slice(place + 1);
     if (lines.length === 0 && others.some((row) => row.line > line)) {
       if (namesColumns(text)) {
-        return { error: `Line ${line}: the nodes are the columns here, but each node needs a line, such as “n1: 1 1 2”.` };
+        return {
+          error: `Line ${line}: the nodes are the columns here, but each node needs a line, such as “n1: 1 1 2”.`,
+        };
       }
       hasNodeColumn ||= NODE_COLUMN.test(text);
       const hasNamedLogs = others

@@ -246,7 +246,8 @@ function tellChecks({ requests }: Chronicle, excerpt: Excerpt): string {
   if (examFailure !== undefined) return describeRecordedFailure(examFailure);
   if (first !== undefined) {
     const others = new Set(later.map(({ property }) => property).filter((property) => property !== first.property));
-    const rest = others.size === 0 ? '' : ` Later, ${listed([...others].map((property) => `“${property}”`))} failed too.`;
+    const rest =
+      others.size === 0 ? '' : ` Later, ${listed([...others].map((property) => `“${property}”`))} failed too.`;
     return `“${first.property}” failed at ${momentOf(first.atUs)}: ${first.description}${rest}`;
   }
   if (checked === undefined || checked.invariants === 0) return 'No invariant was checked.';
