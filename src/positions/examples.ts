@@ -41,6 +41,12 @@ export const examples: readonly Example[] = [
     keywords: ['impossible', 'can this happen', 'quiz', 'exam'],
   },
   {
+    id: 'two-of-five',
+    title: 'Two logs of five',
+    text: 'n1: 1 1 3 3 3 5\nn2: 1 1 6 6 6 6 6\nn3: ?\nn4: ?\nn5: ?',
+    keywords: ['unknown logs', 'can this happen', 'quiz', 'exam'],
+  },
+  {
     id: 'two-elections',
     title: 'Lost after two elections',
     text: 'n1: 1 1 3\nn2: 1 4\nn3: 1 4\nn4: 2\nn5: -',

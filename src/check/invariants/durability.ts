@@ -23,11 +23,11 @@ export class OnDiskFirst implements Invariant {
       if (disk.term === undefined) return undefined;
       const violation = (description: string): ViolationDetails => ({ description, nodes: [id] });
       if (event.term < disk.term) {
-        return violation(`${id} starts in term ${event.term}, but its disk held term ${disk.term}.`);
+        return violation(`${id} starts in term ${event.term}, although it had treated term ${disk.term} as saved.`);
       }
       if (event.term === disk.term && disk.votedFor !== undefined && event.votedFor !== disk.votedFor) {
         return violation(
-          `${id} starts without its vote for ${disk.votedFor} in term ${disk.term}, which its disk held.`,
+          `${id} starts without its vote for ${disk.votedFor} in term ${disk.term}, although it had treated that vote as saved.`,
         );
       }
       const { lastIndex = 0 } = disk.log;

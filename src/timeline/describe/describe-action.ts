@@ -22,7 +22,8 @@ const commands: {
   pause: describeOnNode,
   resume: describeOnNode,
   isolate: describeOnNode,
-  'time-out-now': ({ node }) => `time out ${node} now`,
+  'time-out-now': ({ node }, before) =>
+    before?.world.manualElections === true ? `start an election on ${node}` : `time out ${node} now`,
   'set-elections': ({ isManual }) => `${isManual ? 'stop' : 'start'} the election timers`,
   snapshot: ({ node }) => `take a snapshot on ${node}`,
   transfer: ({ from, to }) => `transfer leadership from ${from} to ${to}`,

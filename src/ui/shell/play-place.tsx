@@ -126,7 +126,7 @@ function Guide({ isHosted, showsNode }: HostedProps) {
       {isProgram && <ProgramCard />}
       {isOpened && <ChallengeCard />}
       {hasHarm && <HarmCard />}
-      {isOpened && <TypedLogsCard />}
+      {isOpened && !hasHarm && <TypedLogsCard />}
       {isHosted && <HostedCard showsNode={showsNode} />}
       {isFile ? <FileCard /> : isReal && !(isHosted && hasNode) && <RealCard />}
     </div>

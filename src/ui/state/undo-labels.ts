@@ -3,12 +3,14 @@ import { nameAction } from '../../timeline/describe/name-action.ts';
 import type { Playground } from './store.ts';
 
 /** Names what Undo does, if there is anything to undo. A real cluster cannot go back, so there it names the inverse action. */
-export function describeUndo({ clock, challenge }: Playground): string | undefined {
+export function describeUndo({ clock, challenge, view }: Playground): string | undefined {
   if (challenge !== undefined) return challenge.lastMove && 'Undo move';
-  if (clock.real !== undefined) return clock.inverse && capitalize(clock.inverse.map(nameAction).join(', '));
-  return clock.lastAction && `Undo ${nameAction(clock.lastAction)}`;
+  if (clock.real !== undefined) {
+    return clock.inverse && capitalize(clock.inverse.map((action) => nameAction(action)).join(', '));
+  }
+  return clock.lastAction && `Undo ${nameAction(clock.lastAction, view)}`;
 }
 
-export function describeRedo({ clock }: Playground): string | undefined {
-  return clock.redoable && `Redo ${nameAction(clock.redoable)}`;
+export function describeRedo({ clock, view }: Playground): string | undefined {
+  return clock.redoable && `Redo ${nameAction(clock.redoable, view)}`;
 }

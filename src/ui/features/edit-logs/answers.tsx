@@ -1,5 +1,6 @@
 import { Play } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
+import { pluralize } from '../../../base/text.ts';
 import { type Answer, type HistoryLine, tellLoss, type ToldAnalysis } from '../../../positions/answer-words.ts';
 import type { EntryPlace } from '../../../positions/position.ts';
 import { noTermHues, termColor } from '../../../timeline/view/term-hues.ts';
@@ -31,6 +32,10 @@ export function Answers({
   const unsafe = listUnsafe(analyzed);
   // The first sentence of the last answer is about one entry.
   const sentences = chosen && [tellLoss(position, chosen.node, chosen.index), ...(safe?.sentences.slice(1) ?? [])];
+  // A quiz often shows only some logs of a cluster, and the other nodes could give the missing votes.
+  const { possibility } = analyzed.analysis;
+  const dependsOnSize =
+    isImpossible && possibility.type === 'impossible' && possibility.reason.type === 'too-few-votes';
   return (
     <>
       <Section
@@ -49,6 +54,11 @@ export function Answers({
           )
         }
       />
+      {dependsOnSize && (
+        <p className="note">
+          {`This answer is for a cluster of ${pluralize(position.nodes.length, 'node')}. If yours has more, add them, and mark their logs as unknown.`}
+        </p>
+      )}
       {winners && <Section answer={winners} />}
       {safe && (
         <Section answer={{ ...safe, sentences: sentences ?? safe.sentences }}>
@@ -77,7 +87,7 @@ export function Answers({
           )}
         </Section>
       )}
-      {!winners && analyzed.analysis.possibility.type === 'possible' && (
+      {!winners && possibility.type === 'possible' && (
         <p className="note">Who can win and which entries are safe depends on the unknown logs.</p>
       )}
     </>

@@ -51,11 +51,13 @@ export function LogEditor() {
     if (position === undefined || !flushSync(() => changePosition(addNode(position)))) return;
     [...(board.current?.querySelectorAll('input') ?? [])].at(-1)?.focus();
   };
-  const problem = 'error' in read ? read.error : refused?.text === text ? refused.limit : undefined;
-  const notes = origin?.refusal ?? ('error' in read ? '' : read.notes.join(' '));
+  const problem = 'error' in read ? read.error : refused?.text === text ? refused.limit : origin?.refusal;
+  // For logs that cannot happen, the first answer names the broken assumption.
+  const caveat = analyzed?.analysis.possibility.type === 'possible' ? origin?.broken : undefined;
+  const notes = caveat ?? ('error' in read ? '' : read.notes.join(' '));
   const usage = isText
-    ? 'One line for each node, such as “n1: 1 1 2”. Write “-” for an empty log, and “down” after the log of a stopped node.'
-    : `Type the term of each entry, or paste logs. ${isPhone ? 'Tap' : 'Click'} a name to mark a node as down.`;
+    ? 'One line for each node, such as “n1: 1 1 2”. “-” is an empty log, “?” an unknown one, and “down” marks a stopped node.'
+    : `Type the term of each entry, or paste logs. ${isPhone ? 'Tap' : 'Click'} a name to mark it as down or unknown.`;
   const headline = position === undefined ? 'These logs cannot be read' : (told?.headline ?? 'Edit logs');
 
   return (

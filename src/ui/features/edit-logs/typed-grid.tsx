@@ -62,7 +62,10 @@ export function TypedGrid({ position, marks, onChange, onSelect }: TypedGridProp
     const term = log?.[cell.index - 1];
     const isEmptied = editing.emptied?.node === cell.node && editing.emptied.index === cell.index;
     const mark = term === undefined ? undefined : marks.markOf(cell, term);
-    const isRival = mark !== undefined && mark !== 'safe' && cell.index <= marks.safe;
+    // A log that differs from the safe entries loses all its entries from there on.
+    const inBand = { node: cell.node, index: Math.min(cell.index, marks.safe) };
+    const bandMark = marks.markOf(inBand, log?.[inBand.index - 1] ?? 0);
+    const isRival = mark !== undefined && bandMark !== undefined && bandMark !== 'safe';
     const state = log === undefined ? 'unknown log' : term === undefined ? 'new' : mark && markWords[mark];
     return (
       <div

@@ -1,4 +1,5 @@
 import { Rows3 } from 'lucide-react';
+import type { HistoryLine } from '../../../positions/answer-words.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { openLogs } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -21,6 +22,27 @@ export function TypedLogsCard() {
       tools={<Button onClick={() => openLogs(typed.text)}>Back to the editor</Button>}
     >
       <p className="note">{typed.lead}</p>
+      {typed.lines.length > 0 && <ShownTerm lines={typed.lines} untilUs={typed.untilUs} />}
     </GuideCard>
+  );
+}
+
+interface ShownTermProps {
+  readonly lines: readonly HistoryLine[];
+  /** The end of the history. */
+  readonly untilUs: number | undefined;
+}
+
+/** The line of the history that is being played. The captions only tell of the faults that stage it. */
+function ShownTerm({ lines, untilUs }: ShownTermProps) {
+  // A run that a person has continued or branched no longer follows the history.
+  const isUnchanged = usePlayground(({ clock }) => clock.nowUs === untilUs);
+  const highest = usePlayground(({ view }) => Math.max(...Object.values(view.nodes).map(({ term }) => term)));
+  const line = lines.find(({ term }) => term >= highest);
+  if (!isUnchanged || line === undefined) return null;
+  return (
+    <p className="typed-logs-term">
+      <strong>Term {line.term}:</strong> {line.text}
+    </p>
   );
 }

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { encodeLink } from '../../../cluster/run/run-link.ts';
+import type { HistoryLine } from '../../../positions/answer-words.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
@@ -14,6 +15,8 @@ interface TypedRun {
   readonly title: string;
   /** Says what the run shows. */
   readonly lead: string;
+  /** What happens in each term, for a run that shows a history. */
+  readonly lines: readonly HistoryLine[];
   /** The typed logs, for the way back. */
   readonly text: string;
   /** The run plays from this moment, and pauses at its end. Without it the cluster continues from the end. */
@@ -31,14 +34,14 @@ export async function showTypedRun(
   typed: TypedRun,
 ): Promise<void> {
   const { store, actions } = page;
-  const { run, title, lead, text, fromUs } = typed;
+  const { run, title, lead, lines, text, fromUs } = typed;
   const link = `#${(await encodeLink(run)) ?? ''}`;
   await releaseClock(store.getState().control);
   await actions.outOfSight(async () => {
     const control = await showBeside(page, run, TITLE);
     // As for the run of a link, a person's changes are then saved when they leave it.
     remember('link-run', link, 'sessionStorage');
-    remember('typed-run', JSON.stringify({ link, title, lead, text }), 'sessionStorage');
+    remember('typed-run', JSON.stringify({ link, title, lead, lines, text, untilUs: run.untilUs }), 'sessionStorage');
     await control.advanceTo(run.untilUs / 1_000);
     savedRunsOf(store, actions).startAnew();
   });
@@ -54,11 +57,18 @@ export async function showTypedRun(
 const keptSchema = v.pipe(
   v.string(),
   v.parseJson(),
-  v.object({ link: v.string(), title: v.string(), lead: v.string(), text: v.string() }),
+  v.object({
+    link: v.string(),
+    title: v.string(),
+    lead: v.string(),
+    lines: v.optional(v.array(v.object({ term: v.number(), text: v.string() })), []),
+    text: v.string(),
+    untilUs: v.optional(v.number()),
+  }),
 );
 
 /** Describes the run in Play if it comes from typed logs, also after a reload. */
-export function recallTypedRun(): Pick<TypedRun, 'title' | 'lead' | 'text'> | undefined {
+export function recallTypedRun(): v.InferOutput<typeof keptSchema> | undefined {
   const kept = v.safeParse(keptSchema, recall('typed-run', 'sessionStorage'));
   return kept.success && kept.output.link === recall('link-run', 'sessionStorage') ? kept.output : undefined;
 }

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'react';
 import { listed } from '../../../base/text.ts';
 import { runJob } from '../../../cluster/jobs/run-jobs.ts';
-import { tellLoss } from '../../../positions/answer-words.ts';
+import { tellAnalysis, tellLoss } from '../../../positions/answer-words.ts';
 import type { EntryPlace, Position } from '../../../positions/position.ts';
 import type { Run } from '../../../timeline/run/run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
@@ -31,7 +31,7 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
   const job = useRef<AbortController>(undefined);
   useEffect(() => () => job.current?.abort(), [text]);
   if (analyzed?.analysis.possibility.type !== 'possible') return { pending, play: undefined };
-  const { position } = analyzed;
+  const { position, analysis } = analyzed;
   const { history } = analyzed.analysis.possibility;
   const prepare = async (wanted: AnswerRun): Promise<void> => {
     job.current = new AbortController();
@@ -49,6 +49,7 @@ export function useAnswerRuns(text: string, analyzed: Analyzed | undefined): Ans
         text,
         title,
         lead: lead + tellNames(position),
+        lines: wanted.type === 'history' ? tellAnalysis(withRunNames(position), analysis).possible.history : [],
         fromUs: wanted.type === 'continue' ? undefined : fromUs,
       });
     } catch (error) {
@@ -84,6 +85,10 @@ function tellRun(position: Position, wanted: AnswerRun): { readonly title: strin
 }
 
 /** The nodes of a run are always n1, n2 and so on. */
+function withRunNames(position: Position): Position {
+  return { ...position, nodes: position.nodes.map((node, place) => ({ ...node, name: `n${place + 1}` })) };
+}
+
 function tellNames({ nodes }: Position): string {
   if (nodes.every(({ name }, node) => name === `n${node + 1}`)) return '';
   const ids = nodes.length === 1 ? 'n1 is' : `n1 to n${nodes.length} are`;

@@ -80,7 +80,11 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   placeItem('Go to Build: write your own Raft', 'build'),
   placeItem('Go to Lab: measure elections, throughput and latency', 'lab'),
   placeItem('Go to Inspect: files, traces and logs of broken clusters', 'inspect'),
-  { ...requestItem('New cluster…', 'Run', 'new-cluster'), programLimit: FIXED_CLUSTER },
+  {
+    ...requestItem('New cluster…', 'Run', 'new-cluster'),
+    keywords: ['without the no-op', 'noop'],
+    programLimit: FIXED_CLUSTER,
+  },
   requestItem('Network: latency, loss, duplication…', 'Network', 'network'),
   { ...requestItem('Disks: write latency, message delay…', 'Cluster', 'disk'), programLimit: NO_DELAYS },
   { ...requestItem('Timeouts: elections, heartbeats, lease…', 'Cluster', 'timing'), programLimit: OWN_TIMEOUTS },
@@ -278,6 +282,7 @@ const labelsBeforeNode: Readonly<Record<string, string>> = {
 
 const actionKeywords: Readonly<Partial<Record<ActionItem['action']['type'], readonly string[]>>> = {
   split: ['network partition'],
+  'empty-disk': ['wipe', 'erase'],
   'set-elections': ['manual elections'],
 };
 

@@ -47,7 +47,7 @@ export function drawViolations({ context, lanes, palette, tables, targets, windo
   for (const { atUs, index } of tables.whole.outline.violations) {
     if (atUs < window.fromUs || atUs > window.toUs) continue;
     const place = x(atUs);
-    context.fillRect(place - 1, lanes.top - 18, 2, lanes.bottom - lanes.top + 18);
+    context.fillRect(place - 1, lanes.top - SHORT_LINE_PX, 2, lanes.bottom - lanes.top + SHORT_LINE_PX);
     targets.add(index, place, lanes.top - 18, place, lanes.bottom);
   }
 }

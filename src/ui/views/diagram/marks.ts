@@ -83,6 +83,8 @@ export function nameMark(mark: Mark): string {
 
 /** The words for a crash also hold for a real node, which may only be out of the page's reach. */
 export function describeMarkedAction(action: ActionMark['action']): string {
+  // The election timers may have been stopped, and then none runs out.
+  if (action.type === 'time-out-now') return `Start election on ${action.node}`;
   return action.type === 'crash' ? `${action.node} stops answering` : capitalize(describeAction(action));
 }
 

@@ -45,7 +45,7 @@ function Chip({ name, present, isAdded, end, canEnd }: LinkCondition & { readonl
   const actions = useActions();
   const isPossible = usePlayground(({ clock }) => canEnd && limitOf(end, clock) === undefined);
   return (
-    <li className="floating" data-condition={name}>
+    <li className="floating" data-condition={name} data-broken={(present.loss ?? 0) > 0 ? '' : undefined}>
       <span>{text}</span>
       {isPossible && <IconButton icon={X} label={`End the ${text} on all links`} onClick={() => actions.act(end)} />}
     </li>
