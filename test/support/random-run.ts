@@ -440,5 +440,16 @@ export function smallRuns(): readonly Run[] {
     .filter(({ actions }) => actions.every(({ action }) => action.type !== 'start-node'))
     .slice(0, 20)
     .map((run) => addRegions(run, Math.floor(run.untilUs / 1_000)));
-  return [...runs, ...inRegions].map((run, place) => (place % 2 === 0 ? withChangedMessages(run) : run));
+  const staged = runs.slice(0, 10).map((run, place) => withStoppedTimers(run, place % 2 === 0));
+  return [...runs, ...inRegions, ...staged].map((run, place) => (place % 2 === 0 ? withChangedMessages(run) : run));
+}
+
+/** Stops the election timers for the middle third of the run. */
+function withStoppedTimers(run: Run, noOp: boolean): Run {
+  const switches = [true, false].map((isManual, place) => ({
+    atUs: Math.floor((run.untilUs * (place + 1)) / 3),
+    action: { type: 'set-elections', isManual } as const,
+  }));
+  const actions = [...run.actions, ...switches].sort((one, other) => one.atUs - other.atUs);
+  return { ...run, config: { ...run.config, noOp }, actions };
 }

@@ -40,8 +40,8 @@ describe('The latencies of requests', () => {
     );
     expect(history.hasLoad).toBe(true);
     expect(history.spans(0, 100_000, 2, 150_000)).toEqual([
-      { fromUs: 0, medianUs: 20_000, worstUs: 90_000, failed: 0 },
-      { fromUs: 100_000, medianUs: undefined, worstUs: 5_000, failed: 1 },
+      { fromUs: 0, medianUs: 20_000, worstUs: 90_000, answered: 3, failed: 0 },
+      { fromUs: 100_000, medianUs: undefined, worstUs: 5_000, answered: 0, failed: 1 },
     ]);
   });
 
