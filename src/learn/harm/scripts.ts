@@ -374,7 +374,11 @@ export const harmScripts: Readonly<Partial<Record<SabotageName, HarmScript>>> = 
       [450, 'n2 starts an election for term 2.', timeOut('n2')],
       [520, 'The network heals, so n2 can overwrite the three entries.', heal],
       [700, 'n1 starts an election for term 3.', timeOut('n1')],
-      [790, 'A client writes y=2 on n1, at the index that x=1 had. A retry of x=1 can follow.', write('c5', 'y', '2', 'n1')],
+      [
+        790,
+        'A client writes y=2 on n1, at the index that x=1 had. A retry of x=1 can follow.',
+        write('c5', 'y', '2', 'n1'),
+      ],
     ],
     untilMs: 2_000,
   },

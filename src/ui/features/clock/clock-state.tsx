@@ -35,12 +35,13 @@ function StateButton() {
   const replayEndUs = usePlayground(({ clock }) => (clock.busy === undefined ? clock.replay?.untilUs : undefined));
   if (isReplaying) return <Button onClick={actions.playback.stopReplay}>Stop</Button>;
   if (canStop) return <Button onClick={() => actions.attempt(() => control.pause())}>Stop</Button>;
-  if (isRewound)
+  if (isRewound) {
     return (
       <Button className="clock-live" onClick={() => actions.rewind(undefined)}>
         Back to live
       </Button>
     );
+  }
   if (replayEndUs === undefined) return null;
   return (
     <Button look="quiet" onClick={() => actions.attempt(() => control.advanceTo(replayEndUs / 1_000))}>
