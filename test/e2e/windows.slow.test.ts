@@ -5,7 +5,7 @@ import { openPage } from './browser.ts';
 import { openPlayground, playUntil, stopClock, writeKey } from './playground.ts';
 import { measureScreen } from './screen-checks.ts';
 
-/** What browsers leave of four screens. */
+/** The sizes of a browser's viewport on four screens. */
 const windows = {
   laptop: { width: 1366, height: 650 },
   tablet: { width: 820, height: 1100 },

@@ -55,7 +55,7 @@ export type HarmFacts =
 /** `atUs` is the virtual moment at which the harm shows. */
 export type Harm = HarmFacts & { readonly atUs: number };
 
-/** What happens in a run. */
+/** The outcome of a run. */
 export interface RunResult {
   /** The first harm. */
   readonly harm: Harm | undefined;

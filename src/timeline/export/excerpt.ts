@@ -23,7 +23,7 @@ export interface ExportFilter {
   readonly key?: string | undefined;
 }
 
-/** What the checks of a timeline have covered. Their violations are in its outline. */
+/** The coverage of the checks of a timeline. Their violations are in its outline. */
 export interface Checked {
   /** The number of invariants that were checked. */
   readonly invariants: number;
@@ -33,7 +33,7 @@ export interface Checked {
   readonly isLinearizable: boolean;
 }
 
-/** What an export knows about a timeline besides its events. */
+/** The facts that an export needs besides the events. */
 export interface ExportContext {
   readonly seed: number;
   /** Left out: a whole run of the simulator. */

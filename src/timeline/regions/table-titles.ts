@@ -34,7 +34,7 @@ function wordsOf(title: string): string {
     .trim();
 }
 
-/** What a piece of text says about the values of a table. */
+/** The hints that a piece of text gives about the values of a table. */
 export interface Statement {
   readonly units: readonly TimeUnit[];
   readonly saysOneWay: boolean;

@@ -20,7 +20,7 @@ export interface Label {
   readonly text: string;
 }
 
-/** What the bare numbers of a table mean. */
+/** The meaning of the bare numbers of a table. */
 export interface Scale {
   /** Undefined if no label names one. */
   readonly unit: TimeUnit | undefined;

@@ -66,7 +66,7 @@ export interface Repair extends Noted {
   readonly entries: number;
 }
 
-/** What happened in an excerpt, as lists in the order of time. */
+/** The actions, elections, requests and outages of an excerpt, in the order of time. */
 export interface Chronicle {
   readonly actions: NotedAction[];
   readonly elections: Election[];

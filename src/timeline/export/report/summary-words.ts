@@ -91,7 +91,7 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
   });
 }
 
-/** What happened in a run without an injected fault. */
+/** Returns the first clause of the title for a run without an injected fault. */
 function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): string {
   const { stops, partitions, elections } = chronicle;
   if (stops.length > 0) return nameStops(stops);

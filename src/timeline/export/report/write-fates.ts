@@ -6,7 +6,7 @@ import type { Excerpt } from '../excerpt.ts';
 import type { Chronicle, NotedRequest } from './chronicle.ts';
 
 /**
- * What has become of a write by the end of an excerpt. The first three were acknowledged to their client. `unproven`: the events
+ * The state of a write at the end of an excerpt. The first three were acknowledged to their client. `unproven`: the events
  * do not show whether the cluster still has it. `refused`: it was never applied. `unanswered`: the client cannot know.
  */
 export type Fate = 'kept' | 'lost' | 'unproven' | 'refused' | 'unanswered';

@@ -4,7 +4,7 @@ import { printLogs } from '../../../positions/print-logs.ts';
 import { usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { logsInAddress, openLogs } from '../../state/places.ts';
 
-/** What the editor must know about the moment that it started from. It holds while the text is unchanged. */
+/** Facts about the moment that the editor started from. They hold while the text is unchanged. */
 interface Origin {
   readonly text: string;
   /** The assumption of the model that the moment breaks. */

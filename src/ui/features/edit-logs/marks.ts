@@ -6,7 +6,7 @@ import type { Analyzed } from './use-analysis.ts';
 /** `chosen` is a copy of the entry whose loss the answer tells. */
 export type EntryMark = 'safe' | 'unsafe' | 'chosen' | 'cause';
 
-/** What the grid shows of the answers. */
+/** The parts of the answers that the grid shows. */
 export interface Marks {
   /** The last index in the band. */
   readonly safe: number;

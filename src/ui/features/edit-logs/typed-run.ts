@@ -15,7 +15,7 @@ interface TypedRun {
   readonly title: string;
   /** Says what the run shows. */
   readonly lead: string;
-  /** What happens in each term, for a run that shows a history. */
+  /** The story of each term, for a run that shows a history. */
   readonly lines: readonly HistoryLine[];
   /** The typed logs, for the way back. */
   readonly text: string;

@@ -30,7 +30,7 @@ export function bareRoomOf(width: number, height: number): Room {
   return { box, covered: [], clear: box, client: { x: width + 2 * CLIENT_WIDTH, y: height } };
 }
 
-/** What stands on a stage beside its nodes. */
+/** The parts of a stage other than its nodes. */
 export interface StageParts {
   readonly hasTools: boolean;
   readonly hasChips?: boolean;
