@@ -1,4 +1,4 @@
-import type { Action } from '../run/action.ts';
+import { isFault } from '../run/action.ts';
 import { describe, type EventDescription } from '../describe/describe.ts';
 import type { EventBody, TimelineEvent } from '../events/event.ts';
 import { hueOf } from '../view/term-hues.ts';
@@ -77,22 +77,8 @@ function rowOf(
   return `<tr${look}>${head}${lanesOf(event, lanes, after)}<td${title}>${escapeHtml(text)}${rule}</td></tr>\n`;
 }
 
-/** The actions that break something. Starts, repairs and settings are not red. */
-const harmfulActions: ReadonlySet<Action['type']> = new Set([
-  'kill',
-  'crash',
-  'power-failure',
-  'cut',
-  'isolate',
-  'split',
-  'clog',
-  'flap',
-  'damage-disk',
-  'empty-disk',
-] as const);
-
 function lookOf(event: EventBody, { kind, noise }: EventDescription): string {
-  if (event.type === 'action') return harmfulActions.has(event.action.type) ? 'fault' : 'action';
+  if (event.type === 'action') return isFault(event.action) ? 'fault' : 'action';
   if (event.type === 'halted') return 'fault';
   if (event.type === 'became-leader') return 'leader';
   return noise || kind === 'message' || kind === 'disk' ? 'quiet' : '';

@@ -1,4 +1,4 @@
-import type { Action } from '../../../timeline/run/action.ts';
+import { isFault } from '../../../timeline/run/action.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import { type ActionMark, firstWhere, type OutlineMark, type ViolationMark } from '../../../timeline/view/outline.ts';
 import type { EventTables, WriteMark } from './event-tables.ts';
@@ -7,22 +7,6 @@ import { capitalize, pluralize } from '../../../base/text.ts';
 
 /** Something that has a label above the lanes. */
 export type Mark = ViolationMark | ActionMark | WriteMark;
-
-/** Actions that break something. */
-const faults: ReadonlySet<Action['type']> = new Set([
-  'kill',
-  'crash',
-  'restart',
-  'pause',
-  'cut',
-  'isolate',
-  'split',
-  'clog',
-  'flap',
-  'damage-disk',
-  'empty-disk',
-  'power-failure',
-]);
 
 /** In the order in which a label names them. */
 const kinds = ['violation', 'action', 'crash', 'write'] as const;
@@ -34,7 +18,7 @@ export function kindOfMark(mark: Mark): (typeof kinds)[number] {
 
 /** True for a fault and for a violation. */
 export function isBroken(mark: Mark): boolean {
-  return 'action' in mark ? faults.has(mark.action.type) : 'description' in mark;
+  return 'action' in mark ? isFault(mark.action) : 'description' in mark;
 }
 
 /** All marks of the window, in the order of their events. */
