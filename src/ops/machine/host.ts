@@ -60,29 +60,44 @@ export class Host {
   }
 
   async #start(): Promise<void> {
-    const { data, host, port, nodes } = this.#options;
+    const { data, nodes } = this.#options;
     await makeFolder(data);
     const current = (await readIfPresent(join(data, CURRENT_FILE)))?.trim();
     const created = createCluster(this.#options.name, nodes ?? 1);
     const folder = await lock(join(data, current ?? nameCluster(created.secret)));
-    const found = await readMachine(folder.path);
-    if (current !== undefined && found?.hostSecret === undefined) {
+    const { server, saved } = await this.#prepare(folder, current === undefined ? created : undefined).catch(
+      async (error: unknown) => {
+        await folder.close();
+        throw error;
+      },
+    );
+    this.#server = server;
+    await this.#run(server, folder, saved);
+  }
+
+  /** Reads the cluster in the folder, unless it is newly `created`, and opens its port. */
+  async #prepare(
+    folder: MachineFolder,
+    created: SavedMachine | undefined,
+  ): Promise<{ readonly server: MachineServer; readonly saved: SavedMachine }> {
+    const { data, host, port, nodes } = this.#options;
+    const saved = created ?? (await readMachine(folder.path));
+    if (saved?.hostSecret === undefined) {
       throw new MachineStartError(
         'invalid',
         `${folder.path} has no cluster of a host. Delete ${join(data, CURRENT_FILE)} to start a new one.`,
       );
     }
-    const saved = found ?? created;
     if (nodes !== undefined && nodes !== saved.nodes.length) {
       const problem = `The cluster in ${data} has ${saved.nodes.length} of its nodes on this machine`;
       throw new MachineStartError('invalid', `${problem}, so omit --nodes, or choose another --data.`);
     }
     const known = parseHostPort(saved.roster.places.find(({ id }) => id === HOST_ID)?.address ?? '')?.port;
-    this.#server = await MachineServer.listen(
+    const server = await MachineServer.listen(
       { host, port: port ?? known ?? DEFAULT_PORT },
       (port ?? known) === undefined,
     );
-    await this.#run(this.#server, folder, saved);
+    return { server, saved };
   }
 
   async stop(): Promise<void> {
