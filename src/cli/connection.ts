@@ -199,6 +199,10 @@ export async function readAccess(flags: ConnectionFlags, urls = parseUrls(flags)
     throw new CommandError(`The files of --ca, --cert and --key are invalid: ${errorMessage(error)}.`, EXIT.invalid);
   }
   if (token !== '') return { urls, token, tls };
+  if (configured?.tokenVariable !== undefined && configured.token === undefined && cert === undefined) {
+    const problem = `The configuration takes the token from the variable ${configured.tokenVariable}, which has no valid token.`;
+    throw new CommandError(`${problem} Set it, or use --token-file.`, EXIT.invalid);
+  }
   return { urls, token: configured?.token ?? findHostedToken(flags) ?? findLocalToken, tls };
 }
 

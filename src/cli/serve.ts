@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { StorageError } from '../host/ports.ts';
 import type { NodeId } from '../raft/types.ts';
-import { DEFAULT_CONFIG } from '../server/config/cluster-config.ts';
+import { type ClusterConfig, DEFAULT_CONFIG } from '../server/config/cluster-config.ts';
+import { chooseDataFolder } from '../server/config/home-paths.ts';
 import { checkExposure, readConfigFile } from '../server/config/read-config.ts';
 import { followParent } from '../server/node/hosting.ts';
 import { describeReplacement } from '../server/node/peer-disks.ts';
@@ -69,7 +70,7 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   const [url = ''] = urls;
   if (flags.json === true) terminal.out(`${JSON.stringify({ type: 'listening', node: id, url, urls })}\n`);
   else if (supervisor === undefined) {
-    terminal.out(`${id} listens at ${urls.join(' and ')}\n${describePage(url, config.token, flags.config)}`);
+    terminal.out(`${id} listens at ${urls.join(' and ')}\n${describePage(url, config, flags.config)}`);
   }
   void checkListenName(config, id).then((warning) => warning !== undefined && logger.warn({}, warning));
   const unfollow = supervisor && followParent(server.node, supervisor);
@@ -101,12 +102,14 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
 }
 
 /** Says how to open a page that needs a token. The token itself goes only to a terminal, because other output ends up in logs. */
-function describePage(url: string, token: string | undefined, path: string): string {
+function describePage(url: string, { token, tokenVariable }: ClusterConfig, path: string): string {
   if (token === undefined) return '';
   // Containers get their secrets from variables, and Docker logs even the output to a terminal.
-  const isFromVariable = token === process.env['WHITEWATER_TOKEN'];
-  if (process.stdout.isTTY && !isFromVariable) return `Open its page: ${url}/#token=${encodeURIComponent(token)}\n`;
-  return `Its page at that address asks for the token, which is in ${isFromVariable ? 'WHITEWATER_TOKEN' : path}.\n`;
+  const variable = token === process.env['WHITEWATER_TOKEN'] ? 'WHITEWATER_TOKEN' : tokenVariable;
+  if (process.stdout.isTTY && variable === undefined) {
+    return `Open its page: ${url}/#token=${encodeURIComponent(token)}\n`;
+  }
+  return `Its page at that address asks for the token, which is in ${variable ?? path}.\n`;
 }
 
 async function prepare(
@@ -134,14 +137,17 @@ async function prepare(
   if (level !== '' && !logLevels.includes(level)) {
     return { error: `WHITEWATER_LOG_LEVEL must be one of ${logLevels.join(', ')}, but is ${JSON.stringify(level)}.` };
   }
+  const logger = createNodeLogger(id, level);
+  const { dataFolder, warning } = chooseDataFolder(config, id);
+  if (warning !== undefined) logger.warn({}, warning);
   return {
-    config,
+    config: { ...config, dataFolder },
     id,
     joins: flags.join === true,
     ...tls,
     version,
     supervision,
     isHosted: flags.hosted === true,
-    logger: createNodeLogger(id, level),
+    logger,
   };
 }

@@ -38,7 +38,7 @@ export interface TlsFiles {
   readonly ca: string;
 }
 
-interface ServerLimits {
+export interface ServerLimits {
   /** The largest request body. */
   readonly bodyBytes: number;
   /** Open connections of clients. */
@@ -58,6 +58,10 @@ export interface ClusterConfig {
   readonly members: readonly NodeId[];
   /** An absolute path. Each node has a folder in it. */
   readonly dataFolder: string;
+  /** If `data` starts with `~`: the path in which that is the name of a folder. See `chooseDataFolder`. */
+  readonly literalDataFolder?: string | undefined;
+  /** The variable that the file names as `token: ${NAME}`. */
+  readonly tokenVariable?: string | undefined;
   /** The secret of clients. */
   readonly token: string | undefined;
   /** The secret of the nodes. Undefined: nodes with `tls` use their certificates, others a secret in the data folder. */

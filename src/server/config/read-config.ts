@@ -21,20 +21,23 @@ import { describeReadError } from '../system/system-errors.ts';
 import { MAX_APPEND_ENTRIES_BYTES, MAX_CONFIG_BYTES } from './limits.ts';
 import { defaultRun } from '../../host/real-node-config.ts';
 import { formatHostPort, isLoopback } from './addresses.ts';
+import { expandHomePaths } from './home-paths.ts';
+import { type Environment, expandSecrets } from './secret-variables.ts';
 
 /** `error` has a line for each fault, with its position in the file. */
 export type ReadConfig = { readonly config: ClusterConfig } | { readonly error: string };
 
-export type Environment = Readonly<Record<string, string | undefined>>;
-
-/** The fields that options of a command override. */
-type Overrides = Pick<ClusterFile, 'faults'>;
+/** `faults` overrides the field of the file. */
+interface ReadOptions extends Pick<ClusterFile, 'faults'> {
+  /** A client needs no peer secret and can have other credentials, so a secret may be missing. Only the TLS variables override fields. */
+  readonly isClient?: boolean;
+}
 
 /** Reads cluster.yml. Environment variables override its fields. */
 export async function readConfigFile(
   path: string,
   environment: Environment,
-  overrides: Overrides = {},
+  options: ReadOptions = {},
 ): Promise<ReadConfig> {
   let text: string;
   try {
@@ -49,7 +52,7 @@ export async function readConfigFile(
   } catch (error) {
     return { error: describeReadError(path, error) };
   }
-  return parseConfig(text, path, environment, overrides);
+  return parseConfig(text, path, environment, options);
 }
 
 /** The fields in which a number is a text, such as `cluster: 2024`. */
@@ -60,7 +63,7 @@ export function parseConfig(
   text: string,
   path: string,
   environment: Environment,
-  overrides: Overrides = {},
+  { isClient = false, ...overrides }: ReadOptions = {},
 ): ReadConfig {
   const refuse = (faults: readonly YamlFault[]): ReadConfig => ({
     error: listFaults(faults, ({ line, column, message }) => `${path}:${line}:${column}: ${message}`),
@@ -69,10 +72,22 @@ export function parseConfig(
   if ('faults' in file) return refuse(file.faults);
   const value = file.value ?? {};
   const isMap = isRecord(value) && !Array.isArray(value);
-  const read = validate(isMap ? { ...value, ...overrides } : value, dirname(resolve(path)), environment);
-  if (!('faults' in read)) return file.warnings.length > 0 ? refuse(file.warnings) : read;
-  const faults = read.faults.map(({ keys, isKey = false, message }) => ({ ...file.positionOf(keys, isKey), message }));
-  return refuse([...file.warnings, ...faults]);
+  const secrets = expandSecrets(isMap ? value : {}, environment);
+  const overriding = selectOverriding(environment, isClient, Object.values(secrets.variables));
+  const read = validate(isMap ? { ...secrets.fields, ...overrides } : value, dirname(resolve(path)), overriding);
+  const faults = [...(isClient ? [] : secrets.faults), ...('faults' in read ? read.faults : [])].map(
+    ({ keys, isKey = false, message }) => ({ ...file.positionOf(keys, isKey), message }),
+  );
+  if ('faults' in read || faults.length > 0 || file.warnings.length > 0) return refuse([...file.warnings, ...faults]);
+  if ('error' in read) return read;
+  return { config: { ...expandHomePaths(read.config, read.file), tokenVariable: secrets.variables['token'] } };
+}
+
+/** Leaves out the variables that only the file has `named`, so that they are not refused as unknown. */
+function selectOverriding(environment: Environment, isClient: boolean, named: readonly string[]): Environment {
+  const canOverride = (name: string): boolean =>
+    isClient ? /^WHITEWATER_TLS_(?:CERT|KEY|CA)$/.test(name) : name in environmentVariables || !named.includes(name);
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => canOverride(name)));
 }
 
 /** Validates the fields of cluster.yml that a program gives, and adds the defaults. `folder` is the base of relative paths. */
@@ -85,7 +100,10 @@ function validate(
   value: unknown,
   folder: string,
   environment: Environment,
-): ReadConfig | { readonly faults: readonly FieldFault[] } {
+):
+  | { readonly config: ClusterConfig; readonly file: ClusterFile }
+  | { readonly error: string }
+  | { readonly faults: readonly FieldFault[] } {
   const parsed = v.safeParse(clusterSchema, value);
   if (!parsed.success) {
     const faults = describeIssues(clusterSchema, parsed.issues, { whole: 'The configuration' });
@@ -95,7 +113,7 @@ function validate(
   if ('error' in overridden) return overridden;
   const config = addDefaults(overridden.file, folder);
   const faults = findConflicts(overridden.file, config, new Set());
-  return faults.length > 0 ? { faults } : { config };
+  return faults.length > 0 ? { faults } : { config, file: overridden.file };
 }
 
 function findConflictsOfValidFields(

@@ -1,5 +1,5 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ClusterConfig } from '../../../src/server/config/cluster-config.ts';
@@ -259,5 +259,44 @@ describe('checkExposure', () => {
     expect(checkExposure(parseValid(`${exposed}tls: { cert: a, key: b, ca: c }\n`), 'n1')).toBeUndefined();
     expect(checkExposure(parseValid(exposed + secrets.join('')), 'n1')).toBeUndefined();
     expect(checkExposure(parseValid(nodes), 'n1')).toBeUndefined();
+  });
+});
+
+describe('A secret of the form ${NAME}', () => {
+  const [one, other] = ['a'.repeat(16), 'b'.repeat(16)];
+
+  it('comes from that variable', () => {
+    const text = `${nodes}token: \${T}\npeerSecret: "\${WHITEWATER_OWN}"`;
+    expect(parseValid(text, { T: one, WHITEWATER_OWN: other })).toMatchObject({ token: one, peerSecret: other });
+  });
+
+  it.each([
+    [
+      'token: ${WHITEWATER_TOKEN}',
+      {},
+      'cluster.yml:4:8: token comes from the variable WHITEWATER_TOKEN, which is empty',
+    ],
+    ['peerSecret: ${P}', { P: '' }, 'peerSecret comes from the variable P, which is empty'],
+    ['token: ${T}', { T: 'short' }, 'token comes from the variable T, which must have 16 to'],
+    ['token: ${T}\npeerSecret: ${T}', { T: one }, 'peerSecret must differ from token'],
+    ['token: ${CLUSTER_TOKEN:-default}', {}, 'only as ${NAME}'],
+    ['token: $WHITEWATER_TOKEN', {}, 'only as ${NAME}'],
+  ])('is refused in %j with %j', (line, environment, message) => {
+    expect(parseInvalid(nodes + line, environment)).toContain(message);
+  });
+
+  it('needs no value if the variable of the field overrides it', () => {
+    expect(parseValid(`${nodes}token: \${UNSET}`, { WHITEWATER_TOKEN: one }).token).toBe(one);
+  });
+
+  it('is not replaced inside a longer secret', () => {
+    expect(parseValid(`${nodes}token: ${one}\${T}`, { T: other }).token).toBe(`${one}\${T}`);
+  });
+});
+
+it('A path in cluster.yml starts in the home folder only if its first part is ~', () => {
+  expect(parseValid(`${nodes}data: ~/raft\ntls: { cert: ~/a.pem, key: ./~/b.pem, ca: ~c.pem }`)).toMatchObject({
+    dataFolder: join(homedir(), 'raft'),
+    tls: { cert: join(homedir(), 'a.pem'), key: '/etc/ww/~/b.pem', ca: '/etc/ww/~c.pem' },
   });
 });
