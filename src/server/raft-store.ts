@@ -11,6 +11,7 @@ import type { ClusterConfig } from './config/cluster-config.ts';
 import { buildConfig, checkExposure } from './config/read-config.ts';
 import { KeyLister, LISTER_BUSY_MESSAGE } from './node/key-lister.ts';
 import { explainFailure } from './node/node-status.ts';
+import { checkWriteOptions } from './node/unsupported-options.ts';
 import { NodeServer } from './node-server.ts';
 import { errorMessage } from '../base/errors.ts';
 import { copyText } from './node/copy-text.ts';
@@ -292,14 +293,17 @@ export class RaftStore {
     return result.type === 'ok' ? result.value : undefined;
   }
 
-  /** Sets a key. Resolves when a majority of the nodes has the value on disk. */
+  /**
+   * Sets a key. Resolves when a majority of the nodes has the value on disk. Keys do not expire, and every write rejects
+   * options of etcd or Consul such as `{ ttl }` or `{ prevExist }`.
+   */
   async set(key: string, value: string): Promise<void> {
-    await this.#submit({ type: 'set', key, value });
+    await this.#submit({ type: 'set', key, value }, arguments[2]);
   }
 
   /** Deletes a key. Does nothing if it is absent. */
   async delete(key: string): Promise<void> {
-    await this.#submit({ type: 'delete', key });
+    await this.#submit({ type: 'delete', key }, arguments[1]);
   }
 
   /**
@@ -331,7 +335,7 @@ export class RaftStore {
    * leader this can reject with `WHITEWATER_TIMEOUT` although it has appended. Read the key before you repeat it.
    */
   async append(key: string, value: string): Promise<string> {
-    const { result } = await this.#submit({ type: 'append', key, value });
+    const { result } = await this.#submit({ type: 'append', key, value }, arguments[2]);
     if (result.type === 'ok' && result.value !== undefined) return result.value;
     // A store with very large sessions answers a retry without the value.
     throw new RaftStoreError(
@@ -342,7 +346,7 @@ export class RaftStore {
 
   /** Sets the key if it has the expected value, or if `expected` is undefined and the key is absent. Returns true if it did. */
   async cas(key: string, expected: string | undefined, value: string): Promise<boolean> {
-    const { result } = await this.#submit({ type: 'compare-and-set', key, expected, value });
+    const { result } = await this.#submit({ type: 'compare-and-set', key, expected, value }, arguments[3]);
     return result.type === 'ok';
   }
 
@@ -413,9 +417,16 @@ export class RaftStore {
     });
   }
 
-  async #submit(operation: Operation): Promise<Extract<RequestOutcome, { readonly type: 'committed' }>> {
+  /** `extra` is an argument beyond the signature of a write, which a program in JavaScript can pass. */
+  async #submit(
+    operation: Operation,
+    extra?: unknown,
+  ): Promise<Extract<RequestOutcome, { readonly type: 'committed' }>> {
     this.#requireOpen();
-    const invalid = checkArguments(operation) ?? checkOperation(operation);
+    const invalid =
+      checkArguments(operation) ??
+      checkOperation(operation) ??
+      checkWriteOptions(extra, operation.type === 'delete', 'cas(key, expected, value)');
     if (invalid !== undefined) throw invalidArgument(invalid);
     const { removal } = this.#server.node;
     const outcome: RequestOutcome =

@@ -12,6 +12,7 @@ import { KeyLister, LISTER_BUSY_MESSAGE } from '../node/key-lister.ts';
 import { explainFailure } from '../node/node-status.ts';
 import { MAX_LISTED_KEYS } from '../config/limits.ts';
 import { copyText } from '../node/copy-text.ts';
+import { checkWriteOptions } from '../node/unsupported-options.ts';
 import { KEY_ROUTE, parseJsonBody, parseTextBody } from './request-body.ts';
 import { readRequestOptions, type RequestOptions } from './request-options.ts';
 import { findRemoteLeader, redirectToLeader } from './leader-proxy.ts';
@@ -83,6 +84,8 @@ export function addKvRoutes(
     reply: FastifyReply,
     createOperation: () => Operation,
   ): Promise<void> => {
+    const unsupported = checkWriteOptions(request.query, request.method === 'DELETE', 'POST /kv/{key}/compare-and-set');
+    if (unsupported !== undefined) throw new Problem('bad-request', unsupported);
     if ((await execute(request, reply, createOperation)) !== undefined) reply.code(204).send();
   };
 
