@@ -1,21 +1,25 @@
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
 import { MACHINE_PATH, type MachineState, MAX_MACHINE_FRAME_BYTES } from '../../attach/hosted/machine-protocol.ts';
 import { HOSTED_PAGE_MARK } from '../../attach/served-page-mark.ts';
+import { type CallerRules, checkCaller, publicRoutes } from '../../server/api/guards.ts';
+import { createLimitedServer } from '../../server/api/limited-server.ts';
 import { createPageHandler, markServedPage } from '../../server/api/page.ts';
 import { formatHostPort, type HostPort } from '../../server/config/addresses.ts';
-import { webSocketSettings } from '../../server/net/web-sockets.ts';
+import { defaultLimits, type ServerLimits } from '../../server/config/cluster-config.ts';
+import { LISTEN_BACKLOG } from '../../server/config/limits.ts';
+import { ConnectionLimiter } from '../../server/net/connection-limiter.ts';
+import { refuseMalformed, respondWithProblem, tooManyConnections } from '../../server/net/problem.ts';
+import { limitStrangerBytes, StrangerSockets } from '../../server/net/stranger-sockets.ts';
+import { refuseMalformedUpgrades, webSocketSettings } from '../../server/net/web-sockets.ts';
 import { builtPageFolder } from '../../server/system/installation.ts';
 import { codeOf } from '../../server/system/system-errors.ts';
-import { MachineStartError } from './machine-folder.ts';
+import { createSecret, MachineStartError } from './machine-folder.ts';
 import { MachineSession, type ServedMachine } from './machine-session.ts';
 import { proxyRequest, proxyUpgrade } from './node-proxy.ts';
 
-const MAX_CONNECTIONS = 1_000;
-/** Sessions that have not proved the secret yet. The oldest makes room for a new one. */
-const MAX_STRANGERS = 64;
 /** Without `--port`, so many ports are tried in turn. */
 const MAX_PORT_TRIES = 50;
 
@@ -37,25 +41,40 @@ export class MachineServer {
   readonly #handlePage = createPageHandler(builtPageFolder, (html) => markServedPage(html, HOSTED_PAGE_MARK));
   readonly #sessions = new Set<MachineSession>();
   readonly #upgraded = new Set<Duplex>();
+  readonly #strangers = new StrangerSockets();
+  readonly #limits: ServerLimits;
+  readonly #limiter: ConnectionLimiter;
   #machine: HostedMachine | undefined;
+  /** Until it serves a cluster, no caller has the token. */
+  #rules: CallerRules = { token: createSecret(), tls: undefined };
 
-  private constructor(server: Server, address: HostPort) {
-    this.#server = server;
+  private constructor(address: HostPort, limits: ServerLimits) {
     this.address = address;
-    server.maxConnections = MAX_CONNECTIONS;
-    server.on('request', (request, response) => this.#answer(request, response));
-    server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
-      this.#upgrade(request, socket, head),
-    );
+    this.#limits = limits;
+    this.#limiter = new ConnectionLimiter(limits.connections);
+    this.#server = createLimitedServer({
+      tls: undefined,
+      requestMs: limits.requestMs,
+      limiter: this.#limiter,
+      getRules: () => this.#rules,
+      onRequest: (request, response) => this.#answer(request, response),
+      onWebSocket: (request, socket, head) => this.#upgrade(request, socket, head),
+      onFailure: (error) => process.emitWarning(`A request for a WebSocket failed: ${String(error)}`),
+    }).on('clientError', refuseMalformed);
+    refuseMalformedUpgrades(this.#sockets);
   }
 
   /** If `mayMove`, it takes the next free port instead of a busy one. */
-  static async listen({ host, port: first }: HostPort, mayMove: boolean): Promise<MachineServer> {
+  static async listen(
+    { host, port: first }: HostPort,
+    mayMove: boolean,
+    limits: ServerLimits = defaultLimits,
+  ): Promise<MachineServer> {
     for (let port = first; ; port += 1) {
-      const server = createServer({ noDelay: true });
+      const created = new MachineServer({ host, port }, limits);
       try {
-        await once(server.listen(port, host), 'listening');
-        return new MachineServer(server, { host, port });
+        await once(created.#server.listen(port, host, LISTEN_BACKLOG), 'listening');
+        return created;
       } catch (error) {
         if (mayMove && codeOf(error) === 'EADDRINUSE' && port < first + MAX_PORT_TRIES) continue;
         throw new MachineStartError('invalid', describeListenError(error, { host, port }));
@@ -70,6 +89,7 @@ export class MachineServer {
   /** Ends the sessions of the cluster before. */
   serve(machine: HostedMachine | undefined): void {
     this.#machine = machine;
+    this.#rules = { token: machine?.secret ?? createSecret(), tls: undefined };
     for (const session of this.#sessions) session.close();
     this.#sessions.clear();
   }
@@ -91,6 +111,11 @@ export class MachineServer {
   #answer(request: IncomingMessage, response: ServerResponse): void {
     const isRead = request.method === 'GET' || request.method === 'HEAD';
     if (isRead && this.#handlePage?.(request, response) === true) return;
+    const isPublic = publicRoutes.has(request.url?.split('?')[0] ?? '');
+    if (!isPublic && checkCaller(request, this.#rules) === undefined && !this.#limiter.take(request, response)) {
+      response.setHeader('connection', 'close');
+      return respondWithProblem(response, tooManyConnections(this.#limits.connections));
+    }
     try {
       proxyRequest(request, response, this.#machine?.findNode());
     } catch {
@@ -104,14 +129,20 @@ export class MachineServer {
     socket.on('error', () => socket.destroy());
     if (machine === undefined) return void socket.destroy();
     this.#upgraded.add(socket.once('close', () => this.#upgraded.delete(socket)));
-    if (request.url !== MACHINE_PATH) return proxyUpgrade(request, socket, head, machine.findNode());
+    if (request.url !== MACHINE_PATH) {
+      // Only the node can check the caller, so its limits apply once it has answered.
+      return proxyUpgrade(request, socket, head, machine.findNode(), () => this.#limiter.exempt(request));
+    }
     this.#sockets.handleUpgrade(request, socket, head, (opened) => {
-      const strangers = [...this.#sessions].filter(({ caller }) => caller === undefined);
-      if (strangers.length >= MAX_STRANGERS) strangers[0]?.drop();
+      const liftByteLimit = limitStrangerBytes(opened, socket);
+      this.#strangers.add(opened, request.socket.remoteAddress);
       const countPages = (): void => this.sendState([...this.#sessions].filter(({ isPage }) => isPage));
-      const session: MachineSession = new MachineSession(opened, machine, () =>
-        session.isPage ? countPages() : this.sendState([session]),
-      );
+      const session: MachineSession = new MachineSession(opened, machine, () => {
+        if (!this.#limiter.takeSocket(request)) return session.drop();
+        this.#strangers.delete(opened);
+        liftByteLimit();
+        return session.isPage ? countPages() : this.sendState([session]);
+      });
       this.#sessions.add(session);
       opened.on('close', () => {
         if (this.#sessions.delete(session) && session.isPage && session.caller !== undefined) countPages();

@@ -1,10 +1,11 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { type WebSocket, WebSocketServer } from 'ws';
+import { WebSocketServer } from 'ws';
 import { MAX_PAGE_FRAME_BYTES, type NodeFrame } from '../../attach/attach-protocol.ts';
 import { AttachedPage, type AttachOptions } from './attached-page.ts';
-import { MAX_PAGES, MAX_UNATTACHED_BYTES } from '../config/limits.ts';
+import { MAX_PAGES } from '../config/limits.ts';
 import type { Problem } from '../net/problem.ts';
+import { limitStrangerBytes, StrangerSockets } from '../net/stranger-sockets.ts';
 import { POLICY_VIOLATION, refuseMalformedUpgrades, webSocketSettings } from '../net/web-sockets.ts';
 
 interface PageAccess {
@@ -26,11 +27,9 @@ export class AttachServer {
     clientTracking: false,
   });
   readonly #pages = new Set<AttachedPage>();
-  /** Pages that have not proved the token yet, the oldest first. Any stranger can open one. */
-  readonly #newPages = new Map<
-    AttachedPage,
-    { readonly connection: WebSocket; readonly address: string | undefined }
-  >();
+  /** Pages that have not proved the token yet. */
+  readonly #newPages = new Set<AttachedPage>();
+  readonly #strangers = new StrangerSockets();
 
   constructor(options: AttachOptions) {
     this.#options = options;
@@ -48,11 +47,7 @@ export class AttachServer {
     { refusal, takePlace = () => undefined }: PageAccess = {},
   ): void {
     this.#server.handleUpgrade(request, socket, head, (opened) => {
-      let allowedBytes = MAX_UNATTACHED_BYTES;
-      socket.on('data', (chunk: Buffer) => {
-        allowedBytes -= chunk.length;
-        if (allowedBytes < 0) opened.terminate();
-      });
+      const liftByteLimit = limitStrangerBytes(opened, socket);
       if (refusal !== undefined) {
         // Without a listener, an error on the closing socket would end the process.
         opened.on('error', () => opened.terminate());
@@ -64,12 +59,13 @@ export class AttachServer {
         if (this.#pages.size >= MAX_PAGES || takePlace() !== undefined) return false;
         this.#newPages.delete(page);
         this.#pages.add(page);
-        allowedBytes = Infinity;
+        this.#strangers.delete(opened);
+        liftByteLimit();
         return true;
       };
       const page = new AttachedPage(opened, this.#options, this.#pages, admit);
-      if (this.#newPages.size >= MAX_PAGES) this.#dropNewPage();
-      this.#newPages.set(page, { connection: opened, address: request.socket.remoteAddress });
+      this.#strangers.add(opened, request.socket.remoteAddress);
+      this.#newPages.add(page);
       opened.on('close', () => {
         this.#newPages.delete(page);
         this.#pages.delete(page);
@@ -78,22 +74,10 @@ export class AttachServer {
   }
 
   close(): void {
-    const pages = [...this.#newPages.keys(), ...this.#pages];
+    const pages = [...this.#newPages, ...this.#pages];
     // Cleared first, so that no page gets a crash event for the others. They are still attached to other nodes.
     this.#pages.clear();
     for (const page of pages) page.close();
     this.#server.close();
-  }
-
-  /** Drops the oldest new page of the address with the most, so that a stranger cannot keep distant pages from attaching. */
-  #dropNewPage(): void {
-    const counts = new Map<string | undefined, number>();
-    for (const { address } of this.#newPages.values()) counts.set(address, (counts.get(address) ?? 0) + 1);
-    const most = Math.max(...counts.values());
-    for (const [page, { connection, address }] of this.#newPages) {
-      if (counts.get(address) !== most) continue;
-      this.#newPages.delete(page);
-      return connection.terminate();
-    }
   }
 }

@@ -12,7 +12,7 @@ import { matchesToken } from '../config/token.ts';
 import { isLoopback, splitHostPort } from '../config/addresses.ts';
 
 /** Routes that need no token. */
-const publicRoutes: ReadonlySet<string> = new Set(['/health', '/ready', '/openapi.json']);
+export const publicRoutes: ReadonlySet<string> = new Set(['/health', '/ready', '/openapi.json']);
 
 /**
  * Checks every request before its route runs, and turns every error into a problem response. Requests that need no token take no place,
@@ -166,8 +166,10 @@ function hasToken({ headers: { authorization = '' } }: Pick<Caller, 'headers'>, 
   return isRight;
 }
 
+export type CallerRules = Pick<AccessRules, 'token' | 'tls'>;
+
 /** Returns a problem if the caller has neither the token nor a verified certificate. */
-export function checkCaller(request: Caller, { token, tls }: AccessRules): Problem | undefined {
+export function checkCaller(request: Caller, { token, tls }: CallerRules): Problem | undefined {
   const { socket } = request;
   if (token === undefined && tls === undefined) return undefined;
   if (token !== undefined && hasToken(request, token)) return undefined;
@@ -208,7 +210,7 @@ export function checkTargetLength({ url = '' }: IncomingMessage): Problem | unde
 }
 
 /** No public route reads a query. Even within {@link MAX_TARGET_BYTES}, a parsed query can take twice the memory of a path. */
-export function discardUnusedQuery(request: IncomingMessage, rules: AccessRules): void {
+export function discardUnusedQuery(request: IncomingMessage, rules: CallerRules): void {
   const { url = '' } = request;
   const start = url.search(/[?#]/);
   if (start >= 0 && checkCaller(request, rules) !== undefined) request.url = url.slice(0, start);
@@ -239,7 +241,7 @@ export function isChunked({ headers }: IncomingMessage): boolean {
 }
 
 /** No route reads the body of a stranger or of a GET request. Chunks take time even if they are discarded, so their connection ends. */
-export function discardUnusedBody(request: IncomingMessage, response: ServerResponse, rules: AccessRules): void {
+export function discardUnusedBody(request: IncomingMessage, response: ServerResponse, rules: CallerRules): void {
   if (!isChunked(request) && request.headers['content-length'] === undefined) return;
   if (request.method !== 'GET' && checkCaller(request, rules) === undefined) return;
   request.resume();

@@ -57,7 +57,7 @@ export class ConnectionLimiter {
     return socket.destroyed || this.#occupy(tcpSocketOf(socket));
   }
 
-  /** Counts the connection of a peer no longer, once its handshake has succeeded. */
+  /** Stops counting a connection: that of a peer after its handshake, or a WebSocket that a parent has passed on to its node. */
   exempt(request: IncomingMessage): void {
     this.#forget(tcpSocketOf(request.socket));
   }

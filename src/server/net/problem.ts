@@ -1,5 +1,4 @@
 import type { FastifyReply } from 'fastify';
-import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ServerResponse, STATUS_CODES } from 'node:http';
 import { CLOSE_TIMEOUT_MS } from '../config/limits.ts';
@@ -102,7 +101,7 @@ export function refuseUpgrade(socket: Duplex, problem: Problem): void {
 }
 
 /** Answers data that Node.js cannot parse as HTTP, or that comes too slowly, and closes the connection. */
-export function refuseMalformed(error: Error & { readonly code?: string }, socket: Socket): void {
+export function refuseMalformed(error: Error & { readonly code?: string }, socket: Duplex): void {
   if (!socket.writable || error.code === 'ECONNRESET') {
     socket.destroy();
     return;
