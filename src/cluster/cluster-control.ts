@@ -200,7 +200,7 @@ export interface HostedStatus {
 export type Device =
   | { readonly name: string; readonly kind: 'tab' }
   /** `isReachable`: its parent process answers this page, so its nodes can be killed and revived. */
-  | { readonly name: string; readonly kind: 'machine'; readonly isReachable: boolean };
+  | { readonly name: string; readonly kind: 'machine'; readonly machineId: string; readonly isReachable: boolean };
 
 /** The actions that only a cluster of `whitewater host` has. They reject with a {@link ClusterError}. */
 export interface HostedControl {

@@ -4,6 +4,7 @@ import type { Timeline } from '../timeline/timeline.ts';
 import { nodesOf } from '../timeline/view/selectors.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from '../timeline/view/view.ts';
 import { findLimit, type Log, MAX_ENTRIES, type Position } from './position.ts';
+import { findDataLoss } from '../timeline/run/action-traits.ts';
 
 export interface MomentPosition {
   readonly position: Position;
@@ -43,12 +44,6 @@ function termsIn(node: NodeView, { committed }: View): Log {
   });
 }
 
-const diskLosses: ReadonlySet<Action['type']> = new Set([
-  'damage-disk',
-  'empty-disk',
-  'swap-disks',
-  'restore-copy',
-] as const);
 const stops: ReadonlySet<Action['type']> = new Set(['kill', 'restart', 'crash', 'power-failure'] as const);
 
 function findBroken(timeline: Timeline, view: View, { sabotages = [] }: RunConfig): string | undefined {
@@ -58,7 +53,7 @@ function findBroken(timeline: Timeline, view: View, { sabotages = [] }: RunConfi
   if (actions.some(({ action }) => action.type === 'start-node' || action.type === 'change-membership')) {
     return 'The members of this cluster have changed, and the answers assume fixed members.';
   }
-  if (outline.firstLie < view.eventCount || actions.some(({ action }) => diskLosses.has(action.type))) {
+  if (outline.firstLie < view.eventCount || actions.some(({ action }) => findDataLoss(action) !== undefined)) {
     return 'A disk of this cluster may have lost data, and the answers assume that none does.';
   }
   const hasLostOwnEntry = actions.some(({ action, index }) => {

@@ -159,7 +159,7 @@ export class HostedLink {
     }
     for (const { id, name, nodes } of listMachines(roster)) {
       for (const node of nodes) {
-        devices[node.id] = { name, kind: 'machine', isReachable: this.#mesh.find(id) !== undefined };
+        devices[node.id] = { name, kind: 'machine', machineId: id, isReachable: this.#mesh.find(id) !== undefined };
       }
     }
     const host = this.#mesh.find(HOST_ID);

@@ -10,7 +10,7 @@ import { findLeaders, type Leader } from './leaders.ts';
 import { runningAmong } from './network.ts';
 import { type Blockage, judgeProgress, type Progress } from './progress.ts';
 import { findQuorumLoss, type QuorumLoss } from './quorum-loss.ts';
-import { tally } from './quorum.ts';
+import { tally } from '../view/quorum.ts';
 import type { Situation } from './situation.ts';
 import { findUnrest, type Unrest } from './unrest.ts';
 import { findUnseen, type Unseen } from './unseen.ts';

@@ -2,7 +2,7 @@ import type { Tallies } from '../../base/tally.ts';
 import type { LogPlace } from '../../raft/types.ts';
 import { presentConfiguration } from '../view/membership.ts';
 import { type NodeView, termAt, type View } from '../view/view.ts';
-import { tally } from './quorum.ts';
+import { tally } from '../view/quorum.ts';
 import type { Situation } from './situation.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { isVoter, type LogPlace, type NodeId } from '../../raft/types.ts';
 import { entryAt, lastIndexOf, type NodeView, tellsLog } from '../view/view.ts';
 import { canTalk, isRunning, runningAmong } from './network.ts';
-import { formQuorum } from './quorum.ts';
-import { rulesIn, type Situation } from './situation.ts';
+import { formQuorum, rulesIn } from '../view/quorum.ts';
+import type { Situation } from './situation.ts';
 
 /** The result of an election that a node would start now, if no voter preferred another candidate or its leader. */
 export type Chance =
@@ -55,7 +55,7 @@ export function hasGivenUp({ view }: Situation, { id, role }: NodeView): boolean
 
 /** Returns true if the configuration of `candidate` counts the vote of `voter`. */
 function votesIn(situation: Situation, { configuration }: NodeView, { id, diskId }: NodeView): boolean {
-  return isVoter(configuration, id) && rulesIn(situation).isDiskOfMember(configuration.disks?.[id], diskId);
+  return isVoter(configuration, id) && rulesIn(situation.view).isDiskOfMember(configuration.disks?.[id], diskId);
 }
 
 /** A removed voter still campaigns until its removal is committed (thesis §4.2.2). */
@@ -85,5 +85,5 @@ export function endOfLog({ base, log }: NodeView): LogPlace {
 /** Returns true if `voter` accepts the log of `candidate` (§5.4.1). */
 export function isUpToDate(situation: Situation, candidate: NodeView, voter: NodeView): boolean {
   const [own, other] = [endOfLog(candidate), endOfLog(voter)];
-  return rulesIn(situation).isUpToDate(own.term, own.index, other.term, other.index);
+  return rulesIn(situation.view).isUpToDate(own.term, own.index, other.term, other.index);
 }

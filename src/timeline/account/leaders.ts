@@ -2,7 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { nodesOf } from '../view/selectors.ts';
 import type { NodeView } from '../view/view.ts';
 import { canTalk, runningAmong } from './network.ts';
-import { formQuorum } from './quorum.ts';
+import { formQuorum } from '../view/quorum.ts';
 import type { Situation } from './situation.ts';
 
 /** A node that believes that it leads. */

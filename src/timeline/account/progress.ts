@@ -5,7 +5,7 @@ import { presentConfiguration } from '../view/membership.ts';
 import type { MessageView, NodeView } from '../view/view.ts';
 import { canCampaign, chanceOf, isUpToDate } from './elections.ts';
 import { canPass, canTalk, type Connection, runningAmong } from './network.ts';
-import { formQuorum } from './quorum.ts';
+import { formQuorum } from '../view/quorum.ts';
 import { mayBeFull } from './quota.ts';
 import { predictReign } from './reign.ts';
 import { hasBrokenRules, hasLyingDisk, type Situation } from './situation.ts';
@@ -50,6 +50,7 @@ export function judgeProgress(situation: Situation, side: readonly NodeId[]): Pr
 /** Judges as if all nodes followed Raft, and all faults were known. */
 export function judgeByRaft(situation: Situation, side: readonly NodeId[]): Progress {
   const { view } = situation;
+  if (situation.timeline.outline.firstUnmodelled < view.eventCount) return unknown;
   const nodes = runningAmong(view, side);
   const configurations = listConfigurations(situation, side);
   const isConnected = ({ id }: NodeView): boolean => {

@@ -2,7 +2,7 @@ import type { Tally } from '../../base/tally.ts';
 import { isJoint, type NodeId } from '../../raft/types.ts';
 import { type Obstacle, obstacleOf, presentConfiguration } from '../view/membership.ts';
 import { canTalk, isRunning, runningAmong } from './network.ts';
-import { countMissing, isQuorum, tally } from './quorum.ts';
+import { countMissing, isQuorum, tally } from '../view/quorum.ts';
 import type { Situation } from './situation.ts';
 
 /** The figures of a cluster in which no node reaches a majority. */

@@ -49,7 +49,7 @@ function canReturn({ world, nodes }: View, id: NodeId): boolean {
   return machine.drive === id && machine.writes === 'kept' && machine.damage.every(({ type }) => type === 'torn-write');
 }
 
-/** The most choices of nodes that are tried one by one. */
+/** The most choices of several nodes that are tried one by one. */
 const MAX_CHOICES = 12;
 
 /** Offers a choice among the nodes if every choice works. Otherwise it names nodes that are enough. */
@@ -57,19 +57,19 @@ function chooseNodes(
   pool: readonly NodeId[],
   works: (nodes: readonly NodeId[]) => boolean,
 ): Pick<Remedy, 'nodes' | 'count'> {
-  if (pool.length > MAX_CHOICES) return { nodes: pool, count: pool.length };
   let enough = pool;
   for (const id of [...pool].reverse()) {
     const fewer = enough.filter((other) => other !== id);
     if (fewer.length > 0 && works(fewer)) enough = fewer;
   }
-  const choices = listChoices(pool, enough.length);
-  const isAnyEnough = choices.length <= MAX_CHOICES && choices.every(works);
+  const choices = enough.reduce((product, _, place) => (product * (pool.length - place)) / (place + 1), 1);
+  const isAnyEnough = (enough.length === 1 || choices <= MAX_CHOICES) && listChoices(pool, enough.length).every(works);
   return { nodes: isAnyEnough ? pool : enough, count: enough.length };
 }
 
 function listChoices(pool: readonly NodeId[], count: number): readonly (readonly NodeId[])[] {
   if (count === 0) return [[]];
+  if (count > pool.length) return [];
   return pool.flatMap((id, place) => listChoices(pool.slice(place + 1), count - 1).map((rest) => [id, ...rest]));
 }
 

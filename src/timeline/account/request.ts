@@ -8,7 +8,7 @@ import { countCopies, isCommitted, isReplaced } from './copies.ts';
 import { endOfLog } from './elections.ts';
 import { findLeaders } from './leaders.ts';
 import { canTalk, isRunning } from './network.ts';
-import { isQuorum, tally } from './quorum.ts';
+import { isQuorum, tally } from '../view/quorum.ts';
 import { isReloadAt } from './recent-actions.ts';
 import { chooseEntry, findTrailOf, isHeld } from './request-entry.ts';
 import type { Trail } from './request-trail.ts';

@@ -1,4 +1,3 @@
-import { type Rules, rulesOf } from '../../raft/rules.ts';
 import type { RoundTrips } from '../analysis/timing-warnings.ts';
 import type { Origin } from '../events/origin.ts';
 import type { RunConfig } from '../run/run.ts';
@@ -16,15 +15,6 @@ export interface Situation {
   readonly origin: Origin;
   /** The round trips that a real cluster has measured. */
   readonly measured?: RoundTrips | undefined;
-}
-
-const knownRules = new WeakMap<RunConfig, Rules>();
-
-/** Returns the rules by which the nodes decide, the broken ones included. */
-export function rulesIn({ config }: Pick<Situation, 'config'>): Rules {
-  const rules = knownRules.get(config) ?? rulesOf(config.sabotages);
-  knownRules.set(config, rules);
-  return rules;
 }
 
 export function hasBrokenRules({ config }: Pick<Situation, 'config'>): boolean {

@@ -44,7 +44,8 @@ const election = {
   'became-candidate': ({ term }, node) => `${node} becomes a candidate in term ${term} and votes for itself`,
   'became-follower': ({ term, leader, rule }, node, _, before) => {
     if (rule === 'lease-lost') return `${node} steps down in term ${term}: ${LEASE_LOST}`;
-    const role = before?.nodes[node]?.role ?? 'follower';
+    const { role: held = 'follower', formerRole = held } = before?.nodes[node] ?? {};
+    const role = held === 'follower' ? formerRole : held;
     const change = role === 'follower' ? 'is a follower' : `changes from ${role} to follower`;
     return `${node} ${change} in term ${term}${leader === undefined ? '' : ` and follows ${leader}`}`;
   },

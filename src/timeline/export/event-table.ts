@@ -1,4 +1,4 @@
-import { isFault } from '../run/action.ts';
+import { findFault } from '../run/action-traits.ts';
 import { describe, type EventDescription } from '../describe/describe.ts';
 import type { EventBody, TimelineEvent } from '../events/event.ts';
 import { hueOf } from '../view/term-hues.ts';
@@ -73,12 +73,12 @@ function rowOf(
   const title = why === undefined ? '' : ` title="${escapeHtml(why)}"`;
   const rule = section === undefined ? '' : ` <small>${escapeHtml(section)}</small>`;
   const head = `<th scope="row">${index}</th><th>${escapeHtml(time)}</th>`;
-  const look = classOf(lookOf(event.event, description));
+  const look = classOf(lookOf(event.event, description, before));
   return `<tr${look}>${head}${lanesOf(event, lanes, after)}<td${title}>${escapeHtml(text)}${rule}</td></tr>\n`;
 }
 
-function lookOf(event: EventBody, { kind, noise }: EventDescription): string {
-  if (event.type === 'action') return isFault(event.action) ? 'fault' : 'action';
+function lookOf(event: EventBody, { kind, noise }: EventDescription, before: View | undefined): string {
+  if (event.type === 'action') return findFault(event.action, before?.world) === undefined ? 'action' : 'fault';
   if (event.type === 'halted') return 'fault';
   if (event.type === 'became-leader') return 'leader';
   return noise || kind === 'message' || kind === 'disk' ? 'quiet' : '';

@@ -177,26 +177,6 @@ export function isProcessAction(
   return processVerbs.some((verb) => verb === action.type);
 }
 
-const faults: ReadonlySet<Action['type']> = new Set([
-  'kill',
-  'crash',
-  'restart',
-  'pause',
-  'cut',
-  'isolate',
-  'split',
-  'clog',
-  'flap',
-  'damage-disk',
-  'empty-disk',
-  'power-failure',
-]);
-
-/** Returns true for an action that breaks something. The diagram and the exports draw it in red. */
-export function isFault({ type }: Action): boolean {
-  return faults.has(type);
-}
-
 /** Returns true for a failure of the real machine or a reload of the page, which no person has asked for. */
 export function isByMachine(action: Action): boolean {
   if (action.type === 'power-failure' || action.type === 'power-return') return action.region === undefined;

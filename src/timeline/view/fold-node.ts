@@ -43,6 +43,7 @@ const noLeases: LeaseView = {
 /** The state that a node loses when it stops. */
 const volatileState = {
   role: 'follower',
+  formerRole: undefined,
   leader: undefined,
   votes: nothing,
   receiving: undefined,
@@ -140,7 +141,10 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
     colorTerms(draft, [...terms], 0);
   },
 
+  // A node leads or campaigns only in its own term, so it is a follower before `became-follower` says so.
   'term-advanced': (node, { term }) => {
+    if (node.role !== 'follower') node.formerRole = node.role;
+    stepDown(node);
     node.term = term;
     node.votedFor = undefined;
     node.leader = undefined;
@@ -166,12 +170,9 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
     // A member of etcd enters a term without the event `term-advanced`.
     if (term > node.term) node.votedFor = undefined;
     node.term = term;
-    node.role = 'follower';
     node.leader = leader;
-    node.transferTo = undefined;
-    node.lease = { ...node.lease, heldUntilUs: undefined, waitUntilUs: undefined };
-    node.votes = nothing;
-    node.progress = nothing;
+    node.formerRole = undefined;
+    stepDown(node);
   },
   'became-leader': (node, { term, lastIndex, peers }) => {
     const start = initialProgress(lastIndex);
@@ -309,6 +310,14 @@ const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByTyp
     node.lease = { ...node.lease, heldUntilUs, promisedUntilUs, waitUntilUs };
   },
 };
+
+function stepDown(node: NodeDraft): void {
+  node.role = 'follower';
+  node.transferTo = undefined;
+  node.lease = { ...node.lease, heldUntilUs: undefined, waitUntilUs: undefined };
+  node.votes = nothing;
+  node.progress = nothing;
+}
 
 function foldWaitingReads(node: NodeDraft, { waiting }: { readonly waiting: number }): void {
   node.waitingReads = waiting;

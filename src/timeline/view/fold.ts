@@ -29,7 +29,8 @@ import { foldNodeEvent, initialNode, losePower } from './fold-node.ts';
 import type { RunConfig } from '../run/run.ts';
 import { noTermHues } from './term-hues.ts';
 import { changeWorld, initialWorld, withoutMachine, type World } from '../run/world.ts';
-import { findLeadership, workingLeader } from './membership.ts';
+import { workingLeader } from './membership.ts';
+import { findLeadership } from './leadership.ts';
 
 /**
  * Finished messages are removed after that many events. Events count, not calls, so that batches make no difference.
@@ -53,6 +54,7 @@ export function initialView(config: RunConfig, termHues = noTermHues): View {
     traffic: { pending: 0, failed: 0, misdirected: [] },
     termHues,
     ...(config.noOp === false && { lacksNoOp: true }),
+    ...(config.sabotages && { sabotages: config.sabotages }),
   };
 }
 
@@ -210,8 +212,7 @@ function foldLeadership(draft: Draft, { actor, event }: TimelineEvent, before: W
   else if (draft.world !== before || leadershipEvents.has(event.type)) {
     if (event.type === 'became-leader') addChange(draft, actor, event.term);
     if (event.type === 'became-follower' && event.rule === 'lease-lost') markLostLease(draft, event.term);
-    // A leader that hears of a higher term steps down with the next event.
-    if (event.type !== 'term-advanced' || draft.nodes[actor]?.role !== 'leader') updateState(draft, event);
+    updateState(draft, event);
   }
 }
 

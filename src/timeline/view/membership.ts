@@ -4,7 +4,7 @@ import { type Configuration, configurationOf, type NodeId } from '../../raft/typ
 import { linkKey } from '../run/links.ts';
 import { losesAll } from '../run/world.ts';
 import { nodesOf } from './selectors.ts';
-import type { Leadership, NodeView, View } from './view.ts';
+import type { NodeView, View } from './view.ts';
 
 /** In a joint configuration `incoming` nodes vote only in the new set, and `outgoing` nodes only in the old one. */
 export type Membership = 'voter' | 'incoming' | 'outgoing' | 'learner' | 'outsider';
@@ -52,7 +52,8 @@ export function hasLostMembers(view: View): boolean {
 /** A cache, because the screen needs the configuration for every node in every frame. */
 const configurations = new WeakMap<View, Configuration>();
 
-function findConfiguration(view: Pick<View, 'nodes' | 'world'>): Configuration {
+/** {@link presentConfiguration} without its cache, for a view that still changes. */
+export function findConfiguration(view: Pick<View, 'nodes' | 'world'>): Configuration {
   const nodes = nodesOf(view);
   const running = nodes.filter(({ id }) => view.world.machines[id]?.status !== 'down');
   const among = running.length > 0 ? running : nodes;
@@ -85,61 +86,11 @@ export function missingVotes(voters: readonly NodeId[], silent: number): number 
   return majorityOf(voters.length) - (voters.length - silent);
 }
 
-/** A set of voters of which too few answer one node. */
-interface Shortage {
-  readonly voters: readonly NodeId[];
-  /** True for the outgoing voters of a joint configuration. */
-  readonly isOld: boolean;
-  readonly obstacles: ReadonlyMap<NodeId, Obstacle>;
-  /** How many more must answer. */
-  readonly needed: number;
-}
-
-/** Finds the voters whose majority `asker` cannot get. `refuses` tells which of those that answer say no. */
-function findShortage(
-  view: Pick<View, 'nodes' | 'world'>,
-  configuration: Configuration,
-  asker: NodeId,
-  refuses: (id: NodeId) => boolean = () => false,
-): Shortage | undefined {
-  for (const voters of [configuration.outgoing, configuration.voters]) {
-    const obstacles = new Map<NodeId, Obstacle>();
-    for (const id of voters) {
-      const obstacle = obstacleOf(view, configuration, id, asker);
-      if (obstacle !== undefined) obstacles.set(id, obstacle);
-    }
-    const silent = voters.filter((id) => obstacles.has(id) || refuses(id)).length;
-    const needed = missingVotes(voters, silent);
-    if (voters.length > 0 && needed > 0) return { voters, isOld: voters === configuration.outgoing, obstacles, needed };
-  }
-  return undefined;
-}
-
 /** The leader of the highest term that is neither paused nor halted. */
 export function workingLeader({ nodes, world }: Pick<View, 'nodes' | 'world'>): NodeView | undefined {
   const leaders = nodesOf({ nodes, world }).filter(({ role }) => role === 'leader');
   const working = leaders.filter(({ id, halted }) => world.machines[id]?.status === 'up' && halted === undefined);
   return highest(working, ({ term }) => [term]);
-}
-
-/** The voters that could ask for votes. In a joint configuration both sets. */
-function runningVoters(view: Pick<View, 'nodes' | 'world'>, configuration: Configuration): readonly NodeId[] {
-  const voters = [...new Set([...configuration.outgoing, ...configuration.voters])];
-  return voters.filter((id) => obstacleOf(view, configuration, id, id) === undefined);
-}
-
-/** Whether a leader reaches its majority. If not: whether any node does, and whether such a node campaigns. */
-export function findLeadership(view: Pick<View, 'nodes' | 'world'>): Leadership['state'] {
-  const configuration = findConfiguration(view);
-  if (configuration.voters.length === 0) return 'waiting';
-  const reachesMajority = (id: NodeId): boolean => findShortage(view, configuration, id) === undefined;
-  const leader = workingLeader(view);
-  // Nodes in a higher term reject its entries.
-  const refuses = (id: NodeId): boolean => (view.nodes[id]?.term ?? 0) > (leader?.term ?? 0);
-  if (leader !== undefined && findShortage(view, configuration, leader.id, refuses) === undefined) return 'leader';
-  const electable = runningVoters(view, configuration).filter(reachesMajority);
-  if (electable.length === 0) return 'no-quorum';
-  return electable.some((id) => view.nodes[id]?.role.endsWith('candidate')) ? 'electing' : 'waiting';
 }
 
 function logEnd({ base, log }: NodeView): readonly number[] {

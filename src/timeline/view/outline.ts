@@ -4,6 +4,7 @@ import type { TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Mutable } from './view.ts';
 import { changeWorld, initialWorld, type Machine, withoutMachine, type World } from '../run/world.ts';
+import { actionTraits, findDataLoss, findFault } from '../run/action-traits.ts';
 
 /** The role of a node from `fromUs` to `toUs`, which is Infinity for the present role. A node that is down is a follower. */
 export interface NodeSpan {
@@ -40,6 +41,7 @@ export interface OutlineMark {
 
 export interface ActionMark extends OutlineMark {
   readonly action: Action;
+  readonly isFault: boolean;
   /** The size of the cluster at that moment. */
   readonly nodes: number;
 }
@@ -78,6 +80,7 @@ export class Outline {
   #committed = 0;
   #knowsRoles = false;
   #firstLie = Infinity;
+  #firstUnmodelled = Infinity;
   #world: World;
 
   constructor(config: RunConfig) {
@@ -120,6 +123,11 @@ export class Outline {
   /** The index of the first action after which a disk can lack what it has acknowledged. Infinity if all disks are honest. */
   get firstLie(): number {
     return this.#firstLie;
+  }
+
+  /** The index of the first action whose effects the account does not model, or Infinity. */
+  get firstUnmodelled(): number {
+    return this.#firstUnmodelled;
   }
 
   get commits(): CommitCounts {
@@ -181,12 +189,10 @@ export class Outline {
   }
 
   #act(action: Action, atUs: number, index: number): void {
-    this.#actions.push({ atUs, index, action, nodes: this.#world.nodes.length });
-    const isLie =
-      action.type === 'set-disk'
-        ? (action.unsynced ?? 0) > 0
-        : action.type === 'damage-disk' && action.damage.type === 'lose-entries';
-    if (isLie) this.#firstLie = Math.min(this.#firstLie, index);
+    const isFault = findFault(action, this.#world) !== undefined;
+    this.#actions.push({ atUs, index, action, nodes: this.#world.nodes.length, isFault });
+    if (!actionTraits[action.type].isModelled) this.#firstUnmodelled = Math.min(this.#firstUnmodelled, index);
+    if (findDataLoss(action) === 'silent') this.#firstLie = Math.min(this.#firstLie, index);
     if (this.#actions.length > MAX_OUTLINE_SPANS) this.#actions = this.#actions.slice(MAX_OUTLINE_SPANS / 2);
     this.#changeWorld(changeWorld(this.#world, action, atUs), atUs);
   }

@@ -5,6 +5,7 @@ import type { Configuration, DiskId, Entry, LogPlace, NodeId, Role } from '../..
 import type { ActorId, AnyMessage, PeerView, SnapshotProgress, SnapshotView, TimelineEvent } from '../events/event.ts';
 import type { TermHues } from './term-hues.ts';
 import type { World } from '../run/world.ts';
+import type { SabotageName } from '../../raft/rules.ts';
 
 /**
  * The state of a cluster at one moment: the fold of the timeline up to it. Immutable. Unchanged parts keep their identity, so
@@ -13,6 +14,8 @@ import type { World } from '../run/world.ts';
 export interface View {
   /** Set if new leaders append no no-op. */
   readonly lacksNoOp?: true;
+  /** The broken rules of the run. Some change what a quorum is. */
+  readonly sabotages?: readonly SabotageName[];
   /** The virtual time of the last event folded in, microseconds. */
   readonly atUs: number;
   /** How many events have been folded in since the start of the run. */
@@ -148,6 +151,8 @@ export const MAX_MESSAGES = 8_192;
 export interface NodeView {
   readonly id: NodeId;
   readonly role: Role;
+  /** The role that a later term has ended, until the event `became-follower` tells of it. */
+  readonly formerRole?: Role | undefined;
   readonly term: number;
   readonly votedFor: NodeId | undefined;
   readonly leader: NodeId | undefined;
@@ -325,6 +330,7 @@ export function closeDraft(draft: Draft): View {
     interruptions,
     traffic,
     ...(draft.lacksNoOp && { lacksNoOp: true }),
+    ...(draft.sabotages && { sabotages: draft.sabotages }),
   };
 }
 

@@ -5,7 +5,7 @@ import { isJoint, membersOf, type NodeId } from '../../raft/types.ts';
 import { judgeSides } from '../../timeline/account/account.ts';
 import type { Leader } from '../../timeline/account/leaders.ts';
 import { canTalk } from '../../timeline/account/network.ts';
-import { isQuorum, tally } from '../../timeline/account/quorum.ts';
+import { isQuorum, tally } from '../../timeline/view/quorum.ts';
 import { findLastAction, wasLastChangeRefused } from '../../timeline/account/recent-actions.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { describeAction, explainAction } from '../../timeline/describe/describe-action.ts';

@@ -32,7 +32,7 @@ export function namesIn(hosted: Pick<HostedStatus, 'devices'> | undefined): Name
 export function countDevices({ devices }: Pick<HostedStatus, 'devices'>, nodes: readonly NodeId[]): number {
   const keys = nodes.flatMap((id) => {
     const device = devices[id];
-    return device === undefined ? [] : [device.kind === 'tab' ? id : `machine ${device.name}`];
+    return device === undefined ? [] : [device.kind === 'tab' ? id : `machine ${device.machineId}`];
   });
   return Math.max(1, new Set(keys).size);
 }

@@ -4,13 +4,14 @@ import { chanceOf, endOfLog, hasGivenUp } from '../../timeline/account/elections
 import type { Leader } from '../../timeline/account/leaders.ts';
 import { canPass, runningAmong } from '../../timeline/account/network.ts';
 import { findLastAction } from '../../timeline/account/recent-actions.ts';
-import { rulesIn, type Situation } from '../../timeline/account/situation.ts';
+import type { Situation } from '../../timeline/account/situation.ts';
 import { isUnseen } from '../../timeline/account/unseen.ts';
 import { nodesOf } from '../../timeline/view/selectors.ts';
 import type { NodeView, View } from '../../timeline/view/view.ts';
 import type { NameNode } from './devices.ts';
 import { type CaptionText, cite, nameNodes, type News } from './news.ts';
 import { tallyVotes } from './node-status.ts';
+import { rulesIn } from '../../timeline/view/quorum.ts';
 
 export const NO_CAMPAIGN = 'No node campaigns until you start an election.';
 
@@ -76,7 +77,7 @@ export function tellLeaderless(situation: Situation, leaders: readonly Leader[],
 
 function tellCampaign(situation: Situation, first: NodeView, others: readonly NodeView[]): CaptionText {
   const candidates = [first, ...others];
-  const votes = tallyVotes(first, rulesIn(situation).majoritySize);
+  const votes = tallyVotes(first, rulesIn(situation.view));
   const single = votes.length === 1 ? votes[0] : undefined;
   const why = [
     ...candidates.flatMap((node) => explainRefusals(situation.view, node)),

@@ -8,6 +8,7 @@ import { isFlooded } from '../state/busy.ts';
 import { oneLine } from '../../base/text.ts';
 import { parseCommand } from '../../kv/parse-command.ts';
 import { type Emphasis, findLabel } from '../state/emphasis.ts';
+import { nameOperation } from '../../timeline/describe/name-operation.ts';
 
 /** The most characters of a key and of a value on a chip. */
 const MAX_KEY = 10;
@@ -22,12 +23,11 @@ function shorten(text: string, most: number): string {
 export function chipLabel(operation: Operation, labels: Emphasis['labels'] = {}): string {
   const label = findLabel(labels, operation);
   if (label !== undefined) return oneLine(label);
-  const key = shorten(operation.key, MAX_KEY);
-  if (operation.type === 'get') return `get ${key}`;
-  // It may not write its value.
-  if (operation.type === 'compare-and-set') return `cas ${key}`;
-  if (operation.type === 'delete') return `del ${key}`;
-  return `${key}${operation.type === 'append' ? '+=' : '='}${shorten(operation.value, MAX_VALUE)}`;
+  return nameOperation(
+    operation,
+    (key) => shorten(key, MAX_KEY),
+    (value) => shorten(value, MAX_VALUE),
+  );
 }
 
 /** Returns the operation in an entry, unless a steady load sent it. */

@@ -3,7 +3,7 @@ import { countOf, listed, pluralize } from '../../base/text.ts';
 import type { Detail } from '../../learn/stories/picture.ts';
 import { type Account, accountOf } from '../../timeline/account/account.ts';
 import type { Leader } from '../../timeline/account/leaders.ts';
-import { tally } from '../../timeline/account/quorum.ts';
+import { tally } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { nearestMajority } from '../../timeline/analysis/nearest-majority.ts';
 import { hasLostMembers, obstacleOf, presentConfiguration } from '../../timeline/view/membership.ts';

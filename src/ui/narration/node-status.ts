@@ -1,14 +1,14 @@
 import { neededIn, type Tallies } from '../../base/tally.ts';
-import { type Rules, rulesOf } from '../../raft/rules.ts';
+import type { Rules } from '../../raft/rules.ts';
 import { type Configuration, membersOf, type NodeId } from '../../raft/types.ts';
 import { hasOtherDisk, type Membership, membershipIn, presentConfiguration } from '../../timeline/view/membership.ts';
 import { findLeader } from '../../timeline/account/leaders.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { type NodeView, tellsLog, type View } from '../../timeline/view/view.ts';
-import type { RunConfig } from '../../timeline/run/run.ts';
 import { shownDrift } from '../../timeline/describe/words.ts';
 import type { Machine } from '../../timeline/run/world.ts';
 import type { Detail } from '../../learn/stories/picture.ts';
+import { tallyVoters } from '../../timeline/view/quorum.ts';
 
 /** The role of a node that runs, or why it does not run. */
 type NodeStatus = 'leader' | 'candidate' | 'pre-candidate' | 'follower' | 'paused' | 'down' | 'halted';
@@ -112,40 +112,22 @@ export function leaderTrouble(shown: Pick<Situation, 'view' | 'config'>, id: Nod
   return state === 'old' || state === 'stuck' ? state : undefined;
 }
 
-/** The rule by which the nodes of a run count. A sabotage can lower it. */
-export type MajorityRule = Rules['majoritySize'];
-
-export function findMajorityRule({ sabotages }: RunConfig): MajorityRule {
-  return rulesOf(sabotages).majoritySize;
-}
-
-/** Empty if the node knows no voters. */
-function tallyVoters(
-  { voters, outgoing }: Configuration,
-  rule: MajorityRule,
-  counts: (id: NodeId) => boolean,
-): Tallies {
-  return [outgoing, voters]
-    .filter((members) => members.length > 0)
-    .map((members) => ({ count: members.filter(counts).length, voters: members.length, needed: rule(members.length) }));
-}
-
 /** Members of another program tell the votes of others only in the lines that they log. */
 export function tellsVotes(node: NodeView): boolean {
   return tellsLog(node) || Object.values(node.votes).filter(Boolean).length !== 1;
 }
 
 /** The votes that a candidate has. Empty if they are unknown. */
-export function tallyVotes(node: NodeView, rule: MajorityRule): Tallies {
-  return tellsVotes(node) ? tallyVoters(node.configuration, rule, (id) => node.votes[id] === true) : [];
+export function tallyVotes(node: NodeView, rules: Rules): Tallies {
+  return tellsVotes(node) ? tallyVoters(rules, node.configuration, (id) => node.votes[id] === true) : [];
 }
 
 /** The copies of an entry that a leader knows of. */
-export function tallyConfirmed(leader: NodeView, index: number, rule: MajorityRule): Tallies {
+export function tallyConfirmed(leader: NodeView, index: number, rules: Rules): Tallies {
   const { id: own, configuration, progress, durableIndex } = leader;
   return tallyVoters(
+    rules,
     configuration,
-    rule,
     (id) => (id === own ? durableIndex : (progress[id]?.matchIndex ?? 0)) >= index,
   );
 }

@@ -181,5 +181,8 @@ function tellRemedy({ view }: Situation, remedy: Remedy | undefined): string {
         ? ['paused', 'resume']
         : ['down or paused', 'bring back'];
   const rest = steps.length === 0 ? '' : `, and ${listed(steps)}`;
-  return `${capitalize(nameNodes(nodes, 9))} ${verbFor(nodes, 'is', 'are')} ${state}: ${verb} ${someOf(nodes.length, count)}${rest}.`;
+  const stopped = view.world.nodes.filter((id) => view.world.machines[id]?.status !== 'up');
+  // A count alone would not say which of the stopped nodes are meant.
+  const names = nameNodes(nodes, nodes.length < stopped.length ? nodes.length : 9);
+  return `${capitalize(names)} ${verbFor(nodes, 'is', 'are')} ${state}: ${verb} ${someOf(nodes.length, count)}${rest}.`;
 }

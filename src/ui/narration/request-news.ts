@@ -1,8 +1,8 @@
 import { neededIn } from '../../base/tally.ts';
 import { capitalize, pluralize, shown } from '../../base/text.ts';
-import type { OperationResult } from '../../kv/command.ts';
+import type { ClientReadMode, OperationResult } from '../../kv/command.ts';
 import { isCommitted } from '../../timeline/account/copies.ts';
-import { isQuorum } from '../../timeline/account/quorum.ts';
+import { isQuorum } from '../../timeline/view/quorum.ts';
 import { accountOfRequest, findIdleLeader, type RequestAccount, type Stage } from '../../timeline/account/request.ts';
 import type { Situation } from '../../timeline/account/situation.ts';
 import { describeResult } from '../../timeline/describe/describe-message.ts';
@@ -52,7 +52,7 @@ export function tellRequest(situation: Situation): News | undefined {
     const text = `The read waits for a write: without a no-op, ${idle} has committed nothing in its term.`;
     return { atUs: submittedUs, text, why: cite('read-own-term', 'leader-no-op') };
   }
-  if (operation.type === 'get') return tellRead(request);
+  if (operation.type === 'get') return tellRead(request, operation.mode ?? situation.config.reads);
   const account = accountOfRequest(situation, request);
   const { resend, stage } = account;
   if (resend === undefined || outcome?.type === 'unknown') return tellWrite(situation, request, account, label);
@@ -181,10 +181,20 @@ function tellLogged(
   }
 }
 
-function tellRead({ operation: { key }, outcome, submittedUs, endedUs = submittedUs }: RequestView): News {
-  const why = [
-    'A read must see every write that was committed before it, so the leader first confirms that it still leads (§8).',
+function explainRead(mode: ClientReadMode | undefined): News['why'] {
+  if (mode === 'lease') return cite('lease');
+  return [
+    mode === 'stale'
+      ? 'A stale read skips the check with a majority. The node answers from its own data, which can lack committed writes (§8).'
+      : 'A read must see every write that was committed before it, so the leader first confirms that it still leads (§8).',
   ];
+}
+
+function tellRead(
+  { operation: { key }, outcome, submittedUs, endedUs = submittedUs }: RequestView,
+  mode: ClientReadMode | undefined,
+): News {
+  const why = explainRead(outcome?.type === 'committed' ? outcome.via : mode);
   if (outcome?.type !== 'committed') {
     return {
       atUs: endedUs,
@@ -202,5 +212,5 @@ function tellRead({ operation: { key }, outcome, submittedUs, endedUs = submitte
   if (via === 'stale') {
     return { atUs: endedUs, text: `${answer} One node answered alone, so that may be out of date.`, why };
   }
-  return { atUs: endedUs, text: `You read: ${answer}`, why: via === 'lease' ? cite('lease') : why };
+  return { atUs: endedUs, text: `You read: ${answer}`, why };
 }

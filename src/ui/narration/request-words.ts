@@ -1,6 +1,5 @@
 import { describeTallies, neededIn, type Tallies } from '../../base/tally.ts';
 import { pluralize, shown } from '../../base/text.ts';
-import { nameOf } from '../../cluster/commands/print.ts';
 import { missingLease } from '../../cluster/commands/run.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
@@ -10,11 +9,12 @@ import {
   type RequestAccount,
   type Stage,
 } from '../../timeline/account/request.ts';
-import { isQuorum } from '../../timeline/account/quorum.ts';
+import { isQuorum } from '../../timeline/view/quorum.ts';
 import { hasBrokenRules, type Situation } from '../../timeline/account/situation.ts';
 import { atIndex } from '../../timeline/describe/describe-message.ts';
 import type { RequestView } from '../../timeline/view/view.ts';
-import { shortenCommand, shortenMiddle } from './shorten.ts';
+import { shortenCommand } from './shorten.ts';
+import { nameOperation } from '../../timeline/describe/name-operation.ts';
 
 export const OVERWRITTEN = 'unknown to the client; its entry was overwritten';
 
@@ -23,17 +23,7 @@ const MAX_NAME = 20;
 
 /** The subject of {@link describeProgress}: `x=5`, `get x`. */
 export function nameBriefly(operation: Operation): string {
-  const key = shown(operation.key);
-  switch (operation.type) {
-    case 'set':
-      return shortenCommand(`${key}=${shown(operation.value)}`, MAX_NAME);
-    case 'get':
-      return `get ${shortenMiddle(key, MAX_NAME - 4)}`;
-    default: {
-      const { node: _node, once: _once, ...anywhere } = operation;
-      return shortenMiddle(nameOf(anywhere), MAX_NAME);
-    }
-  }
+  return shortenCommand(nameOperation(operation, shown), MAX_NAME);
 }
 
 /** Says in a beginner's words how far a request has come. The text follows its name. */

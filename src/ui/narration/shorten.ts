@@ -9,12 +9,13 @@ export function shortenMiddle(text: string, letters: number): string {
 /** Shortens a command such as `key=value`, so that some of its key and some of its value remain. */
 export function shortenCommand(command: string, letters: number): string {
   if (command.length <= letters) return command;
-  const [, key, sign = '', rest = ''] = /^([^=+]+)([=+])(.*)$/s.exec(command) ?? [];
+  const [, key, sign = '', rest = ''] = /^([^=+]+)(\+?=)(.*)$/s.exec(command) ?? [];
   if (key === undefined) return shortenMiddle(command, letters);
+  const room = letters - sign.length;
   const value = Array.from(rest);
-  const valueLetters = Math.min(value.length, Math.max(Math.floor((letters - 1) / 2), letters - 1 - key.length));
+  const valueLetters = Math.min(value.length, Math.max(Math.floor(room / 2), room - key.length));
   const shortValue = value.length > valueLetters ? `${value.slice(0, valueLetters - 1).join('')}…` : rest;
-  return `${shortenMiddle(key, letters - 1 - valueLetters)}${sign}${shortValue}`;
+  return `${shortenMiddle(key, room - valueLetters)}${sign}${shortValue}`;
 }
 
 /** Returns true if all letters have the same width in a monospaced typeface. */

@@ -3,7 +3,7 @@ import { listed } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { judgeSides } from '../../timeline/account/account.ts';
 import { chanceOf } from '../../timeline/account/elections.ts';
-import { isQuorum } from '../../timeline/account/quorum.ts';
+import { isQuorum } from '../../timeline/view/quorum.ts';
 import { findViolation } from '../../timeline/account/violation.ts';
 import { type Narrated, situationOf } from './narrated.ts';
 import { nameNodes, verbFor } from './news.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isQuorum } from '../../../src/timeline/account/quorum.ts';
+import { isQuorum } from '../../../src/timeline/view/quorum.ts';
 import { checkSeed, claimant, Findings } from './oracle/check-claims.ts';
 
 /** Plays the seeds from 1 until a claim is false. */
@@ -16,6 +16,15 @@ describe('The oracle finds the mistake of an account that', () => {
       return { ...account, isSafe: isQuorum(account.copies) };
     };
     expect(findFalseClaim({ ...claimant, accountOfRequest })).toMatch(/safe: \S+ but n\d is elected without entry/);
+  });
+
+  it('takes two leaders of different terms for a violation', () => {
+    const accountOf: typeof claimant.accountOf = (situation) => {
+      const account = claimant.accountOf(situation);
+      const damage = { type: 'two-leaders', term: 1, nodes: account.leaders.map(({ id }) => id) } as const;
+      return damage.nodes.length > 1 ? { ...account, violation: { found: undefined, damage } } : account;
+    };
+    expect(findFalseClaim({ ...claimant, accountOf })).toMatch(/violation: .*two-leaders/);
   });
 
   it('lets a side commit although the logs of its candidates are behind', () => {

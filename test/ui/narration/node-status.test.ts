@@ -2,14 +2,15 @@ import { expect, test } from 'vitest';
 import { configurationOf } from '../../../src/raft/types.ts';
 import { defaultRunConfig, type RunConfig } from '../../../src/timeline/run/run.ts';
 import { initialView } from '../../../src/timeline/view/fold.ts';
-import { findMajorityRule, tallyVotes, voteShare } from '../../../src/ui/narration/node-status.ts';
+import { tallyVotes, voteShare } from '../../../src/ui/narration/node-status.ts';
+import { rulesIn } from '../../../src/timeline/view/quorum.ts';
 
 function tally(voters: readonly string[], outgoing: readonly string[] = [], config: RunConfig = defaultRunConfig) {
   const node = initialView(config).nodes['n1'];
   if (node === undefined) throw new Error('There is no n1.');
   const votes = { n1: true, n2: true, n3: false, n9: true };
   const configuration = { ...configurationOf(voters), outgoing };
-  return tallyVotes({ ...node, votes, configuration }, findMajorityRule(config));
+  return tallyVotes({ ...node, votes, configuration }, rulesIn(config));
 }
 
 test('only the granted votes of voters count', () => {

@@ -251,3 +251,11 @@ describe('Of a real cluster, the page', () => {
     });
   });
 });
+
+it.each([
+  ['get x via stale on 2; wait 1ms', {}],
+  ['get x via stale on 2; until answered', {}],
+  ['get x; wait 1ms', { reads: 'stale' }],
+])('the reason for the stale read “%s” does not say that a leader confirms it', (steps, settings) => {
+  expect(captionOf(after(steps, settings)).why).toEqual([expect.stringMatching(/^A stale read skips/)]);
+});

@@ -5,6 +5,7 @@ import { sidesOf } from '../../run/links.ts';
 import { changeWorld } from '../../run/world.ts';
 import { workingLeader } from '../../view/membership.ts';
 import type { NotedAction } from './chronicle.ts';
+import { type Fault, findFault } from '../../run/action-traits.ts';
 
 /** The words of a report for one action. */
 export interface ActionWords {
@@ -12,7 +13,8 @@ export interface ActionWords {
   readonly clause: string | undefined;
   /** Set for a fault, for the title of the report: `links were cut`, or only `was killed` if it has a `victim`. */
   readonly fault: string | undefined;
-  readonly victim?: { readonly node: NodeId; readonly isLeader: boolean };
+  /** `faultOfMany` is for several victims: `were killed`. */
+  readonly victim?: { readonly node: NodeId; readonly isLeader: boolean; readonly faultOfMany: string };
 }
 
 export function commandOf({ action, before }: NotedAction): string {
@@ -43,45 +45,74 @@ const shortLabels: Partial<Record<NotedAction['action']['type'], string>> = {
   'power-return': 'Power returns',
 };
 
+const faultNames: Readonly<Record<Fault, string>> = {
+  kill: 'was killed',
+  restart: 'was restarted',
+  pause: 'was paused',
+  crash: 'crashed',
+  isolation: 'was cut off',
+  'power-failure': 'the power failed',
+  cut: 'links were cut',
+  clog: 'links were clogged',
+  flap: 'links went down and up',
+  'lossy-link': 'links lost messages',
+  'repeating-link': 'links repeated messages',
+  'reordering-link': 'links reordered messages',
+  'slow-link': 'links were slowed down',
+  'drop-message': 'a message was dropped',
+  'delay-message': 'a message was delayed',
+  'duplicate-message': 'a message was duplicated',
+  'faulty-disk': 'a disk was faulty',
+  'slow-disk': 'a disk was slowed down',
+  'damaged-disk': 'a disk was damaged',
+  'lost-disk': 'a disk was lost',
+  'swapped-disks': 'disks were swapped',
+  'restored-disk': 'a disk was restored from a backup',
+  'slow-node': 'a node was slowed down',
+  'clock-drift': 'a clock drifted',
+  'clock-jump': 'a clock jumped',
+};
+
 export function wordsOf({ action, before, atUs }: NotedAction): ActionWords {
-  const leader = workingLeader(before)?.id;
-  const onNode = (node: NodeId, present: string, past: string): ActionWords => ({
+  const kind = findFault(action, before.world);
+  const fault = kind && faultNames[kind];
+  const say = (clause: string | undefined): ActionWords => ({ clause, fault });
+  const onNode = (node: NodeId, present: string, faultOfMany: string): ActionWords => ({
     clause: `${node} ${present}`,
-    fault: past,
-    victim: { node, isLeader: node === leader },
+    fault,
+    victim: { node, isLeader: node === workingLeader(before)?.id, faultOfMany },
   });
-  const harmless = (clause: string | undefined): ActionWords => ({ clause, fault: undefined });
   switch (action.type) {
     case 'kill':
-      return onNode(action.node, 'is killed', 'was killed');
+      return onNode(action.node, 'is killed', 'were killed');
     case 'restart':
-      return onNode(action.node, 'restarts', 'was restarted');
+      return onNode(action.node, 'restarts', 'were restarted');
     case 'pause':
-      return onNode(action.node, 'is paused', 'was paused');
+      return onNode(action.node, 'is paused', 'were paused');
     case 'isolate':
-      return onNode(action.node, 'is cut off', 'was cut off');
+      return onNode(action.node, 'is cut off', 'were cut off');
     case 'crash':
       return action.isUnreachable === true
-        ? onNode(action.node, 'becomes unreachable', 'became unreachable')
+        ? { ...onNode(action.node, 'becomes unreachable', 'became unreachable'), fault: 'became unreachable' }
         : onNode(action.node, 'crashes', 'crashed');
     case 'revive':
-      return harmless(`${action.node} returns`);
+      return say(`${action.node} returns`);
     case 'time-out-now':
-      return harmless(`${action.node} times out`);
+      return say(`${action.node} times out`);
     case 'resume':
-      return harmless(`${action.node} resumes`);
+      return say(`${action.node} resumes`);
     case 'power-failure':
       return action.region === undefined
-        ? { clause: 'The power fails', fault: 'the power failed' }
+        ? say('The power fails')
         : { clause: `${action.region} fails`, fault: 'a region failed' };
     case 'power-return':
-      return harmless(action.region === undefined ? 'The power returns' : `${action.region} returns`);
+      return say(action.region === undefined ? 'The power returns' : `${action.region} returns`);
     case 'cut':
     case 'split':
     case 'heal': {
       const world = changeWorld(before.world, action, atUs);
-      if (world.cuts.size === 0) return harmless(before.world.cuts.size > 0 ? 'The network is repaired' : undefined);
-      if (action.type === 'heal') return harmless(undefined);
+      if (world.cuts.size === 0) return say(before.world.cuts.size > 0 ? 'The network is repaired' : undefined);
+      if (action.type === 'heal') return say(undefined);
       const sides = [...sidesOf(world)].sort((one, other) => one.length - other.length);
       const [smallest = []] = sides;
       const apart = `${listed(smallest)} ${smallest.length === 1 ? 'is' : 'are'} split off`;
@@ -90,27 +121,17 @@ export function wordsOf({ action, before, atUs }: NotedAction): ActionWords {
             clause: sides.length === 2 ? apart : `The network splits into ${sides.length} parts`,
             fault: 'the network was split',
           }
-        : { clause: 'Links are cut', fault: 'links were cut' };
-    }
-    case 'clog':
-      return { clause: undefined, fault: action.forMs > 0 ? 'links were clogged' : undefined };
-    case 'flap':
-      return { clause: undefined, fault: action.downMs > 0 ? 'links went down and up' : undefined };
-    case 'set-links':
-      return { clause: undefined, fault: (action.quality.loss ?? 0) > 0 ? 'links lost messages' : undefined };
-    case 'set-disk': {
-      const isFaulty = (action.writes ?? 'kept') !== 'kept' || (action.unsynced ?? 0) > 0;
-      return { clause: undefined, fault: isFaulty ? 'a disk was faulty' : undefined };
+        : say('Links are cut');
     }
     case 'damage-disk':
-      return { clause: `The disk of ${action.node} is damaged`, fault: 'a disk was damaged' };
+      return say(`The disk of ${action.node} is damaged`);
     case 'empty-disk':
-      return { clause: `${action.node} loses its disk`, fault: 'a disk was lost' };
+      return say(`${action.node} loses its disk`);
     case 'swap-disks':
-      return { clause: `The disks of ${listed([action.node, action.with])} are swapped`, fault: 'disks were swapped' };
+      return say(`The disks of ${listed([action.node, action.with])} are swapped`);
     case 'set-load':
-      return harmless(action.load === undefined ? 'The load stops' : 'A steady load starts');
+      return say(action.load === undefined ? 'The load stops' : 'A steady load starts');
     default:
-      return harmless(undefined);
+      return say(undefined);
   }
 }

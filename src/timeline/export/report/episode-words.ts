@@ -9,7 +9,8 @@ import type { Excerpt } from '../excerpt.ts';
 import { commandOf, labelOf, wordsOf } from './action-words.ts';
 import { type Election, lengthOf, type NotedAction, type NotedRequest } from './chronicle.ts';
 import type { Episode } from './episodes.ts';
-import { inOrder, listedFew, nameLeaderless, nameRequest, startWith, stopsWrites } from './fact-words.ts';
+import { inOrder, listedFew, nameLeaderless, nameRequest, stopsWrites } from './fact-words.ts';
+import { isByMachine } from '../../run/action.ts';
 
 export interface EpisodeWords {
   readonly title: string;
@@ -76,15 +77,14 @@ function titleOf(episode: Episode, excerpt: Excerpt): string {
 
 /** `n1 and n2 are killed`. Undefined if only their commands name the actions. */
 function nameActions(actions: readonly NotedAction[]): string | undefined {
-  const clauses = actions.map((one) => wordsOf(one).clause);
-  const [first, second] = clauses;
-  if (clauses.length === 1) return first;
+  const [first] = actions;
+  if (first !== undefined && actions.length === 1) return wordsOf(first).clause;
   const nodes = actions.flatMap(({ action }) => ('node' in action ? [action.node] : []));
   const areAll = (type: string): boolean => actions.every(({ action }) => action.type === type);
   if (areAll('kill') && new Set(nodes).size === nodes.length) return `${listedFew(inOrder(nodes), 4)} are killed`;
   if (areAll('revive') && new Set(nodes).size === nodes.length) return `${listedFew(inOrder(nodes), 4)} return`;
   const isReload = actions.map(({ action }) => action.type).join() === 'power-failure,power-return';
-  return isReload && first === 'The power fails' && second !== undefined ? 'The power fails and returns' : undefined;
+  return isReload && actions.every(({ action }) => isByMachine(action)) ? 'The power fails and returns' : undefined;
 }
 
 function nameOutcome(
@@ -130,7 +130,7 @@ function nameRequests(episode: Episode): string | undefined {
   const haveSucceeded = requests.every((one) => hasSucceeded(episode, one));
   const verb = requests.some(({ operation }) => operation.type === 'get') ? 'answered' : 'committed';
   if (requests.length > 1) return `${countRequests(requests)} are ${haveSucceeded ? verb : 'sent'}`;
-  return `${startWith(nameRequest(first.operation))} is ${haveSucceeded ? verb : 'sent'}`;
+  return `${nameRequest(first.operation)} is ${haveSucceeded ? verb : 'sent'}`;
 }
 
 function labelEpisode(episode: Episode): string {
@@ -265,7 +265,7 @@ function tellRequests(episode: Episode): string | undefined {
   const all = countRequests(requests);
   if (succeeded.length === requests.length) {
     const names = requests.length <= 3 ? listed(requests.map(({ operation }) => nameRequest(operation))) : `All ${all}`;
-    return `${startWith(names)} succeeded, the slowest after ${durationOf(slowestUs)}.`;
+    return `${names} succeeded, the slowest after ${durationOf(slowestUs)}.`;
   }
   const counts: readonly (readonly [number, string])[] = [
     [succeeded.length, 'succeeded'],
@@ -280,7 +280,7 @@ function tellRequests(episode: Episode): string | undefined {
 
 function tellRequest(episode: Episode, request: NotedRequest): string {
   const { operation, outcome, firstNode, lastNode, attempts } = request;
-  const name = startWith(nameRequest(operation));
+  const name = nameRequest(operation);
   if (outcome === undefined || !hasEnded(episode, request)) return `${name} had no answer by the end of this episode.`;
   const time = durationOf(lengthOf(request, 0));
   if (outcome.type === 'failed') return `${name} failed after ${time}, and was never applied.`;

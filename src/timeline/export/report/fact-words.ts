@@ -3,12 +3,10 @@ import { countOf, listed, shown } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { hasBrokenRules } from '../../account/situation.ts';
 import type { Excerpt } from '../excerpt.ts';
-import { describeOperation } from '../../describe/describe-message.ts';
+import { nameOperation } from '../../describe/name-operation.ts';
 
-/** A write as people type it, `x=5`. Other requests are in quotes, because their names are phrases. */
 export function nameRequest(operation: Operation): string {
-  if (operation.type === 'set') return `${shown(operation.key)}=${shown(operation.value)}`;
-  return operation.type === 'get' ? `the read of ${shown(operation.key)}` : `“${describeOperation(operation)}”`;
+  return nameOperation(operation, shown);
 }
 
 /** `once`, `twice`, `3 times`. */
@@ -21,11 +19,6 @@ export function listedFew(items: readonly string[], most: number): string {
   return listed(
     items.length <= most ? items : [...items.slice(0, most - 1), `${countOf(items.length - most + 1)} more`],
   );
-}
-
-/** Starts a sentence with a phrase of ours. A name or a key keeps its small letter. */
-export function startWith(phrase: string): string {
-  return phrase.startsWith('the ') ? `T${phrase.slice(1)}` : phrase;
 }
 
 /** A moment in seconds, with as many digits as a reader needs: `1.25 s`. */

@@ -4,6 +4,7 @@ import { configurationBrief } from '../../describe/configuration-brief.ts';
 import { nodesOf, operationOf } from '../../view/selectors.ts';
 import { entryAt, lastIndexOf, type NodeView, type View } from '../../view/view.ts';
 import type { Excerpt } from '../excerpt.ts';
+import { nameOperation } from '../../describe/name-operation.ts';
 
 /** The ends of all logs at one moment, as a table. */
 export interface FinalLogs {
@@ -78,17 +79,5 @@ function textOf(entry: Entry, { base, log }: NodeView, firstVoters: number | und
   const operation = operationOf(entry);
   // The traces of other programs have commands of any form, as text.
   if (operation === undefined) return typeof entry.command === 'string' ? entry.command : 'session';
-  const { key } = operation;
-  switch (operation.type) {
-    case 'set':
-      return `${key}=${operation.value}`;
-    case 'append':
-      return `${key}+${operation.value}`;
-    case 'get':
-      return `get ${key}`;
-    case 'delete':
-      return `del ${key}`;
-    case 'compare-and-set':
-      return `cas ${key}`;
-  }
+  return nameOperation(operation, oneLine);
 }

@@ -6,6 +6,7 @@ import { type ActionWords, commandOf, wordsOf } from './action-words.ts';
 import { type Chronicle, lengthOf, type NotedRequest, type Stop, type Stretch } from './chronicle.ts';
 import { inOrder, listedFew, momentOf, nameLeaderless, nameRequest, stopsWrites, timesOf } from './fact-words.ts';
 import type { WriteFates } from './write-fates.ts';
+import { hasBrokenRules } from '../../account/situation.ts';
 
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
 export interface Summary {
@@ -87,7 +88,7 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
     const nodes = new Set(victims.map(({ node }) => node)).size;
     if (nodes === 1) return `a node ${fault}${times}`;
     const subject = leaders === 1 ? `the leader and ${pluralize(nodes - 1, 'other node')}` : `${nodes} nodes`;
-    return `${subject} ${fault.startsWith('was ') ? `were ${fault.slice('was '.length)}` : fault}`;
+    return `${subject} ${victims[0]?.faultOfMany ?? fault}`;
   });
 }
 
@@ -201,8 +202,10 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
     first?.end && origin === 'simulator' ? `The first leader was ready at ${momentOf(first.end.atUs)}. ` : '';
   const view = origin === 'real' ? 'As far as the events show, ' : '';
   if (later.length === 0) {
-    const kept = start === '' ? 'a leader kept its majority once there was one.' : 'it kept its majority.';
-    return start + capitalize(view + (first === undefined ? 'a leader had a majority all the time.' : kept));
+    // A broken rule can let a leader work with fewer nodes.
+    const quorum = hasBrokenRules(excerpt) ? 'quorum' : 'majority';
+    const kept = start === '' ? `a leader kept its ${quorum} once there was one.` : `it kept its ${quorum}.`;
+    return start + capitalize(view + (first === undefined ? `a leader had a ${quorum} all the time.` : kept));
   }
   const subject = isPlain ? 'Writes stopped' : nameLeaderless(excerpt);
   const longestUs = later.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);

@@ -4,6 +4,7 @@ import { nodesOf, operationOf } from '../../view/selectors.ts';
 import { lastIndexOf, type NodeView, termAt, type View } from '../../view/view.ts';
 import type { Excerpt } from '../excerpt.ts';
 import type { Chronicle, NotedRequest } from './chronicle.ts';
+import { findDataLoss } from '../../run/action-traits.ts';
 
 /**
  * The state of a write at the end of an excerpt. The first three were acknowledged to their client. `unproven`: the events
@@ -40,9 +41,7 @@ function createJudge(
   // The logs of a real cluster are reported late and in parts, so a gap in them proves nothing.
   const areLogsKnown = provenance.origin !== 'real' && provenance.isPartial !== true;
   const isBroken = violations.length > 0 || provenance.examFailure !== undefined;
-  const isAtRisk = actions.some(({ action }) =>
-    action.type === 'set-disk' ? (action.unsynced ?? 0) > 0 : riskyActions.has(action.type),
-  );
+  const isAtRisk = actions.some(({ action }) => findDataLoss(action) !== undefined);
   return (index, operation) => {
     const entries = applied.get(index) ?? [];
     const own = entries.length === 1 ? entries : entries.filter((entry) => isEntryOf(entry, operation));
@@ -60,8 +59,6 @@ function isEntryOf(entry: Entry, operation: Operation): boolean {
   const held = operationOf(entry);
   return held?.type === operation.type && held.key === operation.key && valueOf(held) === valueOf(operation);
 }
-
-const riskyActions: ReadonlySet<string> = new Set(['damage-disk', 'empty-disk', 'restore-copy']);
 
 /** Without the term of the entry, only a node that has committed that far is known to hold it. */
 function holds(node: NodeView, index: number, term: number | undefined): boolean {

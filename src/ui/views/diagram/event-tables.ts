@@ -1,6 +1,6 @@
 import type { Operation } from '../../../kv/command.ts';
 import type { ActorId, AnyMessage, EventBody, TimelineEvent } from '../../../timeline/events/event.ts';
-import { describeOperation } from '../../../timeline/describe/describe-message.ts';
+import { nameOperation } from '../../../timeline/describe/name-operation.ts';
 import { isLoadClient } from '../../../timeline/run/load.ts';
 import { isLinkCut, linkKey } from '../../../timeline/run/links.ts';
 import { type OutlineMark, spanAt } from '../../../timeline/view/outline.ts';
@@ -165,7 +165,7 @@ export class EventTables {
 
   #noteWrite({ atUs, actor }: TimelineEvent, operation: Operation, index: number): void {
     if (operation.type === 'get' || isLoadClient(actor)) return;
-    const text = operation.type === 'set' ? `${operation.key}=${operation.value}` : describeOperation(operation);
+    const text = nameOperation(operation, (part) => part);
     const before = this.timeline.at(index - 1)?.event;
     const isAction = before?.type === 'action' && before.action.type === 'request';
     this.writes.push({ atUs, index: isAction ? index - 1 : index, text });

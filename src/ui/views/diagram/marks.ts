@@ -1,4 +1,3 @@
-import { isFault } from '../../../timeline/run/action.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import { type ActionMark, firstWhere, type OutlineMark, type ViolationMark } from '../../../timeline/view/outline.ts';
 import type { EventTables, WriteMark } from './event-tables.ts';
@@ -18,7 +17,7 @@ export function kindOfMark(mark: Mark): (typeof kinds)[number] {
 
 /** True for a fault and for a violation. */
 export function isBroken(mark: Mark): boolean {
-  return 'action' in mark ? isFault(mark.action) : 'description' in mark;
+  return 'action' in mark ? mark.isFault : 'description' in mark;
 }
 
 /** All marks of the window, in the order of their events. */

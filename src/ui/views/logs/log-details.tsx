@@ -8,10 +8,9 @@ import { type CommittedSpan, entryAt, type NodeView, type View } from '../../../
 import { inFlightLimit } from '../../../raft/config.ts';
 import type { Progress } from '../../../raft/state.ts';
 import type { RunConfig } from '../../../timeline/run/run.ts';
-import { nameOf } from '../../../cluster/commands/print.ts';
-import type { Operation } from '../../../kv/command.ts';
 import { byteCount, listed, oneLine } from '../../../base/text.ts';
 import { configurationBrief, type EntrySource } from '../../../timeline/describe/configuration-brief.ts';
+import { nameOperation } from '../../../timeline/describe/name-operation.ts';
 
 /** A position in one log. Index 0 is the name of the node. */
 export interface LogPlace {
@@ -164,7 +163,8 @@ export function entryBrief(entry: Entry, source?: EntrySource): string {
   const known = briefs.get(entry);
   if (known !== undefined) return known;
   const operation = operationOf(entry);
-  const brief = operation === undefined ? nameOfOther(entry) : operationBrief(operation);
+  const brief =
+    operation === undefined ? nameOfOther(entry) : nameOperation(operation, (text) => text.slice(0, MAX_BRIEF_PART));
   briefs.set(entry, brief);
   return brief;
 }
@@ -176,16 +176,4 @@ function foreignCommand(entry: Entry): string | undefined {
 
 function nameOfOther(entry: Entry): string {
   return entry.type === 'command' ? (foreignCommand(entry)?.slice(0, MAX_BRIEF_PART) ?? 'session') : 'no-op';
-}
-
-function operationBrief(operation: Operation): string {
-  const key = operation.key.slice(0, MAX_BRIEF_PART);
-  switch (operation.type) {
-    case 'set':
-      return `${key}=${operation.value.slice(0, MAX_BRIEF_PART)}`;
-    case 'append':
-      return `${key}+${operation.value.slice(0, MAX_BRIEF_PART)}`;
-    default:
-      return nameOf(operation);
-  }
 }

@@ -10,9 +10,10 @@ import type { Playground } from '../../state/store.ts';
 import { chipLabel, followedWrites } from '../../narration/followed-writes.ts';
 import { SMALL_RADIUS } from './geometry.ts';
 import { measureTermBadge } from './term-badge.ts';
-import { findMajorityRule, tallyConfirmed } from '../../narration/node-status.ts';
+import { tallyConfirmed } from '../../narration/node-status.ts';
 import { MajorityMark, measureMajorityMark } from '../../widgets/majority-mark.tsx';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
+import { rulesIn } from '../../../timeline/view/quorum.ts';
 
 /** The widths of characters in badges, in pixels. Measuring a text would force a layout. */
 const WORD_WIDTH = 7.5;
@@ -86,7 +87,7 @@ function findWriteOn(id: NodeId, playground: Playground, { hide, labels }: Empha
       state: hide.includes('commits') ? 'neutral' : isLocked ? 'locked' : 'open',
       hue: termColor(entry.term, view.termHues),
       label: chipLabel(request.operation, labels),
-      copies: isCounting ? tallyConfirmed(node, entry.index, findMajorityRule(playground.config)) : [],
+      copies: isCounting ? tallyConfirmed(node, entry.index, rulesIn(playground.config)) : [],
     };
   }
   return undefined;

@@ -6,8 +6,9 @@ import { heldUntilUs, linkKey, linkState } from '../../../timeline/run/links.ts'
 import { clockReading, isSameData, isSlow, type Machine, qualityOf, type World } from '../../../timeline/run/world.ts';
 import { lastIndexOf, type NodeView, tellsLog, type View } from '../../../timeline/view/view.ts';
 import { shareOf, shownDelay, shownDrift, shownLateness } from '../../../timeline/describe/words.ts';
-import { type MajorityRule, membershipOf, roleText, tallyVotes, tellsVotes } from '../../narration/node-status.ts';
+import { membershipOf, roleText, tallyVotes, tellsVotes } from '../../narration/node-status.ts';
 import { byteCount, countOf, listed, percent, pluralize } from '../../../base/text.ts';
+import { type Rules, rulesOf } from '../../../raft/rules.ts';
 
 /** Returns the lines of a node's tooltip at the moment shown. `present` is the cluster's configuration at that moment. */
 export function nodeFacts(
@@ -15,7 +16,7 @@ export function nodeFacts(
   machine: Machine | undefined,
   nowUs: number,
   present: Configuration,
-  rule: MajorityRule = majorityOf,
+  rules: Rules = rulesOf(),
   { hasStorage = true, isTimerStopped = false } = {},
 ): readonly string[] {
   const role = roleText(node, machine);
@@ -26,7 +27,7 @@ export function nodeFacts(
   lines.push(...machineFacts(node.id, machine));
   if (isDown) return [...lines, 'Data that was not yet on its disk is lost.'];
   if (node.role === 'pre-candidate') lines.push('Asks for pre-votes.');
-  if (node.role === 'candidate' || node.role === 'pre-candidate') lines.push(votesFact(node, rule));
+  if (node.role === 'candidate' || node.role === 'pre-candidate') lines.push(votesFact(node, rules));
   if (node.transferTo !== undefined) lines.push(`Transfers its leadership to ${node.transferTo}.`);
   if (node.role === 'follower') {
     const voted = node.votedFor === undefined ? '' : `Voted for ${node.votedFor}. `;
@@ -43,8 +44,8 @@ export function nodeFacts(
   return [...lines, ...leaseFacts(node, machine, nowUs), logFact(node, hasStorage), ...snapshotFacts(node)];
 }
 
-function votesFact(node: NodeView, rule: MajorityRule): string {
-  const votes = tallyVotes(node, rule);
+function votesFact(node: NodeView, rules: Rules): string {
+  const votes = tallyVotes(node, rules);
   if (!tellsVotes(node)) return 'The votes of the others are unknown.';
   const unit = node.role === 'candidate' ? 'vote' : 'pre-vote';
   const votersWith = (vote: boolean): readonly string[] =>

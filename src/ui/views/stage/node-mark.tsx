@@ -11,7 +11,6 @@ import { badgeRoom, type NodePlace, type Scene, SMALL_RADIUS } from './geometry.
 import { labelBox } from './ring.ts';
 import { TermBadge, VoteBadge, WriteBadge } from './node-badges.tsx';
 import {
-  findMajorityRule,
   leaderTrouble,
   membershipNow,
   membershipWord,
@@ -25,6 +24,7 @@ import { capitalize } from '../../../base/text.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { describeSilence, findDevice } from '../../narration/devices.ts';
 import { DeviceLabel } from './device-label.tsx';
+import { rulesIn } from '../../../timeline/view/quorum.ts';
 
 interface NodeMarkProps {
   readonly scene: Scene;
@@ -75,7 +75,7 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
   const isLarge = radius >= SMALL_RADIUS;
   const isEnded = status === 'down' && membership === 'removed';
   const isCampaigning = status === 'candidate' || status === 'pre-candidate';
-  const votes = isCampaigning ? tallyVotes(node, findMajorityRule(config)) : [];
+  const votes = isCampaigning ? tallyVotes(node, rulesIn(config)) : [];
   const unit = status === 'candidate' ? 'vote' : 'pre-vote';
   const word =
     status === 'leader' && trouble !== undefined

@@ -10,11 +10,12 @@ import type { Target } from './geometry.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
-import { findMajorityRule, membershipNow, nodeLabel } from '../../narration/node-status.ts';
+import { membershipNow, nodeLabel } from '../../narration/node-status.ts';
 import { describeChance } from '../../narration/side-words.ts';
 import { describeSilence, findDevice, isUnreachable } from '../../narration/devices.ts';
 import { nameMessage } from './pointed-messages.ts';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
+import { rulesIn } from '../../../timeline/view/quorum.ts';
 
 interface TooltipProps {
   readonly zoom: number;
@@ -106,7 +107,7 @@ function explain(target: NonNullable<Target>, playground: Playground): readonly 
       if (silence !== undefined) {
         return [title, `Unreachable ${silence}.`, machine?.failure ?? '', 'This page cannot tell whether it runs.'];
       }
-      const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view), findMajorityRule(config), {
+      const facts = nodeFacts(node, machine, shownUs, presentConfiguration(view), rulesIn(config), {
         hasStorage: tellsStorage(playground),
         isTimerStopped: view.world.manualElections === true,
       });

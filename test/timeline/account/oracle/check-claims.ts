@@ -12,6 +12,7 @@ import type { Run } from '../../../../src/timeline/run/run.ts';
 import { Timeline } from '../../../../src/timeline/timeline.ts';
 import { campaign, copyAt, countLateElections, lacks, probe, tryToLose } from './continuation.ts';
 import { drawChurningRun, drawTangledRun } from './draw-tangled-run.ts';
+import { checkTimeline } from '../../../../src/check/check-timeline.ts';
 
 /** The code under test. A test replaces a part of it, to see that the oracle notices. */
 export const claimant = { accountOf, accountOfRequest, chanceOf, findRemedy };
@@ -75,6 +76,7 @@ export function checkSeed(seed: number, findings: Findings, claims = claimant): 
     };
     checkSafety(sample, simulator, seenSafe);
     if (!moments.has(situation.nowUs)) continue;
+    checkViolation(sample);
     checkProgress(sample);
     checkCounts(sample, simulator);
     checkAdvice(sample);
@@ -130,6 +132,16 @@ function checkSafety({ run, situation, claims, judge }: Sample, simulator: Simul
     const winner = tryToLose(copyAt(run, nowUs), entry);
     judge('safe', winner === undefined, `${request.requestId}, but ${winner} is elected without entry ${entry.index}`);
   }
+}
+
+/** The invariants judge the events without the view. They must confirm each violation that the account claims. */
+function checkViolation({ run, situation, claims, judge }: Sample): void {
+  const { violation } = claims.accountOf(situation);
+  if (violation === undefined) return;
+  const copy = new Timeline(run.config);
+  copy.append(situation.timeline.slice(0));
+  Array.from(checkTimeline(copy, {}));
+  judge('violation', copy.outline.violations.length > 0, JSON.stringify(violation));
 }
 
 function checkProgress({ run, situation, claims, judge, count }: Sample): void {

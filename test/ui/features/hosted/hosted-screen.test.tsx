@@ -14,9 +14,9 @@ import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 const hosted: HostedStatus = {
   devices: {
-    n1: { kind: 'machine', name: 'lectern', isReachable: true },
-    n2: { kind: 'machine', name: '<i>lab</i>', isReachable: true },
-    n3: { kind: 'machine', name: 'raspberrypi', isReachable: false },
+    n1: { kind: 'machine', machineId: 'm1', name: 'lectern', isReachable: true },
+    n2: { kind: 'machine', machineId: 'm2', name: '<i>lab</i>', isReachable: true },
+    n3: { kind: 'machine', machineId: 'm3', name: 'raspberrypi', isReachable: false },
     n4: { kind: 'tab', name: 'Blue phone' },
     n5: { kind: 'tab', name: 'Red phone' },
   },
