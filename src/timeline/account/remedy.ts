@@ -57,8 +57,9 @@ function chooseNodes(
   pool: readonly NodeId[],
   works: (nodes: readonly NodeId[]) => boolean,
 ): Pick<Remedy, 'nodes' | 'count'> {
-  let enough = pool;
-  for (const id of [...pool].reverse()) {
+  // A trial that works costs the most, so the search starts with few nodes.
+  let enough = pool.map((_, place) => pool.slice(0, place + 1)).find(works) ?? pool;
+  for (const id of [...enough].reverse()) {
     const fewer = enough.filter((other) => other !== id);
     if (fewer.length > 0 && works(fewer)) enough = fewer;
   }

@@ -211,7 +211,7 @@ describe('An election', () => {
       progress: { n1: { nextIndex: 4, matchIndex: 0 }, n3: { nextIndex: 5, matchIndex: 4 } },
     });
     const deposed = fold(view, eventsOf('n2', heardOf(3)));
-    expect(nodeOf(deposed)).toMatchObject({ role: 'leader', term: 3, votedFor: undefined, leader: undefined });
+    expect(nodeOf(deposed)).toMatchObject({ role: 'follower', term: 3, votedFor: undefined, leader: undefined });
     const follower = fold(
       deposed,
       eventsOf('n2', { type: 'became-follower', term: 3, leader: undefined, rule: 'higher-term' }),

@@ -35,8 +35,14 @@ export function stopsWrites({ provenance, config }: Excerpt): boolean {
 }
 
 /** Names an outage that is not known to stop all writes. */
-export function nameLeaderless({ provenance }: Excerpt): string {
-  return provenance.origin === 'real' ? 'The page saw no working leader' : 'No leader was ready with a majority';
+export function nameLeaderless(excerpt: Excerpt): string {
+  if (excerpt.provenance.origin === 'real') return 'The page saw no working leader';
+  return `No leader was ready with a ${nameQuorum(excerpt)}`;
+}
+
+/** A broken rule can let a leader work without a majority. */
+export function nameQuorum(excerpt: Excerpt): string {
+  return hasBrokenRules(excerpt) ? 'quorum' : 'majority';
 }
 
 /** `n2` before `n10`. */

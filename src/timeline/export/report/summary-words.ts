@@ -4,9 +4,17 @@ import type { Excerpt } from '../excerpt.ts';
 import { hasAllRequests } from '../provenance.ts';
 import { type ActionWords, commandOf, wordsOf } from './action-words.ts';
 import { type Chronicle, lengthOf, type NotedRequest, type Stop, type Stretch } from './chronicle.ts';
-import { inOrder, listedFew, momentOf, nameLeaderless, nameRequest, stopsWrites, timesOf } from './fact-words.ts';
+import {
+  inOrder,
+  listedFew,
+  momentOf,
+  nameLeaderless,
+  nameQuorum,
+  nameRequest,
+  stopsWrites,
+  timesOf,
+} from './fact-words.ts';
 import type { WriteFates } from './write-fates.ts';
-import { hasBrokenRules } from '../../account/situation.ts';
 
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
 export interface Summary {
@@ -202,8 +210,7 @@ function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
     first?.end && origin === 'simulator' ? `The first leader was ready at ${momentOf(first.end.atUs)}. ` : '';
   const view = origin === 'real' ? 'As far as the events show, ' : '';
   if (later.length === 0) {
-    // A broken rule can let a leader work with fewer nodes.
-    const quorum = hasBrokenRules(excerpt) ? 'quorum' : 'majority';
+    const quorum = nameQuorum(excerpt);
     const kept = start === '' ? `a leader kept its ${quorum} once there was one.` : `it kept its ${quorum}.`;
     return start + capitalize(view + (first === undefined ? `a leader had a ${quorum} all the time.` : kept));
   }
