@@ -214,3 +214,12 @@ describe('a run that is too long for the exam', () => {
     expect(playPadding([1, 2, 3])).toMatchObject({ type: 'not-reached', why: 'not-judged' });
   });
 });
+
+it('does not judge whether replication has begun if it sees neither a leader nor a failure', () => {
+  const program = programWith([['becomeLeader(): void {', 'becomeLeader(): void { return;']]);
+  const id = 'commits-a-write';
+  expect(outcomesOf(program, { checks: [id] })[id]).toMatchObject({ type: 'not-begun', why: 'not-judged' });
+  const outcomes = outcomesOf(program, { checks: ['votes-once', id] });
+  expect(outcomes['votes-once']?.type).toBe('failed');
+  expect(outcomes[id]).not.toHaveProperty('why');
+});

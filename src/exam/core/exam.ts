@@ -47,7 +47,7 @@ export type Outcome =
   | {
       readonly type: 'not-reached' | 'not-begun';
       readonly reason: string;
-      /** `not-applicable`: the program's design rules the situation out, so the check does not count. `not-judged`: see {@link Gap}. */
+      /** `not-applicable`: the program's design rules the situation out, so the check does not count. `not-judged`: the exam cannot tell, as with a {@link Gap}. */
       readonly why?: 'not-applicable' | 'not-judged';
       readonly picture?: Picture;
     };
@@ -155,16 +155,19 @@ class CheckRunner {
 
   *#check(check: Check, isLast: boolean): Generator<ExamEvent, Outcome, void> {
     const { seed, randomRuns, picturesAll } = this.#options;
-    const { subjectIn, isCutShort, hint } = this.#study;
+    const { subjectIn, isCutShort, hint, isLeaderless } = this.#study;
     const subject = subjectIn(check.stage);
     const missing = missingStage(subject, check);
     if (missing !== undefined) {
       const reason = isCutShort ? CUT_SHORT : (hint ?? stages[missing].missing);
       const failure = isLast || isCutShort ? this.#failStudy() : undefined;
+      // A program that cannot elect fails each scenario. Without a failure, the survey may have missed its leader.
+      const isUnknown = isLeaderless === true && missing !== 'crashes' && this.#lastFailure === undefined;
       return (
         failure ?? {
           type: 'not-begun',
           reason,
+          ...(isUnknown && { why: 'not-judged' }),
           ...(picturesAll === true && { picture: pictureFirstSteps(subject, seed) }),
         }
       );

@@ -15,7 +15,7 @@ import type { Stage, Subject } from './subject.ts';
 import { type Survey, survey } from './survey.ts';
 
 /** All that the exam learns about a program before it judges it. */
-export interface Study extends Pick<Survey, 'isCutShort' | 'notes' | 'hint'> {
+export interface Study extends Pick<Survey, 'isCutShort' | 'notes' | 'hint' | 'isLeaderless'> {
   /** A stage whose messages cannot be read gets a partial subject. */
   readonly subjectIn: (stage: Stage) => Subject;
   /** Its play has a finding if the program has failed. */

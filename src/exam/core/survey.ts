@@ -28,6 +28,8 @@ export interface Survey {
   readonly notes: readonly string[];
   /** Why stages seem not to have begun, if the program may well have their code. */
   readonly hint?: string;
+  /** Nodes ask for votes, but none was elected. So it is unknown what a leader would do. */
+  readonly isLeaderless?: boolean;
 }
 
 /** Watches a program without judging it, to learn its timeouts, its numbering and the stages that it has begun. */
@@ -101,7 +103,7 @@ export function survey(program: Program, mapping: Mapping, layout: Layout): Surv
     unknown,
     notes,
     ...(!has.elections && names.length > 0 && { hint }),
-    ...(isLeaderless && { hint: 'No node becomes the leader, so this stage cannot be examined yet.' }),
+    ...(isLeaderless && { isLeaderless, hint: 'No node becomes the leader, so this stage cannot be examined yet.' }),
   };
 }
 

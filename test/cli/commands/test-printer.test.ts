@@ -22,14 +22,14 @@ const failed = (rule: ExamRuleId, place?: string): Outcome => ({
 
 function print(
   outcomes: readonly Outcome[],
-  { gap, ...flags }: { gap?: Gap; json?: true } = {},
+  { gap, chosen = checks.slice(0, outcomes.length), ...flags }: { gap?: Gap; chosen?: typeof checks; json?: true } = {},
 ): { code: number; out: string } {
   let out = '';
   const terminal = { out: (text: string) => (out += text), progress: () => undefined } as unknown as Terminal;
-  const chosen = checks.slice(0, outcomes.length);
   const printer = new ExamPrinter(chosen, { seed: 1, runs: 200, out: '', ...flags }, terminal);
   printer.print({ type: 'surveyed', traits, notes: ['A is the term.'], ...(gap && { gap }) });
-  for (const [at, { id }] of chosen.entries()) printer.print({ type: 'result', id, outcome: outcomes[at] ?? passed });
+  for (const [at, { id }] of chosen.slice(0, outcomes.length).entries())
+    printer.print({ type: 'result', id, outcome: outcomes[at] ?? passed });
   return { code: printer.finish(false), out };
 }
 
@@ -89,4 +89,39 @@ it('gives a partial exam no verdict, unless it has a failure', () => {
   expect(print([passed], { gap }).code).toBe(3);
   expect(print([passed, { type: 'not-reached', reason: 'No.', why: 'not-judged' }]).code).toBe(3);
   expect(print([failed('votes-twice')], { gap }).code).toBe(1);
+});
+
+const missed: Outcome = { type: 'not-reached', reason: 'No leader.' };
+const ruledOut: Outcome = { ...missed, why: 'not-applicable' };
+const notBegun: Outcome = { type: 'not-begun', reason: 'No write.' };
+
+it.each([
+  ['most checks are not reached', 3, [passed, missed, missed]],
+  ['half of the checks are not reached', 0, [passed, warned, missed, missed]],
+  ['most of the checks that count are not reached', 3, [passed, missed, missed, ruledOut, notBegun]],
+  ['most checks do not apply', 0, [passed, ruledOut, ruledOut]],
+  ['most checks have not begun', 0, [passed, notBegun, notBegun]],
+  ['one check fails and most are not reached', 1, [failed('votes-twice'), missed, missed]],
+])('if %s, the exit code is %i', (_, code, outcomes) => {
+  expect(print(outcomes).code).toBe(code);
+});
+
+it('says first that the exam is partial, even if only a late stage is not reached', () => {
+  const outcomes = checks.map(({ stage }) => (stage === 'snapshots' ? missed : passed));
+  const count = outcomes.filter((outcome) => outcome === missed).length;
+  const { out } = print(outcomes);
+  expect(out.split('\n', 2)).toEqual([
+    'The exam is partial',
+    `    It could not reach ${count} of ${count} checks in the snapshots stage.`,
+  ]);
+  expect(out).toMatch(/A is the term[^]*Elections[^]*No leader[^]*\nPartial: \d+ passed/);
+  expect(print(outcomes, { json: true }).out).toContain(
+    `{"type":"totals","partial":[{"type":"not-reached","stage":"snapshots","checks":${count},"of":${count}}],`,
+  );
+});
+
+it('does not pass an exam that ends before its last check', () => {
+  const { code, out } = print([passed], { chosen: checks.slice(0, 3) });
+  expect(out).toMatch(/^The exam is partial\n +It ended with 2 checks left to run/);
+  expect(code).toBe(3);
 });

@@ -342,3 +342,16 @@ describe('a bad process', slow, () => {
     await expectNoneLeft(program);
   });
 });
+
+it('is partial for a correct Raft that evades most of the selected checks of a stage', async () => {
+  const onlyLeadersCompact = edited([
+    [
+      'if (index <= this.snapshot.index) return;',
+      "if (index <= this.snapshot.index || this.role !== 'leader') return;",
+    ],
+  ]);
+  const only = 'votes-once,sends-a-snapshot,compacts-only-applied,entries-before-a-snapshot';
+  const { code, out } = await exam(write('raft.ts', onlyLeadersCompact), '--only', only);
+  expect(code).toBe(3);
+  expect(out).toMatch(/^The exam is partial\n +It could not reach 2 of 3 checks in the snapshots stage/);
+});

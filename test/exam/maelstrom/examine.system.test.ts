@@ -64,6 +64,16 @@ describe('a correct Maelstrom node', () => {
     expect(outcomes['random-faults']).toEqual({ type: 'passed', runs: 3, plannedRuns: 200 });
   });
 
+  it('is told that a random run without progress does not count', async () => {
+    // The second run has five nodes. With each name three times, they never count a majority.
+    const input = (line: string): string => line.replace(/"node_ids":\[([^\]]*"n5")\]/, '"node_ids":[$1,$1,$1]');
+    const { outcomes } = await examineVirtually(
+      { rewrite: { input, output: (line) => line } },
+      { checks: ['random-faults'], seed: 2, randomRuns: 2 },
+    );
+    expect(outcomes['random-faults']).toEqual({ type: 'passed', runs: 1, plannedRuns: 2 });
+  });
+
   it('is refused if it finds the data of an earlier cluster', async () => {
     const { refusal } = await examineVirtually({ sharesDisks: true }, { checks: ['elects-a-leader'] });
     expect(refusal).toContain('starts with the log of an earlier run');

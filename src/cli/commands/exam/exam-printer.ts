@@ -5,9 +5,10 @@ import type { Check } from '../../../exam/core/checks.ts';
 import type { ExamEvent, Outcome } from '../../../exam/core/exam.ts';
 import type { ExamFailure } from '../../../exam/core/report/failure.ts';
 import { type Cause, groupByCause } from '../../../exam/core/report/causes.ts';
+import { conclude, type Conclusion } from '../../../exam/core/report/conclusion.ts';
 import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { describeCauses } from './cause-text.ts';
-import { type CheckResult, describeGap, describeStage, describeTotals } from './exam-text.ts';
+import { type CheckResult, describeGap, describePartial, describeStage, describeTotals } from './exam-text.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal.ts';
 
 export interface PrinterFlags extends OutputOptions {
@@ -28,7 +29,17 @@ function fieldsOf(outcome: Outcome): object {
   return { ...fields, kind: examRules[rule].kind, place: clues?.place, ...failure, ...hidden };
 }
 
-/** Prints each stage when it ends, and then the causes of the failures. It saves their runs. */
+const exitCodes: Readonly<Record<Conclusion['type'], number>> = {
+  failed: EXIT.no,
+  partial: EXIT.unknown,
+  open: EXIT.unknown,
+  passed: EXIT.ok,
+};
+
+/**
+ * Prints the stages, and then the causes of the failures. It saves their runs.
+ * A partial exam says so first. So the text waits for a failure, or until only the random runs are left. JSON never waits.
+ */
 export class ExamPrinter {
   readonly #chosen: readonly Check[];
   readonly #flags: PrinterFlags;
@@ -38,6 +49,9 @@ export class ExamPrinter {
   readonly #files = new Map<string, string>();
   /** The stages that have results, but no line yet. */
   readonly #openStages = new Set<Check['stage']>();
+  /** The text that waits. Undefined once it is printed. */
+  #held: string | undefined = '';
+  #hasSaidPartial = false;
   #survey: Extract<ExamEvent, { readonly type: 'surveyed' }> | undefined;
   #refusal: Extract<ExamEvent, { readonly type: 'refused' }> | undefined;
 
@@ -74,6 +88,8 @@ export class ExamPrinter {
       ...this.#otherWarnings,
     ]);
     for (const stage of this.#openStages) this.#printStage(stage);
+    // A refusal says by itself why the other checks have not run.
+    this.#release(this.#conclude(this.#refusal === undefined));
     this.#printText(
       describeCauses(causes, { ...this.#flags, files: this.#files, isSingleCheck: this.#chosen.length === 1 }),
     );
@@ -92,7 +108,9 @@ export class ExamPrinter {
       return reportError(this.#terminal, this.#flags, this.#refusal.message, count('failed') > 0 ? EXIT.no : code);
     }
     const notRun = this.#chosen.length - results.length;
+    const { type, shortfalls } = this.#conclude(true);
     const totals = {
+      ...(shortfalls.length > 0 && { partial: shortfalls }),
       passed: count('passed') + count('warned'),
       failed: count('failed'),
       notReached: count('not-reached'),
@@ -106,12 +124,26 @@ export class ExamPrinter {
       this.#terminal,
       this.#flags,
       { type: 'totals', ...totals },
-      describeTotals(results, notRun, totals.warnings),
+      describeTotals(results, notRun, totals.warnings, type === 'partial'),
     );
-    if (totals.failed > 0) return EXIT.no;
-    const isPartial =
-      gap !== undefined || results.some(({ outcome }) => 'why' in outcome && outcome.why === 'not-judged');
-    return totals.passed > 0 && !isPartial && !wasStopped ? EXIT.ok : EXIT.unknown;
+    return exitCodes[wasStopped && type === 'passed' ? 'open' : type];
+  }
+
+  #conclude(isEnded: boolean): Conclusion {
+    const outcomes = new Map(this.#results.map(({ check, outcome }) => [check.id, outcome]));
+    return conclude({ checks: this.#chosen, outcomes, gap: this.#survey?.gap, isEnded });
+  }
+
+  /** Says once that the exam is partial, if it is, and prints the text that has waited. */
+  #release({ shortfalls }: Pick<Conclusion, 'shortfalls'>): void {
+    const held = this.#held;
+    this.#held = undefined;
+    if (shortfalls.length > 0 && !this.#hasSaidPartial) {
+      this.#hasSaidPartial = true;
+      const text = describePartial(shortfalls);
+      this.#printText(held === undefined ? `\n${text}` : `${text}\n`);
+    }
+    this.#printText(held ?? '');
   }
 
   #printResult(check: Check, { outcome, otherWarnings }: Extract<ExamEvent, { readonly type: 'result' }>): void {
@@ -132,6 +164,11 @@ export class ExamPrinter {
     if (this.#resultsOf(stage).length === this.#chosen.filter((one) => one.stage === stage).length) {
       this.#printStage(stage);
     }
+    if (this.#held === undefined) return;
+    const isDone = (one: Check): boolean => this.#results.some((result) => result.check === one);
+    if (this.#chosen.every((one) => one.stage === 'random' || isDone(one))) this.#release(this.#conclude(false));
+    // The counts are not final yet, so the shortfalls come at the end.
+    else if (outcome.type === 'failed') this.#release({ shortfalls: [] });
   }
 
   #resultsOf(stage: Check['stage']): readonly CheckResult[] {
@@ -144,7 +181,9 @@ export class ExamPrinter {
   }
 
   #printText(text: string): void {
-    if (this.#flags.json !== true && text !== '') this.#terminal.out(text);
+    if (this.#flags.json === true || text === '') return;
+    if (this.#held === undefined) this.#terminal.out(text);
+    else this.#held += text;
   }
 
   /** Returns the path, or undefined if it cannot be written. */

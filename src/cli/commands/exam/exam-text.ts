@@ -1,6 +1,7 @@
 import { countOf, pluralize } from '../../../base/text.ts';
 import type { Check } from '../../../exam/core/checks.ts';
 import type { Gap, Outcome } from '../../../exam/core/exam.ts';
+import { describeShortfall, type Shortfall } from '../../../exam/core/report/conclusion.ts';
 import { stages } from '../../../exam/core/subject.ts';
 import { wrapText } from '../../help-text.ts';
 
@@ -66,6 +67,10 @@ export function describeStage(stage: Check['stage'], results: readonly CheckResu
   return `${title}${counts.join(', ')}${results.map(describeRuns).join('')}\n${lines.map(({ text }) => `  ${text}`).join('')}`;
 }
 
+export function describePartial(shortfalls: readonly Shortfall[]): string {
+  return `The exam is partial\n${indented(shortfalls.map(describeShortfall))}`;
+}
+
 export function describeGap({ reason, rules, mappingFile }: Gap): string {
   const unjudged = rules.length === 0 ? [] : [`Rules that were not judged: ${rules.join(', ')}.`];
   const mapping =
@@ -77,13 +82,18 @@ export function describeGap({ reason, rules, mappingFile }: Gap): string {
           '',
           ...mappingFile.trimEnd().split('\n'),
         ];
-  return `\nThe exam is partial\n${indented([...wrapped([reason, ...unjudged]), ...mapping])}`;
+  return `\nWhat is not judged\n${indented([...wrapped([reason, ...unjudged]), ...mapping])}`;
 }
 
-export function describeTotals(results: readonly CheckResult[], notRun: number, warnings: number): string {
+export function describeTotals(
+  results: readonly CheckResult[],
+  notRun: number,
+  warnings: number,
+  isPartial: boolean,
+): string {
   const rest = [
     ...(notRun > 0 ? [`${notRun} not run`] : []),
     ...(warnings > 0 ? [pluralize(warnings, 'warning')] : []),
   ];
-  return `\n${[...countsOf(results, ['passed', 'failed']), ...rest].join(', ')}\n`;
+  return `\n${isPartial ? 'Partial: ' : ''}${[...countsOf(results, ['passed', 'failed']), ...rest].join(', ')}\n`;
 }

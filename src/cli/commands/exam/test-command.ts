@@ -38,12 +38,15 @@ Output with --json, one line for each scenario, and then the totals:
   {"error":"…"}                                                        the program could not be examined
 
 A result has a "place" if the line in your code is known. The totals have "notes" on what was inferred, and a "gap" if messages cannot be read.
-A check that is not reached can have "why": "not-judged" or "not-applicable". A check with several warnings has "otherWarnings".
+A check that is not reached or not begun can have "why": "not-judged" or "not-applicable". A check with several warnings has "otherWarnings".
+
+An exam is partial if it cannot reach most of the selected, applicable checks of a stage that the program has begun, cannot read the messages,
+cannot judge a check, or ends early. The totals then begin with "partial", a list of the reasons.
 
 With --watch, {"type":"listening","page":…} comes first, and {"type":"started","changed":[…]} before each exam. Ctrl-C then exits with 0.
 
 Exit codes:
-  0  at least one stage was examined, and there is no failure; there can be warnings
+  0  at least one stage was examined, nothing fails, and the exam is not partial; there can be warnings
   1  a rule is broken, the cluster stalls, or the program fails or hangs after its start
   2  the program does not build or start, or an option is invalid
   3  nothing could be examined, the program is not deterministic, or the exam is partial or was stopped`;

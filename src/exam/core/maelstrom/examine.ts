@@ -117,9 +117,9 @@ class RealTimeExam {
       this.#isStopped = true;
       for (const cluster of this.#running) cluster.close();
     }
-    const { passed: runs, missed, started } = this.#random;
+    const { passed: runs, missed } = this.#random;
     const { randomRuns } = this.#options;
-    const count = { runs, ...(started < randomRuns && { plannedRuns: randomRuns }) };
+    const count = { runs, ...(runs < randomRuns && { plannedRuns: randomRuns }) };
     if (random !== undefined) {
       this.#finish(
         random,

@@ -2,9 +2,10 @@ import { ChevronRight } from 'lucide-react';
 import { useState } from 'react';
 import { useStore } from 'zustand';
 import type { Check } from '../../../exam/core/checks.ts';
+import type { Status } from '../../../exam/core/report/conclusion.ts';
 import { type Stage, stages } from '../../../exam/core/subject.ts';
 import type { BuildSession } from './build-session.ts';
-import type { ExamState, Status } from './exam-state.ts';
+import type { ExamState } from './exam-state.ts';
 import { markOf, marks } from './marks.ts';
 import { describeRuns, hintOf } from './verdict.ts';
 

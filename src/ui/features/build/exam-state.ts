@@ -2,6 +2,7 @@ import type { ExamUpdate } from '../../../exam/browser/examiner.ts';
 import { type Check, checks } from '../../../exam/core/checks.ts';
 import type { Gap, Outcome } from '../../../exam/core/exam.ts';
 import { groupByCause } from '../../../exam/core/report/causes.ts';
+import { statusOf } from '../../../exam/core/report/conclusion.ts';
 import type { Traits } from '../../../exam/core/subject.ts';
 
 /** The page's knowledge of an exam. */
@@ -81,13 +82,6 @@ export function takeUpdate(exam: ExamState, update: ExamUpdate): ExamState {
   }
 }
 
-export type Status = Outcome['type'] | 'not-applicable' | 'not-judged' | 'waiting';
-
-export function statusOf(outcome: Outcome | undefined): Status {
-  if (outcome === undefined) return 'waiting';
-  return ('reason' in outcome ? outcome.why : undefined) ?? outcome.type;
-}
-
 /** Of the checks that break the same rule as `id` for the same cause, the first that aims at this rule. Or else `id`. */
 export function aimedAt({ checks: chosen, outcomes }: ExamState, id: string): string {
   const ruleOf = (check: string): string | undefined => {
@@ -104,10 +98,12 @@ export function aimedAt({ checks: chosen, outcomes }: ExamState, id: string): st
 }
 
 /** Every scenario that applies has passed, and the random runs have found nothing so far. */
-export function isRepaired({ checks: chosen, outcomes, gap }: ExamState): boolean {
+export function isRepaired({ checks: chosen, outcomes, gap, isEnded, refusal }: ExamState): boolean {
   const isFine = ({ id, scenario }: Check): boolean => {
     const status = statusOf(outcomes.get(id));
-    return status === 'waiting' ? scenario === undefined : ['passed', 'warned', 'not-applicable'].includes(status);
+    return status === 'waiting'
+      ? scenario === undefined && !isEnded
+      : ['passed', 'warned', 'not-applicable'].includes(status);
   };
-  return gap === undefined && chosen.every(isFine);
+  return refusal === undefined && gap === undefined && chosen.every(isFine);
 }

@@ -9,7 +9,8 @@ import {
   TriangleAlert,
 } from 'lucide-react';
 import type { Check } from '../../../exam/core/checks.ts';
-import { type ExamState, type Status, statusOf } from './exam-state.ts';
+import { type Status, statusOf } from '../../../exam/core/report/conclusion.ts';
+import type { ExamState } from './exam-state.ts';
 
 export const marks: Readonly<Record<Status, { readonly Icon: LucideIcon; readonly label: string }>> = {
   passed: { Icon: CircleCheck, label: 'Passed' },

@@ -2,10 +2,11 @@ import { capitalize, listed, pluralize } from '../../../base/text.ts';
 import { type Check, checks as allChecks } from '../../../exam/core/checks.ts';
 import type { Outcome } from '../../../exam/core/exam.ts';
 import { groupByCause } from '../../../exam/core/report/causes.ts';
+import { conclude, describeShortfall, type Status, statusOf } from '../../../exam/core/report/conclusion.ts';
 import type { Slip } from '../../../exam/core/rules/clues.ts';
 import { type ExamRuleId, examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { type Stage, stages } from '../../../exam/core/subject.ts';
-import { type ExamState, type Status, statusOf } from './exam-state.ts';
+import type { ExamState } from './exam-state.ts';
 
 /** The words above the picture. */
 export interface Verdict {
@@ -123,7 +124,9 @@ export function verdictOf(exam: ExamState, focus: Check | undefined, outcome: Ou
 }
 
 /** No check has failed so far. */
-function summarize({ checks, outcomes, isEnded, gap }: ExamState): Verdict {
+function summarize(exam: ExamState): Verdict {
+  const { checks, outcomes, isEnded, gap } = exam;
+  const { type, shortfalls } = conclude(exam);
   const having = (status: Status): readonly Check[] => checks.filter(({ id }) => statusOf(outcomes.get(id)) === status);
   const clean = having('passed');
   const passed = checks.filter((check) => clean.includes(check) || outcomes.get(check.id)?.type === 'warned');
@@ -140,9 +143,14 @@ function summarize({ checks, outcomes, isEnded, gap }: ExamState): Verdict {
   const remark = unreached > 0 && {
     remark: `${pluralize(unreached, 'scenario was', 'scenarios were')} not reached, which proves nothing.`,
   };
-  if (gap !== undefined) {
-    const title = `Nothing fails${isEnded ? '' : ' so far'}, but the exam is partial`;
-    return { kind: 'open', title, text: gap.reason, pictured, ...remark };
+  if (type === 'partial') {
+    return {
+      kind: 'open',
+      title: 'The exam is partial',
+      text: shortfalls.map((one) => (one.type === 'gap' && gap ? gap.reason : describeShortfall(one))).join(' '),
+      remark: `Nothing fails${isEnded ? '' : ' so far'}, but that is not a pass. Choose a scenario to see its result.`,
+      pictured,
+    };
   }
   const [next] = having('not-begun');
   const missing = next && outcomes.get(next.id);
@@ -169,7 +177,7 @@ function summarize({ checks, outcomes, isEnded, gap }: ExamState): Verdict {
       ...remark,
     };
   }
-  if (passed.length === 0) return { kind: 'open', title: 'Nothing could be examined', text: '', pictured, ...remark };
+  if (type !== 'passed') return { kind: 'open', title: 'Nothing could be examined', text: '', pictured, ...remark };
   const warnings = groupByCause(outcomes).length;
   const title = `Your Raft passes ${checks.length === allChecks.length ? 'the exam' : 'this part of the exam'}`;
   const scenarios = pluralize(passed.filter(({ scenario }) => scenario !== undefined).length, 'scenario');

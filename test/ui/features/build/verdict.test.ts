@@ -66,3 +66,30 @@ it('a failure of earlier code under random faults is gone once the new random ru
   expect(started.earlier.has('random-faults')).toBe(true);
   expect(takeUpdate(started, { type: 'running', id: 'random-faults' }).earlier.has('random-faults')).toBe(false);
 });
+
+const wholeStage = (stage: string, outcome: Outcome): Record<string, Outcome> =>
+  Object.fromEntries(checks.filter((check) => check.stage === stage).map(({ id }) => [id, outcome]));
+const unreached = wholeStage('crashes', { type: 'not-reached', reason: 'No leader.' });
+
+it.each([
+  ['a stage is not reached', examWith(unreached), 'in the crashes stage'],
+  [
+    'a stage is not reached and the next has not begun',
+    examWith({ ...unreached, ...wholeStage('snapshots', { type: 'not-begun', reason: 'None.' }) }),
+    'in the crashes stage',
+  ],
+  [
+    'a check is not judged',
+    examWith({ 'votes-once': { type: 'not-reached', why: 'not-judged', reason: 'No file.' } }),
+    'not judge 1 check',
+  ],
+  [
+    'it ends before the random runs',
+    { ...examWith({}), outcomes: new Map([...examWith({}).outcomes].slice(0, -1)) },
+    '1 check left',
+  ],
+])('the exam is partial if %s', (_, exam, words) => {
+  expect(summaryOf(exam)).toMatchObject({ kind: 'open', title: 'The exam is partial' });
+  expect(summaryOf(exam).text).toContain(words);
+  expect(isRepaired(exam)).toBe(false);
+});
