@@ -28,8 +28,9 @@ function print(
   const terminal = { out: (text: string) => (out += text), progress: () => undefined } as unknown as Terminal;
   const printer = new ExamPrinter(chosen, { seed: 1, runs: 200, out: '', ...flags }, terminal);
   printer.print({ type: 'surveyed', traits, notes: ['A is the term.'], ...(gap && { gap }) });
-  for (const [at, { id }] of chosen.slice(0, outcomes.length).entries())
+  for (const [at, { id }] of chosen.slice(0, outcomes.length).entries()) {
     printer.print({ type: 'result', id, outcome: outcomes[at] ?? passed });
+  }
   return { code: printer.finish(false), out };
 }
 
