@@ -72,7 +72,7 @@ export class Admission {
     }
     this.#machine.merge({ ...this.#machine.roster, places: [place] });
     if (guest.state === 'member' && (await this.#members.read())?.roles.has(id) !== false) return;
-    if (guest.state !== 'joining') await this.#requireRoom();
+    if (guest.state !== 'joining') this.#requireRoom(await this.#readTakenIds());
     await this.#join(id, 'voter', signal, () => this.#requireReachable(place, node.address));
   }
 
@@ -82,7 +82,7 @@ export class Admission {
     if (!isTab || !matchesToken(key, deriveTabKey(this.#machine.saved.peerSecret, node))) {
       throw new Error(`The host does not know this tab as ${node}.`);
     }
-    if (guest.state !== 'joining') await this.#requireRoom();
+    if (guest.state !== 'joining') this.#requireRoom(await this.#readTakenIds());
     await this.#join(node, 'learner', signal, () => Promise.resolve());
   }
 
@@ -103,7 +103,7 @@ export class Admission {
   }
 
   async #admit(device: Pick<Guest, 'name' | 'publicKey'>, signal: AbortSignal): Promise<NodeId> {
-    await this.#requireRoom();
+    this.#requireRoom(await this.#readTakenIds());
     const { guests } = this.#list;
     if (guests.length >= MAX_GUESTS) {
       throw new Error(`${MAX_GUESTS} devices have joined this cluster, so the host has to start over.`);
@@ -115,14 +115,21 @@ export class Admission {
     return id;
   }
 
-  /** No `await` may follow its last check before the guest is on the list, or two joins could take one place. */
-  async #requireRoom(): Promise<void> {
-    const before = this.#list.guests.filter(({ state }) => state === 'joining');
+  get #joiningIds(): readonly NodeId[] {
+    return this.#list.guests.filter(({ state }) => state === 'joining').map(({ id }) => id);
+  }
+
+  /** The members, and the guests that may become members while those are read. */
+  async #readTakenIds(): Promise<readonly NodeId[]> {
+    const joining = this.#joiningIds;
     const members = await this.#members.read();
-    const { guests, isClosed } = this.#list;
-    if (isClosed) throw new Error(CLOSED);
-    const joining = [...before, ...guests.filter(({ state }) => state === 'joining')].map(({ id }) => id);
-    if (new Set([...(members?.roles.keys() ?? []), ...joining]).size >= MAX_HOSTED_NODES) {
+    return [...joining, ...(members?.roles.keys() ?? [])];
+  }
+
+  /** No `await` may follow it before the guest is on the list, or two joins could take one place. */
+  #requireRoom(takenIds: readonly NodeId[]): void {
+    if (this.#list.isClosed) throw new Error(CLOSED);
+    if (new Set([...takenIds, ...this.#joiningIds]).size >= MAX_HOSTED_NODES) {
       throw new Error(`The cluster is full: it has ${MAX_HOSTED_NODES} nodes, so one has to be removed first.`);
     }
   }
