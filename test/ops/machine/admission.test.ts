@@ -124,6 +124,13 @@ describe('A host that has stopped further joins', () => {
     },
   );
 
+  it('refuses a machine whose join has failed, also if no node tells the members', async () => {
+    const { admission } = startHost([{ ...laptop, state: 'left' }]);
+    vi.spyOn(MembersClient.prototype, 'read').mockResolvedValue(undefined);
+    await admission.setClosed(true);
+    await expect(admission.enrol(placeOf(), RELEASE, signal)).rejects.toThrow(CLOSED);
+  });
+
   it('refuses new devices, completes the joins that have begun, and lets a machine return', async () => {
     const { admission, roles } = startHost([]);
     await admission.admitMachine('laptop', key.publicKey, RELEASE, signal);

@@ -98,6 +98,15 @@ describe('A parent process', () => {
     expect(handle).toHaveBeenCalledWith(request.request, expect.objectContaining({ isHost }));
   });
 
+  it('answers a ping after the proof, and rejects a hello', () => {
+    serve();
+    socket.receive({ type: 'proof', proof: proveSecret(secret, 'page', greet()) });
+    socket.receive({ type: 'ping' });
+    expect(socket.sent.at(-1)).toEqual({ type: 'pong' });
+    socket.receive(hello);
+    expectRejection('frame');
+  });
+
   it('refuses the seventeenth request in progress', () => {
     serve();
     socket.receive({ type: 'proof', proof: proveSecret(secret, 'page', greet()) });
@@ -139,6 +148,17 @@ describe('The caller of a parent process', () => {
     socket.receive(frame);
     expect(socket.isOpen).toBe(false);
     expect(await connection.first).toBe(loss);
+  });
+
+  it('gives a parent no second try on the same connection', () => {
+    const connection = connect();
+    const nonces = { pageNonce: String(socket.sent[0]?.['nonce']), nodeNonce: 'bb' };
+    socket.receive({ type: 'challenge', nonce: nonces.nodeNonce });
+    for (const known of ['other', secret]) {
+      socket.receive({ type: 'welcome', proof: proveSecret(known, 'node', nonces), isHost: false });
+    }
+    socket.receive({ type: 'state', state });
+    expect(connection.state).toBeUndefined();
   });
 
   it('sends no request before the parent has proved the secret', async () => {

@@ -74,6 +74,13 @@ describe('A node', () => {
     expect(await ask(socket, ping, MAX_GREETING_BYTES + 1)).toMatchObject({ type: 'pong' });
   });
 
+  it('rejects an unknown frame from a page that is attached', async () => {
+    const socket = connect();
+    await ask(socket, hello);
+    socket.receive({ type: 'other' });
+    expect((await ask(socket, ping)) ?? socket.sent.at(-1)).toMatchObject({ type: 'rejected' });
+  });
+
   it('sends nothing to a page for which it has no room', async () => {
     expect(await ask(connect(undefined, false), hello)).toBeUndefined();
   });

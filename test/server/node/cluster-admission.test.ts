@@ -111,6 +111,28 @@ describe('A node with an empty disk', () => {
     expect(admission.identity.created).toEqual(created);
   });
 
+  it('computes the same cluster id as the other first member', async () => {
+    const nodes = [
+      createNode(empty, [identityOf('n2')]),
+      createNode({ ...empty, node: 'n2', disk: 'disk of n2' }, [identityOf('n1')]),
+    ];
+    for (const { admission } of nodes) await admission.start();
+    await nextTurn();
+    for (const { onJoined } of nodes) {
+      expect(onJoined).toHaveBeenCalledWith(configurationOf(created.members, created.disks));
+    }
+    expect(new Set(nodes.map(({ admission }) => admission.identity.clusterId)).size).toBe(1);
+  });
+
+  it('announces its joining only within the cluster, because the same frame would admit a stranger', async () => {
+    const member = identityOf('n2', { clusterId: 'ours' });
+    const { admission, admit } = createNode(empty, [member, identityOf('n7')]);
+    admission.onAdmission(member, { clusterId: 'ours', created: undefined });
+    await nextTurn();
+    admission.review();
+    expect(admit).toHaveBeenCalledExactlyOnceWith('n2', { clusterId: 'ours', created: undefined });
+  });
+
   it('takes no first configuration that names its earlier disk', async () => {
     const { admission } = createNode({ ...empty, disk: 'new' }, []);
     admission.onAdmission(identityOf('n2'), { clusterId: 'ours', created });
