@@ -2,6 +2,7 @@ import type { EvidenceFile } from '../src/postmortem/evidence.ts';
 import { explain, type Explained } from '../src/postmortem/explain.ts';
 import { describeLeftOut, type LeftOut } from '../src/postmortem/left-out.ts';
 import { readEvidence } from '../src/postmortem/report.ts';
+import { setAsideOwnFiles } from '../src/postmortem/set-aside.ts';
 import { unpack } from '../src/postmortem/unpack.ts';
 import { errorMessage } from '../src/base/errors.ts';
 import { exposeJob } from './job.ts';
@@ -29,9 +30,10 @@ async function read(dropped: readonly DroppedFile[], report: (share: number) => 
   try {
     const files: EvidenceFile[] = [];
     const unopened: LeftOut[] = [];
+    const leaveOut = (file: LeftOut): void => void unopened.push(file);
     for (const { path, file } of dropped) {
       try {
-        files.push(...(await unpack(fileOf(path, file), (inner) => unopened.push(inner))));
+        files.push(...setAsideOwnFiles(await unpack(fileOf(path, file), leaveOut), leaveOut));
       } catch (error) {
         unopened.push({ path, reason: 'unreadable', detail: errorMessage(error) });
       }

@@ -1,8 +1,10 @@
 import { type DecodedText, decodeText, invalidLinesOf } from '../base/decode-text.ts';
+import { readReportRun } from '../timeline/input/report-run.ts';
 import { parseRun, type ReadRun } from '../timeline/input/run-file.ts';
 import { detectFormat, type FileFormat, isTraceLine } from './file-format.ts';
 import { isHistoryLine } from './history/history-lines.ts';
 import { LeftOutLines, remarkOf } from './left-out-lines.ts';
+import { describeOwnFile, OPEN_TIMELINE, type OwnFile, recognizeOwnFile } from './own-files.ts';
 import { raftTraceReader } from './traces/raft-trace-reader.ts';
 import { isClockLine, shivizReader } from './traces/shiviz-reader.ts';
 import { isTimelineLine, readTimeline } from './traces/timeline-reader.ts';
@@ -29,6 +31,8 @@ export function readFile(bytes: Uint8Array, options: ReadOptions = {}): ReadFile
   if (bytes.length > MAX_FILE_BYTES) return failure(FILE_TOO_LARGE);
   const decoded = decodeText(bytes);
   const { text } = decoded;
+  const own = recognizeOwnFile(text);
+  if (own !== undefined && own.reader === undefined) return readExport(text, own);
   const format = detectFormat(text);
   if (format === undefined) return readUnknown(text);
   const { used, other } = findInvalidLines(bytes, decoded, format);
@@ -81,6 +85,16 @@ function findInvalidLines(
     if (!isCutOff && usesLine[format](line)) return { used: number };
   }
   return { other: invalidLine };
+}
+
+/** Of the exports for people and for other tools, only a report with its run can be opened. */
+function readExport(text: string, own: OwnFile): ReadFile {
+  if (own.report === undefined) return failure(describeOwnFile(own));
+  const read = readReportRun(text, own.report);
+  if (read === undefined) return failure(`This is ${own.what} that holds no run. ${OPEN_TIMELINE}`);
+  if ('error' in read) return failure(read.error);
+  const remark = 'This file is a report. The whole run that it was made from is played again.';
+  return { type: 'run', run: { ...read, ...remarkOf(remark, read.remark) } };
 }
 
 function readUnknown(text: string): ReadFile {

@@ -4,6 +4,7 @@ import { basename, join, resolve } from 'node:path';
 import { errorMessage } from '../base/errors.ts';
 import type { EvidenceFile } from '../postmortem/evidence.ts';
 import type { LeftOut } from '../postmortem/left-out.ts';
+import { setAsideOwnFiles } from '../postmortem/set-aside.ts';
 import { unpack } from '../postmortem/unpack.ts';
 import { spoolStandardInput } from './standard-input.ts';
 
@@ -44,16 +45,17 @@ async function findStandardInput(): Promise<FoundFile> {
   return { path: '-', name: 'stdin', sizeBytes: size, changedMs: mtimeMs, isRegular: true, descriptor };
 }
 
-/** Unpacks archives. `unopened` are the files that cannot be read, or only in part. */
+/** Unpacks archives. `unopened` are the files that cannot be read, or only in part, and Whitewater's own exports. */
 export async function openFiles(
   found: readonly FoundFile[],
 ): Promise<{ readonly files: readonly EvidenceFile[]; readonly unopened: readonly LeftOut[] }> {
   const files: EvidenceFile[] = [];
   const unopened: LeftOut[] = [];
+  const leaveOut = (file: LeftOut): void => void unopened.push(file);
   for (const file of found) {
     try {
       if (!file.isRegular) throw new Error('it is a pipe, a socket or a device');
-      files.push(...(await unpack(fileOnDisk(file), (inner) => unopened.push(inner))));
+      files.push(...setAsideOwnFiles(await unpack(fileOnDisk(file), leaveOut), leaveOut));
     } catch (error) {
       unopened.push({ path: file.name, reason: 'unreadable', detail: errorMessage(error) });
     }

@@ -26,7 +26,9 @@ export interface Explained extends Explanation {
 
 /** Prepares a report for the page. */
 export function explain(report: Report): Explained {
-  const unusedPaths = report.leftOut.filter(({ reason }) => reason === 'no-raft-line').map(({ path }) => path);
+  const unusedPaths = report.leftOut
+    .filter(({ reason }) => reason === 'no-raft-line' || reason === 'not-a-log')
+    .map(({ path }) => path);
   return { ...explainOnce(report), redacted: explainOnce(redact(report)), unusedPaths };
 }
 

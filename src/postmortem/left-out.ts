@@ -11,6 +11,7 @@ const reasons = [
   'buried-output',
   'unread-rows',
   'other-system',
+  'not-a-log',
   'no-raft-line',
   'binary',
   'empty',
@@ -24,7 +25,7 @@ export interface LeftOut {
   readonly reason: Reason;
   /** How many lines, if the rest of the file is used. */
   readonly lines?: number;
-  /** The error, the place of the damage, or the first line of a log. It can have names of users. */
+  /** The error, the place of the damage, what the file is, or the first line of a log. It can have names of users. */
   readonly detail?: string;
 }
 
@@ -71,6 +72,7 @@ const countLines = (files: readonly LeftOut[]): number => files.reduce((sum, { l
 
 function describeFile({ path, reason, detail = '' }: LeftOut): string {
   if (reason === 'unreadable') return `${path} is left out: it cannot be read (${detail.replace(/\.$/, '')}).`;
+  if (reason === 'not-a-log') return `${path} is ${detail}`;
   if (reason === 'damaged-archive') return `${path} is damaged or cut off: it could be unpacked only up to ${detail}.`;
   return `No line about Raft was understood in ${path}. It begins with: ${oneLine(detail)}`;
 }
@@ -99,6 +101,8 @@ function describeFiles(reason: Reason, files: readonly LeftOut[]): string {
       return `The output of a command is cut off or has an unknown form in ${lines}: ${names}. Members can be missing.`;
     case 'other-system':
       return `A command of another system has printed ${lines}: ${names}. Open that output alone.`;
+    case 'not-a-log':
+      return `Pictures or files of Whitewater, not logs of servers: ${names}.`;
     case 'no-raft-line':
       return `No line about Raft was understood in ${names}.`;
     case 'binary':

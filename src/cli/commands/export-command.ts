@@ -106,6 +106,7 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
     untilUs: run?.untilUs,
     ...(formatOf(format).isReport === true && {
       checked: finish(checkTimeline(timeline, { file: recording })),
+      run,
       link: run && (await linkTo(run, flags, terminal)),
     }),
   });
@@ -157,7 +158,8 @@ function finish<Result>(steps: Generator<undefined, Result, void>): Result {
 
 async function linkTo(run: Run, { playground }: ExportFlags, terminal: Terminal): Promise<string | undefined> {
   const link = await encodeLink(run, { moment: { atUs: run.untilUs } });
-  if (link === undefined) terminal.note('Note: The run is too long for a link, so the report has none.\n');
+  if (link === undefined)
+    terminal.note('Note: The run is too long for a link, so the report has none. Open its file in the playground.\n');
   return link && `${playground}#${link}`;
 }
 

@@ -1,6 +1,7 @@
 import { decodeText } from '../../base/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { detectFormat } from '../../check/file-format.ts';
+import { recognizeOwnFile } from '../../check/own-files.ts';
 import { FILE_TOO_LARGE, MAX_FILE_BYTES } from '../../check/read-file.ts';
 import { type FileContent, readContent } from '../../check/traces/read-content.ts';
 import { hasOwnClock } from '../../check/traces/shiviz-reader.ts';
@@ -26,14 +27,34 @@ const START_BYTES = 256 * 1024;
 
 const bytesOf = async (blob: Blob): Promise<Uint8Array> => new Uint8Array(await blob.arrayBuffer());
 
-/** Returns true for a ShiViz log, a Raft trace or a history. Each of them can also have lines of a server's log. */
+const startOf = async (file: File): Promise<string> => decodeText(await bytesOf(file.slice(0, START_BYTES))).text;
+
+/** Returns true for a file of Whitewater, a ShiViz log, a Raft trace or a history. Each of them can also have lines of a server's log. */
 export async function hasOwnReader(file: File): Promise<boolean> {
-  return isTraceOrHistory(decodeText(await bytesOf(file.slice(0, START_BYTES))).text);
+  const start = await startOf(file);
+  return recognizeOwnFile(start) !== undefined || isTraceOrHistory(start);
 }
 
-/** Returns a pasted run, timeline, story, trace or history as a file. Any other text can be the log of a server. */
+/** Returns true if the files are Raft traces, and at least one is certainly not the log of a server. */
+export async function areRaftTraces(files: readonly File[]): Promise<boolean> {
+  let isCertain = false;
+  for (const file of files) {
+    const start = await startOf(file);
+    if (detectFormat(start) !== 'raft-trace') return false;
+    const own = recognizeOwnFile(start);
+    if (own !== undefined && own.reader === undefined) return false;
+    isCertain ||= own !== undefined;
+  }
+  return isCertain;
+}
+
+/** Returns a pasted run, report, timeline, story, trace or history as a file. Any other text can be the log of a server. */
 export function recognizePastedFile(text: string): File | undefined {
   const start = text.slice(0, START_BYTES);
+  const own = recognizeOwnFile(start);
+  // An export that cannot be opened stays in its box, and the answer says what it is.
+  if (own !== undefined && (own.reader ?? own.report) === undefined) return undefined;
+  if (own !== undefined && own.reader !== 'story') return new File([text], 'Pasted text');
   const format = detectFormat(start);
   if (format === 'story' && /\b(?:say|solution)["']?:/.test(start)) return new File([text], 'Pasted story.yaml');
   // A trace can spell its roles in other ways, or have none. The lines of a logger have a message.
@@ -56,7 +77,9 @@ function isTraceOrHistory(text: string): boolean {
 
 /** `maybe`: only the name or only the content is that of a story. Servers have YAML files too, and a log can have a line `summary:`. */
 export async function detectStory(file: File): Promise<'yes' | 'maybe' | 'no'> {
-  const format = detectFormat(decodeText(await bytesOf(file.slice(0, START_BYTES))).text);
+  const start = await startOf(file);
+  if (recognizeOwnFile(start)?.reader === 'story') return 'yes';
+  const format = detectFormat(start);
   const isYaml = /\.ya?ml$/i.test(file.name);
   if (format === 'story') return isYaml ? 'yes' : 'maybe';
   return isYaml && format === undefined ? 'maybe' : 'no';

@@ -2,7 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { describe, type EventDescription, type EventKind, kindOf } from '../describe/describe.ts';
 import type { ActorId, TimelineEvent } from '../events/event.ts';
 import { fold } from '../view/fold.ts';
-import type { RunConfig } from '../run/run.ts';
+import type { Run, RunConfig } from '../run/run.ts';
 import type { NodeSpan, ViolationMark } from '../view/outline.ts';
 import { isNoise } from '../view/step.ts';
 import type { TermHues } from '../view/term-hues.ts';
@@ -44,6 +44,8 @@ export interface ExportContext {
   readonly checked?: Checked | undefined;
   /** The address that opens the run in the playground. */
   readonly link?: string | undefined;
+  /** A report without a link holds the run itself, so that it can be opened again. */
+  readonly run?: Run | undefined;
 }
 
 /** A stretch of a timeline to export. It does not change while the timeline grows. */

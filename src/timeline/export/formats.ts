@@ -18,7 +18,7 @@ import { writeNdjson } from './ndjson.ts';
 import { writeRaftTrace } from './raft-trace.ts';
 import { chooseRegisterKey } from './register-key.ts';
 import { writeHtmlReport } from './report/html.ts';
-import { writeMarkdownReport } from './report/markdown.ts';
+import { describeLongRun, writeMarkdownReport } from './report/markdown.ts';
 import type { ActorId } from '../events/event.ts';
 import { summarizeMessage } from '../describe/describe-message.ts';
 import { pluralize } from '../../base/text.ts';
@@ -179,7 +179,8 @@ export function prepareExport(timeline: Timeline, { format, filter = {}, ...cont
   );
   if (!hasOneKey) {
     const losesFailure = excerpt.provenance.examFailure !== undefined && format !== 'ndjson' && !isReport;
-    return { pieces: writePieces(excerpt, write), ...(losesFailure && { remark: LOST_FAILURE }) };
+    const remark = losesFailure ? LOST_FAILURE : format === 'markdown' ? describeLongRun(excerpt) : undefined;
+    return { pieces: writePieces(excerpt, write), ...(remark !== undefined && { remark }) };
   }
   const choice = chooseRegisterKey(excerpt.events, filter.key);
   if ('error' in choice) return choice;

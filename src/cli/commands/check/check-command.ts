@@ -19,6 +19,7 @@ import {
 import { explain, type Explanation, guessInitialValue } from '../../../check/linearizability/explain.ts';
 import type { HistoryOperation } from '../../../check/linearizability/compiled-history.ts';
 import type { SearchLimits } from '../../../check/linearizability/search.ts';
+import { remarkOf } from '../../../check/left-out-lines.ts';
 import { linesOf, type ReadOptions } from '../../../check/traces/trace.ts';
 import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
 import { checkChallenge } from './check-challenge.ts';
@@ -31,7 +32,7 @@ import { RealInvariantChecker } from '../../../check/invariants/real-invariant-c
 import { PARTIAL_HISTORY } from '../../../timeline/export/history.ts';
 import { hasAllRequests } from '../../../timeline/export/provenance.ts';
 import type { NodeId } from '../../../raft/types.ts';
-import type { RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
+import { describeRecordedFailure, type RecordedFailure } from '../../../timeline/describe/recorded-failure.ts';
 import { countOf, milliseconds, pluralize } from '../../../base/text.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { writePrivateFile } from '../../../server/system/permissions.ts';
@@ -140,7 +141,7 @@ type Report = (value: object, text: string) => void;
 /** Prints the remark of the file's reader at once, and adds it to the verdict in JSON. */
 function startReport(remark: string | undefined, options: OutputOptions, terminal: Terminal): Report {
   if (remark !== undefined) terminal.note(`Note: ${remark}\n`);
-  return (value, text) => printResult(terminal, options, { ...value, note: remark }, text);
+  return (value, text) => printResult(terminal, options, 'note' in value ? value : { ...value, note: remark }, text);
 }
 
 async function checkHistoryFile(file: string, text: string, flags: CheckFlags, terminal: Terminal): Promise<number> {
@@ -321,7 +322,6 @@ function violationText({ history, key, explanation, drawing }: LinearizabilityVi
 function checkRecording(recording: Recording, options: OutputOptions, terminal: Terminal): number {
   const { config, invariants, isPartial, names, format, remark, examFailure } = recording;
   const report = startReport(remark, options, terminal);
-  if (examFailure !== undefined) return reportExamFailure(examFailure, report);
   const checker =
     recording.origin === 'real'
       ? new RealInvariantChecker(config, 0, invariants)
@@ -335,6 +335,7 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
     for (const event of part) {
       events += 1;
       checker.see(event);
+      if (examFailure !== undefined) continue;
       const { violation } = checker;
       if (violation !== undefined) {
         const { invariant, section, description } = violation;
@@ -348,18 +349,23 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
       if (hasAllRequests(recording)) clients.see(event);
     }
   }
+  const counts = invariants.map((name) => [name, checker.checkCount(name)] as const).filter(([, count]) => count > 0);
+  const extent = { events, invariants: Object.fromEntries(counts) };
+  if (examFailure !== undefined) {
+    const note = remarkOf(describeRecordedFailure(examFailure), remark).remark;
+    return reportExamFailure(examFailure, (value, text) => report({ ...value, ...extent, note }, text));
+  }
   const verdict = clients.verdict();
   if (verdict.type === 'not-linearizable') {
     const description = `The requests on the key ${JSON.stringify(verdict.key)} are not linearizable.`;
     report({ valid: false, violated: 'linearizability', description }, `${description}\n`);
     return EXIT.no;
   }
-  const counts = invariants.map((name) => [name, checker.checkCount(name)] as const).filter(([, count]) => count > 0);
   const lines = counts.map(([name, count]) => `  ${invariantCatalog[name].title}: ${pluralize(count, 'check')}\n`);
   const checked =
     lines.length === 0 ? 'None of its events is relevant to an invariant.\n' : `Checked:\n${lines.join('')}`;
   const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${checked}`;
-  report({ valid: true, events, invariants: Object.fromEntries(counts) }, text);
+  report({ valid: true, ...extent }, text);
   return EXIT.ok;
 }
 

@@ -102,7 +102,10 @@ async function open(paths: readonly string[], options: OpenOptions, terminal: Te
   const read = readEvidence(files, showProgress, unopened);
   terminal.progress('');
   if (read === undefined) {
-    const message = [...describeLeftOut(unopened), describeUnknownFiles(files, paths)].join('\n');
+    const areAllKnown = files.length === 0 && unopened.some(({ reason }) => reason === 'not-a-log');
+    const message = [...describeLeftOut(unopened), ...(areAllKnown ? [] : [describeUnknownFiles(files, paths)])].join(
+      '\n',
+    );
     return reportError(terminal, options, message, EXIT.invalid);
   }
   const evidence = options.redact === true ? redact(read) : read;

@@ -1,5 +1,6 @@
 import { escapeHtml, htmlHead } from '../../../base/html.ts';
 import { pluralize } from '../../../base/text.ts';
+import { writeRunComment } from '../../input/report-run.ts';
 import { hueOf, type TermHues } from '../../view/term-hues.ts';
 import { EventLists } from '../event-list.ts';
 import { EventTables, openBody } from '../event-table.ts';
@@ -52,7 +53,7 @@ export function* writeHtmlReport(excerpt: Excerpt, pieces: Iterable<readonly Row
   const notes = [...report.notes, LOGS_LEGEND, ...(hasTables ? [LANES_LEGEND] : [])].map(
     (note) => `<p>${escapeHtml(note)}</p>`,
   );
-  yield `${advanceTo(Infinity)}${closeEpisode()}<footer>${notes.join('')}</footer>\n</body>\n</html>\n`;
+  yield `${advanceTo(Infinity)}${closeEpisode()}<footer>${notes.join('')}</footer>\n${writeRunComment(excerpt)}</body>\n</html>\n`;
 }
 
 function writeHead({ about, title, facts, caveat }: Report, { link }: Excerpt): string {

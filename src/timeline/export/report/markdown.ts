@@ -1,4 +1,5 @@
 import { pluralize } from '../../../base/text.ts';
+import { writeRunComment } from '../../input/report-run.ts';
 import { describeRow, type Excerpt, type Row } from '../excerpt.ts';
 import type { Stretch } from './chronicle.ts';
 import { findFinalLogs, type LogRow } from './final-logs.ts';
@@ -7,6 +8,8 @@ import { laterOutages } from './summary-words.ts';
 
 /** GitHub takes no longer issue or comment. */
 export const MAX_MARKDOWN_LENGTH = 65_536;
+/** A longer run would leave too little room for the events, so it comes on top of that limit. */
+const MAX_RUN_LENGTH = MAX_MARKDOWN_LENGTH / 2;
 /** The characters around the events of an episode, with the line that says how many are left out. */
 const FOLD_LENGTH = 250;
 /** The most bars of the diagram in one row. Of more, the longest are drawn. */
@@ -22,7 +25,9 @@ export function* writeMarkdownReport(
   const head = writeHead(report, excerpt) + drawGantt(report, excerpt);
   const stories = episodes.map((episode, place) => writeEpisode(episode, place + 1, excerpt));
   const foot = ['---', ...report.notes.map(escapeMarkdown), LOGS_LEGEND].join('\n\n');
-  const room = MAX_MARKDOWN_LENGTH - [head, ...stories, foot].join('').length - FOLD_LENGTH * episodes.length;
+  const comment = writeRunComment(excerpt);
+  const counted = comment.length > MAX_RUN_LENGTH ? '' : comment;
+  const room = MAX_MARKDOWN_LENGTH - [head, ...stories, foot, counted].join('').length - FOLD_LENGTH * episodes.length;
   // Until all lengths are known, each episode can have all the room.
   const lists = episodes.map(() => ({ lines: [] as string[], length: 0 }));
   let place = 0;
@@ -42,7 +47,13 @@ export function* writeMarkdownReport(
     room,
   );
   const folds = episodes.map((episode, at) => foldEvents(episode, lists[at]?.lines ?? [], share));
-  yield `${head}${stories.map((story, at) => story + folds[at]).join('')}${foot}\n`;
+  yield `${head}${stories.map((story, at) => story + folds[at]).join('')}${foot}\n${comment}`;
+}
+
+/** Returns a remark if the run can make the report too long for GitHub. */
+export function describeLongRun(excerpt: Excerpt): string | undefined {
+  if (writeRunComment(excerpt).length <= MAX_RUN_LENGTH) return undefined;
+  return 'The last line holds the run, which is long. Leave that line out if you paste the report into an issue on GitHub.';
 }
 
 const LOGS_LEGEND =

@@ -1,5 +1,6 @@
 import { ClusterError } from '../../../cluster/cluster-control.ts';
 import {
+  areRaftTraces,
   detectStory,
   type DroppedFile,
   type Explained,
@@ -87,6 +88,9 @@ export async function openDropped(
   const story = files.length === 1 ? await detectStory(first.file) : 'no';
   if (story === 'yes') return openStory(first.file);
   if (files.length === 1 && (await hasOwnReader(first.file))) return openInPlay(first.file);
+  const all = files.map(({ file }) => file);
+  const joined = (await areRaftTraces(all)) ? await joinTraces(all) : undefined;
+  if (joined !== undefined) return openInPlay(joined);
   // Logs of servers come in any number and mix. Anything else is a single file, whose reader says best what is wrong with it.
   let explained: Explained | undefined;
   const signal = startReading();
@@ -111,7 +115,7 @@ export async function openDropped(
     return;
   }
   if (story === 'maybe') return openStory(first.file);
-  const single = files.length === 1 ? first.file : await joinTraces(files.map(({ file }) => file));
+  const single = files.length === 1 ? first.file : await joinTraces(all);
   if (single !== undefined) return openInPlay(single);
   const unknown = `None of these ${files.length} files is a log or a data file of a known system, and not all are Raft traces.`;
   throw new ClusterError(`${unknown} Open other files one at a time.`);

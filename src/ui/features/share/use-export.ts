@@ -1,6 +1,7 @@
 import { useEffect, useEffectEvent, useState } from 'react';
 import { checkTimeline } from '../../../check/check-timeline.ts';
 import { provenanceOf } from '../../../check/run-checker.ts';
+import { hasRun } from '../../../cluster/cluster-control.ts';
 import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
 import type { ExportFilter } from '../../../timeline/export/excerpt.ts';
 import { type FormatName, formatOf, prepareExport } from '../../../timeline/export/formats.ts';
@@ -36,7 +37,11 @@ const BLOB_LENGTH = 500_000;
 const SLICE_MS = 12;
 
 /** Writes the export in the background, so that its size is known and saving takes no time. */
-export function useExport({ timeline, seed, clock }: Playground, options: ExportOptions, linked: Linked): Written {
+export function useExport(
+  { timeline, seed, clock, control }: Playground,
+  options: ExportOptions,
+  linked: Linked,
+): Written {
   const [last, setLast] = useState<{ readonly options: ExportOptions; readonly written: Written }>();
   // The clock changes at every frame, but the provenance changes only with the timeline.
   const readClock = useEffectEvent(() => clock);
@@ -65,7 +70,16 @@ export function useExport({ timeline, seed, clock }: Playground, options: Export
       const checks = isReport ? checkTimeline(timeline, status) : undefined;
       let step = checks?.next();
       for (; step?.done === false; step = checks?.next()) if (!(await pause())) return;
-      const context = { seed, provenance: provenanceOf(status), untilUs: status.nowUs, checked: step?.value, link };
+      const run = isReport && hasRun(status) ? await control.run() : undefined;
+      if (!isWanted) return;
+      const context = {
+        seed,
+        provenance: provenanceOf(status),
+        untilUs: status.nowUs,
+        checked: step?.value,
+        link,
+        run,
+      };
       const prepared = prepareExport(timeline, { ...options, ...context });
       unpacked.length = 0;
       if ('error' in prepared) {
@@ -94,6 +108,6 @@ export function useExport({ timeline, seed, clock }: Playground, options: Export
     return () => {
       isWanted = false;
     };
-  }, [timeline, seed, options, isReport, link, waitsForLink]);
+  }, [timeline, control, seed, options, isReport, link, waitsForLink]);
   return last?.options === options ? last.written : nothing;
 }
