@@ -1,5 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runInProcess } from '../cli/run-in-process.ts';
 import { playRun } from '../../src/sim/simulator.ts';
 import { exportTimeline } from '../../src/timeline/export/formats.ts';
 import { defaultRunConfig } from '../../src/timeline/run/run.ts';
@@ -52,6 +53,16 @@ describe('A dropped file', () => {
     expect((await getStatus(page)).clock.playing).toBe(true);
   });
 
+  it('as a report opens its run, and as a table says what it is', async () => {
+    const saved = 'examples/failover.run.json';
+    const exportAs = async (format: string): Promise<string> =>
+      (await runInProcess(['export', saved, '--format', format])).out;
+    await drop('saved.events.csv', await exportAs('csv'));
+    await page.getByText('This is a table of events').first().waitFor();
+    await drop('saved.timeline.html', await exportAs('html'));
+    await expect.poll(async () => (await getRun(page)).seed).toBe(13);
+  });
+
   it('for ShiViz is drawn, although it tells of elections as the logs of servers do', async () => {
     const timeline = new Timeline(defaultRunConfig);
     const run = { format: 'whitewater-run', version: 2, seed: 9, config: defaultRunConfig, actions: [] } as const;
@@ -59,6 +70,7 @@ describe('A dropped file', () => {
     const text = [...exportTimeline(timeline, { format: 'shiviz', seed: 9 })].map((piece) => piece.text).join('');
     await drop('saved.shiviz.log', text);
     await page.getByRole('region', { name: 'Opened file' }).getByText('This is a ShiViz log').waitFor();
+    expect(await page.locator('.node[data-node="n1"]').textContent()).not.toMatch(/starting|follower|term|commit/i);
   });
 
   it('that is damaged is named with its first wrong line, and changes nothing', async () => {

@@ -158,8 +158,9 @@ function finish<Result>(steps: Generator<undefined, Result, void>): Result {
 
 async function linkTo(run: Run, { playground }: ExportFlags, terminal: Terminal): Promise<string | undefined> {
   const link = await encodeLink(run, { moment: { atUs: run.untilUs } });
-  if (link === undefined)
+  if (link === undefined) {
     terminal.note('Note: The run is too long for a link, so the report has none. Open its file in the playground.\n');
+  }
   return link && `${playground}#${link}`;
 }
 

@@ -14,6 +14,7 @@ import { RoleMark, roleWord } from './role-mark.tsx';
 import { cellId } from './use-log-pointing.tsx';
 import { pluralize } from '../../../base/text.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
+import { useHiddenDetails } from '../../state/hidden-details.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { isNodePointed } from '../pointing.ts';
@@ -131,7 +132,8 @@ export const HIDDEN_COLUMNS = 1;
 
 function LogName({ node, status, isGone, window, showsProgress, activeIndex }: LogRowProps) {
   const color = termColor(node.term, window.hues);
-  const { point, hide } = useEmphasis();
+  const { point } = useEmphasis();
+  const hide = useHiddenDetails();
   const isLost = usePlayground((playground) => isUnreachable(playground, node.id));
   const absence = isGone ? 'removed' : isLost ? 'unreachable' : status === 'up' ? undefined : status;
   const facts = [

@@ -21,7 +21,7 @@ import {
 } from '../../narration/node-status.ts';
 import { JointHalves, RimMarks } from './rim-marks.tsx';
 import { capitalize } from '../../../base/text.ts';
-import { useEmphasis } from '../../state/emphasis.ts';
+import { hasOnlyMessages, useHiddenDetails } from '../../state/hidden-details.ts';
 import { describeSilence, findDevice } from '../../narration/devices.ts';
 import { DeviceLabel } from './device-label.tsx';
 import { rulesIn } from '../../../timeline/view/quorum.ts';
@@ -49,7 +49,8 @@ const BUSY_INTERVAL_MS = 400;
 /** A node with its name. Shape and fill are the role, and the hue is the term. The scheduler draws its timer. */
 export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPicked }: NodeMarkProps) {
   const { id } = place;
-  const { hide } = useEmphasis();
+  const hide = useHiddenDetails();
+  const isUntold = usePlayground(hasOnlyMessages);
   const [outlook] = useState(() => outlookOf(id));
   // A busy node changes in every frame, and drawing text is slow.
   const isHurried = usePlayground(({ view, clock }) => clock.playing && isBusy(view));
@@ -103,7 +104,11 @@ export const NodeMark = memo(function NodeMark({ scene, place, isTabStop, isPick
       role="button"
     >
       <desc>
-        {(silence === undefined ? nodeLabel(node, machine, membership, hide) : `${id}, unreachable ${silence}`) +
+        {(isUntold
+          ? id
+          : silence === undefined
+            ? nodeLabel(node, machine, membership, hide)
+            : `${id}, unreachable ${silence}`) +
           (device === undefined ? '' : `, on ${device.name}`) +
           (votes.length === 0 ? '' : `, ${describeTallies(votes, unit)}`) +
           (trouble === undefined || hide.includes('commits') ? '' : ', cannot commit new writes')}

@@ -16,6 +16,7 @@ import { describeSilence, findDevice, isUnreachable } from '../../narration/devi
 import { nameMessage } from './pointed-messages.ts';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 import { rulesIn } from '../../../timeline/view/quorum.ts';
+import { hasOnlyMessages } from '../../state/hidden-details.ts';
 
 interface TooltipProps {
   readonly zoom: number;
@@ -95,6 +96,7 @@ function explainPlainly(target: NonNullable<Target>, view: View, { hide, labels 
 
 /** Returns a title and sentences, or nothing if the target no longer exists. */
 function explain(target: NonNullable<Target>, playground: Playground): readonly string[] {
+  if (target.type === 'node' && hasOnlyMessages(playground)) return [target.node, 'The file does not tell its state.'];
   const { view, shownUs, config } = playground;
   switch (target.type) {
     case 'node': {
