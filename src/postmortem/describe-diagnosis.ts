@@ -62,9 +62,9 @@ function describeStep({ number, riskLabel, text, parts }: ShownStep, count: numb
 }
 
 /** A command has a line of its own without a prompt, so that it can be copied. */
-function describePart({ label, text, proof, commands = [], manual }: StepPart): readonly string[] {
+function describePart({ label, text, commands = [], manual }: StepPart): readonly string[] {
   return [
-    ...(label === undefined ? [] : [[`  ${label}:`, text, proof?.text].filter(Boolean).join(' ')]),
+    ...(label === undefined ? [] : [[`  ${label}:`, text].filter(Boolean).join(' ')]),
     ...commands.map((command) => `    ${command}`),
     ...(manual === undefined ? [] : [`  Manual: ${manual}`]),
   ];

@@ -8,9 +8,9 @@ export const answerStyle = `
 .diagnosis p { margin: 0 0 8px; }
 .diagnosis h2 { margin: 0 0 8px; font-size: 26px; line-height: 1.25; letter-spacing: -0.02em; }
 .health { color: var(--quiet); font-weight: 600; }
-.health.down, .fatal dt, .destroys .risk, .unproven { color: var(--broken); }
+.health.down, .fatal dt, .destroys .risk { color: var(--broken); }
 .health.degraded, .changes .risk { color: var(--caution); }
-.health.healthy, .proven { color: var(--healthy); }
+.health.healthy { color: var(--healthy); }
 .diagnosis dl > div { display: grid; grid-template-columns: 11em minmax(0, 1fr); gap: 4px 16px; padding: 12px 0 4px; }
 .diagnosis dt { color: var(--quiet); font-weight: 600; }
 .diagnosis dd { margin: 0; color: var(--ink); }
@@ -55,10 +55,9 @@ function stepHtml({ risk, riskLabel, text, parts }: ShownStep): string {
   return `<div class="step ${risk}"><p><span class="risk">${riskLabel}</span> ${escapeHtml(text)}</p>${parts.map(partHtml).join('')}</div>`;
 }
 
-function partHtml({ label, text = '', proof, commands = [], manual }: StepPart): string {
-  const proven = proof === undefined ? '' : ` <b class="${proof.isProven ? 'proven' : 'unproven'}">${proof.text}</b>`;
+function partHtml({ label, text = '', commands = [], manual }: StepPart): string {
   return [
-    label === undefined ? '' : `<p><b>${label}:</b> ${escapeHtml(text)}${proven}</p>`,
+    label === undefined ? '' : `<p><b>${label}:</b> ${escapeHtml(text)}</p>`,
     ...commands.map((command) => `<code>${escapeHtml(command).replaceAll(/\S+/g, '<span>$&</span>')}</code>`),
     manual === undefined
       ? ''

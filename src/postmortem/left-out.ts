@@ -98,7 +98,7 @@ function describeFiles(reason: Reason, files: readonly LeftOut[]): string {
     case 'buried-output':
       return `The output of a command in the middle of a large log is not read: ${names}. Add it as a separate file or paste.`;
     case 'unread-rows':
-      return `The output of a command is cut off or has an unknown form in ${lines}: ${names}. Members can be missing.`;
+      return `The output of a command is cut off, masked or of an unknown form in ${lines}: ${names}. Members can be missing.`;
     case 'other-system':
       return `A command of another system has printed ${lines}: ${names}. Open that output alone.`;
     case 'not-a-log':

@@ -4,8 +4,6 @@ import type { Destruction, Step } from './advice/step.ts';
 export interface StepPart {
   readonly label?: string;
   readonly text?: string;
-  /** Says whether the input proves `text`. */
-  readonly proof?: { readonly isProven: boolean; readonly text: string };
   readonly commands?: readonly string[];
   readonly manual?: string | undefined;
 }
@@ -39,14 +37,13 @@ function layOutSafeguards(
   { requires, copy, loses }: Destruction<string>,
   earlier: readonly Step[],
 ): readonly StepPart[] {
-  const { text, check, isProven = false } = requires;
-  const proof = { isProven, text: isProven ? 'Your input proves this.' : 'Your input does not prove this.' };
+  const { text, check } = requires;
   const checkedAt = earlier.findIndex(
     (step) => step.text === check.text && step.commands?.join('\n') === check.commands?.join('\n'),
   );
   return [
-    { label: 'Only if', text, proof },
-    ...(isProven ? [] : [{ label: 'Find out', ...(checkedAt < 0 ? check : { text: `See step ${checkedAt + 1}.` }) }]),
+    { label: 'Only if', text },
+    { label: 'Find out', ...(checkedAt < 0 ? check : { text: `See step ${checkedAt + 1}.` }) },
     { label: 'At risk', text: loses },
     { label: 'Copy first', ...copy },
   ];

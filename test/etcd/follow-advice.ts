@@ -28,6 +28,8 @@ export function stepWith(steps: readonly Step[], words: string): Step {
 export function destructionWith(steps: readonly Step[], words: string): Destruction<string> {
   const step = stepWith(steps, words);
   if (step.risk !== 'destroys') throw new Error(`"${words}" has no safeguards.`);
+  expect(step.requires.isProven).toBe(false);
+  expect(steps.slice(0, steps.indexOf(step))).toContainEqual({ risk: 'looks', ...step.requires.check });
   return step;
 }
 
@@ -35,7 +37,7 @@ type Values = Readonly<Record<string, string | undefined>>;
 
 /** The values for commands about `member`. The first member is the one that works. */
 export function valuesFor({ members, spare }: OutageCluster, { name, peerUrl, dataDir }: EtcdMember): Values {
-  const places = ['COPY', 'SAMPLE', 'BACKUP', 'OLD_DIR', 'NEW_FOLDER'];
+  const places = ['COPY', 'SAMPLE', 'BACKUP', 'OLD_DIR', 'SAVED_DIR', 'NEW_FOLDER'];
   return {
     ...Object.fromEntries(places.map((place) => [place, join(spare, `${name}-${place.toLowerCase()}`)])),
     ENDPOINT: members[0].clientUrl,

@@ -29,7 +29,6 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     await Promise.all(lost.map(wipe));
     await intact.logs(THREE_ELECTIONS);
     const step = destructionWith(await inspect(intact.log), 'snapshot restore');
-    expect(step.requires.isProven).toBe(false);
     expect(await run(step.requires.check, valuesFor(cluster, intact))).toContain('no leader');
     await rebuildFrom(cluster, step, intact, [intact]);
     await expectEveryKey(cluster);
@@ -52,7 +51,8 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
         await intact.logs(/cluster ID mismatch/);
       }
       const steps = await inspect(cluster.evidence);
-      expect(steps[0]?.text).toMatch(/^m1 holds data/);
+      if (token === 'the old') expect(steps[0]?.text).toMatch(/^Copy the data folder of m1 /);
+      expect(steps.slice(0, 2).map(({ text }) => text)).toContainEqual(expect.stringMatching(/^m1 holds data/));
       await run(stepWith(steps, 'endpoint status'), valuesFor(cluster, intact));
       const revisions: number[] = [];
       for (const member of cluster.members) {
@@ -66,6 +66,32 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     },
   );
 
+  it('after two members have lost their data and logs, and have founded the cluster again', async () => {
+    const cluster = await startCluster(settings);
+    const [intact, ...empty] = cluster.members;
+    await Promise.all([intact.kill(), ...empty.map(wipe)]);
+    for (const member of empty) {
+      await rm(member.log);
+      member.start();
+    }
+    expect(await empty[0].ask('get --prefix key-')).toBe('');
+    await empty[0].logs(/health check for peer|prober detected/);
+    // Plain lines have only its ID.
+    const id = /^(\w{8})\w*, \w+, m1,/m.exec(await empty[0].ask('member list'))?.[1];
+    for (const paths of [[empty[0].log], empty.map(({ log }) => log), [cluster.evidence]]) {
+      expect((await inspect(...paths))[0]?.text).toMatch(new RegExp(`^Copy the data folder of (?:m1|${id}) `));
+    }
+    const values = valuesFor(cluster, intact);
+    await run(stepWith(await inspect(cluster.evidence), 'cp -a'), values);
+    // The copy alone must be enough.
+    await Promise.all(cluster.members.map(wipe));
+    intact.dataDir = values['SAVED_DIR'] ?? '';
+    intact.start();
+    await intact.logs(THREE_ELECTIONS);
+    await rebuildFrom(cluster, destructionWith(await inspect(intact.log), 'snapshot restore'), intact, [intact]);
+    await expectEveryKey(cluster);
+  });
+
   it.each(['the logs and the disks', 'only the disks'])('after damage to two databases that %s show', async (where) => {
     const cluster = await startCluster(settings);
     const [intact, ...damaged] = cluster.members;
@@ -73,7 +99,7 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     if (where !== 'only the disks') for (const member of damaged) member.start();
     await Promise.all([intact.logs(THREE_ELECTIONS), ...damaged.map((member) => member.ended())]);
     const steps = await inspect(cluster.evidence);
-    expect(steps.map(({ risk }) => risk)).toEqual(['looks', 'destroys']);
+    expect(steps.map(({ risk }) => risk)).toEqual(['looks', 'looks', 'destroys', 'looks', 'destroys']);
     expect(steps[0]?.text).toContain('Do not start m2 and m3');
     const step = destructionWith(steps, 'snapshot restore');
     expect(step.requires.text).toContain('that of m1 is the newest');

@@ -22,7 +22,7 @@ const textsOf = ({ text, commands = [] }: Instruction<string>): readonly string[
 
 /** All lists of steps that a system can give, in any product. */
 function adviceOf({ messages = [], guide = {}, recoveries = [] }: SystemReader): readonly (readonly Step[])[] {
-  const { products = {}, version: _, ...waysOut } = guide;
+  const { products = {}, version: _, firstTerm: __, ...waysOut } = guide;
   const settings = [undefined, ...Object.keys(products)].map((product): Setting => ({ product }));
   const advice = [...messages.flatMap(({ steps, ifLasting }) => [steps, ifLasting?.steps]), ...Object.values(waysOut)];
   return [

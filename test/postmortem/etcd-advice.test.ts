@@ -84,16 +84,58 @@ describe('the majority beside a damaged member', () => {
     line(second, 'saved snapshot'),
   ];
   const damaged = [...memberUntil('a3', 12), line(30, 'walpb: crc mismatch', { level: 'fatal' })];
-  const proofsOf = (...logs: readonly Log[]): unknown =>
-    answer(damaged, ...logs)?.steps.flatMap((step) => (step.risk === 'destroys' ? [step.requires.isProven] : []));
 
-  it('is proven by their later lines, so no rebuild is offered', () => {
-    expect(proofsOf(memberUntil('a1', 50), memberUntil('a2', 50))).toEqual([true]);
+  it('spares no repair its check', () => {
+    const steps = answer(damaged, memberUntil('a1', 50), memberUntil('a2', 50))?.steps ?? [];
+    const repairs = steps.filter((step) => step.risk === 'destroys');
+    expect(repairs.map(({ requires }) => requires.isProven)).toEqual([false, false, false]);
+    for (const repair of repairs) {
+      expect(steps.slice(0, steps.indexOf(repair))).toContainEqual({ risk: 'looks', ...repair.requires.check });
+    }
+  });
+});
+
+describe('a member that is absent', () => {
+  const [one, two, absent] = ['a1'.repeat(8), 'a2'.repeat(8), 'a3'.repeat(8)];
+  const wins = (term: number): string => line(20, `${one} became leader at term ${term}`);
+  const misses = line(30, 'prober detected unhealthy status', {
+    'remote-peer-id': absent,
+    error: 'dial tcp 192.0.2.3:2380: connect: connection refused',
+  });
+  const startsEmpty = line(10, `newRaft ${one} [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]`);
+  const votes = line(
+    20,
+    `${two} [logterm: 1, index: 3, vote: 0] cast MsgVote for ${one} [logterm: 1, index: 3] at term 2`,
+  );
+  const follows = (id: string, second: number): string =>
+    line(second, `raft.node: ${id} elected leader ${one} at term 2`);
+  const status = [
+    '$ etcdctl endpoint status --cluster',
+    'Failed to get the status of endpoint http://192.0.2.3:2379 (context deadline exceeded)',
+    ...[one, two].map(
+      (id, at) => `http://192.0.2.${at + 1}:2379, ${id}, 3.5.9, 9 MB, ${at === 0}, false, 2, 900, 900, `,
+    ),
+  ];
+
+  it.each<readonly [string, readonly Log[]]>([
+    ['the first term', [[wins(2), misses]]],
+    ['an empty winner', [[startsEmpty, wins(5), misses]]],
+    ['a voter', [[votes, follows(two, 21), misses]]],
+    ['logs beside its old one', [[wins(2), misses], [follows(absent, 10)]]],
+    ['a log beside a status', [[wins(2), misses], status]],
+    ['a log beside an alarm', [[wins(2), misses], ['memberID:12 alarm:NOSPACE']]],
+    ['a status without data', [status.map((row) => row.replace('9 MB', '20 kB').replaceAll('900', '8'))]],
+  ])('is copied first if the cluster was founded without it, by %s', (_, logs) => {
+    expect(answer(...logs)?.steps[0]?.text).toMatch(/^Copy the data folder of (?:a3a3a3a3|n2|192\.0\.2\.3)/);
+    expect(JSON.stringify(answerOf(redact(read(...logs))))).not.toContain('a3a3');
   });
 
-  it('is not proven by one of them, or by earlier lines', () => {
-    expect(proofsOf(memberUntil('a1', 50))).toEqual([false, false, false]);
-    expect(proofsOf(memberUntil('a1', 50), memberUntil('a2', 20))).toEqual([false, false, false]);
+  it.each<readonly [string, readonly Log[]]>([
+    ['the cluster is older', [[wins(5), misses]]],
+    ['it was reached', [[wins(2), line(21, 'peer became active', { 'peer-id': absent }), misses]]],
+    ['it has followed', [[wins(2), misses], [follows(absent, 21)]]],
+  ])('is started first if %s', (_, logs) => {
+    expect(answer(...logs)?.steps[0]?.text).toContain('start the server');
   });
 });
 

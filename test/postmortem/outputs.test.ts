@@ -240,8 +240,8 @@ describe('outputs with a log', () => {
   it('does not advise a new cluster while a majority works', () => {
     expect(requirements(answer(log))).toMatchObject([{ fact: 'member-has-newest-data' }]);
     const found = answer(log, silent(1) + status(2, true) + status(3, false) + list);
-    expect(requirements(found)).toMatchObject([{ fact: 'others-have-majority', isProven: true }]);
-    expect(found.nextStep).toContain('That holds only for oak1.');
+    expect(requirements(found)).toMatchObject([{ fact: 'others-have-majority', isProven: false }]);
+    expect(found.nextStep).toContain('the majority needs every voter that works');
   });
 
   it('takes no proof from an output that the log contradicts', () => {
@@ -271,12 +271,12 @@ describe('outputs with a log', () => {
     expect(requirements(found)).toMatchObject([{ fact: 'member-has-newest-data', isProven: false }]);
   });
 
-  it('proves a removal only by an output that misses the same member', () => {
+  it('proves a removal by no output', () => {
     const same = silent(3) + two + list;
     const proofs = [same, withOtherIds(same), three + list].map(
       (output) => requirements(answer(missesPeer, output))[0]?.isProven,
     );
-    expect(proofs).toEqual([true, false, false]);
+    expect(proofs).toEqual([false, false, false]);
   });
 
   it('does not call a cluster healthy beside the trouble of another one', () => {
@@ -410,9 +410,9 @@ describe('errors of clients', () => {
     expect(answer(paste).nextStep).toContain(command);
   });
 
-  it('proves by a second paste that the silent member can be removed', () => {
+  it('does not prove by a second paste that the silent member can be removed', () => {
     expect(requirements(answer(join))).toMatchObject([{ isProven: false }]);
-    expect(requirements(answer(join, silent(3) + two + list))).toMatchObject([{ isProven: true }]);
+    expect(requirements(answer(join, silent(3) + two + list))).toMatchObject([{ isProven: false }]);
   });
 
   it('does not blame Raft for the timeout of an unknown program', () => {

@@ -4,30 +4,25 @@ import { sectionHtml } from '../../src/postmortem/html-answer.ts';
 import { layOutSteps } from '../../src/postmortem/step-layout.ts';
 
 const check = { text: 'Compare the indexes.', commands: ['show-indexes'] };
-const reset = (isProven: boolean): Step => ({
+const reset: Step = {
   risk: 'destroys',
   text: 'Begin with one member.',
   commands: ['reset-to <img>'],
   manual: 'https://example.com/reset',
-  requires: { fact: 'member-has-newest-data', text: 'It is the newest.', check, isProven },
+  requires: { fact: 'member-has-newest-data', text: 'It is the newest.', check },
   copy: { text: 'Save its folder.', commands: ['save-folder'] },
   loses: 'Newer writes.',
-});
+};
 
 const htmlOf = (...steps: readonly Step[]): string =>
   sectionHtml({ rows: [{ kind: 'later', label: 'Steps', statements: [{ laterSteps: layOutSteps(steps) }] }] });
 
 it('puts the condition, its check, the copy and the loss before a destructive command', () => {
-  expect(htmlOf(reset(false))).toMatch(
-    /can destroy data.*the newest.*does not prove.*show-indexes.*Newer writes.*save-folder.*Begin with.*reset-to.*&lt;img&gt;.*href="https:/,
+  expect(htmlOf(reset)).toMatch(
+    /can destroy data.*the newest.*show-indexes.*Newer writes.*save-folder.*Begin with.*reset-to.*&lt;img&gt;.*href="https:/,
   );
 });
 
-it('keeps the copy and the loss if the input proves the condition', () => {
-  expect(htmlOf(reset(true))).toMatch(/the newest.*input proves this.*Newer writes.*save-folder.*reset-to/);
-  expect(htmlOf(reset(true))).not.toContain('show-indexes');
-});
-
 it('refers to a check that is an earlier step', () => {
-  expect(htmlOf({ risk: 'looks', ...check }, reset(false))).toContain('See step 1.');
+  expect(htmlOf({ risk: 'looks', ...check }, reset)).toContain('See step 1.');
 });

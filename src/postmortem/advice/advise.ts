@@ -1,18 +1,18 @@
 import { countOf } from '../../base/text.ts';
 import { mostUpToDate } from '../compare-disks.ts';
 import type { GroupAnswer } from '../diagnosis/answer.ts';
-import { nameOf } from '../diagnosis/members.ts';
+import { type Member, nameOf, namesOf } from '../diagnosis/members.ts';
 import { all, type Phrase, say } from '../diagnosis/phrase.ts';
 import { lostMajority } from '../diagnosis/proofs.ts';
 import type { Trouble } from '../diagnosis/trouble.ts';
 import type { Story } from '../diagnosis/story.ts';
 import { type Evidence, type LogFile, type StoredMember, storedMembers, type SystemReader } from '../evidence.ts';
 import type { FactsByLine } from '../facts/read-facts.ts';
+import { copyAbsent, findAbsentSinceFounding } from './copy-absent.ts';
 import { asPhrases, type Plan, planOf } from './describe-steps.ts';
 import { type Advice, type Guide, type Setting, stepsOf } from './guide.ts';
-import { haveMajority, isAmong, isMajorityDamaged } from './prove.ts';
 import { settingOf } from './setting.ts';
-import { look, type Provable, type Step } from './step.ts';
+import { look, type Step } from './step.ts';
 
 /** What advice for a Raft group depends on, besides its diagnosis. */
 export interface Situation {
@@ -50,23 +50,15 @@ export function situationOf(
   });
 }
 
-/** Chooses the steps for a Raft group, and tells each destructive one what the input says about its fact. */
+/** Chooses the steps for a Raft group. */
 export function advise(situation: Situation, diagnosed: Diagnosed): Plan {
-  const { disks, rivals } = situation;
-  const majority = rivals.length > 0 ? undefined : majorityIn(disks, diagnosed);
-  const newest = rivals.length > 0 ? [] : mostUpToDate(disks);
-  const known: Readonly<Record<Provable, { readonly isProven: boolean; readonly hint?: Phrase | false }>> = {
-    'others-have-majority': { isProven: majority === 'kept' },
-    'member-has-newest-data': {
-      isProven: majority === 'lost' && newest.length > 0,
-      hint:
-        newest.length > 0 && say` Of the data here, that of ${labelsOf(newest)} is the newest without known damage.`,
-    },
-    // A longer log need not be the one with the wanted data.
-    'other-side-has-data': { isProven: false },
-    'manual-check': { isProven: false },
-  };
-  const setting = { ...situation.setting, majority, hasIntactData: newest.length > 0 };
+  const { disks, rivals, guide } = situation;
+  const absent = findAbsentSinceFounding(diagnosed.stories, guide.firstTerm);
+  // Of two clusters, the one with the longer log need not have the wanted data.
+  const newest = rivals.length > 0 || absent.length > 0 ? [] : mostUpToDate(disks);
+  const hint =
+    newest.length > 0 && say` Of the data here, that of ${labelsOf(newest)} is the newest without known damage.`;
+  const setting = { ...situation.setting, hasIntactData: newest.length > 0 };
   // In other troubles, a list of one can be that of a member that has founded its own cluster.
   const isAlone =
     diagnosed.trouble?.wayOut === 'changedAddress' && diagnosed.stories.every(({ list }) => list?.entries.length === 1);
@@ -75,12 +67,13 @@ export function advise(situation: Situation, diagnosed: Diagnosed): Plan {
   const steps = chooseSteps({ ...situation, setting }, diagnosed)
     .filter(isPossible)
     .map((step) => {
-      if (step.risk !== 'destroys') return step;
-      const { isProven, hint } = known[step.requires.fact];
-      return { ...step, requires: { ...step.requires, isProven, text: say`${step.requires.text}${hint}` } };
+      if (step.risk !== 'destroys' || step.requires.fact !== 'member-has-newest-data') return step;
+      return { ...step, requires: { ...step.requires, text: say`${step.requires.text}${hint}` } };
     });
   const hasSides = steps.some((step) => step.risk === 'destroys' && step.requires.fact === 'other-side-has-data');
-  return planOf([...(hasSides ? keepLongestLog(situation, diagnosed.stories) : []), ...steps]);
+  const reason = say`The logs show that the cluster was founded, and no sign that ${namesOf(absent)} took part.`;
+  const copies = absent.length > 0 && steps.length > 0 ? [copyAbsent(namesOf(absent), reason)] : [];
+  return planOf([...copies, ...(hasSides ? keepLongestLog(situation, diagnosed.stories) : []), ...steps]);
 }
 
 const labelsOf = (disks: readonly StoredMember[]): Phrase =>
@@ -88,16 +81,9 @@ const labelsOf = (disks: readonly StoredMember[]): Phrase =>
 const unfitOf = (disks: readonly StoredMember[]): readonly StoredMember[] =>
   disks.filter(({ disk }) => disk.danger !== undefined);
 
-function majorityIn(disks: readonly StoredMember[], { trouble, health, stories }: Diagnosed): Setting['majority'] {
-  if (health === 'down' && isMajorityDamaged(stories, disks)) return 'lost';
-  // Only then is it known which member a step is about.
-  if (trouble === undefined || (trouble.wayOut !== 'lostPeer' && trouble.last.message?.isFatal !== true)) {
-    return undefined;
-  }
-  const others = stories.filter(
-    ({ self }) => trouble.witnesses?.includes(self) !== true && !isAmong(self, unfitOf(disks)),
-  );
-  return health !== 'down' && haveMajority(others, trouble.last) ? 'kept' : undefined;
+function isAmong(member: Member | undefined, disks: readonly StoredMember[]): boolean {
+  const names = new Set([member?.historyLabel, member?.name, member?.label, member?.id]);
+  return disks.some(({ label }) => names.has(label));
 }
 
 const ASK_MEMBERS = [look('Ask each of the other members for its leader and its member list.')];

@@ -1,5 +1,5 @@
 import { type Phrase, say, wordsOf } from '../diagnosis/phrase.ts';
-import { type Instruction, mapStep, type Step } from './step.ts';
+import { type Instruction, isFirst, mapStep, type Step } from './step.ts';
 
 /** The steps of an answer, and the same as one text. */
 export interface Plan {
@@ -10,15 +10,11 @@ export interface Plan {
 export const asPhrases = (steps: readonly Step[]): readonly Step<Phrase>[] =>
   steps.map((step) => mapStep(step, (text) => [text]));
 
-/** Puts the check of each unproven fact before the step that needs it. Tells no step twice. */
+/** Puts its check before each destructive step. Tells no step twice, and only one that must be the first. */
 export function planOf(wanted: readonly Step<Phrase>[]): Plan {
-  const checked = wanted.flatMap((step): readonly Step<Phrase>[] =>
-    step.risk === 'destroys' && step.requires.isProven !== true
-      ? [
-          { risk: 'looks', ...step.requires.check },
-          { ...step, requires: { ...step.requires, isProven: false } },
-        ]
-      : [step],
+  const ordered = [...wanted.filter(isFirst).slice(0, 1), ...wanted.filter((step) => !isFirst(step))];
+  const checked = ordered.flatMap((step): readonly Step<Phrase>[] =>
+    step.risk === 'destroys' ? [{ risk: 'looks', ...step.requires.check }, step] : [step],
   );
   const steps = [...new Map(checked.map((step) => [wordsOf(linesOf(step).flat()), step])).values()];
   const lines = steps.flatMap(linesOfStep);

@@ -5,8 +5,6 @@ export interface Setting {
   /** One of the `products` of the guide. */
   readonly product?: string | undefined;
   readonly version?: readonly [major: number, minor: number] | undefined;
-  /** Whether the members without the trouble are a majority. Undefined if the input proves neither. */
-  readonly majority?: 'kept' | 'lost' | undefined;
   /** The input has data files without known damage. */
   readonly hasIntactData?: boolean;
 }
@@ -20,6 +18,8 @@ export interface Guide {
   readonly products?: Readonly<Record<string, RegExp>>;
   /** Captures the major and the minor version. */
   readonly version?: RegExp;
+  /** The term of the first election, if a part of the members can found a cluster that lists all of them. */
+  readonly firstTerm?: number;
   /** How to ask the members for their leader and their member list. */
   readonly askMembers?: Advice;
   /** The way out if a peer is gone for good, and the others have a majority. */

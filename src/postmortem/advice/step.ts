@@ -15,10 +15,12 @@ export interface Look<Text> extends Instruction<Text> {
 
 export interface Change<Text> extends Instruction<Text> {
   readonly risk: 'changes';
+  /** It saves data that any other step could destroy. */
+  readonly isFirst?: true;
 }
 
-/** The facts that an input can prove. A `manual-check` is never proven. */
-export type Provable = 'others-have-majority' | 'member-has-newest-data' | 'other-side-has-data' | 'manual-check';
+/** What must hold before a step. No input proves it, because a paste cannot show where the data is. */
+export type Condition = 'others-have-majority' | 'member-has-newest-data' | 'other-side-has-data' | 'manual-check';
 
 export interface Destruction<Text> extends Instruction<Text> {
   readonly risk: 'destroys';
@@ -26,11 +28,11 @@ export interface Destruction<Text> extends Instruction<Text> {
   readonly copy: Instruction<Text>;
   /** The fact that must hold, as a sentence, and how to find out whether it does. */
   readonly requires: {
-    readonly fact: Provable;
+    readonly fact: Condition;
     readonly text: Text;
     readonly check: Instruction<Text>;
-    /** Set in an answer whose input proves the fact. */
-    readonly isProven?: boolean;
+    /** Only for programs that read the JSON. */
+    readonly isProven?: false;
   };
   /** What can be lost, as a sentence. */
   readonly loses: Text;
@@ -46,6 +48,8 @@ export function change<Text = string>(text: Text, ...commands: readonly Text[]):
   return { ...look(text, ...commands), risk: 'changes' };
 }
 
+export const isFirst = (step: Step<unknown>): boolean => step.risk === 'changes' && step.isFirst === true;
+
 /** Returns the step with other texts. */
 export function mapStep<From, To>(step: Step<From>, textOf: (text: From) => To): Step<To> {
   const map = ({ text, commands, manual }: Instruction<From>): Instruction<To> => ({
@@ -53,13 +57,14 @@ export function mapStep<From, To>(step: Step<From>, textOf: (text: From) => To):
     ...(commands !== undefined && { commands: commands.map((command) => textOf(command)) }),
     ...(manual !== undefined && { manual }),
   });
+  if (isFirst(step)) return { risk: 'changes', ...map(step), isFirst: true };
   if (step.risk !== 'destroys') return { risk: step.risk, ...map(step) };
   const { risk, copy, requires, loses } = step;
   return {
     risk,
     ...map(step),
     copy: map(copy),
-    requires: { ...requires, text: textOf(requires.text), check: map(requires.check) },
+    requires: { ...requires, text: textOf(requires.text), check: map(requires.check), isProven: false },
     loses: textOf(loses),
   };
 }

@@ -56,6 +56,12 @@ export interface Exit {
   readonly wasLeaderless: boolean;
 }
 
+/** A line of an election, and the server's last start before it. */
+interface Election {
+  readonly start: Spot | undefined;
+  readonly election: Spot;
+}
+
 /** Trouble that lasts is logged again within this time. */
 const RECENT_MS = 5 * 60_000;
 /** The lines about one round of an election are closer to each other than any election timeout. */
@@ -93,6 +99,12 @@ export class Story {
   lastIndex: { readonly value: number; readonly spot: Spot } | undefined;
   /** It has started with an empty log under its old ID, and the next election has ignored the old data. */
   refounding: { readonly start: Spot; readonly election: Spot } | undefined;
+  /** The election with the lowest term in which it has taken part. Of several, the last. */
+  earliestElection: (Election & { readonly term: number }) | undefined;
+  /** It has started with an empty log, and has been the next leader. */
+  emptyWin: Election | undefined;
+  /** The last line that shows each peer in touch with it. */
+  readonly contacts = new Map<Member | undefined, Spot>();
   /** The members of other clusters that have called it. */
   readonly strangers = new Map<Member, Spot>();
   joining: Spot | undefined;
@@ -134,7 +146,10 @@ export class Story {
     const { message } = spot;
     this.end = spot;
     if (spot.line.isAfterGap === true) this.outage?.unanswered.clear();
-    for (const fact of facts) this.#apply(fact, spot);
+    for (const fact of facts) {
+      this.#noteElection(fact, spot);
+      this.#apply(fact, spot);
+    }
     if (failure === 'error') this.error = spot;
     if (failure === 'fatal') this.#exit('crash', spot);
     if (this.joining === spot) this.#setJoinList(facts, spot);
@@ -280,6 +295,17 @@ export class Story {
     if (address !== undefined) this.peerAddresses.set(this.#members.get(peer ?? address), { value: address, spot });
   }
 
+  #noteElection(fact: Fact, election: Spot): void {
+    if (fact.type === 'is-asked') this.contacts.set(this.#find(fact.peer), election);
+    if (fact.type === 'leads' && this.lastIndex?.value === 0 && !this.hasLeaderAfter(this.lastIndex.spot)) {
+      this.emptyWin = { start: this.started, election };
+    }
+    const isVote = fact.type === 'leads' || fact.type === 'votes' || fact.type === 'answers-vote';
+    const term = isVote || (fact.type === 'campaigns' && fact.isPreVote !== true) ? fact.term : undefined;
+    if (term === undefined || term > (this.earliestElection?.term ?? Infinity)) return;
+    this.earliestElection = { term, start: this.started, election };
+  }
+
   #setLastIndex(value: number, spot: Spot): void {
     this.lastIndex = { value, spot };
     this.#emptyStart = value === 0 && this.#id !== undefined && this.#id === this.#ledId ? spot : undefined;
@@ -352,6 +378,7 @@ export class Story {
 
   #follow(leader: Member | undefined, term: number | undefined, spot: Spot, isStart: boolean, hadLeader = false): void {
     this.#noteRefounding(leader, term, spot);
+    this.contacts.set(leader, spot);
     const { outage } = this;
     const last = this.leaderships.at(-1);
     const isSameTerm =
@@ -483,6 +510,7 @@ export class Story {
   }
 
   #mendLink(peer: Member | undefined, spot: Spot): void {
+    this.contacts.set(peer, spot);
     const link = this.links.get(peer);
     if (link !== undefined) link.mended ??= spot;
   }

@@ -1,5 +1,5 @@
 import { planOf } from '../advice/describe-steps.ts';
-import type { Step } from '../advice/step.ts';
+import { isFirst, type Step } from '../advice/step.ts';
 import type { Finding, GroupAnswer } from '../diagnosis/answer.ts';
 import { ranks } from '../diagnosis/cluster-state.ts';
 import { type Phrase, say, wordsOf } from '../diagnosis/phrase.ts';
@@ -54,7 +54,7 @@ const mismatches: Partial<Record<Match, Phrase>> = {
   behind: say` The output is behind the log: its term or index is lower. It can be older, or of a cluster that was founded again or restored. Find out which members have your data before you change any.`,
 };
 
-/** Neither answer proves or refutes anything in the other. The worse one is told. */
+/** Neither answer refutes anything in the other. The worse one is told. */
 function keepApart(logged: GroupAnswer<Phrase>, printed: GroupAnswer<Phrase>, reason: Phrase): GroupAnswer<Phrase> {
   const isOutputWorse = isBad(printed) && ranks[printed.health] < ranks[logged.health];
   const [first, second] = isOutputWorse ? [printed, logged] : [logged, printed];
@@ -64,11 +64,7 @@ function keepApart(logged: GroupAnswer<Phrase>, printed: GroupAnswer<Phrase>, re
     group: logged.group,
     avoid: joinCautions(first, second),
     state: { ...first.state, text: say`${first.state.text}${reason}` },
-    ...planOf(
-      first.steps.map((step) =>
-        step.risk === 'destroys' ? { ...step, requires: { ...step.requires, isProven: false } } : step,
-      ),
-    ),
+    ...planOf([...logged.steps.filter(isFirst), ...first.steps]),
     others: [
       { ...second.state, text: say`By the ${source} alone: ${second.state.text}` },
       ...(second.cause === undefined ? [] : [second.cause]),
@@ -118,16 +114,8 @@ export function combine(
   const isOutdated = kept.length < logged.steps.length && kept.every(({ risk }) => risk !== 'destroys');
   const isOwnPlan = (isOwnCause && first !== undefined) || isOutdated || logged.steps.length === 0;
   const ownSteps = stepsOf(verdict, context, logged.cause !== undefined);
-  const steps = isOwnPlan ? ownSteps : kept;
-  const about = logged.state.id === 'fatal' ? logged.headline : (logged.cause?.text ?? []);
-
-  const proof =
-    majority === undefined
-      ? isBad(verdict)
-        ? false
-        : undefined
-      : match === 'same' && !isDisputed && (isOwnPlan || namesAbsent(about)) && majority;
-  const plan = settleSteps(steps, isDisputed ? { ...survey, outputs: [] } : survey, proof);
+  const steps = [...[...logged.steps, ...own.steps].filter(isFirst), ...(isOwnPlan ? ownSteps : kept)];
+  const plan = settleSteps(steps, isDisputed ? { ...survey, outputs: [] } : survey, majority);
   const doubt =
     isBad(logged) &&
     majority !== undefined &&

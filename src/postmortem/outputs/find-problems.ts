@@ -131,7 +131,7 @@ export function findMemberProblems(
   };
   const behind = (member: Surveyed, key: 'index' | 'term'): number => {
     const rowIn = (rows: Survey['outputs'][number]['rows'], one: Surveyed): number | undefined =>
-      rows.find(({ id }) => id === valueOf(one, 'id'))?.[key];
+      rows.find((row) => (row.id === undefined ? row === one[row.command] : row.id === valueOf(one, 'id')))?.[key];
     // Only the numbers of one output are from the same moment.
     const rows = [...outputs].reverse().find((output) => rowIn(output.rows, member) !== undefined)?.rows ?? [];
     return (rowIn(rows, leader ?? member) ?? Number.NaN) - (rowIn(rows, member) ?? Number.NaN) || 0;

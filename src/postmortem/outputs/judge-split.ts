@@ -61,8 +61,6 @@ function replaceEmpty(empty: readonly Surveyed[], full: readonly Surveyed[], { s
         text: say`List the keys that clients have written to the new cluster. ENDPOINTS are the client URLs of ${labelsOf(empty)}.`,
         commands: [[etcdctl(setting, 'get "" --prefix --keys-only', 'ENDPOINTS')]],
       },
-      // Each write raises the revision, which begins at 1.
-      isProven: empty.every(({ status }) => status?.revision === 1),
     },
     loses: say`All that was written to ${labelsOf(empty)} is lost.`,
   };

@@ -1,15 +1,47 @@
 import { majorityOf } from '../../base/majority.ts';
+import { copyAbsent } from '../advice/copy-absent.ts';
 import { look } from '../advice/step.ts';
 import { nameOf } from '../diagnosis/members.ts';
 import { type Phrase, say } from '../diagnosis/phrase.ts';
 import { etcdctl } from '../systems/etcd/advice/tools.ts';
 import { findActiveAlarms, findDifferentData, findMemberProblems, isAbsent } from './find-problems.ts';
 import { isNew, judgeSeparateLists, judgeSplit } from './judge-split.ts';
-import { type Survey, type Surveyed, valueOf } from './survey.ts';
+import { type Survey, type Surveyed, surveyOf, valueOf } from './survey.ts';
 import { type Context, fetchLog, follow, labelOf, labelsOf, seen, subject, type Verdict } from './verdict.ts';
 
-/** `isCut`: some rows could not be read, so no list is known to be whole. */
+const ASK_FOR_WHOLE = look(
+  say`Paste the whole output in place of this one, with its command line and its IDs. Whitewater can redact the report.`,
+);
+
+/**
+ * `isCut`: some rows are missing, masked or unread, so no list is known to be whole, and no cluster is healthy. A missing row can also be
+ * that of the leader. So a cluster is down only if the whole outputs alone say so.
+ */
 export function judge(survey: Survey, context: Context, isCut: boolean): Verdict {
+  const verdict = judgeRows(survey, context, isCut);
+  const doubt = say`The output is cut or masked, so it does not show the state of the whole cluster.`;
+  if (verdict.health !== 'down') {
+    if (!survey.outputs.some(({ isDamaged }) => isDamaged)) return verdict;
+    const steps = [ASK_FOR_WHOLE, ...(verdict.problems.length > 0 ? (verdict.steps ?? []) : [])];
+    return { ...verdict, more: say`${verdict.more} ${doubt}`, steps };
+  }
+  const whole = survey.outputs.filter(
+    ({ command, isDamaged, isFiltered }) => command === 'alarms' || !(isDamaged || isFiltered),
+  );
+  if (whole.length === survey.outputs.length || judgeRows(surveyOf(whole), context, isCut).health === 'down') {
+    return verdict;
+  }
+  const leaderless = survey.members.filter(({ status }) => status?.hasNoLeader === true);
+  return {
+    health: 'unknown',
+    state: seen('unknown', doubt, survey.members),
+    more: leaderless.length > 0 ? say` ${subject(leaderless, 'has', 'have')} no leader.` : [],
+    problems: verdict.problems,
+    steps: [ASK_FOR_WHOLE],
+  };
+}
+
+function judgeRows(survey: Survey, context: Context, isCut: boolean): Verdict {
   return (
     judgeSplit(survey, context) ??
     judgeSeparateLists(survey, context) ??
@@ -85,7 +117,10 @@ function judgeCluster(survey: Survey, context: Context): Verdict {
       more: say`${more}${isEmpty && say` The leader holds almost no data. If the cluster is not new, your data can be on ${labelsOf(absent)}.`}`,
       problems,
       majority: isEmpty ? undefined : majority,
-      steps: isGone ? follow(guide?.lostPeer, context) : problems[0]?.id === 'deposed-leader' ? [ASK_AGAIN] : [],
+      steps: [
+        ...(isEmpty ? [copyAbsent(labelsOf(absent), say`The leader holds almost no data.`)] : []),
+        ...(isGone ? follow(guide?.lostPeer, context) : problems[0]?.id === 'deposed-leader' ? [ASK_AGAIN] : []),
+      ],
     };
   }
   if (

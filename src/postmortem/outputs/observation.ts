@@ -65,6 +65,8 @@ export interface Output {
   readonly asksAll: boolean;
   /** The command line has a pipe or a redirection that can drop rows. */
   readonly isFiltered: boolean;
+  /** It is cut or masked. */
+  isDamaged: boolean;
 }
 
 const failures: readonly (readonly [Failure, RegExp])[] = [

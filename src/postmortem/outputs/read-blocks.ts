@@ -8,6 +8,8 @@ export interface Block {
   readonly rows: readonly { readonly at: number; readonly row: Row | undefined }[];
   /** False for a single row, which belongs to the output before it. */
   readonly isWhole: boolean;
+  /** Its form has a beginning and an end, so a mark of omission beside it is about other lines. */
+  readonly isFramed?: boolean;
 }
 
 export const BORDER = /^[+|]? ?-{3}[-+| ]*$/;
@@ -49,7 +51,14 @@ function readTable(lines: readonly string[], start: number): Block | undefined {
     at,
     row: command === undefined ? readBareRow(values) : readCells(command, zipCells(titles, values)),
   }));
-  return { end, rows, isWhole: true };
+  const last = records.at(-1)?.at ?? start;
+  // The border above the next header is not that of this table.
+  const isClosed = lines
+    .slice(last, lines[end]?.startsWith('|') === true ? end - 1 : end)
+    .some((line) => BORDER.test(line));
+  const isCropped = !lines[start].endsWith('|') || records.some(({ values }) => values.length < titles.length);
+  const isCut = command === undefined || !isClosed || isCropped;
+  return { end, rows: isCut ? [...rows, { at: last, row: undefined }] : rows, isWhole: true, isFramed: true };
 }
 
 /** Reads a table of HashiCorp's programs. A web page can have reduced the gaps between its columns to one space. */
@@ -65,7 +74,8 @@ function readColumns(lines: readonly string[], start: number): Block | undefined
     if (line === '' || BORDER.test(line)) continue;
     const cells = zipCells(titles, line.split(/\s+/));
     const row = readCells(command, cells);
-    if (row === undefined && !/^[\w.-]+:\d{4,5}$|^\d+(?:\.\d+){3}$/.test(cells.address ?? '')) break;
+    const hasState = /^(?:leader|follower|alive|failed|left)$/.test(cells.state ?? cells.status ?? '');
+    if (row === undefined && !hasState && !/^[\w.-]+:\d{4,5}$|^\d+(?:\.\d+){3}$/.test(cells.address ?? '')) break;
     if (cells.type !== 'client') rows.push({ at: end, row });
   }
   return { end, rows, isWhole: true };
@@ -131,7 +141,7 @@ function readDocument(lines: readonly string[], at: number, typed: Command | und
       row,
     };
   });
-  if (rows.length > 0) return { end, rows, isWhole: true };
+  if (rows.length > 0) return { end, rows, isWhole: true, isFramed: true };
   return /^\[\s*\{\s*"Endpoint".*"Status"|^\{\s*"header".*"members"/.test(json)
     ? { end: at + 1, rows: [{ at, row: undefined }], isWhole: true }
     : undefined;
@@ -139,7 +149,10 @@ function readDocument(lines: readonly string[], at: number, typed: Command | und
 
 function readLine(lines: readonly string[], at: number): Block | undefined {
   const row = readSimple(lines[at] ?? '');
-  const isCut = /^[\da-f]{12,16}, (?:un)?started|^\S+, [\da-f]{12,16}, 3\./.test(lines[at] ?? '');
+  const isCut =
+    /^[\da-f]{12,16}, (?:un)?started|^\S+, [\da-f]{12,16}, 3\.|^\S+, (?:un)?started, |^\S+, [^,]+, 3\.\d+\.\d+, |^https?:\/\/\S+:\d+,(?: \w*,?)?$/.test(
+      lines[at] ?? '',
+    );
   return row === undefined && !isCut ? undefined : { end: at + 1, rows: [{ at, row }], isWhole: false };
 }
 

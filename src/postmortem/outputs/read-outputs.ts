@@ -2,14 +2,15 @@ import type { Quote } from '../diagnosis/answer.ts';
 import { quoteLine } from '../diagnosis/spots.ts';
 import type { LogLine } from '../evidence.ts';
 import { type ClientError, readClientError } from './client-errors.ts';
+import { isMasked } from './masked-rows.ts';
 import { commandIn, commands, failureIn, type Observation, type Output, type Row } from './observation.ts';
-import { BORDER, readBlock } from './read-blocks.ts';
+import { type Block, BORDER, readBlock } from './read-blocks.ts';
 
 /** What commands have printed, in the order of the files and their lines. */
 export interface Printed {
   readonly outputs: readonly Output[];
   readonly errors: readonly ClientError[];
-  /** Rows that are cut off, or have an unknown form. */
+  /** Rows that are cut off or masked, or have an unknown form. */
   readonly unread: readonly Quote[];
   /** The products that the command lines name. */
   readonly products: readonly string[];
@@ -21,6 +22,9 @@ const PROMPT =
 const RETRY = /^\{"level":"warn".*(?:retrying of unary invoker failed|"ETCDCTL_API=3")/;
 /** A format that the client lacks says nothing about the cluster. */
 const ERROR = /^Error: (?!\w+ not supported as output format)/;
+/** What people write in place of the lines that they leave out. */
+const OMISSION =
+  /^[[(<]? ?(?:\. ?\.(?!\/)|…|⋮)|^[[(<-][^:=]*\b(?:snip(?:ped)?|cut|omitted|skipped|truncated|redacted|more)\b[^:=]*$/i;
 // oxlint-disable-next-line no-control-regex
 const COLOUR = /\u001B\[[\d;]*[A-Za-z]/g;
 
@@ -46,20 +50,32 @@ export function readOutputs(
     quoteLine(path, { number: source[at]?.number ?? 0, text: (lines[at] ?? '').replaceAll(/\s+/g, ' ') });
   let typed = '';
   let open: Output | undefined;
+  /** Rows are missing since the last command line or table began. */
+  let isAfterCut = false;
   /** The first of the lines that belong to an output only if one follows. */
   let from = 0;
   const takeUpTo = (end: number): void => {
     for (const { number } of source.slice(from, end)) taken.add(number);
     from = end;
   };
-  const add = (row: Observation): void => {
+  const add = (row: Observation, isInBlock = false): void => {
     const { command } = row;
-    if (open?.command !== command || (!open.asksAll && open.rows.some((other) => isRepeated(other, row)))) {
+    if (
+      open?.command !== command ||
+      (!isInBlock && !open.asksAll && open.rows.some((other) => isRepeated(other, row)))
+    ) {
       const own = commandIn(typed) === command ? typed : '';
-      open = { command, rows: [], asksAll: /--cluster(?:=true)?(?: |$)/.test(own), isFiltered: hasFilter(own) };
+      open = {
+        command,
+        rows: [],
+        asksAll: /--cluster(?:=true)?(?: |$)/.test(own),
+        isFiltered: hasFilter(own),
+        isDamaged: false,
+      };
       outputs.push(open);
     }
     open.rows.push(row);
+    open.isDamaged ||= isAfterCut;
   };
   let retries: string[] = [];
   for (let at = 0; at < lines.length; at += 1) {
@@ -72,9 +88,12 @@ export function readOutputs(
     if (block !== undefined) {
       // The endpoints that fail are printed before the table of the others.
       if (block.isWhole && open?.rows.some(({ failure }) => failure === undefined) === true) open = undefined;
-      for (const { at: place, row } of block.rows) {
-        if (row === undefined) unread.push(quoteAt(place));
-        else add({ ...explainRow(row, typed, retries), quote: quoteAt(place) });
+      const cuts = findCuts(lines, at, block);
+      isAfterCut = cuts.length > 0 || (isAfterCut && !block.isWhole);
+      unread.push(...cuts.map(quoteAt));
+      for (const [count, { at: place, row }] of block.rows.entries()) {
+        if (row !== undefined) add({ ...explainRow(row, typed, retries), quote: quoteAt(place) }, count > 0);
+        else if (open !== undefined) open.isDamaged = true;
       }
       takeUpTo(block.end);
       at = block.end - 1;
@@ -85,7 +104,7 @@ export function readOutputs(
       unread.push(quoteAt(at));
       takeUpTo(at + 1);
     } else if (PROMPT.test(line)) {
-      [from, typed, open, retries] = [at, line, undefined, []];
+      [from, typed, open, retries, isAfterCut] = [at, line, undefined, [], false];
       while (typed.endsWith('\\') && at + 1 < lines.length) typed = `${typed.slice(0, -1).trim()} ${lines[++at]}`;
       products.push(...productsIn(typed));
       if (isEmptyAlarmList(typed, lines, at, outputs)) {
@@ -94,7 +113,30 @@ export function readOutputs(
       }
     } else [from, retries] = [at + 1, []];
   }
-  return { outputs, errors, unread, products, taken };
+  const unmasked = outputs.map((output) => {
+    const masked = new Set(output.rows.filter((row) => isMasked(row, output)));
+    unread.push(...[...masked].map(({ quote }) => quote));
+    // Rows with the same mask would count as one member.
+    const rows = output.rows.map((row) => (masked.has(row) ? { ...row, id: undefined } : row));
+    return { ...output, rows, isDamaged: output.isDamaged || masked.size > 0 };
+  });
+  return {
+    outputs: unmasked,
+    errors,
+    unread: [...new Map(unread.map((quote) => [quote.line, quote])).values()],
+    products,
+    taken,
+  };
+}
+
+/** Returns the lines that show that rows of a block are missing. */
+function findCuts(lines: readonly string[], start: number, { rows, end, isWhole, isFramed }: Block): readonly number[] {
+  const unread = rows.flatMap(({ at, row }) => (row === undefined ? at : []));
+  if (isFramed === true) return unread;
+  let [first, last] = [isWhole ? start : Math.max(0, start - 1), end];
+  while (first > 0 && lines[first] === '') first -= 1;
+  while (lines[last] === '') last += 1;
+  return [...unread, ...lines.slice(first, last + 1).flatMap((line, at) => (OMISSION.test(line) ? first + at : []))];
 }
 
 const isRepeated = (one: Row, other: Row): boolean =>

@@ -1,14 +1,14 @@
 import { type Plan, planOf } from '../advice/describe-steps.ts';
-import type { Instruction, Provable, Step } from '../advice/step.ts';
+import type { Condition, Instruction, Step } from '../advice/step.ts';
 import { type Phrase, say, wordsOf } from '../diagnosis/phrase.ts';
 import { commandIn } from './observation.ts';
 import type { Survey } from './survey.ts';
-import { labelsOf, type Verdict } from './verdict.ts';
+import type { Verdict } from './verdict.ts';
 
 /** Returns true if the outputs show that the fact which a destructive step needs does not hold. */
 export function isRefuted(step: Step<Phrase>, { majority, state }: Verdict): boolean {
   // A cluster is recovered from one member only if it has lost its majority.
-  const refuted: Provable | false =
+  const refuted: Condition | false =
     majority === undefined
       ? (state.id === 'no-majority' || state.id === 'separate-clusters') && 'others-have-majority'
       : 'member-has-newest-data';
@@ -19,7 +19,7 @@ function isAnswered({ commands = [] }: Instruction<Phrase>, { outputs, members, 
   const isGiven = (line: string): boolean => {
     const command = commandIn(line);
     if (command === 'alarms') return alarms !== undefined;
-    const isWhole = outputs.some((output) => output.command === command && !output.isFiltered);
+    const isWhole = outputs.some((output) => output.command === command && !output.isFiltered && !output.isDamaged);
     if (command === undefined || !isWhole) return false;
     if (command !== 'status' && command !== 'health') return true;
     return (
@@ -31,31 +31,23 @@ function isAnswered({ commands = [] }: Instruction<Phrase>, { outputs, members, 
 }
 
 /** What is still open. It replaces a check whose output is here. */
-const openQuestions: Partial<Record<Provable, Phrase>> = {
+const openQuestions: Partial<Record<Condition, Phrase>> = {
   'member-has-newest-data': say`Find out whether the missing members can start with their own data. If not, open the data folders of all remaining members together in Whitewater, which names the newest intact one.`,
-  'others-have-majority': say`Compare the output with the whole member list, or add that list to this input. More than half of all voters must work without that member.`,
+  'others-have-majority': say`Check that more than half of all listed voters still work without that member. Read some of your old and new data from them.`,
   'other-side-has-data': say`Read some of your latest writes on each side, to find out which cluster has your data.`,
 };
 
-/**
- * Marks the facts that the outputs prove, and leaves out the questions that they answer. `majority` is false if the outputs put a proof
- * from the logs in doubt.
- */
-export function settleSteps(
-  steps: readonly Step<Phrase>[],
-  survey: Survey,
-  majority: Verdict['majority'] | false,
-): Plan {
+/** Leaves out the questions that the outputs answer. A destructive step always keeps a check. */
+export function settleSteps(steps: readonly Step<Phrase>[], survey: Survey, majority: Verdict['majority']): Plan {
   const settle = (step: Step<Phrase>): Step<Phrase> => {
     if (step.risk !== 'destroys') return step;
     const text = isAnswered(step.requires.check, survey) ? openQuestions[step.requires.fact] : undefined;
     const requires = text === undefined ? step.requires : { ...step.requires, check: { text } };
-    if (requires.fact === 'others-have-majority' && majority !== undefined) {
-      const isProven = majority !== false && majority.spare + majority.absent.length > 0;
-      const limit = isProven && majority.spare === 0 && say` That holds only for ${labelsOf(majority.absent)}.`;
-      return { ...step, requires: { ...requires, isProven, text: say`${requires.text}${limit}` } };
-    }
-    return { ...step, requires };
+    const limit =
+      requires.fact === 'others-have-majority' &&
+      majority?.spare === 0 &&
+      say` By the output, the majority needs every voter that works, so take out none of those.`;
+    return { ...step, requires: { ...requires, text: say`${requires.text}${limit}` } };
   };
   const settled = replaceSteps(steps, (step) => [settle(step)]);
   // A question after a change is about its result.
@@ -69,12 +61,7 @@ export function replaceSteps(
   replace: (step: Step<Phrase>) => readonly Step<Phrase>[],
 ): readonly Step<Phrase>[] {
   const isCheckIn = (plan: readonly Step<Phrase>[], { text }: Step<Phrase>): boolean =>
-    plan.some(
-      (step) =>
-        step.risk === 'destroys' &&
-        step.requires.isProven !== true &&
-        wordsOf(step.requires.check.text) === wordsOf(text),
-    );
+    plan.some((step) => step.risk === 'destroys' && wordsOf(step.requires.check.text) === wordsOf(text));
   const replaced = steps.flatMap(replace);
   return replaced.filter((step) => isCheckIn(replaced, step) || !isCheckIn(steps, step));
 }

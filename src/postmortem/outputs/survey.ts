@@ -24,8 +24,8 @@ export function valueOf<Key extends keyof Observation>(member: Surveyed, key: Ke
   return rowsOf(member).find((row) => row[key] !== undefined)?.[key];
 }
 
-export const isList = ({ command, isFiltered }: Output): boolean =>
-  !isFiltered && (command === 'members' || command === 'peers' || command === 'autopilot');
+export const isList = ({ command, isFiltered, isDamaged }: Output): boolean =>
+  !isFiltered && !isDamaged && (command === 'members' || command === 'peers' || command === 'autopilot');
 
 /** `--cluster` asks the addresses that the members advertise. One that several share can lead to the same member each time. */
 function hasAskedAll({ asksAll, isFiltered, rows }: Output): boolean {

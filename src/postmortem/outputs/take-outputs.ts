@@ -70,5 +70,8 @@ function readPart({ path, lines }: LogFile, part: readonly LogLine[]): ReturnTyp
   const read = readOutputs(path, part);
   const edges = new Set([0, -1].flatMap((at) => (part.at(at) === lines.at(at) ? [] : [part.at(at)?.number])));
   const cut = read.outputs.flatMap(({ rows }) => rows.map(({ quote }) => quote)).filter(({ line }) => edges.has(line));
-  return { ...read, unread: [...read.unread, ...cut] };
+  const outputs = read.outputs.map((output) =>
+    output.rows.some(({ quote }) => cut.includes(quote)) ? { ...output, isDamaged: true } : output,
+  );
+  return { ...read, outputs, unread: [...read.unread, ...cut] };
 }

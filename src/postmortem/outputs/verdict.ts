@@ -30,7 +30,7 @@ export interface Verdict {
   /** They follow those of the cause. */
   readonly steps?: readonly Step<Phrase>[];
   readonly missing?: Phrase | undefined;
-  /** Set if a majority of the listed voters is proven to work with one leader. `spare` is how many more voters work. */
+  /** Set if a majority of the listed voters is shown to work with one leader. `spare` is how many more voters work. */
   readonly majority?: { readonly spare: number; readonly absent: readonly Surveyed[] } | undefined;
 }
 

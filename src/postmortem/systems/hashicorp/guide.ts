@@ -148,10 +148,8 @@ export function writePeersFile(setting: Setting, condition: string): Step {
 }
 
 export function repairData(setting: Setting): readonly Step[] {
-  const replace = replaceServer(setting, 'If the others have a leader');
-  if (setting.majority === 'kept') return [replace];
   return [
-    ...(setting.majority === 'lost' ? [] : [replace]),
+    replaceServer(setting, 'If the others have a leader'),
     writePeersFile(setting, 'If the intact servers are too few for a majority'),
     look('Only if no server is intact, look for your newest saved snapshot. It lacks all later writes.'),
   ];
@@ -165,6 +163,7 @@ export function changeAddress(setting: Setting): readonly Step[] {
 }
 
 export const guide: Guide = {
+  firstTerm: 2,
   // The products mention each other, and hosts have any name. So only names of loggers and default ports count.
   products: {
     nomad: /^nomad$|(?:\] +|"@module":")nomad[.:"]|(?:Node at |Address:|\{Voter \S+ )\S+:4647\b/,

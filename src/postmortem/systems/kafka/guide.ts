@@ -38,6 +38,7 @@ export function removeController(text: string): Step {
 }
 
 export const guide: Guide = {
+  firstTerm: 1,
   askMembers: [describeQuorum],
   lostPeer: [
     removeController('If a controller of a dynamic quorum (Kafka 3.9 or newer) is gone for good, remove it.'),

@@ -32,6 +32,7 @@ const listStreams: Instruction<string> = {
 };
 
 export const guide: Guide = {
+  firstTerm: 1,
   askMembers: [look('With the system account, list the servers and their leader.', 'nats server report jetstream')],
   lostPeer: [removeServer],
   lostMajority: [

@@ -53,6 +53,7 @@ export const repairData: readonly Step[] = [
 ];
 
 export const guide: Guide = {
+  firstTerm: 1,
   askMembers: [askRoles],
   lostPeer: [
     {

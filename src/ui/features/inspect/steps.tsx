@@ -49,13 +49,12 @@ export function StepView({ risk, riskLabel, text, parts }: Step) {
   );
 }
 
-function Part({ label, text, proof, commands = [], manual }: Step['parts'][number]) {
+function Part({ label, text, commands = [], manual }: Step['parts'][number]) {
   return (
     <div className="advice-part">
       {label !== undefined && (
         <p>
-          <strong>{label}:</strong> {text}{' '}
-          {proof !== undefined && <strong data-proven={proof.isProven}>{proof.text}</strong>}
+          <strong>{label}:</strong> {text}
         </p>
       )}
       {[...commands.entries()].map(([place, command]) => (

@@ -12,6 +12,7 @@ import {
 } from './repairs.ts';
 
 export const etcdGuide: Guide = {
+  firstTerm: 2,
   products: {
     // RKE2 is built from k3s, so its lines can name both. A host can have any name, so the bare word tells nothing.
     rke2: /^rke2(?:-server)?$|\brke2(?:\[\d+\]|-server\.service| is up| v1\.)|\/rancher\/rke2\/|\+rke2r\d/,

@@ -20,8 +20,8 @@ export function removeMember(
     copy: backUp,
     requires: {
       fact: 'others-have-majority',
-      text: 'The other members have a leader and a majority without the member that this step takes out.',
-      check: status,
+      text: 'The other members have your data, a leader and a majority without the member that this step takes out.',
+      check: { ...status, text: `${status.text} Also read some of your old and new data from the members that stay.` },
     },
     loses: 'A removed member can never return with its data. What only it holds is lost.',
   };
@@ -86,9 +86,8 @@ function restoreBackup(setting: Setting, opening = 'If no member is intact, rest
 
 /** For a member whose data is damaged or gone. The repair that loses least comes first. */
 export function replaceOrRebuild(setting: Setting): readonly Step[] {
-  if (setting.majority === 'kept') return [replaceMember(setting)];
   return [
-    ...(setting.majority === 'lost' ? [] : [replaceMember(setting)]),
+    replaceMember(setting),
     rebuild(setting),
     ...(setting.hasIntactData === true ? [] : [restoreBackup(setting)]),
   ];
