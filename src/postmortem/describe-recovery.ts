@@ -13,12 +13,26 @@ import { entryRange } from '../timeline/describe/words.ts';
 const NONE_INTACT =
   'No member here has intact data. Add the data folders of the other members, if there are any. A backup is the last choice.';
 
+function describeDangers(members: readonly MemberEvidence[]): readonly string[] {
+  return storedMembers(members).flatMap(({ label, disk }) =>
+    disk.danger === undefined ? [] : [`  Do not start ${label} with these files: ${disk.danger}`],
+  );
+}
+
+export function describeUndecided(members: readonly MemberEvidence[]): readonly string[] {
+  return [
+    'The disks do not show which member to recover from. If the cluster was founded again without a member, the newest log can lack your data.',
+    ...describeDangers(members),
+    ...storedMembers(members).flatMap(({ label, disk }) =>
+      disk.lastIndex === 0 ? [] : [`  ${label} ends at entry ${entryOf(disk)}.`],
+    ),
+  ];
+}
+
 export function describeRecovery(members: readonly MemberEvidence[]): readonly string[] {
   const best = mostUpToDate(members);
   const stored = storedMembers(members);
-  const dangers = stored.flatMap(({ label, disk }) =>
-    disk.danger === undefined ? [] : [`  Do not start ${label} with these files: ${disk.danger}`],
-  );
+  const dangers = describeDangers(members);
   const hasDamage = stored.some(({ disk }) => disk.isDamaged === true);
   // Only the newest log tells which entries were committed, even if the data beside it is damaged.
   const newest = withNewestLog(members);

@@ -4,7 +4,7 @@ import type { Recovery } from './advice/recoveries.ts';
 import { compareClocks } from './clocks.ts';
 import { isSameEntry, mostUpToDate } from './compare-disks.ts';
 import { describeDiagnosis } from './describe-diagnosis.ts';
-import { describeRecovery, describeRescue } from './describe-recovery.ts';
+import { describeRecovery, describeRescue, describeUndecided } from './describe-recovery.ts';
 import {
   baseOf,
   type Evidence,
@@ -100,11 +100,12 @@ const hasDifference = ({ members }: Evidence): boolean => mostUpToDate(members).
 /** Answers for a group in one line. */
 function summarizeGroup(group: GroupReport): string {
   const last = group.elections.at(-1);
-  const best = mostUpToDate(group.members).map(({ label }) => label);
+  const best = group.isUndecided === true ? [] : mostUpToDate(group.members).map(({ label }) => label);
   const answers = [
     ...(last === undefined
       ? []
       : [`${last.label} was the last leader${last.term === undefined ? '' : `, in term ${last.term}`}.`]),
+    ...(group.isUndecided === true ? ['The member to recover from is unknown.'] : []),
     ...(best.length === 0
       ? []
       : [
@@ -119,9 +120,13 @@ function summarizeGroup(group: GroupReport): string {
 }
 
 function describeGroup(system: SystemReader, report: GroupReport): readonly (readonly string[])[] {
-  const { members } = report;
+  const { members, isUndecided } = report;
+  const recovery =
+    isUndecided === true
+      ? describeUndecided(members)
+      : [...describeRecovery(members), ...describeRescue(system, members)];
   const parts = [
-    [...describeRecovery(members), ...describeRescue(system, members), ...describeDifferences(members)],
+    [...recovery, ...describeDifferences(members)],
     [...describeLeaders(report), ...describeClocks(report)],
     (report.identities ?? []).flatMap(describeIdentities),
   ];

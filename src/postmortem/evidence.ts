@@ -161,6 +161,8 @@ export interface Evidence {
   readonly identities?: readonly Identities[];
   /** File by file, in the order of the lines. Lines without a time are left out. */
   readonly events: readonly LogEvent[];
+  /** The newest log does not show which member to recover from. See `markUndecided`. */
+  readonly isUndecided?: boolean;
 }
 
 /** Reads the logs and data files of one system. `systems.ts` lists all readers. */

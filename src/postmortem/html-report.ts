@@ -112,10 +112,11 @@ function answerHtml([first = '', ...others]: readonly string[], sources: Readonl
 function membersHtml(group: GroupReport): string {
   const best = summaryOfGroup(group).recoverFrom ?? [];
   const stored = storedMembers(group.members);
+  const isUnknown = stored.length === 1 || group.isUndecided === true;
   const rows = stored.map(({ label, disk }) => {
     const choice = best.includes(label) ? 'yes' : 'no';
     const { term = 'not stored', lastIndex, lastTerm, commit = 'not stored' } = disk;
-    const cells = [term, `${lastIndex} of term ${lastTerm}`, commit, stored.length === 1 ? 'unknown' : choice];
+    const cells = [term, `${lastIndex} of term ${lastTerm}`, commit, isUnknown ? 'unknown' : choice];
     return `<tr><th scope="row">${escapeHtml(label)}</th>${cells.map((cell) => `<td>${cell}</td>`).join('')}</tr>`;
   });
   if (rows.length === 0) return '';

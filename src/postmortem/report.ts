@@ -8,6 +8,7 @@ import { splitByGroup } from './group-logs.ts';
 import { findLeaderEnds, type LeaderEnd } from './history/leader-ends.ts';
 import type { LeftOut } from './left-out.ts';
 import { markDamaged } from './mark-damaged.ts';
+import { markUndecided } from './mark-undecided.ts';
 import { withOneName } from './one-name.ts';
 import { addOutputs, findProduct, printedBy, systemAskedIn } from './outputs/add-outputs.ts';
 import { plain } from './plain.ts';
@@ -71,10 +72,12 @@ export function readEvidence(
     const used = [...understood, ...quotesIn(diagnosis), ...rows, ...own.unread, ...own.foreign];
     const damagedPaths = groups.flatMap(({ members }) => members.flatMap(({ disk }) => disk?.problem?.path ?? []));
     const leftOut = findLeftOut(system, scans, new Set([...dataPaths, ...damagedPaths]), findCitedPaths(groups, used));
+    const named = withOneName(groups, diagnosis, { logs, facts });
     return {
       system,
       product: findProduct(own, system, understood),
-      ...withOneName(groups, diagnosis, { logs, facts }),
+      groups: markUndecided(named.groups, named.diagnosis),
+      diagnosis: named.diagnosis,
       otherSystems,
       textAt,
       leftOut: [

@@ -24,8 +24,8 @@ export function summaryOf({ system, groups }: Report): Summary {
   return { system: system.name, groups: Object.fromEntries(told) };
 }
 
-export function summaryOfGroup({ members, elections }: Evidence): GroupSummary {
-  const best = mostUpToDate(members);
+export function summaryOfGroup({ members, elections, isUndecided }: Evidence): GroupSummary {
+  const best = isUndecided === true ? [] : mostUpToDate(members);
   const leaders: Record<string, string[]> = {};
   for (const { term, label, key = label, isHeard } of elections) {
     if (term !== undefined && isHeard !== true) leaders[term] = [...new Set([...(leaders[term] ?? []), key])];

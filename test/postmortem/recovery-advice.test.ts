@@ -133,6 +133,47 @@ describe('a member with damaged data', () => {
   });
 });
 
+describe('the disks of a cluster that was founded without a member', () => {
+  const idOf = (member: string): string | undefined => {
+    const log = etcdFiles.find(({ path }) => path.endsWith('.log') && path.includes(member));
+    return /"local-member-id":"(\w+)"/.exec(new TextDecoder().decode(log?.read()))?.[1];
+  };
+  const line = (msg: string, fields = {}): string =>
+    JSON.stringify({ level: 'info', ts: '2025-03-04T10:00:20.000Z', msg, ...fields });
+  const founding = (leader: string, absent: string): EvidenceFile =>
+    logOf(
+      `${leader}.log`,
+      line(`${idOf(leader)} became leader at term 2`),
+      line('prober detected unhealthy status', {
+        'remote-peer-id': idOf(absent),
+        error: 'dial tcp 192.0.2.3:2380: connect: connection refused',
+      }),
+    );
+  const disksWithout = (member: string): readonly EvidenceFile[] =>
+    etcdDisks.filter(({ path }) => !path.includes(`/${member}/`));
+
+  it.each([
+    ['is here', etcdDisks],
+    ['is missing', disksWithout('n2')],
+  ])('make no founder the choice if the folder of that member %s', (_, disks) => {
+    const plain = read([...disks, founding('n1', 'n2')]);
+    for (const report of [plain, redact(plain)]) {
+      const text = describeEvidence(report);
+      expect(text).toContain('Copy the data folder of');
+      expect(text).not.toContain('Recover from');
+      expect(text).toContain('The disks do not show which member to recover from');
+      expect(summaryOf(report)).not.toHaveProperty('recoverFrom');
+      expect(htmlReport(report)).not.toMatch(/<td>(?:yes|no)</);
+    }
+  });
+
+  it('make that member the choice if its log is the newest', () => {
+    const report = read([...disksWithout('n3'), founding('n2', 'n1')]);
+    expect(describeEvidence(report)).toContain('Copy the data folder of n1 ');
+    expect(summaryOf(report)).toMatchObject({ recoverFrom: ['n1'] });
+  });
+});
+
 describe('etcd without a majority', () => {
   const REBUILD =
     /Restore a backup only if.*copy their data folders.*newest intact member.*same MEMBERS.*same NEW_TOKEN.*--bump-revision \d+ --mark-compacted.*etcdutl snapshot restore \S+ --skip-hash-check/s;
