@@ -5,18 +5,23 @@ import { findFiles, openFiles } from '../../src/cli/evidence-files.ts';
 import type { Destruction, Instruction, Step } from '../../src/postmortem/advice/step.ts';
 import { answerOf } from '../../src/postmortem/describe-diagnosis.ts';
 import { describeEvidence } from '../../src/postmortem/describe-report.ts';
-import { readEvidence } from '../../src/postmortem/report.ts';
+import { readEvidence, type Report } from '../../src/postmortem/report.ts';
 import { eventually } from '../support/eventually.ts';
 import { type EtcdMember, listOf, type OutageCluster, shell } from './outage-cluster.ts';
 
 /** Resolves to the steps that Inspect prints first for these files and folders. */
 export async function inspect(...paths: readonly string[]): Promise<readonly Step[]> {
-  const report = readEvidence((await openFiles(await findFiles(paths))).files);
-  if (report === undefined) throw new Error('The files are of no known system.');
+  const report = await readReport(...paths);
   const steps = answerOf(report).groups[0]?.steps ?? [];
   const printed = describeEvidence(report);
   for (const command of steps.flatMap(({ commands = [] }) => commands)) expect(printed).toContain(command);
   return steps;
+}
+
+export async function readReport(...paths: readonly string[]): Promise<Report> {
+  const report = readEvidence((await openFiles(await findFiles(paths))).files);
+  if (report === undefined) throw new Error('The files are of no known system.');
+  return report;
 }
 
 export function stepWith(steps: readonly Step[], words: string): Step {

@@ -1,8 +1,18 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { describeEvidence } from '../../src/postmortem/describe-report.ts';
 import { eventually } from '../support/eventually.ts';
-import { destructionWith, inspect, rebuildFrom, replace, run, stepWith, valuesFor } from './follow-advice.ts';
+import {
+  destructionWith,
+  inspect,
+  readReport,
+  rebuildFrom,
+  replace,
+  run,
+  stepWith,
+  valuesFor,
+} from './follow-advice.ts';
 import { type EtcdMember, expectEveryKey, hasEtcd, shell, startCluster } from './outage-cluster.ts';
 
 async function wipe(member: EtcdMember): Promise<void> {
@@ -81,6 +91,9 @@ describe.skipIf(!hasEtcd).each<readonly [string, Readonly<Record<string, string>
     for (const paths of [[empty[0].log], empty.map(({ log }) => log), [cluster.evidence]]) {
       expect((await inspect(...paths))[0]?.text).toMatch(new RegExp(`^Copy the data folder of (?:m1|${id}) `));
     }
+    const founders = await readReport(...empty.flatMap(({ log, dataDir }) => [log, dataDir]));
+    expect(describeEvidence(founders)).toContain('The disks do not show which member to recover from');
+    expect(describeEvidence(await readReport(cluster.evidence))).not.toMatch(/Recover from [^:]*m[23]/);
     const values = valuesFor(cluster, intact);
     await run(stepWith(await inspect(cluster.evidence), 'cp -a'), values);
     // The copy alone must be enough.
