@@ -4,6 +4,7 @@ import { describeLeftOut, type LeftOut } from '../src/postmortem/left-out.ts';
 import { readEvidence } from '../src/postmortem/report.ts';
 import { setAsideOwnFiles } from '../src/postmortem/set-aside.ts';
 import { unpack } from '../src/postmortem/unpack.ts';
+import { describeWrappedTable } from '../src/postmortem/wrapped-table.ts';
 import { errorMessage } from '../src/base/errors.ts';
 import { exposeJob } from './job.ts';
 
@@ -47,6 +48,8 @@ async function read(dropped: readonly DroppedFile[], report: (share: number) => 
     };
     const evidence = readEvidence(files, tellProgress, unopened);
     if (evidence === undefined && unopened.length > 0) throw new Error(describeLeftOut(unopened).join(' '));
+    const wrapped = evidence === undefined ? describeWrappedTable(files) : undefined;
+    if (wrapped !== undefined) return { error: wrapped };
     return { explained: evidence && explain(evidence) };
   } catch (error) {
     return { error: errorMessage(error) };

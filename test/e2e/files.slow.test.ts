@@ -71,6 +71,21 @@ describe('A dropped file', () => {
     await drop('saved.shiviz.log', text);
     await page.getByRole('region', { name: 'Opened file' }).getByText('This is a ShiViz log').waitFor();
     expect(await page.locator('.node[data-node="n1"]').textContent()).not.toMatch(/starting|follower|term|commit/i);
+    expect.soft(await page.locator('.log-foot').textContent()).toBe('This file does not tell the logs.');
+    expect(await page.getByText(/^From [\d.]+ s to/).textContent()).not.toContain('leader');
+  });
+
+  it.each([
+    ['wrapped', '+----------+---\n-+\n| ENDPOINT | ID\n |\n'],
+    ['cropped', '+----------+---\r\n| ENDPOINT | ID\r\n'],
+  ])('with a %s table is refused for that reason', async (_, table) => {
+    await drop('status.txt', table);
+    expect(
+      await page
+        .getByText(/^status\.txt/)
+        .first()
+        .textContent(),
+    ).toContain('rows are wrapped or cut off');
   });
 
   it('that is damaged is named with its first wrong line, and changes nothing', async () => {

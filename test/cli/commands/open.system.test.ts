@@ -83,6 +83,7 @@ it('reads megabytes of standard input to the end, and redacts the text and the H
 it.each([
   ['empty input', [], '', 'Standard input is empty'],
   ['input without Raft', [], 'Dear all. Lunch is at noon.\nERROR: no soup\n', 'No line or data of a known Raft system'],
+  ['a wrapped table', [], '+----------+---\n-+\n| ENDPOINT | ID\n |\n', 'stdin has a table whose rows are wrapped'],
   ['--follow on standard input', ['--follow'], '', '--follow cannot read standard input'],
 ])('answers %s with one sentence', async (_, flags, input, start) => {
   const { code, out, note } = await runWhitewater(['open', '-', ...flags], {}, input);

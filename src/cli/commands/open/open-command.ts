@@ -6,6 +6,7 @@ import { findText } from '../../../postmortem/log-text.ts';
 import { redact } from '../../../postmortem/redact.ts';
 import { readEvidence } from '../../../postmortem/report.ts';
 import { traceOf } from '../../../postmortem/trace.ts';
+import { describeWrappedTable } from '../../../postmortem/wrapped-table.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal.ts';
 import { listed, pluralize } from '../../../base/text.ts';
 import { errorMessage } from '../../../base/errors.ts';
@@ -134,6 +135,8 @@ async function open(paths: readonly string[], options: OpenOptions, terminal: Te
 function describeUnknownFiles(files: readonly EvidenceFile[], paths: readonly string[]): string {
   const [first] = files;
   if (first === undefined) return 'No file could be read.';
+  const wrapped = describeWrappedTable(files);
+  if (wrapped !== undefined) return wrapped;
   const isPiped = paths.every((path) => path === '-');
   if (files.length === 1 && findText(first) === 'empty') {
     return isPiped

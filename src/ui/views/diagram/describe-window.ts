@@ -21,7 +21,12 @@ export function describePlace({ nodes }: Lanes, outline: Outline, atUs: number, 
 const MAX_NAMED = 5;
 
 /** Says in words what a window shows, for people who do not see it. */
-export function summarizeWindow(outline: Outline, { fromUs, toUs }: TimeWindow, endUs: number): string {
+export function summarizeWindow(
+  outline: Outline,
+  { fromUs, toUs }: TimeWindow,
+  endUs: number,
+  knowsRoles = true,
+): string {
   if (fromUs > endUs) return `No events after ${secondsOf(endUs)} s.`;
   const untilUs = Math.min(toUs, endUs);
   const leaders = outline.leaders.filter((span) => span.toUs > fromUs && span.fromUs <= untilUs);
@@ -35,7 +40,7 @@ export function summarizeWindow(outline: Outline, { fromUs, toUs }: TimeWindow, 
     .map(({ action, atUs }) => `${describeMarkedAction(action)} at ${secondsOf(atUs)} s.`);
   return [
     `From ${secondsOf(fromUs)} s to ${secondsOf(untilUs)} s.`,
-    leaders.length === 0 ? 'No leader.' : `${pluralize(leaders.length, 'leader')}: ${listed(names)}.`,
+    knowsRoles && (leaders.length === 0 ? 'No leader.' : `${pluralize(leaders.length, 'leader')}: ${listed(names)}.`),
     ...named,
     actions.length > MAX_NAMED && `${pluralize(actions.length - MAX_NAMED, 'more action')}.`,
   ]

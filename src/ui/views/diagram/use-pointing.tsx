@@ -2,6 +2,7 @@ import { type PointerEvent, type ReactNode, type RefObject, useEffect, useRef, u
 import { describeMarkedAction } from './marks.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { usePlayground } from '../../state/hooks.ts';
+import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import type { TipContent } from '../../widgets/explained-text.tsx';
 import { explainEvent } from '../events/explain-event.tsx';
 import { LeaderChangeCost } from '../events/leader-change.tsx';
@@ -20,6 +21,7 @@ const MAX_LISTED = 4;
 export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObject<DiagramCanvas | undefined>) {
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
+  const knowsRoles = !usePlayground(hasOnlyMessages);
   const [tip, setTip] = useState<TipContent>();
   const waiting = useRef<ReturnType<typeof setTimeout>>(undefined);
   const hide = (): void => {
@@ -38,7 +40,7 @@ export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObj
     waiting.current = setTimeout(() => {
       const content =
         index === undefined
-          ? explainPlace(whole, canvas, x, y)
+          ? explainPlace(whole, canvas, x, y, knowsRoles)
           : explainMark({ timeline, whole, canvas, isFile, isReal }, index, x, y);
       if (content === undefined) return;
       // Above the lanes, unless they are so tall that the tip would be far from the pointer.
@@ -84,11 +86,11 @@ function explainMark(pointed: Pointed, index: number, x: number, y: number): Rea
   );
 }
 
-function explainPlace(whole: Timeline, canvas: DiagramCanvas, x: number, y: number): ReactNode {
+function explainPlace(whole: Timeline, canvas: DiagramCanvas, x: number, y: number, knowsRoles: boolean): ReactNode {
   const { lanes } = canvas;
   const atUs = canvas.momentAt(x);
   if (lanes === undefined || x < lanes.left || atUs > canvas.endUs) return undefined;
-  const place = describePlace(lanes, whole.outline, atUs, y);
+  const place = knowsRoles ? describePlace(lanes, whole.outline, atUs, y) : undefined;
   const change = whole.view.leaderChanges.find(
     ({ lostUs, electedUs, committedUs = electedUs }) => lostUs <= atUs && atUs <= committedUs,
   );

@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'react';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { summarizeWindow } from './describe-window.ts';
 import { countMilestones } from './diagram-canvas.ts';
 import type { TimeWindowStore } from './time-window.ts';
@@ -24,7 +25,9 @@ export function WindowSummary({ timeline, timeWindow }: WindowSummaryProps) {
     const describe = (isQuiet: boolean): void => {
       const { liveTimeline, clock } = store.getState();
       const endUs = Math.max(timeline.view.atUs, timeline === liveTimeline ? clock.nowUs : 0);
-      setSummary({ timeline, text: summarizeWindow(timeline.outline, timeWindow.getState(), endUs), isQuiet });
+      const knowsRoles = !hasOnlyMessages(store.getState());
+      const text = summarizeWindow(timeline.outline, timeWindow.getState(), endUs, knowsRoles);
+      setSummary({ timeline, text, isQuiet });
     };
     const describeLater = (isQuiet: boolean): ReturnType<typeof setTimeout> =>
       setTimeout(() => describe(isQuiet), SUMMARY_DELAY_MS);

@@ -20,6 +20,7 @@ import { isBusy } from '../../state/busy.ts';
 import type { LogWindow } from './log-cells.tsx';
 import type { LogPlace } from './log-details.tsx';
 import { usePlayground } from '../../state/hooks.ts';
+import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { countFirstVoters } from './first-voters.ts';
 import { columnLeft, countLetters, layOutLogs } from './log-layout.ts';
 import { HIDDEN_COLUMNS, LogRows } from './log-rows.tsx';
@@ -64,6 +65,7 @@ export function LogGrid({ height, showsProgress, isPlain = false }: LogGridProps
     '--row': `${layout.rowPx}px`,
     '--font': `${layout.fontPx}px`,
   } as CSSProperties;
+  const areLogsUnknown = usePlayground(hasOnlyMessages);
   const grid = (
     <div
       ref={scroller}
@@ -115,6 +117,8 @@ export function LogGrid({ height, showsProgress, isPlain = false }: LogGridProps
               Latest entry
             </Button>
           </p>
+        ) : areLogsUnknown ? (
+          <p>This file does not tell the logs.</p>
         ) : hasLoad ? (
           <p>
             {showsNewest ? 'The newest entries. ' : 'The latest commits. '}
