@@ -1,5 +1,6 @@
 import { accountOf } from '../../timeline/account/account.ts';
 import { findReload } from '../../timeline/account/recent-actions.ts';
+import { findViolation } from '../../timeline/account/violation.ts';
 import { hasLostMembers, presentConfiguration } from '../../timeline/view/membership.ts';
 import { tellAction } from './action-news.ts';
 import { describeReturns, findMissingMajority, listAbsences, namesIn } from './devices.ts';
@@ -14,6 +15,13 @@ import { tellViolation } from './violation-words.ts';
 const RELOAD = 'Reloading the page restarted the nodes, like a power failure.';
 const RELOAD_RULE =
   'A node keeps its term, its vote and its log on disk. It learns again from a leader what is committed (Figure 2).';
+
+/** Returns true if an earlier caption of this run can stay on the screen: it has not become false, and hides no violation. */
+export function isStillTrue(caption: CaptionText, narrated: Narrated): boolean {
+  const situation = situationOf(narrated);
+  if (caption.holds?.(situation) === true && findViolation(situation) === undefined) return true;
+  return captionOf(narrated).text === caption.text;
+}
 
 /** Returns the caption of a moment: a violation, or else a lasting problem, or else the latest news. */
 export function captionOf(narrated: Narrated): CaptionText {

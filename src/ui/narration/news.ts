@@ -1,12 +1,15 @@
 import { listed } from '../../base/text.ts';
 import { ruleCatalog, type RuleId } from '../../raft/rule-catalog.ts';
 import type { NodeId } from '../../raft/types.ts';
+import type { Situation } from '../../timeline/account/situation.ts';
 import type { LeaderChange } from '../../timeline/view/view.ts';
 
 /** The latest news in plain words, and the exact rules behind it. */
 export interface CaptionText {
   readonly text: string;
   readonly why: readonly string[];
+  /** Tells whether the text is true at a later moment. Absent if it is only known to be true while it is the latest news. */
+  readonly holds?: (later: Situation) => boolean;
   /** The election that the caption is about, which a person can watch again. */
   readonly change?: LeaderChange;
   /** A leader that cannot commit, to which a person can send a write. */
