@@ -3,7 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import { StorageError } from '../host/ports.ts';
 import type { NodeId } from '../raft/types.ts';
 import { type ClusterConfig, DEFAULT_CONFIG } from '../server/config/cluster-config.ts';
-import { chooseDataFolder } from '../server/config/home-paths.ts';
+import { chooseDataFolder } from '../server/disk/choose-data-folder.ts';
 import { checkExposure, readConfigFile } from '../server/config/read-config.ts';
 import { followParent } from '../server/node/hosting.ts';
 import { describeReplacement } from '../server/node/peer-disks.ts';

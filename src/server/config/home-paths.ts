@@ -1,8 +1,5 @@
-import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join, resolve, sep } from 'node:path';
-import type { NodeId } from '../../raft/types.ts';
-import { DATABASE } from '../disk/node-folder.ts';
+import { resolve, sep } from 'node:path';
 import type { ClusterConfig, ClusterFile } from './cluster-config.ts';
 
 /** Returns undefined unless the first part of the path is `~`. */
@@ -23,18 +20,5 @@ export function expandHomePaths(config: ClusterConfig, file: ClusterFile): Clust
       key: expandHome(file.tls?.key) ?? tls.key,
       ca: expandHome(file.tls?.ca) ?? tls.ca,
     },
-  };
-}
-
-/** A node keeps a folder named `~` that has its data, because it would start with an empty disk in the home folder. */
-export function chooseDataFolder(
-  { dataFolder, literalDataFolder }: ClusterConfig,
-  id: NodeId,
-): { readonly dataFolder: string; readonly warning?: string } {
-  if (literalDataFolder === undefined || !existsSync(join(literalDataFolder, id, DATABASE))) return { dataFolder };
-  const advice = `To use the home folder, stop the nodes of this machine and move its content to ${dataFolder}.`;
-  return {
-    dataFolder: literalDataFolder,
-    warning: `${id} keeps using ${literalDataFolder}, where ~ is the name of a folder, because its data is there. ${advice}`,
   };
 }
