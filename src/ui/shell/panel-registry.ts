@@ -8,8 +8,6 @@ import { DIAGRAM_ID, DiagramPanel, loadAlert, loadClient } from './registry.ts';
 export interface Panel {
   readonly id: string;
   readonly title: string;
-  /** Its tab shows this when there are many tabs. */
-  readonly shortTitle?: string;
   /** The one question that the panel answers. */
   readonly question: string;
   readonly Content: LazyPart;
@@ -39,16 +37,10 @@ const logsPanel: Panel = {
 
 const statePanel: Panel = {
   id: 'state',
-  title: 'Data',
+  title: 'Keys',
   question: 'What is stored?',
   Content: lazyPart('The data', async () => (await import('../views/logs/state-panel.tsx')).StatePanel),
-};
-
-const logsAndDataPanel: Panel = {
-  ...logsPanel,
-  title: 'Logs and data',
-  shortTitle: 'Logs',
-  Content: lazyPart('The panel of the logs', async () => (await import('../views/logs/logs-and-data.tsx')).LogsAndData),
+  needs: 'sheet',
 };
 
 const latencyPanel: Panel = {
@@ -117,11 +109,11 @@ const runsPanel: Panel = {
 
 /** The tabs beside the stage. */
 export const sideTabs: readonly [Panel, ...Panel[]] = [
-  logsAndDataPanel,
+  eventsPanel,
+  statePanel,
   latencyPanel,
   loadPanel,
   diagramPanel,
-  eventsPanel,
   checksPanel,
   runsPanel,
   changesPanel,

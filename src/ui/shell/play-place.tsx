@@ -5,7 +5,6 @@ import type { WiredPlayground } from '../state/playground.ts';
 import {
   ChallengeCard,
   ClockBar,
-  DIAGRAM_ID,
   DiagramPanel,
   FileCard,
   HarmCard,
@@ -18,13 +17,15 @@ import {
   TypedLogsCard,
   WriteBox,
 } from './registry.ts';
-import { useIsPhone } from '../state/phone.ts';
+import { useHasSheet, useIsPhone } from '../state/phone.ts';
+import { findMaximizedBox } from './maximized-box.ts';
 import { useSheet } from './use-sheet.ts';
 import { Splitter } from './splitter.tsx';
 import { StageArea } from './stage-area.tsx';
 import './play.css';
 import './sheet.css';
 
+const SideLogs = lazyPart('The panel of the logs', async () => (await import('./side-logs.tsx')).SideLogs);
 const SideTabs = lazyPart('The panels', async () => (await import('./side-tabs.tsx')).SideTabs);
 
 interface PlayProps {
@@ -63,7 +64,7 @@ interface HostedProps {
   readonly showsNode: boolean;
 }
 
-/** The stage, the write box and the logs beside it, and time below both. On a phone the panels and the diagram are in a sheet. */
+/** The stage above the time, and beside them the write box, the logs and the tabs. On a phone the tabs are in a sheet. */
 function WholeCluster({
   playground,
   isHosted,
@@ -72,10 +73,8 @@ function WholeCluster({
 }: PlayProps & HostedProps & { readonly hasWriteBox: boolean }) {
   const { store, panelStore } = playground;
   const panels = useMemo(() => ({ ...playground, drawnStore: panelStore }), [playground, panelStore]);
-  const maximized = usePlayground(({ maximized: id }) =>
-    id === undefined ? undefined : id === DIAGRAM_ID ? 'time' : 'side',
-  );
-  const isPhone = useIsPhone();
+  const maximized = usePlayground(findMaximizedBox);
+  const isPhone = useHasSheet();
   const sheet = useSheet(isPhone && maximized === undefined);
   useEffect(() => {
     const restore = (event: KeyboardEvent): void => {
@@ -84,14 +83,21 @@ function WholeCluster({
     addEventListener('keydown', restore);
     return () => removeEventListener('keydown', restore);
   }, [store]);
+  const logs = (
+    <div className="side-logs">
+      {(maximized ?? 'logs') === 'logs' && <SideLogs showsLoadFailure hasKeys={sheet === undefined} />}
+    </div>
+  );
   return (
     <div className="play" data-maximized={maximized} data-sheet={sheet && (sheet.isOpen ? 'open' : 'closed')}>
       <StageArea />
       <PlaygroundContext value={panels}>
         <div className="side">
           <Guide isHosted={isHosted} showsNode={showsNode} />
+          {sheet !== undefined && logs}
           <div className="sheet">
             <div className="side-client">{hasWriteBox && <WriteBox showsLoadFailure />}</div>
+            {sheet === undefined && logs}
             <div className="side-panels">
               <SideTabs showsLoadFailure sheet={sheet} />
             </div>

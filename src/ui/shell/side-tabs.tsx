@@ -1,16 +1,14 @@
-import { ChevronDown, ChevronUp } from 'lucide-react';
+import { ChevronDown, ChevronUp, Download } from 'lucide-react';
 import { Tabs } from 'radix-ui';
 import { useEffect, useRef } from 'react';
-import { usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
+import { useActions, usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
 import { MaximizeButton } from '../views/maximize-button.tsx';
+import { findMaximizedBox } from './maximized-box.ts';
 import { diagramPanel, type Panel, sideTabs } from './panel-registry.ts';
 import type { Playground, ScreenRequest } from '../state/store.ts';
-import { IconButton } from '../widgets/button.tsx';
+import { Button, IconButton } from '../widgets/button.tsx';
 import type { Sheet } from './use-sheet.ts';
 import { useSheetDrag } from './use-sheet-drag.ts';
-
-/** Links can name the data as a panel of its own. */
-const tabOf = (panel: string): string => (panel === 'state' ? 'logs' : panel);
 
 /** The ids of the tabs, as one text, so that it stays the same while the cluster runs. */
 function listTabs({ view, panels, maximized }: Playground, hasSheet: boolean): string {
@@ -23,18 +21,15 @@ function listTabs({ view, panels, maximized }: Playground, hasSheet: boolean): s
 }
 
 function shownTab({ maximized, panels }: Playground, ids: readonly string[]): string {
-  return [maximized ?? '', ...panels].map(tabOf).find((id) => ids.includes(id)) ?? sideTabs[0].id;
+  return [maximized ?? '', ...panels].find((id) => ids.includes(id)) ?? sideTabs[0].id;
 }
 
-/** More tabs than these need their short titles. */
-const FEW_TABS = 5;
-
-const isSideMaximized = ({ maximized }: Playground): boolean =>
-  maximized !== undefined && maximized !== diagramPanel.id;
+const isSideMaximized = (playground: Playground): boolean => findMaximizedBox(playground) === 'side';
 
 /** The panels beside the stage. On a phone their tabs are the handle of the sheet. */
 export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   const store = usePlaygroundStore();
+  const actions = useActions();
   const ids = usePlayground((playground) => listTabs(playground, sheet !== undefined)).split(',');
   const shown = usePlayground((playground) => shownTab(playground, ids));
   const tabs = sideTabs.filter(({ id }) => ids.includes(id));
@@ -60,13 +55,24 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
     <Tabs.Root className="side-tabs" value={shown} onValueChange={choose}>
       <div className="tab-row" {...dragHandlers}>
         <Tabs.List ref={list} className="tab-list" aria-label="Panels">
-          {tabs.map(({ id, title, shortTitle = title, question, Mark }) => (
+          {tabs.map(({ id, title, question, Mark }) => (
             <Tabs.Trigger key={id} className="tab" value={id} title={question} onClick={() => sheet?.setOpen(true)}>
-              {tabs.length > FEW_TABS ? shortTitle : title}
+              {title}
               {Mark && <Mark />}
             </Tabs.Trigger>
           ))}
         </Tabs.List>
+        {shown === sideTabs[0].id && sheet?.isOpen !== false && (
+          <Button
+            look="quiet"
+            className="tab-export"
+            icon={Download}
+            aria-label="Export the timeline"
+            onClick={() => actions.show('export-events')}
+          >
+            <span>Export</span>
+          </Button>
+        )}
         {sheet === undefined ? (
           <MaximizeButton panel={shown} name="the panel" isMaximized={isMaximized} />
         ) : (

@@ -25,9 +25,7 @@ interface ClockBarProps {
 
 /** One row for virtual time: play, pause, steps, speed, the moment shown and undo. */
 export function ClockBar({ isCompact = false, hasScrubber = false }: ClockBarProps) {
-  const { playback } = useActions();
-  const isRewound = usePlayground(({ cursor }) => cursor !== undefined);
-  const isAtStart = usePlayground(({ cursor, timeline }) => (cursor ?? timeline.length) === 0);
+  const isPlaying = usePlayground(isClockPlaying);
   const isMaximized = usePlayground(({ maximized }) => maximized === 'diagram');
   const isPresenting = usePresenting();
   if (isCompact) {
@@ -39,40 +37,77 @@ export function ClockBar({ isCompact = false, hasScrubber = false }: ClockBarPro
       </section>
     );
   }
-  return (
-    <section className="clock-bar" aria-label="Clock">
-      <IconButton
-        className="clock-step"
-        icon={StepBack}
-        label="Step back one event"
-        title="Step back one event (,)"
-        aria-keyshortcuts=","
-        disabled={isAtStart}
-        onClick={() => playback.step(-1)}
-      />
-      <PlayButton />
-      <IconButton
-        className="clock-step"
-        icon={StepForward}
-        label={isRewound ? 'Step forward one event' : 'Step to the next event'}
-        title="Step forward one event (.)"
-        aria-keyshortcuts="."
-        onClick={() => playback.step(1)}
-      />
-      <CurrentTime />
-      <SpeedMenu />
-      {hasScrubber ? (
-        <div className="clock-track">
-          <Scrubber />
-          <ClockState />
-        </div>
-      ) : (
-        <ClockState />
-      )}
+  const maximize = <MaximizeButton panel="diagram" name="the diagram" isMaximized={isMaximized} />;
+  const tools = (
+    <>
       <UndoButton />
       {isPresenting ? <MomentButtons /> : <TimeTools />}
-      <MaximizeButton panel="diagram" name="the diagram" isMaximized={isMaximized} />
+    </>
+  );
+  if (hasScrubber) {
+    return (
+      <section className="clock-bar with-scrubber" aria-label="Clock">
+        <PlayButton />
+        <div className="clock-track">
+          <Scrubber />
+          <CurrentTime />
+          <ClockState />
+        </div>
+        {maximize}
+        {isPlaying ? (
+          <SpeedMenu />
+        ) : (
+          <>
+            <StepBackButton />
+            <StepButton />
+          </>
+        )}
+        {tools}
+      </section>
+    );
+  }
+  return (
+    <section className="clock-bar" aria-label="Clock">
+      <StepBackButton />
+      <PlayButton />
+      <StepButton />
+      <CurrentTime />
+      <SpeedMenu />
+      <ClockState />
+      {tools}
+      {maximize}
     </section>
+  );
+}
+
+function StepBackButton() {
+  const { playback } = useActions();
+  const isAtStart = usePlayground(({ cursor, timeline }) => (cursor ?? timeline.length) === 0);
+  return (
+    <IconButton
+      className="clock-step"
+      icon={StepBack}
+      label="Step back one event"
+      title="Step back one event (,)"
+      aria-keyshortcuts=","
+      disabled={isAtStart}
+      onClick={() => playback.step(-1)}
+    />
+  );
+}
+
+function StepButton() {
+  const { playback } = useActions();
+  const isRewound = usePlayground(({ cursor }) => cursor !== undefined);
+  return (
+    <IconButton
+      className="clock-step"
+      icon={StepForward}
+      label={isRewound ? 'Step forward one event' : 'Step to the next event'}
+      title="Step forward one event (.)"
+      aria-keyshortcuts="."
+      onClick={() => playback.step(1)}
+    />
   );
 }
 

@@ -45,7 +45,7 @@ export async function showTypedRun(
     await control.advanceTo(run.untilUs / 1_000);
     savedRunsOf(store, actions).startAnew();
   });
-  store.setState(({ panels }) => ({ panels: [...new Set(['logs', ...panels])], maximized: undefined }));
+  store.setState({ maximized: undefined });
   if (fromUs === undefined) actions.playback.play();
   else {
     const speed = SPEEDS.find((one) => (run.untilUs - fromUs) / one <= MAX_WATCH_US) ?? 1;

@@ -66,11 +66,7 @@ function readTask(yaml: string): Task {
 
 async function playFromStart(page: ChallengePage, task: Task, run: Run, origin: Origin): Promise<ClusterControl> {
   const control = await showBeside(page, run, task.challenge.title);
-  page.store.setState(({ panels }) => ({
-    panels: [...new Set(['logs', ...panels])],
-    maximized: undefined,
-    notices: [],
-  }));
+  page.store.setState({ maximized: undefined, notices: [] });
   await beginSession(page, task, task.start.untilUs, origin);
   savedRunsOf(page.store, page.actions).startAnew();
   openPlace('play');
