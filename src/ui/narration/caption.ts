@@ -9,6 +9,7 @@ import { type Narrated, situationOf } from './narrated.ts';
 import { type CaptionText, cite, type News } from './news.ts';
 import { tellProblem } from './problem-words.ts';
 import { tellOverwrite, tellRequest } from './request-news.ts';
+import { tellStep } from './step-news.ts';
 import { tellTask } from './task-words.ts';
 import { tellViolation } from './violation-words.ts';
 
@@ -16,10 +17,11 @@ const RELOAD = 'Reloading the page restarted the nodes, like a power failure.';
 const RELOAD_RULE =
   'A node keeps its term, its vote and its log on disk. It learns again from a leader what is committed (Figure 2).';
 
-/** Returns true if an earlier caption of this run can stay on the screen: it has not become false, and hides no violation. */
+/** Returns true if an earlier caption of this run can stay on the screen: it has not become false, and hides no violation or step. */
 export function isStillTrue(caption: CaptionText, narrated: Narrated): boolean {
   const situation = situationOf(narrated);
-  if (caption.holds?.(situation) === true && findViolation(situation) === undefined) return true;
+  const isOutranked = findViolation(situation) !== undefined || tellStep(narrated) !== undefined;
+  if (!isOutranked && caption.holds?.(situation) === true) return true;
   return captionOf(narrated).text === caption.text;
 }
 
@@ -32,6 +34,8 @@ export function captionOf(narrated: Narrated): CaptionText {
   const situation = situationOf(narrated);
   const { violation, problem, leaders } = accountOf(situation);
   if (violation !== undefined) return tellViolation(violation);
+  const step = tellStep(narrated);
+  if (step !== undefined) return step;
   if (presentConfiguration(view).voters.length === 0) {
     const lost = 'No running node knows the members, because its disk is new. So none starts an election.';
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };

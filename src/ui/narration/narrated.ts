@@ -4,7 +4,7 @@ import type { Origin } from '../../timeline/events/origin.ts';
 import type { Playground } from '../state/store.ts';
 
 /** The parts of the playground from which all words follow. So the past and exported pictures have the same words as the present. */
-export type Narrated = Pick<Playground, 'view' | 'config' | 'shownUs' | 'clock' | 'timeline' | 'challenge'>;
+export type Narrated = Pick<Playground, 'view' | 'config' | 'shownUs' | 'clock' | 'timeline' | 'challenge' | 'stepped'>;
 
 export function situationOf({ timeline, view, config, shownUs, clock }: Narrated): Situation {
   const { real, file, program } = clock;

@@ -147,12 +147,7 @@ export function createPlayback(
         if (playback === undefined) attempt(() => control.pause());
         else setPlayback({ isPlaying: false });
       },
-      step(direction) {
-        const { control, cursor, timeline } = store.getState();
-        if (direction === -1) rewind(stepStart(timeline, cursor ?? timeline.length - 1) - 1);
-        else if (cursor === undefined) attempt(() => control.step());
-        else rewind(cursor + 1 < timeline.length ? stepEnd(timeline, cursor + 1) - 1 : cursor + 1);
-      },
+      step: (direction) => takeStep(store, { attempt, rewind }, direction),
       setSpeed(speed) {
         const { control, playback } = store.getState();
         if (playback === undefined) attempt(() => control.speed(speed));
@@ -178,6 +173,19 @@ export function createPlayback(
       playTo(shownUs + Math.max(1, Math.round(elapsedMs * 1_000 * playback.speed)), playback);
     },
   };
+}
+
+function takeStep(
+  store: PlaygroundStore,
+  { attempt, rewind }: Pick<PlaygroundActions, 'attempt' | 'rewind'>,
+  direction: 1 | -1,
+): void {
+  const { control, cursor, timeline } = store.getState();
+  const mark = ({ atUs, eventCount }: Playground['view']): void => store.setState({ stepped: { atUs, eventCount } });
+  if (direction === -1) rewind(stepStart(timeline, cursor ?? timeline.length - 1) - 1);
+  else if (cursor === undefined) return attempt(() => control.step().then(() => mark(timeline.view)));
+  else rewind(cursor + 1 < timeline.length ? stepEnd(timeline, cursor + 1) - 1 : cursor + 1);
+  mark(store.getState().view);
 }
 
 /** Lets the controls of the clock wait while a run is rebuilt, because they are meant for the result. */

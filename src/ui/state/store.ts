@@ -73,6 +73,8 @@ export interface Playground {
   readonly cursor: number | undefined;
   /** Undefined at the live end. */
   readonly playback: Playback | undefined;
+  /** Where the last click on Step or Step back ended. The caption names that step while the screen rests there. */
+  readonly stepped?: Pick<View, 'atUs' | 'eventCount'> | undefined;
   /** The moment that the moment shown is compared with, if the person has chosen one. */
   readonly marked: View | undefined;
   /** The share that is done while a simulator plays an older stretch again. */

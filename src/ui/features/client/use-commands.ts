@@ -34,8 +34,14 @@ export function useCommands(onRun: (command: Command) => void): Commands {
   useEffect(() => control.subscribe(({ type }) => type === 'started' && setAnswer(undefined)), [control]);
   useEffect(() => {
     if (answer === undefined) return undefined;
+    const lastAction = ({ liveTimeline }: Playground) => liveTimeline.outline.actions.at(-1);
+    let known = lastAction(store.getState());
     return store.subscribe((now, before) => {
-      if (isOutdated(answer, now, before)) setAnswer(undefined);
+      if (now.liveTimeline !== before.liveTimeline) known = lastAction(now);
+      // A real cluster can report the command's own action after the answer.
+      const isOvertaken = lastAction(now) !== known && now.clock.real === undefined && answer.tone === 'info';
+      const isRequest = answer.command?.type === 'operation';
+      if ((isOvertaken && !isRequest) || isOutdated(answer, now, before)) setAnswer(undefined);
     });
   }, [store, answer]);
 

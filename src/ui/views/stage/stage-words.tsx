@@ -10,6 +10,7 @@ import { headlineOf } from '../../narration/headline.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { selectTurn, WORD_INTERVAL_MS } from './word-pace.ts';
+import './why.css';
 
 const Why = lazyPart('The explanation', async () => (await import('./why.tsx')).Why);
 
