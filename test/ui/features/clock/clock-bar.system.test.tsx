@@ -108,13 +108,13 @@ describe('The clock bar', () => {
     expect((await screen.control.status()).clock.speed).toBe(0.2);
   });
 
-  it('shows Undo only while there is an action, and names it', async () => {
+  it('enables Undo only while there is an action, and names it', async () => {
     await screen.playTo(500);
-    expect(screen.root.querySelector('.undo')).toBeNull();
+    expect(screen.root.querySelector('.undo[aria-disabled="false"]')).toBeNull();
     await act(() => screen.control.kill('n2'));
     await screen.frame();
-    await choose('Undo kill n2');
-    await screen.until(() => screen.root.querySelector('.undo') === null || undefined);
+    await screen.click(screen.root.querySelector('[aria-label="Undo kill n2"]'));
+    await screen.until(() => screen.root.querySelector('.undo[aria-disabled="false"]') === null || undefined);
     expect((await screen.control.status()).nodes.map(({ status }) => status)).not.toContain('down');
   });
 

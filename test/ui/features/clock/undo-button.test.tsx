@@ -8,18 +8,18 @@ import { drawScreen, type TestScreen } from '../../screen.tsx';
 let drawn: TestScreen;
 afterEach(() => drawn.dispose());
 
-test('Undo names the last action, and Redo is there only after it', async () => {
+test('Undo and Redo keep their places, and name their actions', async () => {
   drawn = await drawScreen(<UndoButton />);
+  const buttons = [...drawn.root.querySelectorAll('button')];
+  const readNames = () => buttons.map((button) => button.getAttribute('aria-label'));
+  expect(readNames()).toEqual(['Nothing to undo', 'Nothing to redo']);
   await act(() => drawn.control.kill('n2'));
-  const undo = await drawn.until(() => drawn.root.querySelector('.undo'));
-  expect(undo.textContent).toBe('Undo kill n2');
-  expect(drawn.root.querySelector('.redo')).toBeNull();
-  await drawn.click(undo);
+  await drawn.click(await drawn.until(() => drawn.root.querySelector('[aria-label="Undo kill n2"]')));
   const redo = await drawn.until(() => drawn.root.querySelector('[aria-label="Redo kill n2"]'));
-  expect(drawn.root.querySelector('.undo')).toBeNull();
+  expect(readNames()).toEqual(['Nothing to undo', 'Redo kill n2']);
   await drawn.click(redo);
-  await drawn.until(() => drawn.root.querySelector('.undo'));
-  expect(drawn.root.querySelector('.redo')).toBeNull();
+  await drawn.until(() => drawn.root.querySelector('[aria-label="Undo kill n2"]'));
+  expect(readNames()).toEqual(['Undo kill n2', 'Nothing to redo']);
 });
 
 test('on a real cluster the button names the action that it performs', async () => {
