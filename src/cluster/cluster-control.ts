@@ -57,6 +57,21 @@ export interface LoadOptions {
   readonly atMs?: number;
   /** With `atMs`: resolves as soon as the cluster takes actions. A simulator may stand in for the nodes until their workers are there. */
   readonly isEager?: boolean;
+  /** Set if the run is a branch of the present one. Taking back its first action then returns to the present run. */
+  readonly branch?: BranchListener | undefined;
+}
+
+/** Is told when Undo leaves a branch for the run before it, and when Redo returns to the branch. */
+export interface BranchListener {
+  readonly onUndo?: () => void;
+  readonly onRedo?: () => void;
+}
+
+/** The moment to which Undo or Redo is going, after the event at `index` of a timeline that has it already. */
+export interface Preview {
+  readonly timeline: Timeline;
+  readonly index: number;
+  readonly atUs: number;
 }
 
 /** The cluster could not do what was asked. `message` tells a person why. */
@@ -116,7 +131,7 @@ export interface ClockStatus {
   readonly program?: ShownProgram;
 }
 
-/** `going-to-moment` rebuilds a recorded run up to a moment, for a branch or a link. `going-back` does so for an undo. */
+/** `going-to-moment` rebuilds a recorded run up to a moment, for a branch, a link, Undo or Redo. `going-back` does so for the command `undo`. */
 export type ClockTask = 'starting' | 'restoring' | 'fast-forwarding' | 'going-to-moment' | 'going-back';
 
 export interface ShownProgram {
@@ -287,7 +302,7 @@ export type ClusterUpdate =
       readonly timeline: Timeline;
       readonly clock: ClockStatus;
     }
-  | { readonly type: 'clock'; readonly clock: ClockStatus }
+  | { readonly type: 'clock'; readonly clock: ClockStatus; readonly preview?: Preview | undefined }
   /** A message for the person, for example about a failed database. */
   | {
       readonly type: 'notice';

@@ -111,6 +111,10 @@ export class UndoStack {
     this.#maxStepUs = maxStepUs;
   }
 
+  get last(): Undoable | undefined {
+    return this.#undoables.at(-1);
+  }
+
   get top(): Action | undefined {
     return this.#undoables.at(-1)?.action;
   }

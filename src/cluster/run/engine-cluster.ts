@@ -23,11 +23,26 @@ import { type Rebuild, RunLoop, type RunLoopOptions } from './run-loop.ts';
 import type { RunSession } from './run-session.ts';
 import { countOf, secondsOf } from '../../base/text.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { commonPart } from '../../timeline/run/common-part.ts';
+import { previewOf, type RunPoint } from './run-history.ts';
 
 /** How long a simulator stands in for the nodes before their workers begin to replay the run, in real milliseconds. */
 const HAND_OVER_AFTER_MS = 250;
 
 const REPLACED = 'The cluster was replaced before the request ended.';
+
+type Direction = 'undo' | 'redo';
+
+/** Presses of Undo and Redo in a row. Each shows its result at once, and the run is rebuilt for the last one. */
+interface Journey {
+  readonly directions: Direction[];
+  /** The action of each move that was made. Undefined if there was nothing to undo or redo. */
+  readonly actions: (Action | undefined)[];
+  readonly arrived: Promise<void>;
+  /** False while earlier work can still change the run. */
+  canMove: boolean;
+  to?: RunPoint;
+}
 
 /** {@link ClusterControl} over an engine. It does one thing at a time; the {@link RunLoop} does the rest. */
 export class EngineCluster extends ClusterBase implements ClusterControl {
@@ -36,9 +51,15 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   #idle: Promise<unknown> = Promise.resolve();
   #stopFrames: () => void = () => undefined;
   #isWriteScheduled = false;
+  /** The number of calls whose work is not done yet. */
+  #pendingCalls = 0;
+  /** Set while the last of them is a journey. */
+  #journey: Journey | undefined;
+  readonly #waitForPresses: RunLoopOptions['waitForPresses'];
 
   protected constructor(options: RunLoopOptions) {
     super();
+    this.#waitForPresses = options.waitForPresses;
     this.#loop = new RunLoop(options, (update) => {
       this.emit(update);
       if (update.type === 'events') this.#endRequests(update.events);
@@ -58,11 +79,11 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       try {
         await loop.restoreOrStart();
       } finally {
-        const playFrame = (): Promise<boolean> => this.exclusive(() => loop.playFrame());
+        const playFrame = (): Promise<boolean> => this.#guard(() => loop.playFrame());
         if (!loop.isClosed) this.#stopFrames = loop.clock.start(options.frames, options.wallMs, playFrame);
       }
     });
-    // `exclusive` has reported the error.
+    // `#guard` has reported the error.
     started.catch(() => undefined);
   }
 
@@ -145,42 +166,79 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     await this.replaceRun(seed, completed.config);
   }
 
-  async load(given: Run, { atMs, isEager }: LoadOptions = {}): Promise<void> {
+  async load(given: Run, { atMs, ...how }: LoadOptions = {}): Promise<void> {
     const atUs = atMs === undefined ? undefined : momentOf(atMs);
     const { checkRun } = await import('../../timeline/input/run-file.ts');
     const checked = checkRun(given);
     if ('error' in checked) throw new ClusterError(checked.error);
     const { seed, config, untilUs, actions } = checked.run;
-    await this.replaceRun(seed, config, { untilUs, actions }, atUs, isEager === true);
+    await this.replaceRun(seed, config, { untilUs, actions }, atUs, how);
     if (checked.remark !== undefined) this.notify('info', checked.remark);
   }
 
   override takeBack(): Promise<Action | undefined> {
-    return this.exclusive(async () => {
-      const { actionLog, engine, replay } = this.#session;
-      const step = actionLog.steps.pop();
-      if (step === undefined) return undefined;
-      const { action, position } = step;
-      const { nowUs } = engine;
-      const later = [...actionLog.slice(position), ...(replay?.laterActions ?? [])];
-      const untilUs = Math.max(nowUs, replay?.recording.untilUs ?? 0);
-      this.#loop.redoStack.push({ action, position, later, nowUs, untilUs });
-      await this.#rebuildBefore(step, true);
-      return action;
-    });
+    return this.#travel('undo');
   }
 
   override redo(): Promise<Action | undefined> {
-    return this.exclusive(async () => {
-      const redoable = this.#loop.redoStack.pop();
-      if (redoable === undefined) return undefined;
-      const { action, position, later, nowUs, untilUs } = redoable;
-      const { actionLog } = this.#session;
-      const recording = { untilUs, actions: [...actionLog.slice(0, position), ...later] };
-      const { seed, config } = actionLog;
-      await this.#rebuild({ seed, config, recording, atUs: nowUs, task: 'going-to-moment' }, true);
-      return action;
-    });
+    return this.#travel('redo');
+  }
+
+  /** Adds a move to the last journey, unless other work was asked for since. Resolves when the run is rebuilt. */
+  async #travel(direction: Direction): Promise<Action | undefined> {
+    const journey = this.#journey ?? this.#startJourney();
+    const place = journey.directions.push(direction) - 1;
+    if (journey.canMove) this.#move(journey);
+    await journey.arrived;
+    return journey.actions[place];
+  }
+
+  #startJourney(): Journey {
+    const loop = this.#loop;
+    const journey: Journey = {
+      directions: [],
+      actions: [],
+      // Frames and a hand-over add no step to the run, except in a replay. So the picture need not wait for them.
+      canMove: this.#pendingCalls === 0 && this.#session.replay === undefined && !loop.isClosed,
+      arrived: this.exclusive(async () => {
+        try {
+          journey.canMove = true;
+          this.#move(journey);
+          let reached: RunPoint | undefined;
+          for (let { to } = journey; to !== undefined && to !== reached; { to } = journey) {
+            loop.setBusy('going-to-moment');
+            const moves = journey.actions.length;
+            await this.#waitForPresses?.();
+            if (loop.isClosed) return;
+            if (journey.to !== to) continue;
+            await this.#rebuild({ ...to, task: 'going-to-moment' }, true);
+            // A move stops the rebuild, even if the next one leads back to the same point.
+            reached = journey.actions.slice(moves).some((action) => action !== undefined) ? undefined : to;
+          }
+        } finally {
+          if (this.#journey === journey) this.#journey = undefined;
+        }
+      }),
+    };
+    this.#journey = journey;
+    return journey;
+  }
+
+  /** Makes the new moves of a journey, and tells subscribers at once where they lead. */
+  #move(journey: Journey): void {
+    const loop = this.#loop;
+    for (const direction of journey.directions.slice(journey.actions.length)) {
+      const from = journey.to ?? loop.history.mark(this.#session);
+      const move = loop.history[direction](from);
+      journey.actions.push(move?.action);
+      if (move === undefined) continue;
+      journey.to = move.to;
+      if (direction === 'undo') this.#rejectRequests(from.recording.actions.slice(from.lastStep?.position));
+      loop.stopJump();
+      loop.setBusy('going-to-moment');
+      const clock = { ...this.clockStatus, lastAction: move.to.lastStep?.action };
+      this.emit({ type: 'clock', clock, preview: previewOf(move.to) });
+    }
   }
 
   /** Says why the cluster waits for something outside of it. */
@@ -206,6 +264,19 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   // --- What ClusterBase needs ----------------------------------------------------------------------------------------
 
   protected exclusive<Value>(work: () => Promise<Value>): Promise<Value> {
+    this.#journey = undefined;
+    this.#pendingCalls += 1;
+    return this.#guard(async () => {
+      try {
+        return await work();
+      } finally {
+        this.#pendingCalls -= 1;
+      }
+    });
+  }
+
+  /** Does the work in its turn. An unexpected error stops the cluster. */
+  #guard<Value>(work: () => Promise<Value>): Promise<Value> {
     return this.#enqueue(async () => {
       if (this.#loop.isClosed) throw new ClusterError(CLOSED);
       try {
@@ -237,7 +308,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       throw new ClusterError(`This run has reached its limit of ${countOf(MAX_ACTIONS)} actions: start a new cluster.`);
     }
     if (action.type === 'request') actionLog.requestIds.requireUnused(action.requestId);
-    this.#loop.redoStack.clear();
+    this.#loop.history.changeAt(actionLog.length);
     const left = await session.endReplay();
     if (left > 0) {
       const actions = left === 1 ? '1 recorded action' : `${left} recorded actions`;
@@ -256,22 +327,21 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     return inverse;
   }
 
-  protected async goBackBefore(undoable: Undoable): Promise<void> {
-    this.#loop.redoStack.clear();
-    await this.#rebuildBefore(undoable, false);
-    this.notify('info', `Undo went back to ${secondsOf(undoable.atUs)} s, because the action has no inverse.`);
+  protected async goBackBefore({ atUs, position }: Undoable): Promise<void> {
+    const { actionLog } = this.#session;
+    const { seed, config } = actionLog;
+    this.#loop.history.changeAt(position);
+    this.#rejectRequests(actionLog.slice(position));
+    const recording = { untilUs: atUs, actions: actionLog.slice(0, position) };
+    await this.#loop.rebuild({ seed, config, recording, atUs, task: 'going-back' });
+    this.notify('info', `Undo went back to ${secondsOf(atUs)} s, because the action has no inverse.`);
   }
 
-  /** Replays the run up to the moment before the action. */
-  async #rebuildBefore({ atUs, position }: Undoable, isEager: boolean): Promise<void> {
-    const { actionLog } = this.#session;
-    const actions = actionLog.slice(0, position);
-    // Earlier requests are replayed, so their callers still get an outcome.
-    for (const { action } of actionLog.slice(position)) {
+  /** Earlier requests are replayed, so their callers still get an outcome. */
+  #rejectRequests(undone: Recording['actions']): void {
+    for (const { action } of undone) {
       if (action.type === 'request') this.requests.reject(action.requestId, 'Undo went back to before the request.');
     }
-    const { seed, config } = actionLog;
-    await this.#rebuild({ seed, config, recording: { untilUs: atUs, actions }, atUs, task: 'going-back' }, isEager);
   }
 
   async #rebuild(rebuild: Rebuild, isEager: boolean): Promise<void> {
@@ -283,9 +353,9 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       await new Promise((resolve) => {
         setTimeout(resolve, HAND_OVER_AFTER_MS);
       });
-      if (await loop.prepareNodes()) await this.exclusive(() => loop.startNodes());
+      if (await loop.prepareNodes()) await this.#guard(() => loop.startNodes());
     };
-    // `exclusive` has reported the error.
+    // `#guard` has reported the error.
     handOver().catch(() => undefined);
     return undefined;
   }
@@ -322,7 +392,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     config: RunConfig,
     recording?: Recording,
     atUs?: number,
-    isEager = false,
+    { isEager = false, branch }: Omit<LoadOptions, 'atMs'> = {},
   ): Promise<void> {
     const loop = this.#loop;
     loop.stopJump();
@@ -330,8 +400,11 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     try {
       await this.exclusive(async () => {
         this.requests.abandon(REPLACED);
-        loop.redoStack.clear();
         const runSeed = seed ?? this.#session.actionLog.seed;
+        const common = branch && recording && commonPart(this.#session.run, { seed: runSeed, config, ...recording });
+        loop.history.replaceRun(
+          branch && common && { parent: loop.history.mark(this.#session), position: common.actions, listener: branch },
+        );
         if (recording === undefined || atUs === undefined) await loop.replace(runSeed, config, recording);
         else await this.#rebuild({ seed: runSeed, config, recording, atUs, task: 'going-to-moment' }, isEager);
       });

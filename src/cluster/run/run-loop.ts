@@ -27,7 +27,7 @@ import {
   type SavedRun,
   type SessionJournal,
 } from './journal.ts';
-import { RedoStack } from './redo-stack.ts';
+import { RunHistory } from './run-history.ts';
 import { Replay, RunSession, type SessionParts } from './run-session.ts';
 import { errorMessage } from '../../base/errors.ts';
 
@@ -77,6 +77,8 @@ export interface RunLoopOptions {
   ) => Promise<FastForward | undefined>;
   /** Prepares simulators for a replay from its start to `untilUs`. Resolves to undefined if they are slower or impossible. */
   readonly simulate?: (actionLog: ActionLog, replay: Replay, untilUs: number) => Promise<FastForward | undefined>;
+  /** Waits before Undo or Redo rebuilds the run, so that the page can draw the result and take another press. */
+  readonly waitForPresses?: () => Promise<void>;
   /** Restores a cluster after its page was closed. Left out if the engine stores nothing. */
   readonly restore?: (saved: SavedRun, onProgress: (share: number) => void) => Promise<RestoredRun | SubstituteRun>;
   /** Set if the nodes of the engines run a person's program. */
@@ -92,7 +94,7 @@ export interface RunLoopOptions {
  */
 export class RunLoop {
   readonly clock: FrameClock;
-  readonly redoStack = new RedoStack();
+  readonly history = new RunHistory();
   session: RunSession;
   /** The number of callers that want another run, so that it is not worth restoring the saved one. */
   pendingReplacements = 0;
@@ -139,7 +141,7 @@ export class RunLoop {
       undoable: actionLog.undo.top,
       undoBackToUs: actionLog.undo.backToUs,
       lastAction: actionLog.steps.top,
-      redoable: this.redoStack.top,
+      redoable: this.history.redoable,
       breakpoints: this.breakpoints,
       ...(this.#options.program && { program: this.#options.program }),
     };

@@ -23,6 +23,14 @@ const DEFAULT_SEED = 77;
 /** When the page deletes orphaned databases, in real milliseconds after it was opened. */
 const DELETE_ORPHANS_AFTER_MS = 5_000;
 
+/** Presses of Undo or Redo within this many real milliseconds share one rebuild of the run. */
+const NEXT_PRESS_MS = 150;
+
+/** The nodes replay a shorter run about as fast as they start, so no simulator stands in for them. Virtual microseconds. */
+const MIN_STAND_IN_US = 5_000_000;
+/** Each worker then simulates all nodes, which pays in a larger cluster only for a long run. */
+const MAX_STAND_IN_NODES = 9;
+
 const storage = new PageStorage();
 
 /**
@@ -47,6 +55,7 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
     },
     fastForward,
     simulate,
+    waitForPresses: () => new Promise((resolve) => void setTimeout(resolve, NEXT_PRESS_MS)),
     restore,
     journal: new BrowserJournal(slot),
     nameCluster: createRandomId,
@@ -86,9 +95,9 @@ async function fastForward(
 
 async function simulate(actionLog: ActionLog, replay: Replay, untilUs: number): Promise<FastForward | undefined> {
   const { seed, config } = actionLog;
-  if (!shouldFastForward({ engine: { nowUs: 0, world: initialWorld(config) }, actionLog, replay }, untilUs)) {
-    return undefined;
-  }
+  const start = { engine: { nowUs: 0, world: initialWorld(config) }, actionLog, replay };
+  const isWorthIt = untilUs >= MIN_STAND_IN_US && config.nodes <= MAX_STAND_IN_NODES;
+  if (!isWorthIt && !shouldFastForward(start, untilUs)) return undefined;
   const chunk = await import('./fast-forward.ts').catch(() => undefined);
   return chunk?.WorkerFastForward.create({ seed, config }, fastForwardOptions(actionLog));
 }

@@ -74,7 +74,9 @@ export class ProgramCluster extends EngineCluster {
     const branch = branchFrom(await super.run(), timeline, point);
     if ('error' in branch) throw new ClusterError(branch.error);
     const { seed, config, untilUs, actions } = branch.run;
-    await this.replaceRun(seed, config, { untilUs, actions }, branch.fromUs);
+    await this.replaceRun(seed, config, { untilUs, actions }, branch.fromUs, {
+      branch: point.keepsLater === true ? undefined : {},
+    });
     return branch.fromUs;
   }
 

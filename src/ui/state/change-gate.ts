@@ -53,6 +53,15 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
   const loadBranches = () => loadChunk(import('./runs/branches.ts'));
   /** The picture stays until the cluster has arrived. */
   const travel = <Result>(work: () => Promise<Result>): Promise<Result> => queue.take(() => queue.during(work));
+  let openPresses = 0;
+  /** Undo and Redo do not wait for each other, because the cluster merges them. They never overtake other input. */
+  const press = <Result>(move: () => Promise<Result>): Promise<Result> => {
+    const work = (): Promise<Result> => {
+      openPresses += 1;
+      return move().finally(() => void (openPresses -= 1));
+    };
+    return openPresses > 0 && queue.isEmpty ? queue.during(work) : travel(work);
+  };
   const gate: Gate = {
     change: (command, work) =>
       queue.take(async () => {
@@ -91,15 +100,16 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
       });
     },
     async undo() {
-      const undone = await (isSimulated(store.getState().clock)
-        ? travel(() => store.getState().challenge?.undo() ?? cluster().takeBack())
+      const { clock, challenge } = store.getState();
+      const takeBack = () => (challenge === undefined ? press(() => cluster().takeBack()) : travel(challenge.undo));
+      const undone = await (isSimulated(clock)
+        ? takeBack()
         : gate.change({ type: 'undo' }, (control) => control.undo()));
       if (undone === undefined) actions.notify('info', 'There is nothing to undo.');
     },
-    redo: () =>
-      travel(async () => {
-        if ((await cluster().redo()) === undefined) actions.notify('info', 'There is nothing to redo.');
-      }),
+    async redo() {
+      if ((await press(() => cluster().redo())) === undefined) actions.notify('info', 'There is nothing to redo.');
+    },
   };
   return gate;
 }

@@ -22,6 +22,10 @@ export class InputQueue {
     return this.#holds > 0;
   }
 
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0 && this.#move === undefined;
+  }
+
   /** Holds the picture and the input until the returned function is called. Holds can overlap. */
   hold(): () => void {
     this.#holds += 1;

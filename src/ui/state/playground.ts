@@ -6,6 +6,7 @@ import {
   type ClusterUpdate,
   isSimulated,
   loadChunk,
+  type Preview,
 } from '../../cluster/cluster-control.ts';
 import type { Action } from '../../timeline/run/action.ts';
 import { defaultRunConfig } from '../../timeline/run/run.ts';
@@ -192,6 +193,10 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
         return;
       }
       next = { ...next, clock: update.clock };
+      if (update.type === 'clock' && update.preview !== undefined) {
+        revision += 1;
+        store.setState(withPreview({ ...store.getState(), clock: update.clock, revision }, update.preview));
+      }
       if (update.type === 'started') {
         const { seed, config, timeline } = update;
         // The notices from before the first event are about the run that starts now.
@@ -220,6 +225,21 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
       store.setState({ clock: { ...clock, busy, task, progress } });
     },
   };
+}
+
+/** Shows the result of Undo or Redo while the run is rebuilt. It has a cursor, but no playback, because it is not the past. */
+function withPreview(playground: Playground, { timeline, index, atUs }: Preview): Playground {
+  return withView({
+    ...playground,
+    clock: { ...playground.clock, nowUs: Math.max(atUs, timeline.view.atUs), replay: undefined },
+    timeline,
+    liveTimeline: timeline,
+    cursor: index,
+    shownUs: atUs,
+    playback: undefined,
+    marked: undefined,
+    selection: undefined,
+  });
 }
 
 function createActions(

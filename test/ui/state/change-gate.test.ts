@@ -114,6 +114,72 @@ describe('Undo', () => {
     expect(await readRun()).toEqual(whole);
   });
 
+  it('shows the result of each press at once, and rebuilds the run once', async () => {
+    const { actions, control, store, frame, readRun } = await open();
+    await control.kill('n2');
+    await control.kill('n3');
+    await control.advanceTo(1_000);
+    frame();
+    const readPicture = (): string => {
+      const { shownUs, view } = store.getState();
+      return `${shownUs / 1_000}:${view.world.nodes.filter((id) => view.world.machines[id]?.status === 'down').join()}`;
+    };
+    let rebuilds = -1;
+    control.subscribe(({ type }) => void (rebuilds += Number(type === 'started')));
+    const pictures = (['undo', 'undo', 'undo', 'redo'] as const).map((press) => {
+      actions[press]();
+      return readPicture();
+    });
+    expect(pictures).toEqual(['900:n1,n2', '900:n1', '700:', '900:n1']);
+    const { nodes } = store.getState().view;
+    expect([await readRun(), rebuilds]).toEqual([['700 kill'], 1]);
+    expect(store.getState().view.nodes).toEqual(nodes);
+    actions.redo();
+    actions.redo();
+    expect(readPicture()).toBe('1000:n1,n2,n3');
+  });
+
+  it('takes a press in the middle of its rebuild', async () => {
+    const { actions, control, readRun } = await open();
+    const events = await control.events();
+    actions.undo();
+    const stop = control.subscribe((update) => {
+      if (update.type !== 'clock' || update.clock.progress === undefined) return;
+      stop();
+      actions.redo();
+    });
+    await control.status();
+    expect(await readRun()).toEqual(['700 kill']);
+    expect(await control.events()).toEqual(events);
+  });
+
+  it('does not overtake an action between two presses, of a person or a script', async () => {
+    const { actions, control, readRun } = await open();
+    await control.kill('n2');
+    await Promise.all([control.takeBack(), control.isolate('n3'), control.takeBack(), control.kill('n2')]);
+    actions.undo();
+    actions.act({ type: 'isolate', node: 'n3' });
+    actions.undo();
+    expect(await readRun()).toEqual(['700 kill']);
+  });
+
+  it('of the first action of a branch returns to the run before, and Redo to the branch', async () => {
+    const { actions, control, readRun } = await open();
+    const events = await control.events();
+    actions.playback.goTo(600_000);
+    actions.act({ type: 'isolate', node: 'n2' });
+    actions.act({ type: 'kill', node: 'n3' });
+    actions.undo();
+    expect(await readRun()).toEqual(['600 isolate']);
+    for (let turn = 0; turn < 2; turn += 1) {
+      actions.undo();
+      expect(await readRun()).toEqual(['700 kill']);
+      expect(await control.events()).toEqual(events);
+      actions.redo();
+      expect(await readRun()).toEqual(['600 isolate']);
+    }
+  });
+
   it('can be redone after time has passed, but not after another action', async () => {
     const { control } = await open();
     await control.takeBack();

@@ -37,7 +37,7 @@ export async function startBranch(
     const branch = branchFrom(await control.run(), timeline, point);
     if ('error' in branch) throw new ClusterError(branch.error);
     ({ fromUs } = branch);
-    await control.load(branch.run, { atMs: fromUs / 1_000 });
+    await control.load(branch.run, { atMs: fromUs / 1_000, branch: point.keepsLater === true ? undefined : {} });
   } else fromUs = await (await loadChunk(import('./program.ts'))).branchProgram(store, point);
   actions.notify('info', `${nameBranch(timeline, point, fromUs, purpose)}. It replaces the run before it.`);
 }

@@ -1,4 +1,10 @@
-import { ClusterError, type ClusterUpdate, hasRun, type RunControl } from '../../../cluster/cluster-control.ts';
+import {
+  type BranchListener,
+  ClusterError,
+  type ClusterUpdate,
+  hasRun,
+  type RunControl,
+} from '../../../cluster/cluster-control.ts';
 import { type ListedRun, openRunList, requireRun, type RunList } from '../../../cluster/run/run-list.ts';
 import { hasOwnActions } from '../../../cluster/run/run-name.ts';
 import { type SlotKind, slotsOfPage } from '../../../cluster/workers/node-database.ts';
@@ -15,6 +21,7 @@ import type { Run } from '../../../timeline/run/run.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { recall, remember } from '../../widgets/memory.ts';
+import { errorMessage } from '../../../base/errors.ts';
 
 /** The title of a run without a name that the page shows beside its own cluster. */
 export const UNNAMED = 'Another run';
@@ -107,7 +114,9 @@ export class SavedRuns {
       const name = nameBranch(timeline, point, branch.fromUs, purpose);
       const id = await this.list.add(branch.run, { name, parent: { id: parent, untilUs: branch.fromUs } });
       try {
-        await this.#control.load(branch.run, { atMs: branch.fromUs / 1_000, isEager: true });
+        // The later actions of the parent are not the branch's own, so Undo treats them as in any run.
+        const listener = point.keepsLater === true ? undefined : this.#followUndo(parent, id, branch.run);
+        await this.#control.load(branch.run, { atMs: branch.fromUs / 1_000, isEager: true, branch: listener });
       } catch (error) {
         await this.list.delete(id);
         throw error;
@@ -119,6 +128,28 @@ export class SavedRuns {
       });
       this.#compareStart(timeline, branch.lastCommon);
     });
+  }
+
+  /** Undo leads back to the saved parent. The record of the branch is removed if no action was saved in it, and Redo restores it. */
+  #followUndo(parent: string, id: string, start: Run): BranchListener {
+    let removed: ListedRun | undefined;
+    const show = (shownId: string, changeList: () => Promise<void>): void => {
+      // Twice, because a save in progress can both read and set it.
+      this.#present.id = shownId;
+      this.#exclusive(() => {
+        this.#present.id = shownId;
+        return changeList();
+      }).catch((error: unknown) => this.#options.actions.notify('problem', errorMessage(error)));
+    };
+    return {
+      onUndo: () =>
+        show(parent, async () => {
+          const { runs } = await this.list.read();
+          removed = runs.find((saved) => saved.id === id && saved.run.actions.length === start.actions.length);
+          if (removed !== undefined) await this.list.delete(id);
+        }),
+      onRedo: () => show(id, async () => removed && this.list.restore(removed)),
+    };
   }
 
   /** Returns the id of the saved run, which can be there already. */
