@@ -69,7 +69,7 @@ export async function drawFailover(page, siteUrl) {
 async function openCluster(page, siteUrl) {
   await page.setViewportSize(size);
   await page.goto(siteUrl);
-  await page.addStyleTag({ content: '.invitation, .invitation-hint { display: none !important; }' });
+  await page.addStyleTag({ content: '.first-step, .first-step-hint { display: none !important; }' });
   await page.evaluate(async (seed) => {
     await whitewater.reset({ nodes: 5, seed });
     await whitewater.pause();

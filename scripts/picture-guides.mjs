@@ -124,7 +124,7 @@ async function open(page, url) {
   await page.setViewportSize(size);
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.goto(url);
-  await page.addStyleTag({ content: '.invitation, .invitation-hint, .tooltip { display: none !important; }' });
+  await page.addStyleTag({ content: '.first-step, .first-step-hint, .tooltip { display: none !important; }' });
 }
 
 /** @param {Page} page @param {string | RegExp} name of a button */

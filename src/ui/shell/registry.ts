@@ -49,9 +49,9 @@ export const DiagramPanel = lazyPart(
 
 // Parts of the stage.
 
-export const Invitation = lazyPart(
+export const FirstSteps = lazyPart(
   'The first steps',
-  async () => (await import('../features/invitations/invitation.tsx')).Invitation,
+  async () => (await import('../features/first-steps/first-steps.tsx')).FirstSteps,
 );
 export const StageTools = lazyPart(
   'The tools',

@@ -6,7 +6,7 @@ import { useMedia } from '../widgets/use-media.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
 import { usePresenting } from '../state/presenting.ts';
-import { HostedTools, Invitation, StageTools } from './registry.ts';
+import { HostedTools, FirstSteps, StageTools } from './registry.ts';
 import { findWatchableSpeed, placementOf, stageViewOf } from '../state/stage-view.ts';
 
 const StageSwitch = lazyPart('The switch to the map', async () => (await import('./stage-switch.tsx')).StageSwitch);
@@ -31,7 +31,7 @@ export function StageArea() {
         <>
           <StageTools />
           {isHosted ? <HostedTools /> : <StageSwitch isNarrow={shape === 'narrow'} />}
-          {ring && !isPresenting && <Invitation scene={ring} />}
+          {ring && !isPresenting && <FirstSteps scene={ring} />}
         </>
       )}
     />

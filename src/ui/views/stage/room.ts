@@ -11,8 +11,8 @@ export function stageShapeOf(width: number, height: number): StageShape {
 /** The sizes of what stands around the nodes, in pixels. stage.css has the same. */
 const HEADLINE = { width: 350, height: 84 };
 /** With the switch between ring and map above it. */
-const INVITATION = { width: 250, height: 124 };
-/** A presenter gets no invitation. */
+const FIRST_STEP = { width: 250, height: 124 };
+/** A presenter gets no hint. */
 const SWITCH = { width: 140, height: 56 };
 const HOSTED_TOOLS = { width: 250, height: 60 };
 const TOOLS = { width: 84, height: 180 };
@@ -66,7 +66,7 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
   const headline = scale(shape === 'low' ? { ...HEADLINE, height: 40 } : HEADLINE, wordScale);
   const column = scale(TOOLS, 1);
   const left = hasTools ? column.width + 4 : 20;
-  const corner = hasDevices ? scale(HOSTED_TOOLS, typeScale) : scale(typeScale > 1 ? SWITCH : INVITATION, typeScale);
+  const corner = hasDevices ? scale(HOSTED_TOOLS, typeScale) : scale(typeScale > 1 ? SWITCH : FIRST_STEP, typeScale);
   const top = wordScale > typeScale ? Math.max(headline.height, corner.height) : headline.height;
   const tools = [
     { ...column, x: 0, y: floor - column.height },

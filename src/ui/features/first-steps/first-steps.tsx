@@ -8,8 +8,8 @@ import { halves } from '../../views/actions/cluster-actions.ts';
 import { between, type Lane, type Point, type Scene, SMALL_RADIUS } from '../../views/stage/geometry.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { recall, remember } from '../../widgets/memory.ts';
-import { nextOffer, type Step, steps, stepsTaken } from './invitations.ts';
-import './invitation.css';
+import { nextOffer, type Step, steps, stepsTaken } from './next-step.ts';
+import './first-steps.css';
 
 /** The key under which the browser remembers the steps that a person has taken. */
 const MEMORY = 'tried';
@@ -18,11 +18,11 @@ const texts: Readonly<Record<Step, { readonly title: string; readonly hint: stri
   write: { title: 'Write x=5', hint: 'and watch it spread', Icon: PenLine },
   kill: { title: 'Kill the leader', hint: 'or click any node', Icon: Power },
   revive: { title: 'Revive', hint: 'and see it catch up', Icon: Power },
-  split: { title: 'Cut the network', hint: 'or drag a line across', Icon: Scissors },
+  split: { title: 'Partition the network', hint: 'or drag a line across', Icon: Scissors },
   learn: { title: 'Learn how it works', hint: 'in short stories', Icon: GraduationCap },
 };
 
-/** Only a person's own cluster with the standard rules invites, and only at its live end. */
+/** Only a person's own cluster with the standard rules gets hints, and only at its live end. */
 function isOwnCluster({ clock, opened, cursor, config }: Playground): boolean {
   return (
     hasRun(clock) &&
@@ -35,7 +35,7 @@ function isOwnCluster({ clock, opened, cursor, config }: Playground): boolean {
 }
 
 /** One thing for a first visitor to try. */
-export function Invitation({ scene }: { readonly scene: Scene }) {
+export function FirstSteps({ scene }: { readonly scene: Scene }) {
   const store = usePlaygroundStore();
   const actions = useActions();
   const [done, setDone] = useState<readonly string[]>(() =>
@@ -79,16 +79,16 @@ export function Invitation({ scene }: { readonly scene: Scene }) {
   const line = step === 'split' ? lineAcross(scene, halves(store.getState().view)[0] ?? []) : undefined;
   return (
     <>
-      <svg className="invitation-hint" aria-hidden="true">
+      <svg className="first-step-hint" aria-hidden="true">
         {place && <path d={arcAround(place, scene.nodeRadius)} />}
         {line && <line x1={line.from.x} y1={line.from.y} x2={line.to.x} y2={line.to.y} />}
       </svg>
-      <div key={step} className="invitation floating" role="group" aria-label="First steps">
+      <div key={step} className="first-step floating" role="group" aria-label="First steps">
         <button type="button" onClick={accept}>
           <Icon size={18} aria-hidden="true" />
           <b>{step === 'revive' ? `${title} ${node}` : title}</b> <span>{hint}</span>
         </button>
-        {/* The first screen has only the invitation. */}
+        {/* The first screen has only the hint. */}
         {step !== 'write' && <IconButton icon={X} label="Hide the first steps" onClick={() => setDone(steps)} />}
       </div>
     </>

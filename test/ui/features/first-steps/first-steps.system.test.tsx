@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodeIds } from '../../../../src/timeline/run/world.ts';
-import { Invitation } from '../../../../src/ui/features/invitations/invitation.tsx';
+import { FirstSteps } from '../../../../src/ui/features/first-steps/first-steps.tsx';
 import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
@@ -12,19 +12,19 @@ beforeEach(() => localStorage.clear());
 afterEach(() => screen.dispose());
 
 async function start(): Promise<void> {
-  screen = await drawScreen(<Invitation scene={scene} />);
+  screen = await drawScreen(<FirstSteps scene={scene} />);
   await screen.playTo(1_000);
 }
-const offered = () => [...screen.root.querySelectorAll('.invitation b')].map(({ textContent }) => textContent);
+const offered = () => [...screen.root.querySelectorAll('.first-step b')].map(({ textContent }) => textContent);
 const advanceBy = (ms: number) => screen.playTo(screen.playground.store.getState().shownUs / 1_000 + ms);
 
 async function accept(): Promise<void> {
-  await screen.click(screen.root.querySelector('.invitation button'));
+  await screen.click(screen.root.querySelector('.first-step button'));
   await act(() => screen.control.pause());
   await advanceBy(1);
 }
 
-test('a first visit gets one invitation at a time, and none while the last one plays', async () => {
+test('a first visit gets one hint at a time, and none while the last one plays', async () => {
   await start();
   const { leader } = await screen.control.status();
   for (const title of ['Write x=5', 'Kill the leader']) {
@@ -35,8 +35,8 @@ test('a first visit gets one invitation at a time, and none while the last one p
   }
   expect(offered()).toEqual([`Revive ${leader}`]);
   await accept();
-  expect(offered()).toEqual(['Cut the network']);
-  expect(screen.root.querySelectorAll('.invitation-hint line')).toHaveLength(1);
+  expect(offered()).toEqual(['Partition the network']);
+  expect(screen.root.querySelectorAll('.first-step-hint line')).toHaveLength(1);
   await accept();
   await advanceBy(2_000);
   expect(offered()).toEqual([]);
@@ -54,7 +54,7 @@ test('a step counts however a person takes it, and the browser remembers it', as
   expect(offered()).toEqual(['Kill the leader']);
 });
 
-test('the invitations can be hidden, and return when a person asks for them', async () => {
+test('the hints can be hidden, and return when a person asks for them', async () => {
   await start();
   await accept();
   await advanceBy(1_000);
@@ -64,7 +64,7 @@ test('the invitations can be hidden, and return when a person asks for them', as
   expect(offered()).toEqual(['Write x=5']);
 });
 
-test('there is no invitation in the past, or in a cluster that breaks rules on purpose', async () => {
+test('there is no hint in the past, or in a cluster that breaks rules on purpose', async () => {
   await start();
   await act(async () => screen.playground.actions.rewind(screen.playground.store.getState().timeline.length - 5));
   await screen.frame();

@@ -24,13 +24,13 @@ export function stepsTaken(before: View, after: View): readonly Step[] {
   return steps.filter((step) => taken[step]);
 }
 
-/** An invitation, and the node that it is about. */
+/** A step, and the node that it is about. */
 export interface Offer {
   readonly step: Step;
   readonly node?: NodeId;
 }
 
-/** Returns the next invitation. There is none while the cluster is busy with the last one, so that a person watches that. */
+/** Returns the next hint. There is none while the cluster is busy with the last one, so that a person watches that. */
 export function nextOffer(view: View, done: readonly string[]): Offer | undefined {
   const leader = leaderOf(view);
   const { nodes, machines, cuts } = view.world;
