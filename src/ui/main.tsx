@@ -24,12 +24,16 @@ import { showFailure, showSentence } from './shell/failure.ts';
 import { loadChallengeOpener, loadFileOpener, ShareDialog } from './shell/registry.ts';
 import { openPlace, placeInAddress, startPlaces } from './state/places.ts';
 import { startPresenting } from './state/presenting.ts';
+import { guardDoubleClicks } from './widgets/double-click.ts';
+import { watchFocusOrigin } from './widgets/focus-origin.ts';
 import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './state/frame-scheduler.ts';
 
 // Before anything else can read the address.
 takeTokenFromAddress();
 startTheme();
+watchFocusOrigin();
+guardDoubleClicks();
 startPresenting();
 startPlaces();
 const isWatching = document.querySelector(`meta[name="${WATCH_PAGE_MARK}"]`) !== null;

@@ -89,7 +89,7 @@ it('judges a branch by its own moves', async () => {
   await runCommand(page, 'isolate 1');
   await card.getByText('Solved in 2 moves.').waitFor();
   await page.getByRole('button', { name: 'Continue from here' }).waitFor();
-  await card.press('Shift+C');
+  await page.getByRole('slider', { name: 'Moment shown' }).press('Shift+C');
   await page.getByRole('button', { name: 'Continue from here' }).click();
   await card.getByText('1 move', { exact: true }).waitFor();
   expect(await card.getByRole('img', { name: 'Not yet' }).count()).toBe(1);

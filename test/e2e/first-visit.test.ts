@@ -12,7 +12,7 @@ it('the first screen says that this is Raft, has few controls and large text, an
     ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex === 1),
     'all nodes follow a leader',
   );
-  for (const name of [/^Write x=5/, 'Why?', 'Cut', 'Write', 'Time tools']) {
+  for (const name of [/^Write x=5/, 'Why?', 'Partition', 'Write', 'Time tools']) {
     await page.getByRole('button', { name, exact: true }).waitFor();
   }
   await page.getByRole('slider', { name: 'Moment shown' }).waitFor();
@@ -44,10 +44,11 @@ it('a new user kills and revives a node, cuts the network, writes a key and expo
   await headline.getByText('No leader').waitFor();
   await playUntil(page, (now) => now.leaderChanges[1]?.committedUs !== undefined, 'another node leads');
   await page.locator('.caption').getByText('won the election').waitFor();
+  await page.mouse.click(at.x, at.y);
   await page.getByRole('toolbar').getByRole('button', { name: 'Revive' }).click();
   await page.locator(`.stage [data-node=${leader}][data-status=follower]`).waitFor();
 
-  await page.getByRole('button', { name: 'Cut', exact: true }).click();
+  await page.getByRole('button', { name: 'Partition', exact: true }).click();
   await page.getByText('Drag a line between the nodes').waitFor();
   const [n1, n2, n5] = [await findCenter(page, 'n1'), await findCenter(page, 'n2'), await findCenter(page, 'n5')];
   await page.mouse.move(n5.x, (n1.y + n5.y) / 2 - 20);

@@ -128,7 +128,7 @@ describe('The screen', () => {
     await expect.poll(async () => (await getStatus(page)).nodes[2]?.status).toBe('down');
     // The key acts on what the screen shows.
     await page.locator('.stage [data-node=n3][data-status=down]').waitFor();
-    await page.locator('.stage [data-node=n3]').focus();
+    await page.locator('.stage [data-node=n2]').press('ArrowRight');
     await page.keyboard.press('k');
     await expect.poll(async () => (await getStatus(page)).nodes[2]?.status).toBe('up');
     await page.keyboard.press('Control+z');
@@ -196,10 +196,9 @@ describe('The screen', () => {
     await page.keyboard.press('Enter');
     await page.locator('.node-toolbar :focus').getByText('Kill').waitFor();
     await page.keyboard.press('Enter');
-    await page.locator('.node-toolbar :focus').getByText('Revive').waitFor();
-    await page.keyboard.press('Escape');
     await page.locator('.stage [data-node=n2][data-status=down]:focus').waitFor();
-    await page.getByRole('button', { name: 'Cut', exact: true }).press('Enter');
+    await page.getByRole('button', { name: 'Partition', exact: true }).press('Enter');
+    await page.locator('.stage [data-node]:focus').waitFor();
     for (const node of ['n1', 'n3']) await page.locator(`.stage [data-node=${node}]`).press('Enter');
     await page.getByRole('button', { name: 'Cut off n1 and n3' }).press('Enter');
     await expect
@@ -230,12 +229,12 @@ describe('The screen', () => {
     await page.evaluate(() => whitewater.setLoad({ clients: 10, intervalMs: 10, readShare: 0 }));
     await page.evaluate(async () => whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + 300));
     await page.locator('.stage [data-node=n1]').press('ArrowRight');
-    await page.locator('.stage .tooltip').waitFor();
+    await page.locator('.stage-tooltip').waitFor();
     await page.keyboard.press('m');
     await page.getByRole('menuitem', { name: /^Drop/ }).press('Enter');
     await page.locator('.stage [data-node]:focus').waitFor();
     await page.evaluate(() => new Promise(requestAnimationFrame));
-    expect(await page.locator('.stage .tooltip').count()).toBe(0);
+    expect(await page.locator('.stage-tooltip').count()).toBe(0);
   });
 
   it('removes the highlight of a link together with its menu', async () => {

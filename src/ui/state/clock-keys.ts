@@ -1,9 +1,14 @@
 import { useEffect } from 'react';
 import { useActions } from './hooks.ts';
-import { TYPING } from './shortcuts.ts';
+import { isFocusByPointer } from '../widgets/focus-origin.ts';
+import { EMPTY_WRITE_BOX, TYPING } from './shortcuts.ts';
 import type { JumpKind } from './store.ts';
 
-/** Elements that handle the space bar, if they got the focus by the keyboard: a click also leaves the focus behind. */
+/** Elements that keep the space bar even after a click. The clock is out of sight behind a modal dialog. */
+const KEEPS_SPACE =
+  'input:not([type="range"], [type="checkbox"], [type="radio"]), textarea, [contenteditable="true"], .dialog';
+
+/** Elements that handle the space bar, if they got the focus by the keyboard. */
 const PRESSABLE = 'button, a[href], summary, [role="button"], [role="menuitem"], [role="option"]';
 
 /** The kinds of moments to jump to, with the key for the next one. With Shift it jumps to the one before. */
@@ -16,7 +21,7 @@ export const jumpKinds = [
 
 /**
  * Anywhere outside of fields the space bar plays and pauses, full stop and comma step forward and back, and letters jump to the next
- * event of a kind.
+ * event of a kind. The write box takes letters first, unless the playhead has the keyboard's focus.
  */
 export function useClockKeys(togglePlaying: () => void): void {
   const { playback } = useActions();
@@ -35,8 +40,9 @@ export function useClockKeys(togglePlaying: () => void): void {
       const handler = handlers[event.key];
       const { target } = event;
       if (handler === undefined || !(target instanceof Element)) return handler;
+      if (isSpaceForClock(event)) return handler;
       if (target.closest(TYPING) !== null) return undefined;
-      if (event.key === ' ' && target.closest(PRESSABLE)?.matches(':focus-visible') === true) return undefined;
+      if (event.key === ' ' && target.closest(PRESSABLE) !== null) return undefined;
       return handler;
     };
     const onKeyDown = (event: KeyboardEvent): void => {
@@ -49,11 +55,23 @@ export function useClockKeys(togglePlaying: () => void): void {
     const onKeyUp = (event: KeyboardEvent): void => {
       if (event.key === ' ' && handlerOf(event) !== undefined) event.preventDefault();
     };
-    document.addEventListener('keydown', onKeyDown);
-    document.addEventListener('keyup', onKeyUp);
-    return () => {
-      document.removeEventListener('keydown', onKeyDown);
-      document.removeEventListener('keyup', onKeyUp);
+    // A menu's button or a tab would act on the key before it arrives at the document.
+    const takeSpace = (event: KeyboardEvent): void => {
+      if (!isSpaceForClock(event)) return;
+      event.stopPropagation();
+      onKeyDown(event);
     };
+    const listening = new AbortController();
+    const { signal } = listening;
+    document.addEventListener('keydown', takeSpace, { capture: true, signal });
+    document.addEventListener('keydown', onKeyDown, { signal });
+    document.addEventListener('keyup', onKeyUp, { signal });
+    return () => listening.abort();
   }, [togglePlaying, playback]);
+}
+
+/** True for a space bar that is not meant for the element with the focus. */
+function isSpaceForClock({ key, target }: KeyboardEvent): boolean {
+  if (key !== ' ' || !(target instanceof Element)) return false;
+  return target.matches(EMPTY_WRITE_BOX) || (isFocusByPointer() && target.closest(KEEPS_SPACE) === null);
 }

@@ -16,7 +16,8 @@ export function useShortcuts(): void {
     const listen = (event: KeyboardEvent): void => {
       const historyKey = historyKeyOf(event);
       if (historyKey === undefined && event.key !== '?') return;
-      if (event.target instanceof Element && event.target.closest(TYPING) !== null) return;
+      const field = event.target instanceof Element ? event.target.closest(TYPING) : null;
+      if (field !== null && (historyKey === undefined || !field.matches(EMPTY_WRITE_BOX))) return;
       event.preventDefault();
       if (historyKey === undefined) actions.show('help');
       // Elsewhere the person would not see what is undone.
@@ -30,6 +31,9 @@ export function useShortcuts(): void {
 /** Elements that handle these keys themselves. */
 export const TYPING =
   'input:not([type="range"]), textarea, select, [contenteditable="true"], [role="menu"], [role="dialog"]';
+
+/** It has no use for the space bar, Undo and Redo, and passes them on. */
+export const EMPTY_WRITE_BOX = '.command-line > input[data-empty]';
 
 /** Returns a shortcut as this system writes it: `⌘K` or `Ctrl K`. */
 export function commandKey(letter: string): string {

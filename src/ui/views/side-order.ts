@@ -4,12 +4,12 @@ type Sides = readonly (readonly NodeId[])[];
 
 /**
  * Sorts the sides of a partition from left to right, by the places of their nodes on the ring or by `xOf`. The islands and the
- * groups of a split share this order, so that the mark "Split 3 | 2" matches the picture.
+ * groups of a split share this order, so that the mark "Split 3 | 2" matches the picture. If each node is alone, they go by number.
  */
 export function orderSides(
   nodes: readonly NodeId[],
   sides: Sides,
-  xOf = (id: NodeId): number => Math.sin((2 * Math.PI * nodes.indexOf(id)) / nodes.length),
+  xOf = (id: NodeId): number => (sides.length === nodes.length ? 0 : placeOnUnitRing(nodes, id).x),
 ): Sides {
   const centerOf = (side: readonly NodeId[]): number => side.reduce((sum, id) => sum + xOf(id), 0) / side.length;
   // The layout gets the sides by their first nodes, so that order decides between equals.
@@ -17,4 +17,10 @@ export function orderSides(
   return sides
     .map((side) => nodes.filter((id) => side.includes(id)))
     .sort((one, other) => centerOf(one) - centerOf(other) || firstOf(one) - firstOf(other));
+}
+
+/** The place of a node on a ring of radius 1 around the origin, with the first node at the top. */
+export function placeOnUnitRing(nodes: readonly NodeId[], id: NodeId): { readonly x: number; readonly y: number } {
+  const angle = (2 * Math.PI * nodes.indexOf(id)) / nodes.length;
+  return { x: Math.sin(angle), y: -Math.cos(angle) };
 }

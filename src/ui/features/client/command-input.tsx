@@ -7,6 +7,7 @@ import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import type { Suggestion } from './suggestions.ts';
 import { type LineEditing, useLineEditing } from './use-line-editing.ts';
+import { useTypeToWrite } from './use-type-to-write.ts';
 
 /** The field for writes and commands, with its suggestions and its button. `runLine` returns false for an invalid line. */
 export function CommandInput({ runLine }: { readonly runLine: (line: string) => boolean }) {
@@ -16,6 +17,7 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
   const input = useRef<HTMLInputElement>(null);
   const store = usePlaygroundStore();
   const draft = usePlayground((playground) => playground.draft);
+  useTypeToWrite(input);
 
   /** Focuses the field once it has the text, and selects the value of a write, so that typing replaces it. */
   const focusOn = (text: string): void => {
@@ -70,6 +72,7 @@ export function CommandInput({ runLine }: { readonly runLine: (line: string) => 
         spellCheck={false}
         enterKeyHint="send"
         value={line}
+        data-empty={line === '' ? '' : undefined}
         onChange={(event) => editing.type(event.target.value)}
         onKeyDown={(event) => {
           if (handleKey(event, { ...editing, take, submit })) event.preventDefault();
@@ -97,7 +100,7 @@ function nameButton(line: string, view: View): 'Write' | 'Read' | 'Run' {
 }
 
 /** Returns false if the browser should handle the key. */
-function handleKey(event: KeyboardEvent, editing: LineEditing): boolean {
+function handleKey(event: KeyboardEvent<HTMLElement>, editing: LineEditing): boolean {
   if (event.nativeEvent.isComposing) return false;
   const { line, suggestions, chosen, past } = editing;
   const [first, second] = suggestions;
@@ -116,6 +119,7 @@ function handleKey(event: KeyboardEvent, editing: LineEditing): boolean {
       return true;
     case 'Escape':
       editing.close();
+      if (first === undefined || line === '') event.currentTarget.blur();
       return first !== undefined;
     case 'ArrowUp':
       if (chosen === undefined) editing.recall(-1);

@@ -1,6 +1,7 @@
-import { type LucideIcon, Plus, Scissors, Zap } from 'lucide-react';
+import { type LucideIcon, Plus, RotateCcw, Scissors, Zap } from 'lucide-react';
 import { DropdownMenu, Popover } from 'radix-ui';
 import { type ComponentProps, type ReactNode, useState } from 'react';
+import { FIXED_CLUSTER } from '../../../exam/browser/program-limits.ts';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
@@ -20,9 +21,10 @@ export function StageTools() {
   const isCutting = usePlayground(({ cutting }) => cutting !== undefined);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
+  const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
   const [hasLegend, setLegend] = useState(false);
   useShown('legend', () => setLegend(true));
-  const side = useMedia('(max-width: 740px)') ? 'top' : 'right';
+  const side = useMedia('(max-width: 740px)') ? 'bottom' : 'right';
   const toggleCut = (): void => {
     const { view, clock } = store.getState();
     // A network that is split can be split further.
@@ -36,7 +38,7 @@ export function StageTools() {
       <DropdownMenu.Portal>
         <DropdownMenu.Content
           className="menu"
-          side={side}
+          side="right"
           align="start"
           sideOffset={12}
           collisionPadding={8}
@@ -57,8 +59,8 @@ export function StageTools() {
     >
       <Tool
         icon={Scissors}
-        label="Cut"
-        title="Cut the network: drag a line between the nodes"
+        label="Partition"
+        title="Partition the network: drag a line between the nodes"
         aria-pressed={isCutting}
         onClick={toggleCut}
       />
@@ -67,6 +69,16 @@ export function StageTools() {
         <FaultItems />,
       )}
       {!isHosted && menu(<Tool icon={Plus} label="Add" title="Add a node" />, <MemberItems />)}
+      {!isHosted && (
+        <Tool
+          icon={RotateCcw}
+          label="New"
+          aria-label="New cluster"
+          title={isProgram ? FIXED_CLUSTER : 'Start a new cluster'}
+          aria-disabled={isProgram}
+          onClick={() => (isProgram ? actions.notify('info', FIXED_CLUSTER) : actions.show('new-cluster'))}
+        />
+      )}
       <Popover.Root open={hasLegend} onOpenChange={setLegend}>
         <Popover.Anchor className="fault-form-anchor" />
         <Popover.Portal>

@@ -1,6 +1,6 @@
 import { Check } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
-import { FIXED_CLUSTER, programLimitOf } from '../../../exam/browser/program-limits.ts';
+import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
 import { shownDelay } from '../../../timeline/describe/words.ts';
@@ -23,7 +23,6 @@ export function MemberItems() {
   const view = usePlayground((playground) => playground.view);
   const unsupported = usePlayground(({ clock }) => limitOf({ type: 'start-node', node: nextNode(view.world) }, clock));
   const isOwn = usePlayground(({ clock }) => hasRun(clock));
-  const fixed = usePlayground(({ clock }) => clock.program && FIXED_CLUSTER);
   return (
     <>
       {addNodeItems(view).map(({ label, command, reason }) =>
@@ -51,12 +50,6 @@ export function MemberItems() {
         ),
       )}
       <ActionMenu groups={[leaveJointAction(view)]} onChoose={actions.act} />
-      <Item
-        label="New cluster…"
-        note={fixed}
-        isDisabled={fixed !== undefined}
-        onSelect={() => actions.show('new-cluster')}
-      />
       {isOwn && <Item label="Real machines and phones…" onSelect={() => actions.show('how-to-host')} />}
     </>
   );

@@ -23,6 +23,22 @@ export function listNodeButtons({ world }: Pick<View, 'world'>, node: NodeId): r
   ];
 }
 
+/** Names the keys of the actions that are possible now on the node with the focus. */
+export function describeKeys(node: NodeId, view: View, limits: Limits): string | undefined {
+  if (limits.file !== undefined) return undefined;
+  const keys = listPossibleButtons(view, node, limits).map(({ key, label }) => `${key}: ${label.toLowerCase()}.`);
+  return [...keys, 'Enter: all actions.'].join(' ');
+}
+
+function listPossibleButtons(view: View, node: NodeId, limits: Limits): readonly NodeButton[] {
+  // The links of a node that is down make no difference until it runs again.
+  const isDown = view.world.machines[node]?.status === 'down';
+  return listNodeButtons(view, node).filter(({ key, label }) => {
+    const item = itemOfKey(view, node, key, limits);
+    return item !== undefined && item.reason === undefined && (!isDown || label === 'Revive');
+  });
+}
+
 const messageChanges: readonly MessageChange[] = [
   { type: 'drop' },
   { type: 'delay', byMs: 1 },
@@ -34,19 +50,11 @@ export function describeClick(target: NonNullable<Target>, view: View, limits: L
   if (limits.file !== undefined) return undefined;
   switch (target.type) {
     case 'node': {
-      const buttons = listNodeButtons(view, target.node).filter(({ key }) => {
-        const item = itemOfKey(view, target.node, key, limits);
-        return item !== undefined && item.reason === undefined;
-      });
-      // The links of a node that is down make no difference until it runs again.
-      const isDown = view.world.machines[target.node]?.status === 'down';
       const election = view.world.manualElections === true ? itemOfKey(view, target.node, 'T', limits) : undefined;
       if (election !== undefined && election.reason === undefined) {
         return 'Click to start its election, or for other actions.';
       }
-      return offer(
-        buttons.filter(({ label }) => !isDown || label === 'Revive').map(({ label }) => label.toLowerCase()),
-      );
+      return offer(listPossibleButtons(view, target.node, limits).map(({ label }) => label.toLowerCase()));
     }
     case 'message': {
       const found = view.messages.get(target.messageId);

@@ -1,38 +1,50 @@
 import { Bandage, X } from 'lucide-react';
-import { useEffect } from 'react';
+import { useEffect, useRef } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
-import { linkKey } from '../../../timeline/run/links.ts';
+import { linkKey, linksAmong, sidesOf } from '../../../timeline/run/links.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { halves } from '../actions/cluster-actions.ts';
-import { cutShare, lineOf, linksOf, pointOn, type Scene } from './geometry.ts';
-import { placeBesideCuts } from './free-spot.ts';
-import { findSpotOnBorder } from './layout.ts';
+import type { World } from '../../../timeline/run/world.ts';
+import { isFocusByPointer } from '../../widgets/focus-origin.ts';
+import { focusRingFrom } from './use-node-keys.ts';
 import { cutOff } from './cut-off.ts';
 import { listed } from '../../../base/text.ts';
 
+interface CutBarProps {
+  readonly picked: readonly NodeId[];
+  readonly onCut: () => void;
+}
+
 /** Takes the place of the caption while the tool that cuts the network is active. */
-export function CutBar({ picked }: { readonly picked: readonly NodeId[] }) {
+function CutBar({ picked, onCut }: CutBarProps) {
   const actions = useActions();
   const store = usePlaygroundStore();
   const world = usePlayground(({ view }) => view.world);
+  const bar = useRef<HTMLDivElement>(null);
+  useEffect(() => focusRingFrom(bar.current), []);
+  const close = (): void => {
+    focusRingFrom(bar.current);
+    store.setState({ cutting: undefined });
+  };
   useEffect(() => {
     const cancel = (event: KeyboardEvent): void => {
-      if (event.key === 'Escape') store.setState({ cutting: undefined });
+      if (event.key === 'Escape') close();
     };
     addEventListener('keydown', cancel);
     return () => removeEventListener('keydown', cancel);
-  }, [store]);
+  });
   const split = cutOff(world, picked);
   const readyMade = usePlayground(({ view }) => halves(view)[0]?.join() ?? '');
   const action = split ?? cutOff(world, readyMade.split(','));
   return (
-    <div className="cut-bar floating" role="group" aria-label="Cut the network">
+    <div ref={bar} className="cut-bar floating" role="group" aria-label="Partition the network">
       <p>Drag a line between the nodes, or pick some.</p>
       <Button
         disabled={action === undefined}
         onClick={() => {
-          store.setState({ cutting: undefined });
+          close();
+          onCut();
           if (action !== undefined) actions.act(action);
         }}
       >
@@ -40,41 +52,56 @@ export function CutBar({ picked }: { readonly picked: readonly NodeId[] }) {
           ? 'Split in two'
           : `Cut off ${picked.length > 3 ? `${picked.length} nodes` : listed(picked)}`}
       </Button>
-      <IconButton icon={X} label="Cancel the cut" onClick={() => store.setState({ cutting: undefined })} />
+      <IconButton icon={X} label="Cancel the partition" onClick={close} />
     </div>
   );
 }
 
-/** The size of the button, in pixels. */
-const HEAL_WIDTH = 80;
-const HEAL_HEIGHT = 36;
-const MAX_TRIED_CUTS = 6;
-
-/** Sits on the cut: on a border of a partition, or else beside a link that is cut. */
-export function HealButton({ scene }: { readonly scene: Scene }) {
+/** The bar of the tool Partition, and Heal. They follow the nodes in the order of the Tab key. */
+export function CutControls() {
   const actions = useActions();
+  const picked = usePlayground(({ cutting }) => cutting);
   const world = usePlayground(({ view }) => view.world);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
-  const cuts = linksOf(scene)
-    .filter(({ from, to }) => world.cuts.has(linkKey(from.id, to.id)) || world.cuts.has(linkKey(to.id, from.id)))
-    .slice(0, MAX_TRIED_CUTS)
-    .map((link) => pointOn(lineOf(scene, link), cutShare(scene, link.from.id, link.to.id)));
-  // Between small islands on a phone its word would cover their titles.
-  const isTight = scene.borders.length > 0 && scene.labels === 'none' && scene.box.width < 600;
-  const at =
-    findSpotOnBorder(scene, isTight ? HEAL_HEIGHT : HEAL_WIDTH, HEAL_HEIGHT) ??
-    placeBesideCuts(scene, cuts, { width: HEAL_WIDTH, height: HEAL_HEIGHT });
-  if (at === undefined || isFile) return null;
+  const heal = useRef<HTMLButtonElement>(null);
+  const isCutByKey = useRef(false);
+  useEffect(() => {
+    if (isCutByKey.current) heal.current?.focus();
+    isCutByKey.current = false;
+  }, [world.cuts]);
   return (
-    <Button
-      className={isTight ? 'heal icon-button' : 'heal'}
-      aria-label="Heal"
-      icon={Bandage}
-      title="Heal all cuts"
-      style={{ left: at.x, top: at.y }}
-      onClick={() => actions.act({ type: 'heal', links: undefined })}
-    >
-      {isTight ? undefined : 'Heal'}
-    </Button>
+    <>
+      {picked !== undefined && (
+        <CutBar
+          picked={picked}
+          onCut={() => {
+            isCutByKey.current = !isFocusByPointer();
+          }}
+        />
+      )}
+      {world.cuts.size > 0 && !isFile && (
+        <Button
+          ref={heal}
+          className="heal"
+          icon={Bandage}
+          title="Heal all cuts"
+          onClick={() => {
+            focusRingFrom(heal.current);
+            actions.act({ type: 'heal', links: undefined });
+          }}
+        >
+          {countCuts(world) > 1 ? 'Heal all' : 'Heal'}
+        </Button>
+      )}
+    </>
   );
+}
+
+/** Counts the cuts as they are drawn: the borders between sides, and the cut links within a side. */
+function countCuts(world: World): number {
+  const sides = sidesOf(world);
+  const within = sides
+    .flatMap((side) => linksAmong(side))
+    .filter(({ from, to }) => from < to && (world.cuts.has(linkKey(from, to)) || world.cuts.has(linkKey(to, from))));
+  return sides.length - 1 + within.length;
 }

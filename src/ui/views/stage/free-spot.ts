@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../raft/types.ts';
-import { type Box, type Point, type Scene, sharedArea, squareAround } from './geometry.ts';
+import { type Box, distance, type Point, type Scene, sharedArea, squareAround } from './geometry.ts';
 import { labelBox } from './ring.ts';
 
 // Places for the controls that float over the stage.
@@ -55,23 +55,18 @@ export function placeToolbar(scene: Scene, node: NodeId, size: Size, stage: Size
   );
 }
 
-/** Returns the centre of a button that stands next to one of the marks of cut links. */
-export function placeBesideCuts(scene: Scene, cuts: readonly Point[], size: Size): Point | undefined {
-  const { width, height } = size;
-  const { box } = scene;
-  const steps = [1, 2, 3].flatMap((far) => [
-    { x: 0, y: far * height },
-    { x: 0, y: -far * height },
-    { x: far * width * 0.7, y: 0 },
-    { x: -far * width * 0.7, y: 0 },
-  ]);
-  const boxes = steps.flatMap((step) =>
-    cuts.map(({ x, y }) => ({
-      x: Math.max(box.x, Math.min(x + step.x - width / 2, box.x + box.width - width)),
-      y: Math.max(box.y, Math.min(y + step.y - height / 2, box.y + box.height - height)),
-      ...size,
-    })),
+/** Returns the box of a node's tooltip: the nearest one that covers the least. It can reach beyond the stage, within `bounds`. */
+export function placeTooltip(scene: Scene, node: NodeId, size: Size, bounds: Box): Box | undefined {
+  const place = scene.places.get(node);
+  if (place === undefined) return undefined;
+  const spread = (start: number, room: number): readonly number[] =>
+    Array.from({ length: 25 }, (_, step) => start + EDGE + (Math.max(0, room - 2 * EDGE) * step) / 24);
+  const wayTo = ({ x, y }: Point): number => distance(place, { x: x + size.width / 2, y: y + size.height / 2 });
+  const boxes = spread(bounds.x, bounds.width - size.width).flatMap((x) =>
+    spread(bounds.y, bounds.height - size.height).map((y) => ({ x, y, ...size })),
   );
-  const found = findFreest(scene, boxes);
-  return found && { x: found.x + width / 2, y: found.y + height / 2 };
+  return findFreest(
+    scene,
+    boxes.sort((one, other) => wayTo(one) - wayTo(other)),
+  );
 }

@@ -5,17 +5,15 @@ import {
   between,
   type Box,
   CLIENT_RADIUS,
-  distance,
   type Island,
   type Lane,
   type Point,
   type Scene,
-  sharedArea,
   SMALL_RADIUS,
   squareAround,
 } from './geometry.ts';
-import { orderSides } from '../side-order.ts';
-import { fitRing, type NodeSize, placeOnRing, reachOf } from './ring.ts';
+import { orderSides, placeOnUnitRing } from '../side-order.ts';
+import { fitRing, type NodeSize, placeOnRing } from './ring.ts';
 
 /** The room for the nodes, and what else stands on the stage. */
 export interface Room {
@@ -24,12 +22,14 @@ export interface Room {
   readonly covered: readonly Box[];
   /** The largest part of the box without them, for islands. */
   readonly clear: Box;
-  /** The place of the first client. The others stand above it, or at its left if it is above the nodes. */
+  /** The place of the first client. The others stand above it. */
   readonly client: Point;
   /** True in a story, where the label of a node is its role alone. */
   readonly isGuided?: boolean;
   /** True in a hosted cluster, where the label of a node names its device. */
   readonly hasDevices?: boolean;
+  /** True on a phone, where large nodes matter more than their labels. */
+  readonly isCompact?: boolean;
   /** Smaller nodes leave more room for messages. */
   readonly maxRadius?: number;
 }
@@ -64,6 +64,7 @@ const nodeSizes = [
   ...sizesOf('small-role', [22, 20, 18]),
   ...sizesOf('none', [20, 17, 15, 13, 11, 9]),
 ];
+const compactSizes = sizesOf('none', [27, SMALL_RADIUS, 22, 20, 17, 15, 13, 11, 9]);
 const deviceSizes = [
   ...sizesOf('device', [42, 38, 34, 30, 27, SMALL_RADIUS]),
   ...sizesOf('small-device', [30, 27, SMALL_RADIUS, 20]),
@@ -85,18 +86,17 @@ export function layOut(
   clients: readonly string[],
   room: Room,
 ): Scene {
-  const reach = room.client.y - room.clear.y;
-  const step = reach > 0 ? { x: 0, y: Math.min(60, reach / clients.length) } : { x: 40, y: 0 };
+  const step = Math.min(60, (room.client.y - room.clear.y) / clients.length);
   const clientPlaces = clients.map((id, position) => ({
     id,
-    x: room.client.x - position * step.x,
-    y: room.client.y - position * step.y,
+    x: room.client.x,
+    y: room.client.y - position * step,
   }));
   const covered = [...room.covered, ...clientPlaces.map((place) => squareAround(place, CLIENT_RADIUS + 18))];
   const arrange = (size: NodeSize): Arrangement | undefined =>
     sides.length < 2 ? arrangeRing(nodes, room.box, covered, size) : arrangeIslands(nodes, sides, room.clear, size);
   const findBest = (): NodeSize & Arrangement => {
-    const sizes = room.hasDevices === true ? deviceSizes : nodeSizes;
+    const sizes = room.hasDevices === true ? deviceSizes : room.isCompact === true ? compactSizes : nodeSizes;
     for (const size of [...(room.isGuided === true ? guidedSizes : sizes), SMALLEST]) {
       if (size.nodeRadius > (room.maxRadius ?? Infinity)) continue;
       const fitting = arrange(size);
@@ -183,24 +183,6 @@ export function titleBox({ x, y, width, height }: Island): Box | undefined {
     : { x: x + (width - titleWidth) / 2, y, width: titleWidth, height: ISLAND_TITLE_HEIGHT };
 }
 
-/** Finds the point on the borders between islands at which a box of this size covers the least, the lowest one of equals. */
-export function findSpotOnBorder(scene: Scene, width: number, height: number): Point | undefined {
-  const taken = [
-    ...scene.nodes.map((place) => reachOf(place, scene)),
-    ...scene.islands.flatMap((island) => titleBox(island) ?? []),
-  ];
-  const spots = scene.borders.flatMap(({ from, to }) => {
-    const end = (from.x === to.x ? height : width) / 2 / distance(from, to);
-    return Array.from({ length: 21 }, (_, step) => between(to, from, end + ((1 - 2 * end) * step) / 20));
-  });
-  const coveredAt = ({ x, y }: Point): number =>
-    taken.reduce((sum, box) => sum + sharedArea(box, { x: x - width / 2, y: y - height / 2, width, height }), 0);
-  return spots.reduce<Point | undefined>(
-    (best, spot) => (best === undefined || coveredAt(spot) < coveredAt(best) ? spot : best),
-    undefined,
-  );
-}
-
 /** Places the sides in rows, with as few rows as fit. They keep their order from left to right, so that nodes travel little. */
 function arrangeIslands(
   nodes: readonly NodeId[],
@@ -225,11 +207,28 @@ function arrangeIslands(
       };
       // Two nodes stand above each other, or else side by side. Four make a square.
       const turns = island.nodes.length === 4 ? [-1 / 8] : island.nodes.length === 2 ? [0, -1 / 4] : [0];
-      return fitRing(island.nodes, ground, [], turns, size);
+      const ring = fitRing(island.nodes, ground, [], turns, size);
+      return ring && keepBearings(ring, nodes);
     });
     if (rings.every((ring) => ring !== undefined)) return { nodes: rings.flat(), islands, borders };
   }
   return undefined;
+}
+
+/**
+ * Turns the nodes of an island through its places, so that they lie to each other as on the whole ring. The best turn has the
+ * largest sum of dot products of old and new places, which is the least sum of squared ways, wherever the island is.
+ */
+function keepBearings(ring: Scene['nodes'], nodes: readonly NodeId[]): Scene['nodes'] {
+  const turns = ring.map((_, turn) => ring.map((place, at) => ({ ...place, id: ring.at(at - turn)?.id ?? place.id })));
+  const fits = turns.map((places) =>
+    places.reduce((sum, { id, x, y }) => {
+      const home = placeOnUnitRing(nodes, id);
+      return sum + home.x * x + home.y * y;
+    }, 0),
+  );
+  // Rounding errors must not decide between equals.
+  return turns[fits.findIndex((fit) => fit > Math.max(...fits) - 0.001)] ?? ring;
 }
 
 /** Divides the box among rows of sides. A larger side gets more room. */

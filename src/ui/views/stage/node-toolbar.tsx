@@ -5,6 +5,7 @@ import type { NodeId } from '../../../raft/types.ts';
 import { useActions, usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
+import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { itemOfKey } from '../actions/action-list.ts';
 import { listNodeButtons } from './click-hints.ts';
 import { placeToolbar } from './free-spot.ts';
@@ -31,7 +32,7 @@ const icons = {
   Resume: Play,
 };
 
-/** The most common actions on a node, at the node. It stays open, so that a killed node is revived with one more click. */
+/** The most common actions on a node, at the node. It closes after an action, so that Kill does not become Revive under the pointer. */
 export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) {
   const actions = useActions();
   const bar = useRef<HTMLDivElement>(null);
@@ -39,7 +40,6 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
   const view = useThrottledSelector((playground) => playground.view, 250, selectWorld);
   const clock = useThrottledSelector((playground) => playground.clock, 250);
   const buttons = [...(world.manualElections === true ? [startElection] : []), ...listNodeButtons({ world }, node)];
-  const first = world.manualElections === true ? 1 : 0;
   // The labels decide the width.
   const labels = buttons.map(({ label }) => label).join();
 
@@ -51,11 +51,10 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
     if (box === undefined) return;
     element.style.left = `${box.x}px`;
     element.style.top = `${box.y}px`;
-    element.toggleAttribute('data-below-nodes', box.y + box.height > scene.box.y + scene.box.height + 8);
   }, [scene, node, labels]);
   useEffect(() => {
     // The focus follows only a person who uses the keyboard.
-    if (document.activeElement?.matches('[data-node]:focus-visible') === true) {
+    if (!isFocusByPointer() && document.activeElement?.matches('[data-node]') === true) {
       bar.current?.querySelector('button')?.focus();
     }
   }, [node]);
@@ -63,34 +62,37 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
     const onKeyDown = ({ key }: KeyboardEvent): void => {
       if (key === 'Escape') onClose(bar.current?.contains(document.activeElement) === true);
     };
-    const onPointerDown = ({ target }: PointerEvent): void => {
+    const closeIfOutside = ({ target }: Event): void => {
       if (target instanceof Element && target.closest('.stage, .node-toolbar') === null) onClose(false);
     };
     addEventListener('keydown', onKeyDown);
-    addEventListener('pointerdown', onPointerDown);
+    addEventListener('pointerdown', closeIfOutside);
+    addEventListener('input', closeIfOutside);
     return () => {
       removeEventListener('keydown', onKeyDown);
-      removeEventListener('pointerdown', onPointerDown);
+      removeEventListener('pointerdown', closeIfOutside);
+      removeEventListener('input', closeIfOutside);
     };
   }, [onClose]);
 
   return (
     <Toolbar.Root ref={bar} className="node-toolbar floating" aria-label={`Actions on ${node}`}>
-      {buttons.map(({ key, label }, place) => {
+      {buttons.map(({ key, label }) => {
         const item = itemOfKey(view, node, key, clock);
         return (
-          // The key stays when the label changes, so that the button keeps the focus.
-          <Toolbar.Button key={key === 'T' ? key : 'KIP'[place - first]} asChild>
+          <Toolbar.Button key={key} asChild>
             <Button
               look="quiet"
               icon={icons[label]}
               className={label === 'Kill' ? 'harmful' : ''}
               data-key={key}
               aria-disabled={item?.reason !== undefined}
-              title={item?.reason ?? `${label} ${key === 'T' ? 'on ' : ''}${node} (${key})`}
-              onClick={() =>
-                item && (item.reason === undefined ? actions.act(item.action) : actions.notify('info', item.reason))
-              }
+              title={item?.reason ?? `${label} ${key === 'T' ? 'on ' : ''}${node}`}
+              onClick={() => {
+                if (item?.reason !== undefined) return actions.notify('info', item.reason);
+                if (item !== undefined) actions.act(item.action);
+                onClose(!isFocusByPointer());
+              }}
             >
               {label}
             </Button>

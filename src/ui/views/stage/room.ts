@@ -1,11 +1,17 @@
 import { PRESENTING_SCALE } from '../type-scale.ts';
 import type { Room } from './layout.ts';
 
-/** `narrow` has its tools in a row at the bottom. `low` has no caption and a headline of one line. stage.css follows this. */
+/** `narrow` has a column of icons at each side. `low` has no caption and a headline of one line. stage.css follows this. */
 export type StageShape = 'wide' | 'narrow' | 'low';
 
 export function stageShapeOf(width: number, height: number): StageShape {
-  return height < 330 ? 'low' : width < 600 ? 'narrow' : 'wide';
+  if (width < 600 && height >= 200) return 'narrow';
+  return isShort(height) ? 'low' : 'wide';
+}
+
+/** True if the headline has no room for its second line. */
+export function isShort(stageHeight: number): boolean {
+  return stageHeight < 330;
 }
 
 /** The sizes of what stands around the nodes, in pixels. stage.css has the same. */
@@ -15,10 +21,10 @@ const FIRST_STEP = { width: 250, height: 124 };
 /** A presenter gets no hint. */
 const SWITCH = { width: 140, height: 56 };
 const HOSTED_TOOLS = { width: 250, height: 60 };
-const TOOLS = { width: 84, height: 180 };
-const TOOL_ROW_HEIGHT = 48;
+const TOOLS = { width: 92, height: 204 };
+const TOOL_ICONS = { width: 52, height: 152 };
 const CHIP_ROW_HEIGHT = 24;
-const CAPTION_HEIGHT = { wide: 56, narrow: 68, low: 4 };
+const CAPTION_HEIGHT = { wide: 56, narrow: 40, low: 4 };
 const CLIENT_WIDTH = 64;
 /** Such a stage gains no height by presenting, so it always keeps the room for the large headline and caption. */
 const TALL_STAGE_HEIGHT = 588;
@@ -50,19 +56,9 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
     height: (size.height * factor) / zoom,
   });
   const wordScale = hasTools && shape === 'wide' && stageHeight >= TALL_STAGE_HEIGHT ? PRESENTING_SCALE : typeScale;
-  const hasToolRow = hasTools && shape === 'narrow';
-  const floor = height - (CAPTION_HEIGHT[shape] * wordScale) / zoom - (hasToolRow ? TOOL_ROW_HEIGHT : 0);
-  const bottom = floor - (hasChips && !hasToolRow ? CHIP_ROW_HEIGHT : 0);
-  if (shape === 'narrow') {
-    const box = { x: 4, y: 68, width: width - 8, height: bottom - 72 };
-    return {
-      hasDevices,
-      box,
-      covered: [],
-      clear: { ...box, x: 8, width: width - 16 },
-      client: { x: width - 32, y: 26 },
-    };
-  }
+  const floor = height - (CAPTION_HEIGHT[shape] * wordScale) / zoom;
+  const bottom = floor - (hasChips ? CHIP_ROW_HEIGHT : 0);
+  if (shape === 'narrow') return { hasDevices, ...narrowRoomOf(width, floor, bottom, isShort(height), hasTools) };
   const headline = scale(shape === 'low' ? { ...HEADLINE, height: 40 } : HEADLINE, wordScale);
   const column = scale(TOOLS, 1);
   const left = hasTools ? column.width + 4 : 20;
@@ -81,6 +77,24 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
     covered: [{ ...headline, x: 0, y: 0 }, ...(hasTools ? tools : [])],
     clear: { x: left, y: top, width: width - left - CLIENT_WIDTH, height: bottom - top - 4 },
     client: { x: width - CLIENT_WIDTH / 2 - 2, y: floor - 44 },
+  };
+}
+
+/** The caption starts at `floor`, and the nodes end at `bottom`. */
+function narrowRoomOf(width: number, floor: number, bottom: number, isCompact: boolean, hasTools: boolean): Room {
+  const top = isCompact ? 32 : 68;
+  const left = hasTools ? TOOL_ICONS.width : 8;
+  const right = width - 46;
+  const tools = [
+    { ...TOOL_ICONS, x: 0, y: floor - TOOL_ICONS.height - 4 },
+    { x: right, y: 0, width: width - right, height: 120 },
+  ];
+  return {
+    isCompact,
+    box: { x: 4, y: top, width: width - 8, height: bottom - top },
+    covered: hasTools ? tools : [],
+    clear: { x: left, y: top + 10, width: right - left, height: bottom - top - 12 },
+    client: { x: width - 24, y: floor - 40 },
   };
 }
 

@@ -15,7 +15,6 @@ import { enlarge } from './layout.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 
 const Moments = lazyPart('The waves', async () => (await import('./moments.tsx')).Moments);
-const HealButton = lazyPart('The button that heals', async () => (await import('./cut-controls.tsx')).HealButton);
 const StageTooltip = lazyPart('The tooltip', async () => (await import('./stage-tooltip.tsx')).StageTooltip);
 const NodeToolbar = lazyPart('The toolbar', async () => (await import('./node-toolbar.tsx')).NodeToolbar);
 const StageMenu = lazyPart('The menu', async () => (await import('./stage-menu.tsx')).StageMenu);
@@ -54,7 +53,6 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
   const cutting = usePlayground((playground) => playground.cutting);
   const selected = usePlayground(({ selection }) => (selection?.type === 'node' ? selection.node : undefined));
   const hasClients = usePlayground(({ view }) => !isGuided || view.requests.size > 0);
-  const hasCuts = usePlayground(({ view }) => view.world.cuts.size > 0);
 
   const chooseNode = (node: NodeId): void => {
     const { pickNode } = store.getState();
@@ -148,6 +146,8 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
         {drag !== undefined && <CutPreview drag={drag} isSplitting={sides !== undefined} />}
         <StageTooltip
           load="later"
+          stage={area}
+          scene={scene}
           zoom={zoom}
           isGuided={isGuided}
           pointed={menu === undefined && drag === undefined && !hasToolbar && cutting === undefined ? over : undefined}
@@ -163,7 +163,6 @@ export function StageDrawing({ scene, zoom, mode, map }: StageDrawingProps) {
           onMore={(at) => setMenu({ target: { type: 'node', node: selected }, at })}
         />
       )}
-      {hasCuts && mode === 'free' && <HealButton scene={enlarge(scene, zoom)} />}
       <StageMenu
         load="later"
         isNeeded={menu !== undefined}

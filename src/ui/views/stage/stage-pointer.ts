@@ -10,6 +10,7 @@ import {
 } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import { useActions } from '../../state/hooks.ts';
+import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { distance, type Lane, type Point, REACH, type Target } from './geometry.ts';
 import type { MenuRequest } from './stage-menu.tsx';
 
@@ -40,6 +41,7 @@ interface StagePointerOptions {
 export interface Pointed {
   readonly target: NonNullable<Target>;
   readonly at: Point;
+  readonly isByKey?: boolean;
 }
 
 /** A pressed pointer that moves this far draws a line, in pixels. */
@@ -184,11 +186,11 @@ export function useStagePointer({
     onBlur: leave,
     onFocus(event: FocusEvent<HTMLDivElement>): void {
       const node = event.target.getAttribute('data-node');
-      if (node === null || !event.target.matches(':focus-visible')) return;
+      if (node === null || isFocusByPointer()) return;
       const { left, top, width, height } = event.target.getBoundingClientRect();
       const area = event.currentTarget.getBoundingClientRect();
       const at = { x: (left - area.left + width / 2) / zoom, y: (top - area.top + height / 2) / zoom };
-      setOver({ target: { type: 'node', node }, at });
+      setOver({ target: { type: 'node', node }, at, isByKey: true });
     },
   };
   const carried: Carried | undefined = drag?.actor === undefined ? undefined : { actor: drag.actor, at: drag.to };

@@ -1,12 +1,15 @@
-import { useLayoutEffect, useRef, useState } from 'react';
+import { type RefObject, useLayoutEffect, useRef, useState } from 'react';
+import { createPortal } from 'react-dom';
 import { describeMessage } from '../../../timeline/describe/describe-message.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { MessageFields } from '../message-fields.tsx';
-import { describeClick } from './click-hints.ts';
-import type { Target } from './geometry.ts';
+import { describeClick, describeKeys } from './click-hints.ts';
+import { placeTooltip } from './free-spot.ts';
+import { enlarge } from './layout.ts';
+import type { Scene, Target } from './geometry.ts';
 import { tellsStorage } from '../../state/tells-storage.ts';
 import { diskSpeedFacts, linkFacts, nodeFacts } from './node-facts.ts';
 import type { Pointed } from './stage-pointer.ts';
@@ -19,6 +22,8 @@ import { rulesIn } from '../../../timeline/view/quorum.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
 
 interface TooltipProps {
+  readonly stage: RefObject<HTMLElement | null>;
+  readonly scene: Scene;
   readonly zoom: number;
   readonly isGuided: boolean;
 }
@@ -28,7 +33,7 @@ export function StageTooltip({ pointed, ...props }: TooltipProps & { readonly po
   return pointed && <Tooltip {...pointed} {...props} />;
 }
 
-function Tooltip({ target, at, zoom, isGuided }: Pointed & TooltipProps) {
+function Tooltip({ target, at, isByKey = false, stage, scene, zoom, isGuided }: Pointed & TooltipProps) {
   const emphasis = useEmphasis();
   const box = useRef<HTMLDivElement>(null);
   const text = usePlayground((playground) =>
@@ -37,28 +42,37 @@ function Tooltip({ target, at, zoom, isGuided }: Pointed & TooltipProps) {
   // The text of a message stays after its arrival, until the pointer moves on.
   const [last, setLast] = useState(text);
   if (text !== '' && text !== last) setLast(text);
+  const placed = useRef({ target, scene, height: 0 });
   useLayoutEffect(() => {
     const element = box.current;
-    const stage = element?.parentElement;
-    if (element === null || stage === null || stage === undefined) return;
-    const room = stage.getBoundingClientRect();
+    if (element === null || stage.current === null) return;
     const { width, height } = element.getBoundingClientRect();
-    const x = Math.min(at.x * zoom + 18, room.width - width - 8);
+    // The numbers in the text change in every frame, and the box must not follow them.
+    const before = placed.current;
+    if (before.target === target && before.scene === scene && height <= before.height) return;
+    placed.current = { target, scene, height };
+    const { left, top } = stage.current.getBoundingClientRect();
+    const bounds = { x: -left, y: -top, width: innerWidth, height: innerHeight };
+    const free =
+      target.type === 'node' ? placeTooltip(enlarge(scene, zoom), target.node, { width, height }, bounds) : undefined;
     const below = at.y * zoom + 18;
-    const y = room.top + below + height + 8 > Math.min(room.bottom, innerHeight) ? at.y * zoom - height - 14 : below;
-    element.style.transform = `translate(${Math.max(8, x) / zoom}px, ${Math.max(0, y) / zoom}px)`;
+    const x = free?.x ?? Math.min(at.x * zoom + 18, innerWidth - left - width - 8);
+    const y = free?.y ?? (top + below + height + 8 > innerHeight ? below - height - 32 : below);
+    element.style.transform = `translate(${Math.round(Math.max(0, left + x))}px, ${Math.round(Math.max(0, top + y))}px)`;
   });
   if (last === '') return null;
   const [title, ...lines] = last.split('\n');
-  return (
-    <div ref={box} className="tooltip" role="tooltip">
+  // Outside of the stage, which would clip it.
+  return createPortal(
+    <div ref={box} className="tooltip stage-tooltip" role="tooltip">
       <strong>{title}</strong>
       {lines.map((line) => (
         <p key={line}>{line}</p>
       ))}
       {!isGuided && target.type === 'message' && <PointedFields key={target.messageId} messageId={target.messageId} />}
-      {!isGuided && <ClickHint key={JSON.stringify(target)} target={target} />}
-    </div>
+      {!isGuided && <ClickHint key={JSON.stringify([target, isByKey])} target={target} isByKey={isByKey} />}
+    </div>,
+    document.body,
   );
 }
 
@@ -74,9 +88,10 @@ const HINT_INTERVAL_MS = 250;
 
 const selectWorld = ({ view }: Playground): unknown => view.world;
 
-function ClickHint({ target }: Pick<Pointed, 'target'>) {
+function ClickHint({ target, isByKey }: Required<Pick<Pointed, 'target' | 'isByKey'>>) {
   const hint = useThrottledSelector(
-    ({ view, clock }) => describeClick(target, view, clock),
+    ({ view, clock }) =>
+      isByKey && target.type === 'node' ? describeKeys(target.node, view, clock) : describeClick(target, view, clock),
     HINT_INTERVAL_MS,
     selectWorld,
   );

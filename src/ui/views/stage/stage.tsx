@@ -3,7 +3,7 @@ import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import type { Scene } from './geometry.ts';
 import { StageDrawing } from './stage-drawing.tsx';
-import { findGuidedZoom, guidedRoomOf, roomOf, type StageShape, stageShapeOf } from './room.ts';
+import { findGuidedZoom, guidedRoomOf, isShort, roomOf, type StageShape, stageShapeOf } from './room.ts';
 import { findScale } from './stage-zoom.ts';
 import { useNetwork, useScene } from './use-scene.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
@@ -18,7 +18,7 @@ const loadWords = () => import('./stage-words.tsx');
 const Headline = lazyPart('The headline', async () => (await loadWords()).Headline);
 const Caption = lazyPart('The caption', async () => (await loadWords()).Caption);
 const MapView = lazyPart('The map', async () => (await import('../map/map-view.tsx')).MapView);
-const CutBar = lazyPart('The tool that cuts', async () => (await import('./cut-controls.tsx')).CutBar);
+const CutControls = lazyPart('The tool that cuts', async () => (await import('./cut-controls.tsx')).CutControls);
 const ConditionChips = lazyPart(
   'The conditions of the links',
   async () => (await import('./condition-chips.tsx')).ConditionChips,
@@ -83,6 +83,7 @@ export function Stage({
       className="stage-area"
       aria-label="Cluster"
       data-shape={room && (isGuided ? 'guided' : shape)}
+      data-short={isShort(size.height) ? '' : undefined}
       data-usual-type={!isGuided && typeScale < presentingScale ? '' : undefined}
       data-zoomed={zoom === 1 ? undefined : ''}
       style={{ '--zoom': zoom, '--type-scale': typeScale } as CSSProperties}
@@ -103,16 +104,15 @@ export function Stage({
           mode={mode}
         />
       )}
+      {mode === 'free' && <CutControls isNeeded={cutting !== undefined} />}
       {room !== undefined && renderTools?.(scene && enlarge(scene, zoom), shape)}
       {hasChips && (
         <ConditionChips isNeeded conditions={conditions} hasManualElections={hasManualElections} canEnd={hasTools} />
       )}
-      {isGuided ? undefined : cutting === undefined ? (
+      {!isGuided && cutting === undefined && (
         <div className="caption">
           <Caption />
         </div>
-      ) : (
-        <CutBar isNeeded picked={cutting} />
       )}
     </section>
   );

@@ -1,6 +1,7 @@
 import type { KeyboardEvent } from 'react';
 import type { NodeId } from '../../../raft/types.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 
 /** The keys of the items in a node's menu. */
 export const NODE_KEYS: ReadonlySet<string> = new Set(['K', 'R', 'P', 'T', 'L', 'I', 'H', 'S']);
@@ -11,6 +12,10 @@ export const WRITE_KEY = 'W';
 /** The key that opens the menu of a message from or to the node. */
 export const MESSAGE_KEY = 'M';
 
+export function isNodeKey(key: string): boolean {
+  return [...NODE_KEYS, WRITE_KEY, MESSAGE_KEY].includes(key.toUpperCase());
+}
+
 /** The command that writes to only that node. */
 export function writeLineFor(node: NodeId): string {
   return `x=7 on ${node.slice(1)}`;
@@ -18,7 +23,7 @@ export function writeLineFor(node: NodeId): string {
 
 /**
  * Arrow keys move around the ring, Enter acts as a click on the node, and a letter performs an item of its menu. A stage without
- * menus has no `onMessages`, and ignores letters.
+ * menus has no `onMessages`, and ignores letters. After a click, letters start a write.
  */
 export function useNodeKeys(
   setTabStop: (node: NodeId) => void,
@@ -40,7 +45,7 @@ export function useNodeKeys(
       setTabStop(next);
       focusNode(event.currentTarget, next);
     } else if (event.key === 'Enter') onEnter(node);
-    else if (onMessages === undefined) return;
+    else if (onMessages === undefined || isFocusByPointer()) return;
     else if (key === WRITE_KEY) actions.draft(writeLineFor(node));
     else if (key === MESSAGE_KEY) onMessages(node);
     else if (NODE_KEYS.has(key)) {
@@ -62,4 +67,13 @@ export function useNodeKeys(
 export function focusNode(area: Element | null, node: NodeId): void {
   const element = area?.querySelector(`[data-node="${CSS.escape(node)}"]`);
   if (element instanceof SVGElement) element.focus({ preventScroll: true });
+}
+
+/** Focuses the node that takes the Tab key, for a control of the stage that hands the keyboard over. */
+export function focusRingFrom(control: Element | null): void {
+  if (isFocusByPointer()) return;
+  control
+    ?.closest('.stage-area')
+    ?.querySelector<SVGElement>('[data-node][tabindex="0"]')
+    ?.focus({ preventScroll: true });
 }

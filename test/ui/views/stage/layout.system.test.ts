@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { nodeIds } from '../../../../src/timeline/run/world.ts';
 import { type Box, distance, overlaps, type Scene } from '../../../../src/ui/views/stage/geometry.ts';
-import { blend, findSpotOnBorder, layOut, titleBox } from '../../../../src/ui/views/stage/layout.ts';
-import { placeBesideCuts, placeToolbar } from '../../../../src/ui/views/stage/free-spot.ts';
+import { blend, layOut, titleBox } from '../../../../src/ui/views/stage/layout.ts';
+import { placeToolbar, placeTooltip } from '../../../../src/ui/views/stage/free-spot.ts';
 import { findScale } from '../../../../src/ui/views/stage/stage-zoom.ts';
 import { labelBox } from '../../../../src/ui/views/stage/ring.ts';
 import { roomOf } from '../../../../src/ui/views/stage/room.ts';
@@ -17,7 +17,8 @@ const stages = [
 
 /** The stage in windows of 1366 x 650 and 390 x 664. */
 const laptop = [860, 422] as const;
-const phone = [390, 375] as const;
+const phone = [390, 290] as const;
+const turnedPhone = [380, 240] as const;
 
 function sceneWith(
   count: number,
@@ -70,7 +71,7 @@ describe('The ring', () => {
   });
 
   it('keeps nodes and labels apart, and clear of the headline and the tools, from 1 to 25 nodes', () => {
-    for (const stage of [...stages, laptop]) {
+    for (const stage of [...stages, laptop, phone]) {
       for (let count = 1; count <= 25; count += 1) expectNoOverlap(sceneWith(count, [], stage), stage);
     }
   });
@@ -85,9 +86,16 @@ describe('The ring', () => {
     expect([...new Set(labels)]).toEqual(['full', 'role', 'small-role', 'none']);
   });
 
-  it('keeps the roles of seven nodes in a partition on a laptop, and of five on a phone', () => {
+  it('keeps the roles of seven nodes in a partition on a laptop', () => {
     expect(sceneWith(7, [[5, 6, 7]], laptop).labels).not.toBe('none');
-    expect(sceneWith(5, [[1, 2]], phone).labels).not.toBe('none');
+  });
+
+  it('has large nodes on a phone, also when it is turned', () => {
+    expect(sceneWith(5, [], phone).nodeRadius).toBeGreaterThanOrEqual(24);
+    for (const groups of [[], [[1, 2]]]) {
+      expect(sceneWith(5, groups, turnedPhone).nodeRadius).toBeGreaterThanOrEqual(17);
+      expectNoOverlap(sceneWith(5, groups, turnedPhone), turnedPhone);
+    }
   });
 });
 
@@ -121,17 +129,14 @@ describe('A partition', () => {
     }
   });
 
-  it('has a place for Heal that covers no node', () => {
-    for (const stage of stages) {
-      for (const [count, groups] of partitions.slice(0, 3)) {
-        const scene = sceneWith(count, groups, stage);
-        const { x, y } = findSpotOnBorder(scene, 80, 36) ?? { x: NaN, y: NaN };
-        expect(x).not.toBeNaN();
-        expect(
-          discsOf(scene).filter((disc) => overlaps(disc, { x: x - 40, y: y - 18, width: 80, height: 36 })),
-        ).toEqual([]);
-      }
-    }
+  it('keeps the nodes of a side as they lie on the ring', () => {
+    const side = sceneWith(5, [[1, 2]], laptop).nodes.slice(2);
+    expect([...side].sort((one, other) => one.y - other.y)[0]?.id).toBe('n5');
+    expect([...side].sort((one, other) => one.x - other.x).map(({ id }) => id)).toEqual(['n4', 'n5', 'n3']);
+  });
+
+  it('orders the nodes by number if each is alone', () => {
+    expect(sceneWith(5, [[1], [2], [3], [4]], laptop).islands.flatMap(({ nodes }) => nodes)).toEqual(nodeIds(5));
   });
 
   it('moves the nodes from the ring to their islands', () => {
@@ -160,14 +165,12 @@ describe('A control over the stage', () => {
     }
   });
 
-  it('avoids a node below a cut link if it is Heal', () => {
+  it('covers no node if it is the tooltip of one', () => {
     const scene = sceneWith(5, [], laptop);
-    const cuts = scene.nodes.slice(2, 3).map(({ x, y }) => ({ x, y: y - 60 }));
-    const { x, y } = placeBesideCuts(scene, cuts, { width: 80, height: 36 }) ?? { x: NaN, y: NaN };
-    expect(x).not.toBeNaN();
-    expect(discsOf(scene).filter((disc) => overlaps(disc, { x: x - 40, y: y - 18, width: 80, height: 36 }))).toEqual(
-      [],
-    );
+    for (const { id } of scene.nodes) {
+      const box = placeTooltip(scene, id, { width: 320, height: 170 }, { x: 0, y: -52, width: 1366, height: 650 });
+      expect(discsOf(scene).filter((disc) => box === undefined || overlaps(disc, box))).toEqual([]);
+    }
   });
 });
 

@@ -1,0 +1,31 @@
+import { type RefObject, useEffect } from 'react';
+import { jumpKinds } from '../../state/clock-keys.ts';
+import { isNodeKey } from '../../views/stage/use-node-keys.ts';
+import { TYPING } from '../../state/shortcuts.ts';
+import { isFocusByPointer } from '../../widgets/focus-origin.ts';
+
+/** The characters with which a key or a command starts. */
+const STARTS_LINE = /^[\p{L}\p{N}_/"']$/u;
+
+/** Moves the focus to the write box when a person starts to type elsewhere. The browser then puts the character there. */
+export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void {
+  useEffect(() => {
+    const listen = (event: KeyboardEvent): void => {
+      if (event.ctrlKey || event.metaKey || event.altKey || !STARTS_LINE.test(event.key) || isTaken(event)) return;
+      input.current?.focus();
+      // A hidden box gets no focus, and the letter remains a shortcut.
+      if (document.activeElement === input.current) event.stopPropagation();
+    };
+    document.addEventListener('keydown', listen, true);
+    return () => document.removeEventListener('keydown', listen, true);
+  }, [input]);
+}
+
+/** A node and the playhead have letters of their own, but not after a click: `key=1` must not kill a node. */
+function isTaken({ key, target }: KeyboardEvent): boolean {
+  if (!(target instanceof Element)) return false;
+  if (target.closest(`${TYPING}, [role="listbox"][data-state]`) !== null) return true;
+  if (target.closest('[role="slider"]') !== null)
+    return key === '0' || (!isFocusByPointer() && jumpKinds.some((kind) => kind.key === key.toUpperCase()));
+  return !isFocusByPointer() && target.closest('.stage [data-node]') !== null && isNodeKey(key);
+}
