@@ -23,6 +23,7 @@ import type { Timeline } from '../timeline/timeline.ts';
 import type { AffectedRequest } from '../timeline/analysis/affected-requests.ts';
 import type { LeaderChange, View } from '../timeline/view/view.ts';
 import type { UnsupportedCommands } from '../attach/attach-protocol.ts';
+import type { Slowdown } from './run/slowdown.ts';
 
 /** Options of a read. By default those of the run's config. */
 export type ReadOptions = Omit<Extract<Operation, { readonly type: 'get' }>, 'type' | 'key'>;
@@ -102,8 +103,11 @@ export type ClusterNoticeCause =
 export interface ClockStatus {
   readonly nowUs: number;
   readonly playing: boolean;
-  /** The requested virtual time per real time, 0.001 to 20. */
+  /** The requested virtual time per real time, 0.001 to 20. At Auto it is the usual speed, between two slowdowns. */
   readonly speed: number;
+  readonly isAuto?: boolean;
+  /** Set while Auto runs slower than `speed`. */
+  readonly slowdown?: Slowdown | undefined;
   /** The share of the requested speed that the machine reaches, 0 to 1. */
   readonly pace: number;
   /** Set while a loaded run is being replayed. It ends at `untilUs` virtual microseconds. */
@@ -316,7 +320,7 @@ export type ClusterUpdate =
  * use nothing else. Actions happen at the present virtual moment, and their promises resolve when they are done. All
  * methods reject with a {@link ClusterError} if something is impossible, such as killing a node that is down.
  */
-export interface ClusterControl {
+export interface ClusterControl extends Paced {
   /** The clock, the leader, the state of each node, and what each change of leader cost. */
   status(): Promise<ClusterStatus>;
   /** Performs any action. Resolves to the actions that reverse it, or to none if nothing does. */
@@ -437,8 +441,8 @@ export interface ClusterControl {
    * breakpoints. They are not part of the run.
    */
   setBreakpoints(breakpoints: readonly Breakpoint[]): Promise<void>;
-  /** Sets the speed, 0.001 to 20. */
-  speed(timesRealTime: number): Promise<void>;
+  /** Sets the speed, 0.001 to 20, or `'auto'`. Auto slows down for what a person does on the screen, and not for these calls. */
+  speed(timesRealTime: Speed): Promise<void>;
   /**
    * Pauses, and shows the next event. Events that the timeline hides, such as heartbeats, come with the event of the same
    * node and time. Resolves to the new events. An action, `play` and `advanceTo` first show the remaining events of that
@@ -481,6 +485,22 @@ export interface ClusterControl {
   dispose(): Promise<void>;
 }
 
+/** The part of a simulated cluster that is for the screen, and not for scripts. */
+interface Paced {
+  readonly pacer?: PacerControl;
+}
+
+/** Virtual time per real time, or Auto. */
+export type Speed = number | 'auto';
+
+/** Tells the speed Auto what is not worth slowing down for. */
+export interface PacerControl {
+  /** Records who has acted last. A script does not wait for a reader. */
+  noteActor(actor: 'person' | 'script'): void;
+  /** Plays everything that has begun until that virtual moment at the usual speed. */
+  skip(nowUs: number): void;
+}
+
 /** A cluster without the methods that act on it: its state, its clock, and its run as a whole. */
 export type RunControl = Pick<
   ClusterControl,
@@ -493,6 +513,7 @@ export type RunControl = Pick<
   | 'pause'
   | 'pauseAt'
   | 'speed'
+  | 'pacer'
   | 'step'
   | 'advanceTo'
   | 'setBreakpoints'
@@ -542,7 +563,9 @@ export const MAX_SPEED = 20;
 export const DEFAULT_SPEED = 1 / 8;
 
 /** Throws a {@link ClusterError} if the clock cannot run that fast. */
-export function requireSpeed(timesRealTime: number): void {
+export function requireSpeed(timesRealTime: Speed): asserts timesRealTime is number {
+  if (timesRealTime === 'auto')
+    throw new ClusterError('Only the playground’s own nodes have the speed Auto. Choose a number.');
   if (Number.isFinite(timesRealTime) && timesRealTime >= MIN_SPEED && timesRealTime <= MAX_SPEED) return;
   throw new ClusterError(`The speed must be from 1/1000 to ${MAX_SPEED} times real time, not ${timesRealTime}.`);
 }

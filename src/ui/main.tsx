@@ -26,6 +26,8 @@ import { openPlace, placeInAddress, startPlaces } from './state/places.ts';
 import { startPresenting } from './state/presenting.ts';
 import { guardDoubleClicks } from './widgets/double-click.ts';
 import { watchFocusOrigin } from './widgets/focus-origin.ts';
+import { forScripts } from './state/scripted-control.ts';
+import { restoreSpeed, storeSpeed } from './state/stored-speed.ts';
 import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './state/frame-scheduler.ts';
 
@@ -53,10 +55,9 @@ interface StartOptions {
 
 function start(control: ClusterControl, options: StartOptions = {}): WiredPlayground {
   // A reload keeps the speed and the pause of this tab's cluster. A real cluster has its own.
-  const speed = Number(recall('speed', 'sessionStorage'));
   const restoreClock = (kept: ClusterControl, shouldPause = false): void => {
     const { attempt, notify } = playground.actions;
-    if (speed > 0) attempt(() => kept.speed(speed));
+    attempt(() => restoreSpeed(kept));
     if (kept === control && options.isNew === true) return;
     if (shouldPause) attempt(() => kept.pause());
     attempt(async () => {
@@ -81,11 +82,11 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   addEventListener('pagehide', () => {
     const { clock } = playground.store.getState();
     if (!hasRun(clock)) return;
-    remember('speed', String(clock.speed), 'sessionStorage');
+    storeSpeed(clock);
     // The clock of a cluster that still starts does not show what the person chose.
     if (clock.busy === undefined) remember('playing', String(clock.playing), 'sessionStorage');
   });
-  const publish = (shown: RunControl): unknown => Object.assign(globalThis, { whitewater: shown });
+  const publish = (shown: RunControl): unknown => Object.assign(globalThis, { whitewater: forScripts(shown) });
   publish(control);
   playground.store.subscribe((now, before) => {
     if (now.control === before.control) return;

@@ -254,9 +254,10 @@ export function parseTiming(words: readonly string[]): (Partial<Timing> & { read
   };
 }
 
-/** Virtual time per real time, written `1/10` or `2x`. */
-export function parseSpeed(given: Arguments): number {
+/** Virtual time per real time, written `1/10` or `2x`, or the word `auto`. */
+export function parseSpeed(given: Arguments): number | 'auto' {
   const joined = given.words.map(({ text }) => text).join('');
+  if (joined.toLowerCase() === 'auto') return 'auto';
   const match = /^(-?(?:\d+(?:\.\d+)?|\.\d+))(?:\/(\d+(?:\.\d+)?))?x?$/i.exec(joined);
   if (match?.[1] === undefined) throw usageError(given, 'needs a number or a fraction');
   const times = Number(match[1]) / Number(match[2] ?? 1);

@@ -22,7 +22,7 @@ export type Command =
   /** Undefined: removes all breakpoints. */
   | { readonly type: 'break'; readonly breakpoint: Breakpoint | undefined }
   /** Virtual time per real time, 0.001 to 20. */
-  | { readonly type: 'speed'; readonly timesRealTime: number }
+  | { readonly type: 'speed'; readonly timesRealTime: number | 'auto' }
   | { readonly type: 'undo' }
   /** Undefined: from the moment that the page shows. */
   | { readonly type: 'branch'; readonly atUs: number | undefined }

@@ -70,6 +70,7 @@ export async function runCommand(
     }
     case 'speed':
       await control.speed(command.timesRealTime);
+      if (command.timesRealTime === 'auto') return 'The clock slows down for your requests, elections and repairs.';
       return `The clock runs at ${speedInWords(command.timesRealTime)}.`;
     case 'undo':
       return describeUndone(await control.undo());

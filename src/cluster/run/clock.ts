@@ -15,6 +15,8 @@ export const MAX_HEAD_START_MS = 1_000;
 /** Turns real time into virtual time, frame by frame. */
 export class FrameClock {
   playing: boolean;
+  /** True while each frame gets its own speed, in place of {@link speed}. */
+  isAuto = false;
   readonly #meter = new SpeedMeter();
   #speed = DEFAULT_SPEED;
   #lastFrameMs: number | undefined;
@@ -37,6 +39,7 @@ export class FrameClock {
   }
 
   setSpeed(timesRealTime: number): void {
+    this.isAuto = false;
     this.#speed = timesRealTime;
     this.#maxUnplayedMs = MAX_FRAME_MS;
     this.#meter.reset();
@@ -83,14 +86,17 @@ export class FrameClock {
    * Returns the time to play now, if any. If that is more than one window of the nodes, it ends with a window, and the next frame
    * plays the rest: a part of a window costs as much as a whole one.
    */
-  takeUnplayed(windowUs: number): { readonly wallMs: number; readonly virtualUs: number } | undefined {
+  takeUnplayed(
+    windowUs: number,
+    speed = this.#speed,
+  ): { readonly wallMs: number; readonly virtualUs: number } | undefined {
     const wallMs = this.#unplayedMs;
     this.#unplayedMs = 0;
     this.#maxUnplayedMs = MAX_FRAME_MS;
     if (!this.playing || wallMs <= 0) return undefined;
-    const virtualUs = Math.max(1, Math.round(wallMs * 1_000 * this.#speed));
+    const virtualUs = Math.max(1, Math.round(wallMs * 1_000 * speed));
     const restUs = virtualUs > windowUs ? virtualUs % windowUs : 0;
-    this.#unplayedMs = restUs / 1_000 / this.#speed;
+    this.#unplayedMs = restUs / 1_000 / speed;
     return { wallMs: wallMs - this.#unplayedMs, virtualUs: virtualUs - restUs };
   }
 

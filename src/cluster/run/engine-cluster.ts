@@ -14,11 +14,14 @@ import {
   loadChunk,
   type LoadOptions,
   momentOf,
+  type PacerControl,
   requireSpeed,
+  type Speed,
 } from '../cluster-control.ts';
 import type { RequestIds, Undoable, UndoStack } from './action-log.ts';
 import { CLOSED, ClusterBase, describeRefusal, requirePossible } from './cluster-base.ts';
 import type { Recording } from './journal.ts';
+import { loadPacingRules } from './pacer.ts';
 import { type Rebuild, RunLoop, type RunLoopOptions } from './run-loop.ts';
 import type { RunSession } from './run-session.ts';
 import { countOf, secondsOf } from '../../base/text.ts';
@@ -127,7 +130,17 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     this.emitClock();
   }
 
-  async speed(timesRealTime: number): Promise<void> {
+  get pacer(): PacerControl {
+    return this.#loop.pacer;
+  }
+
+  async speed(timesRealTime: Speed): Promise<void> {
+    if (timesRealTime === 'auto' && this.clockStatus.program === undefined) {
+      this.#loop.clock.isAuto = true;
+      this.emitClock();
+      await loadPacingRules();
+      return;
+    }
     requireSpeed(timesRealTime);
     this.#loop.clock.setSpeed(timesRealTime);
     this.emitClock();

@@ -28,6 +28,8 @@ import {
   type SessionJournal,
 } from './journal.ts';
 import { RunHistory } from './run-history.ts';
+import { findUsualSpeed, Pacer } from './pacer.ts';
+import type { Slowdown } from './slowdown.ts';
 import { Replay, RunSession, type SessionParts } from './run-session.ts';
 import { errorMessage } from '../../base/errors.ts';
 
@@ -95,6 +97,7 @@ export interface RunLoopOptions {
 export class RunLoop {
   readonly clock: FrameClock;
   readonly history = new RunHistory();
+  readonly pacer = new Pacer();
   session: RunSession;
   /** The number of callers that want another run, so that it is not worth restoring the saved one. */
   pendingReplacements = 0;
@@ -108,6 +111,8 @@ export class RunLoop {
   readonly #emit: (update: ClusterUpdate) => void;
   readonly #journal: JournalWriter;
   #task: ClockTask | undefined;
+  /** Why the last frame was slow. */
+  #slowdown: Slowdown | undefined;
   #busy: string | undefined;
   #progress: BusyProgress | undefined;
   /** Set while the simulator in the page stands in for the nodes. */
@@ -128,11 +133,12 @@ export class RunLoop {
 
   get clockStatus(): ClockStatus {
     const { engine, actionLog, replay } = this.session;
-    const { playing, speed, pace } = this.clock;
+    const { playing, speed, pace, isAuto } = this.clock;
     return {
       nowUs: engine.nowUs,
       playing,
-      speed,
+      speed: isAuto ? findUsualSpeed(actionLog.config) : speed,
+      ...(isAuto && { isAuto, slowdown: playing ? this.#slowdown : undefined }),
       pace,
       replay: replay && { untilUs: replay.recording.untilUs, actionsLeft: replay.actionsLeft },
       busy: this.#busy,
@@ -169,12 +175,18 @@ export class RunLoop {
 
   /** Plays the time since the last frame. Resolves to false if the machine was too slow for all of it. */
   async playFrame(): Promise<boolean> {
-    const unplayed = this.clock.takeUnplayed(smallestLatencyUs(this.session.engine.world));
+    const { engine, timeline, actionLog, replay } = this.session;
+    const moment = { timeline, view: timeline.view, config: actionLog.config, nowUs: engine.nowUs };
+    const plan = this.clock.isAuto ? this.pacer.plan(moment, replay?.nextUs) : undefined;
+    this.#slowdown = plan?.slowdown;
+    const unplayed = this.clock.takeUnplayed(smallestLatencyUs(engine.world), plan?.speed);
     if (unplayed === undefined) return true;
     // Subscribers choose the next pause when they see the events of this one.
     const { session, pauseAtUs } = this;
     const fromUs = session.engine.nowUs;
-    const untilUs = Math.min(fromUs + unplayed.virtualUs, Math.max(fromUs, pauseAtUs));
+    const plannedUs = plan?.untilUs ?? Infinity;
+    const lengthUs = Math.min(unplayed.virtualUs, Math.max(1, plannedUs - fromUs));
+    const untilUs = Math.min(fromUs + lengthUs, Math.max(fromUs, pauseAtUs));
     const isBreak = await session.runTo(untilUs, this.#options.wallMs() + FRAME_WALL_MS);
     const isPauseDue = session.engine.nowUs >= pauseAtUs;
     if (isPauseDue && this.pauseAtUs === pauseAtUs) this.pauseAtUs = Infinity;
@@ -183,7 +195,7 @@ export class RunLoop {
       this.#emit({ type: 'clock', clock: this.clockStatus });
       return true;
     }
-    const share = (session.engine.nowUs - fromUs) / unplayed.virtualUs;
+    const share = (session.engine.nowUs - fromUs) / lengthUs;
     this.clock.note(unplayed.wallMs, share);
     this.#emit({ type: 'clock', clock: this.clockStatus });
     return share >= 1;
@@ -439,6 +451,7 @@ export class RunLoop {
 
   #become(session: RunSession, task?: ClockTask): void {
     this.session = session;
+    this.pacer.forgetSkip();
     this.pauseAtUs = Infinity;
     this.#task = task;
     this.#busy = task && taskPhrases[task];

@@ -64,6 +64,7 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
       await Promise.all(databases.map((database) => storage.deleteDatabase(database)));
     },
   });
+  void cluster.speed('auto');
   storage.reportDelaysTo(cluster);
   addEventListener('pagehide', () => cluster.saveClock());
   // Orphans that cannot be deleted now are deleted by a later page.

@@ -17,7 +17,7 @@ import { wirePlayground } from '../state/playground.ts';
 import { headlineOf } from '../narration/headline.ts';
 import { Stage } from '../views/stage/stage.tsx';
 import { createFrameScheduler } from '../state/frame-scheduler.ts';
-import { findWatchableSpeed } from '../state/stage-view.ts';
+import { findUsualSpeed } from '../../cluster/run/pacer.ts';
 import { configForRegions, regionPresets } from '../../timeline/run/region-presets.ts';
 import './embed.css';
 
@@ -49,7 +49,7 @@ export async function startEmbed(root: Root): Promise<void> {
   });
   const playground = wirePlayground(control, createFrameScheduler(), { savesRuns: false });
   Object.assign(globalThis, { whitewater: control });
-  if (config?.regions !== undefined) playground.actions.attempt(() => control.speed(findWatchableSpeed(config)));
+  if (config?.regions !== undefined) playground.actions.attempt(() => control.speed(findUsualSpeed(config)));
   const restart = (): void =>
     playground.actions.attempt(async () => {
       await (run === undefined ? control.reset(config && { config }) : control.load(run));

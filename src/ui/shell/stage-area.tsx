@@ -1,13 +1,12 @@
 import { useEffect } from 'react';
-import { hasRun } from '../../cluster/cluster-control.ts';
 import { Stage } from '../views/stage/stage.tsx';
 import { recall, remember } from '../widgets/memory.ts';
 import { useMedia } from '../widgets/use-media.ts';
-import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
+import { usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
 import { usePresenting } from '../state/presenting.ts';
 import { HostedTools, FirstSteps, StageTools } from './registry.ts';
-import { findWatchableSpeed, placementOf, stageViewOf } from '../state/stage-view.ts';
+import { stageViewOf } from '../state/stage-view.ts';
 
 const StageSwitch = lazyPart('The switch to the map', async () => (await import('./stage-switch.tsx')).StageSwitch);
 
@@ -22,7 +21,6 @@ export function StageArea() {
   const view = usePlayground(stageViewOf);
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
   useRememberedChoice();
-  useWatchableSpeed();
   return (
     <Stage
       gainPx={isPresenting ? HEADER_GAIN_PX + (hidesDiagram ? DIAGRAM_GAIN_PX : 0) : 0}
@@ -61,21 +59,4 @@ function useRememberedChoice(): void {
   useEffect(() => {
     remember('stage', choice ? `${choice.view}\n${choice.placement}` : '', 'sessionStorage');
   }, [choice]);
-}
-
-/** A new cluster in other regions gets the speed that suits them, unless a person has chosen a speed. */
-function useWatchableSpeed(): void {
-  const store = usePlaygroundStore();
-  const actions = useActions();
-  useEffect(
-    () =>
-      store.subscribe(({ config, control, clock }, before) => {
-        if (config === before.config || control !== before.control || before.revision === 0 || !hasRun(clock)) return;
-        if (placementOf(config) === placementOf(before.config) || clock.speed !== findWatchableSpeed(before.config)) {
-          return;
-        }
-        actions.attempt(() => control.speed(findWatchableSpeed(config)));
-      }),
-    [store, actions],
-  );
 }

@@ -68,6 +68,7 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
         const shown = store.getState();
         const { cursor, clock } = shown;
         const control = cluster();
+        control.pacer?.noteActor('person');
         if (!changesCluster(command)) return work(control);
         if (cursor !== undefined && clock.real !== undefined) {
           actions.notify('info', REAL_PAST, {

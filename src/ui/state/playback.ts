@@ -1,5 +1,7 @@
-import { isSimulated, loadChunk } from '../../cluster/cluster-control.ts';
+import { hasRun, isSimulated, loadChunk, type Speed } from '../../cluster/cluster-control.ts';
 import { MAX_FRAME_MS } from '../../cluster/run/clock.ts';
+import { findUsualSpeed, loadPacingRules, Pacer } from '../../cluster/run/pacer.ts';
+import { isSameData } from '../../timeline/run/world.ts';
 import { findMoment, type Moment, type Timeline } from '../../timeline/timeline.ts';
 import { stepEnd, stepStart } from '../../timeline/view/step.ts';
 import type { FoundMoment, OlderEvents } from '../../cluster/run/older-events.ts';
@@ -20,6 +22,32 @@ export function withView(playground: Playground): Playground {
   return { ...playground, cursor, view, shownUs: Math.max(playground.shownUs, view.atUs) };
 }
 
+type SpeedSetting = Pick<Playback, 'speed' | 'isAuto' | 'slowdown'>;
+
+export function chosenSpeedOf({ speed, isAuto }: SpeedSetting): Speed {
+  return isAuto === true ? 'auto' : speed;
+}
+
+/** Returns how the past plays at that speed. Only a run of our own nodes has Auto. */
+function prepareSpeed({ clock, config }: Playground, speed: Speed): SpeedSetting {
+  if (speed !== 'auto') return { speed, isAuto: false, slowdown: undefined };
+  if (!hasRun(clock)) return { speed: clock.speed };
+  if (clock.isAuto !== true) void loadPacingRules();
+  return { speed: findUsualSpeed(config), isAuto: true };
+}
+
+/** Returns where a frame of the past ends, and why it is slow. */
+function planFrame(
+  { timeline, view, config, shownUs: nowUs }: Playground,
+  { speed, isAuto }: Playback,
+  pacer: Pacer,
+  elapsedMs: number,
+): { readonly atUs: number } & Pick<Playback, 'slowdown'> {
+  const plan = isAuto === true ? pacer.plan({ timeline, view, config, nowUs }) : undefined;
+  const lengthUs = Math.max(1, Math.round(elapsedMs * 1_000 * (plan?.speed ?? speed)));
+  return { atUs: Math.min(nowUs + lengthUs, plan?.untilUs ?? Infinity), slowdown: plan?.slowdown };
+}
+
 interface PlaybackControl {
   readonly rewind: PlaygroundActions['rewind'];
   readonly playback: PlaybackActions;
@@ -34,6 +62,9 @@ export function createPlayback(
 ): PlaybackControl {
   /** True if the clock ran when the person left the live end. */
   let ranBefore = false;
+  /** The speed that the person has chosen since then. */
+  let chosen: Speed | undefined;
+  const pacer = new Pacer();
   let lastFrameMs: number | undefined;
   /** Rises with each moment that is asked for, so that only the last one is shown. */
   let request = 0;
@@ -56,9 +87,14 @@ export function createPlayback(
   const show = (wanted: Moment, playing: Partial<Playback> = {}): void => {
     request += 1;
     const { clock, control, timeline, liveTimeline, cursor, playback: before } = store.getState();
-    if (before === undefined) ranBefore = clock.playing;
+    if (before === undefined) [ranBefore, chosen] = [clock.playing, undefined];
+    pacer.forgetSkip();
     if (clock.playing && clock.real === undefined) attempt(() => control.pause());
-    const playback = { isPlaying: false, speed: before?.speed ?? clock.speed, ...playing };
+    const playback = {
+      isPlaying: false,
+      ...prepareSpeed(store.getState(), chosenSpeedOf(before ?? clock)),
+      ...playing,
+    };
     const shownUs = 'atUs' in wanted ? wanted.atUs : 0;
     for (const held of [liveTimeline, timeline]) {
       // The events after an older stretch are not computed yet.
@@ -100,11 +136,11 @@ export function createPlayback(
   };
 
   /** The past has reached the present. The cluster continues, and runs if the past was playing. */
-  const joinLive = ({ speed }: Playback): void => {
+  const joinLive = (speed: Speed | undefined): void => {
     const { control, clock } = store.getState();
     showLive();
     if (!isSimulated(clock)) return;
-    if (speed !== clock.speed) attempt(() => control.speed(speed));
+    if (speed !== undefined) attempt(() => control.speed(speed));
     attempt(() => control.play());
   };
 
@@ -114,7 +150,7 @@ export function createPlayback(
     const shownUs = Math.min(atUs, untilUs);
     const isLive = timeline === liveTimeline;
     if (isLive && shownUs < untilUs && shownUs >= Math.max(clock.nowUs, timeline.view.atUs)) {
-      joinLive(playback);
+      joinLive(chosen);
       return;
     }
     const index = Math.max(cursor, timeline.indexAt(shownUs));
@@ -128,7 +164,7 @@ export function createPlayback(
       timeline: index >= liveTimeline.first ? liveTimeline : timeline,
       cursor: index,
       shownUs,
-      ...(isOver && { playback: { isPlaying: false, speed: playback.speed } }),
+      ...(isOver && { playback: { ...playback, isPlaying: false, untilUs: undefined } }),
     });
   };
 
@@ -151,7 +187,12 @@ export function createPlayback(
       setSpeed(speed) {
         const { control, playback } = store.getState();
         if (playback === undefined) attempt(() => control.speed(speed));
-        else setPlayback({ speed });
+        else setPlayback(prepareSpeed(store.getState(), speed));
+        chosen = speed;
+      },
+      skip() {
+        const { control, playback, shownUs } = store.getState();
+        (playback === undefined ? control.pacer : pacer)?.skip(shownUs);
       },
       goTo: (atUs) => show({ atUs }),
       jump(kind, direction) {
@@ -159,7 +200,8 @@ export function createPlayback(
         if (index === undefined) notify('info', `There is no ${direction === 1 ? 'later' : 'earlier'} ${kind}.`);
         else show({ index });
       },
-      watch: ({ fromUs, untilUs, speed }) => show({ atUs: fromUs }, { isPlaying: true, speed, untilUs }),
+      watch: ({ fromUs, untilUs, speed }) =>
+        show({ atUs: fromUs }, { isPlaying: true, untilUs, ...prepareSpeed(store.getState(), speed) }),
       stopReplay() {
         request += 1;
         store.setState({ replayedShare: undefined });
@@ -168,9 +210,11 @@ export function createPlayback(
     playFrame(frameMs) {
       const elapsedMs = Math.min(MAX_FRAME_MS, frameMs - (lastFrameMs ?? frameMs));
       lastFrameMs = frameMs;
-      const { playback, shownUs, replayedShare } = store.getState();
+      const { playback, replayedShare } = store.getState();
       if (playback?.isPlaying !== true || replayedShare !== undefined || elapsedMs <= 0) return;
-      playTo(shownUs + Math.max(1, Math.round(elapsedMs * 1_000 * playback.speed)), playback);
+      const { atUs, slowdown } = planFrame(store.getState(), playback, pacer, elapsedMs);
+      if (!isSameData(slowdown, playback.slowdown)) setPlayback({ slowdown });
+      playTo(atUs, playback);
     },
   };
 }
@@ -205,6 +249,7 @@ export function queuePlayback(
       jump: (kind, direction) => inTurn(() => playback.jump(kind, direction)),
       goTo: (atUs) => queue.move(() => playback.goTo(atUs)),
       watch: (stretch) => queue.move(() => playback.watch(stretch)),
+      skip: playback.skip,
       stopReplay: playback.stopReplay,
     },
     playFrame: (frameMs) => (queue.isHeld ? undefined : playFrame(frameMs)),

@@ -1,4 +1,4 @@
-import { DEFAULT_SPEED, hasRun } from '../../cluster/cluster-control.ts';
+import { hasRun } from '../../cluster/cluster-control.ts';
 import type { RunConfig } from '../../timeline/run/run.ts';
 import type { Playground } from './store.ts';
 
@@ -24,13 +24,4 @@ export function stageViewOf(playground: Playground): StageView {
 /** The view for a picture, a link or a frame. A map without regions has no nodes to show. */
 export function drawnViewOf(playground: Playground): StageView {
   return playground.view.world.regions === undefined ? 'ring' : stageViewOf(playground);
-}
-
-/** The longest that the shortest election timeout should take, in real milliseconds. */
-const MAX_WAIT_MS = 5_000;
-
-/** Returns the slowest speed at which a person need not wait long for an election. */
-export function findWatchableSpeed({ regions, electionTimeoutMs }: RunConfig): number {
-  if (regions === undefined) return DEFAULT_SPEED;
-  return [DEFAULT_SPEED, 0.2, 0.5].find((speed) => electionTimeoutMs.min / speed <= MAX_WAIT_MS) ?? 1;
 }

@@ -1,7 +1,7 @@
 import type { HarmComparison } from '../../check/harm/harm.ts';
 import type { TimeUnit } from '../../check/traces/trace.ts';
 import { createStore } from 'zustand/vanilla';
-import type { ClockStatus, ClusterControl, ClusterSwitcher, RunControl } from '../../cluster/cluster-control.ts';
+import type { ClockStatus, ClusterControl, ClusterSwitcher, RunControl, Speed } from '../../cluster/cluster-control.ts';
 import type { Command } from '../../cluster/commands/command.ts';
 import type { Target } from '../../learn/stories/picture.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -21,10 +21,8 @@ type Selection =
   | undefined;
 
 /** How the past plays while the screen shows it. The cluster's own clock is in `clock`. */
-export interface Playback {
+export interface Playback extends Pick<ClockStatus, 'speed' | 'isAuto' | 'slowdown'> {
   readonly isPlaying: boolean;
-  /** Virtual time per real time. */
-  readonly speed: number;
   /** The virtual moment at which it pauses, microseconds. */
   readonly untilUs?: number | undefined;
 }
@@ -206,16 +204,18 @@ export interface PlaybackActions {
   /** Shows the next or previous event. */
   readonly step: (direction: 1 | -1) => void;
   /** In the past it does not change the speed of the cluster. */
-  readonly setSpeed: (timesRealTime: number) => void;
+  readonly setSpeed: (speed: Speed) => void;
+  /** Ends the slowdown of Auto. */
+  readonly skip: () => void;
   /** Shows the cluster at that virtual moment, microseconds, and pauses. */
   readonly goTo: (atUs: number) => void;
   /** Shows the next or previous event of that kind. */
   readonly jump: (kind: JumpKind, direction: 1 | -1) => void;
-  /** Plays a stretch of the past at that speed. */
+  /** Plays a stretch of the past at that speed. Where there is no Auto, `auto` is the speed of the clock. */
   readonly watch: (stretch: {
     readonly fromUs: number;
     readonly untilUs?: number | undefined;
-    readonly speed: number;
+    readonly speed: Speed;
   }) => void;
   /** Stops playing an older stretch again. */
   readonly stopReplay: () => void;

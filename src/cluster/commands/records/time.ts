@@ -50,7 +50,7 @@ export const timeCommands: readonly CommandRecord[] = [
     name: 'speed',
     usage: 'speed TIMES',
     example: 'speed 1/10',
-    summary: 'set virtual time per real time, 1/1000 to 20',
+    summary: 'set virtual time per real time, 1/1000 to 20, or auto',
     ...common,
     parse: (given) => ({ type: 'speed', timesRealTime: parseSpeed(given) }),
     print: printType('speed', ({ timesRealTime }) => [timesRealTime]),

@@ -4,6 +4,7 @@ import type { HarmScript } from '../../../learn/harm/script.ts';
 import { harmScripts } from '../../../learn/harm/scripts.ts';
 import { sabotageCatalog } from '../../../raft/sabotage.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { chosenSpeedOf } from '../../state/playback.ts';
 import { showHarm } from '../../state/runs/show-harm.ts';
 import { IconButton } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
@@ -72,7 +73,7 @@ function ScriptStep({ script: { steps, untilMs } }: { readonly script: HarmScrip
     const fromUs = (steps[step]?.[0] ?? 0) * 1_000;
     // It ends just before the next step, so that its text stays.
     const untilUs = (steps[step + 1]?.[0] ?? untilMs) * 1_000 - 1;
-    playback.watch({ fromUs, untilUs, speed: (past ?? clock).speed });
+    playback.watch({ fromUs, untilUs, speed: chosenSpeedOf(past ?? clock) });
   };
   return (
     <div className="harm-step">

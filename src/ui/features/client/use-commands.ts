@@ -4,6 +4,7 @@ import { nameOf } from '../../../cluster/commands/print.ts';
 import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { chosenSpeedOf } from '../../state/playback.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
 import type { Playground } from '../../state/store.ts';
 import { wasOverwritten } from '../../../timeline/account/request.ts';
@@ -104,7 +105,9 @@ function isOutdated({ command }: Answer, now: Playground, before: Playground): b
     case 'play':
       return !isPlaying(now) && isPlaying(before);
     case 'speed':
-      return now.clock.speed !== before.clock.speed && now.clock.speed !== command.timesRealTime;
+      return (
+        chosenSpeedOf(now.clock) !== chosenSpeedOf(before.clock) && chosenSpeedOf(now.clock) !== command.timesRealTime
+      );
     default:
       return false;
   }

@@ -1,6 +1,24 @@
 import type { ClockStatus } from '../../../cluster/cluster-control.ts';
 import { describeBreakpoint, findBreakpoint } from '../../../timeline/analysis/breakpoint.ts';
+import { chipLabel } from '../../narration/followed-writes.ts';
+import { nameNodes } from '../../narration/news.ts';
 import type { Playground } from '../../state/store.ts';
+
+/** Says what Auto has slowed down for. Undefined at the usual speed. */
+export function slowdownPhrase({ clock, playback, challenge }: Playground): string | undefined {
+  const cause = (playback ?? clock).slowdown?.cause;
+  if (cause === undefined || playback?.isPlaying === false || clock.busy !== undefined) return undefined;
+  switch (cause.type) {
+    case 'request':
+      return `slowed down for ${chipLabel(cause.operation, challenge?.labels)}`;
+    case 'election':
+      return 'slowed down for the election';
+    case 'repair':
+      return `slowed down for the ${cause.nodes.length === 1 ? 'log' : 'logs'} of ${nameNodes(cause.nodes, 2)}`;
+    case 'return':
+      return `slowed down for the return of ${nameNodes(cause.nodes, 2)}`;
+  }
+}
 
 /** Describes what the screen shows in one short phrase, which is empty while the cluster runs as chosen. */
 export function statePhrase({ clock, playback, replayedShare, liveTimeline }: Playground): string {

@@ -6,12 +6,15 @@ import { useActions, useControl, usePlayground, usePlaygroundStore } from '../..
 import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { defaultWindow, isPartial, RECENT_US, wholeRun } from '../../views/diagram/time-window.ts';
 import { Button } from '../../widgets/button.tsx';
-import { statePhrase } from './clock-phrase.ts';
+import { slowdownPhrase, statePhrase } from './clock-phrase.ts';
 import { capitalize } from '../../../base/text.ts';
 
 /** Says what is unusual about the clock, and offers the way back. */
 export const ClockState = memo(function ClockState() {
-  const phrase = capitalize(usePlayground(statePhrase));
+  const { playback } = useActions();
+  const slowdown = usePlayground(slowdownPhrase);
+  const state = usePlayground(statePhrase);
+  const phrase = capitalize(slowdown ?? state);
   const share = usePlayground(({ clock, replayedShare }) => clock.progress?.share ?? replayedShare);
   return (
     <div className="clock-state">
@@ -21,7 +24,13 @@ export const ClockState = memo(function ClockState() {
       {share !== undefined && <progress value={share} aria-label={phrase} />}
       <StateButton />
       <ContinueButton />
-      <WholeRunButton />
+      {slowdown === undefined ? (
+        <WholeRunButton />
+      ) : (
+        <Button look="link" className="clock-skip" title="Go on at the usual speed" onClick={playback.skip}>
+          Skip
+        </Button>
+      )}
     </div>
   );
 });
@@ -29,7 +38,7 @@ export const ClockState = memo(function ClockState() {
 function StateButton() {
   const control = useControl();
   const actions = useActions();
-  const isRewound = usePlayground(({ cursor }) => cursor !== undefined);
+  const isRewound = usePlayground(({ playback }) => playback !== undefined);
   const isReplaying = usePlayground(({ replayedShare }) => replayedShare !== undefined);
   const canStop = usePlayground(({ clock }) => clock.progress?.canStop === true);
   const replayEndUs = usePlayground(({ clock }) => (clock.busy === undefined ? clock.replay?.untilUs : undefined));
@@ -55,7 +64,7 @@ export function ContinueButton() {
   const store = usePlaygroundStore();
   const actions = useActions();
   const isSaved = usePlayground(({ clock }) => hasRun(clock));
-  const canBranch = usePlayground(({ clock, cursor }) => cursor !== undefined && isSimulated(clock));
+  const canBranch = usePlayground(({ clock, playback }) => playback !== undefined && isSimulated(clock));
   if (!canBranch) return null;
   const branch = (): void => {
     const { cursor, shownUs } = store.getState();
@@ -79,7 +88,7 @@ function WholeRunButton() {
   const store = usePlaygroundStore();
   const { timeWindow } = useRunDiagram();
   const isPart = useStore(timeWindow, isPartial);
-  const isLong = useStore(timeWindow, ({ toUs }) => toUs > RECENT_US);
+  const isLong = useStore(timeWindow, ({ toUs, isDefault }) => toUs > RECENT_US && isDefault !== true);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   if (!isPart && (!isLong || isFile)) return null;
   const change = (): void => {

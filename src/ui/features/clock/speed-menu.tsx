@@ -1,15 +1,17 @@
 import { Check, ChevronDown } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
 import { useState } from 'react';
-import { speedInWords } from '../../../cluster/cluster-control.ts';
+import { hasRun, type Speed, speedInWords } from '../../../cluster/cluster-control.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
+import { chosenSpeedOf } from '../../state/playback.ts';
 import { Button } from '../../widgets/button.tsx';
 
 /** Virtual time per real time. */
 const speeds = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.125, 0.2, 0.5, 1, 2, 5, 10, 20];
 
 /** The speeds that the menu offers first, and what each is good for. */
-const mainSpeeds: ReadonlyMap<number, string> = new Map([
+const mainSpeeds: ReadonlyMap<Speed, string> = new Map<Speed, string>([
+  ['auto', 'Slow down when something happens'],
   [0.01, 'Follow one message'],
   [0.125, 'Follow an election'],
   [0.5, 'Half speed'],
@@ -18,22 +20,29 @@ const mainSpeeds: ReadonlyMap<number, string> = new Map([
 ]);
 
 /** `1/8`, `1×`, `20×`. */
-function formatSpeed(speed: number): string {
+function formatSpeed(speed: Speed): string {
+  if (speed === 'auto') return 'Auto';
   return speed < 0.995 ? `1/${Number((1 / speed).toPrecision(2))}` : `${Number(speed.toPrecision(2))}×`;
 }
 
 /** Chooses the speed of the cluster, or of its past while that is shown. */
 export function SpeedMenu() {
   const { playback } = useActions();
-  const speed = usePlayground((playground) => (playground.playback ?? playground.clock).speed);
+  const speed = usePlayground((playground) => chosenSpeedOf(playground.playback ?? playground.clock));
+  const hasAuto = usePlayground(({ clock }) => hasRun(clock));
+  const offered = [...mainSpeeds.keys()].filter((choice) => hasAuto || choice !== 'auto');
   const [showsAll, setShowsAll] = useState(false);
   return (
     <DropdownMenu.Root modal={false} onOpenChange={(isOpen) => isOpen && setShowsAll(false)}>
       <DropdownMenu.Trigger asChild>
-        <Button look="quiet" className="clock-speed" title={`Speed: ${speedInWords(speed)}`}>
+        <Button
+          look="quiet"
+          className="clock-speed"
+          title={`Speed: ${speed === 'auto' ? 'slows down for your requests, elections and repairs' : speedInWords(speed)}`}
+        >
           <span>
             {formatSpeed(speed)}
-            <span className="clock-word"> speed</span>
+            {speed !== 'auto' && <span className="clock-word"> speed</span>}
           </span>
           <ChevronDown size={16} aria-hidden="true" />
         </Button>
@@ -44,9 +53,9 @@ export function SpeedMenu() {
           <DropdownMenu.RadioGroup
             className={showsAll ? 'speed-choices' : 'main-speeds'}
             value={String(speed)}
-            onValueChange={(value) => playback.setSpeed(Number(value))}
+            onValueChange={(value) => playback.setSpeed(value === 'auto' ? value : Number(value))}
           >
-            {(showsAll ? speeds : [...mainSpeeds.keys()]).map((choice) => (
+            {(showsAll ? speeds : offered).map((choice) => (
               <DropdownMenu.RadioItem key={choice} className="menu-item" value={String(choice)}>
                 <span>{formatSpeed(choice)}</span>
                 {!showsAll && <span className="note">{` ${mainSpeeds.get(choice)}`}</span>}

@@ -32,6 +32,7 @@ import { chooseTheme, themeChoices } from '../../widgets/theme.ts';
 import { describeRedo, describeUndo } from '../../state/undo-labels.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
 import { listRegionCommands } from './region-commands.ts';
+import { chosenSpeedOf } from '../../state/playback.ts';
 
 export interface PaletteItem {
   readonly label: string;
@@ -55,7 +56,8 @@ interface Page {
 /** The most lines that are listed at once. */
 export const MAX_LISTED = 60;
 
-const speeds: readonly (readonly [label: string, timesRealTime: number])[] = [
+const speeds: readonly (readonly [label: string, timesRealTime: number | 'auto'])[] = [
+  ['Auto', 'auto'],
   ['1/1000 of real time', 0.001],
   ['1/100 of real time', 0.01],
   ['1/10 of real time', 0.1],
@@ -255,13 +257,15 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       playbackItem(`Next ${label.toLowerCase()}`, ({ jump }) => jump(id, 1)),
       playbackItem(`Previous ${label.toLowerCase()}`, ({ jump }) => jump(id, -1)),
     ]),
-    ...speeds.map(([label, timesRealTime]) =>
-      playbackItem(
-        `Speed: ${label}`,
-        ({ setSpeed }) => setSpeed(timesRealTime),
-        (playback ?? clock).speed === timesRealTime ? 'The clock runs at this speed.' : undefined,
+    ...speeds
+      .filter(([, speed]) => speed !== 'auto' || hasRun(clock))
+      .map(([label, timesRealTime]) =>
+        playbackItem(
+          `Speed: ${label}`,
+          ({ setSpeed }) => setSpeed(timesRealTime),
+          chosenSpeedOf(playback ?? clock) === timesRealTime ? 'The clock runs at this speed.' : undefined,
+        ),
       ),
-    ),
     ...(hasRun(clock) ? regionItems(view) : []),
   ];
 }

@@ -1,15 +1,14 @@
 import { Popover } from 'radix-ui';
 import { useState } from 'react';
 import { isSimulated } from '../../../cluster/cluster-control.ts';
-import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
+import { usePlayground, useThrottledSelector } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { Button } from '../../widgets/button.tsx';
-import { captionOf } from '../../narration/caption.ts';
 import type { CaptionText } from '../../narration/news.ts';
 import { headlineOf } from '../../narration/headline.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
-import { selectTurn, WORD_INTERVAL_MS } from './word-pace.ts';
+import { selectTurn, usePacedCaption, WORD_INTERVAL_MS } from './word-pace.ts';
 import './why.css';
 
 const Why = lazyPart('The explanation', async () => (await import('./why.tsx')).Why);
@@ -38,14 +37,11 @@ export function Headline() {
 
 /** The latest news. "Why?" keeps the explanation of the moment of its click, while the cluster goes on. */
 export function Caption() {
-  const store = usePlaygroundStore();
-  const text = useThrottledSelector((playground) => captionOf(playground).text, WORD_INTERVAL_MS, selectTurn);
+  const caption = usePacedCaption();
+  const { text } = caption;
   const [asked, setAsked] = useState<CaptionText>();
   return (
-    <Popover.Root
-      open={asked !== undefined}
-      onOpenChange={(isOpen) => setAsked(isOpen ? captionOf(store.getState()) : undefined)}
-    >
+    <Popover.Root open={asked !== undefined} onOpenChange={(isOpen) => setAsked(isOpen ? caption : undefined)}>
       <Popover.Anchor asChild>
         <p>
           <span>

@@ -95,11 +95,11 @@ describe('The clock bar', () => {
     expect(store.getState().timeline.length).toBe(three);
   });
 
-  it('offers five speeds first, and then all from 1/1000 to 20', async () => {
+  it('offers Auto and five speeds first, and then all from 1/1000 to 20', async () => {
     await screen.frame();
     expect(screen.text('.clock-speed')).toBe('1/8 speed');
     await screen.press(screen.root.querySelector('.clock-speed'), 'Enter');
-    expect(document.querySelectorAll('[role="menuitemradio"]')).toHaveLength(5);
+    expect(document.querySelectorAll('[role="menuitemradio"]')).toHaveLength(6);
     await choose('More speeds');
     const choices = [...document.querySelectorAll('[role="menuitemradio"]')].map(({ textContent }) => textContent);
     expect([choices[0], choices.at(-1)]).toEqual(['1/1000', '20×']);

@@ -1,0 +1,31 @@
+// @vitest-environment happy-dom
+import { beforeEach, expect, it } from 'vitest';
+import type { Speed } from '../../../src/cluster/cluster-control.ts';
+import { createSimulatedCluster } from '../../../src/cluster/run/simulated-engine.ts';
+import { chosenSpeedOf } from '../../../src/ui/state/playback.ts';
+import { restoreSpeed, storeSpeed } from '../../../src/ui/state/stored-speed.ts';
+
+beforeEach(() => sessionStorage.clear());
+
+async function reload(): Promise<Speed> {
+  const cluster = createSimulatedCluster();
+  await cluster.speed('auto');
+  await restoreSpeed(cluster);
+  return chosenSpeedOf((await cluster.status()).clock);
+}
+
+it.each(['auto', 0.125, 2] as const)('a reload keeps the speed %s', async (speed) => {
+  sessionStorage.setItem('whitewater.speed', '0.5');
+  const cluster = createSimulatedCluster();
+  await cluster.speed(speed);
+  storeSpeed((await cluster.status()).clock);
+  expect(await reload()).toBe(speed);
+});
+
+it.each([
+  ['0.125', 'auto'],
+  ['0.5', 0.5],
+])('the speed %s of a release without Auto becomes %s', async (stored, speed) => {
+  sessionStorage.setItem('whitewater.speed', stored);
+  expect(await reload()).toBe(speed);
+});
