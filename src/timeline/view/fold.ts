@@ -186,7 +186,7 @@ function hasStopped(was: World['machines'][string], is: World['machines'][string
 }
 
 /** The events after which a node may have won or lost its majority, campaign, or refuse writes. So may a change of the world. */
-const leadershipEvents: ReadonlySet<TimelineEvent['event']['type']> = new Set([
+export const leadershipEvents: ReadonlySet<TimelineEvent['event']['type']> = new Set([
   'started',
   'halted',
   'state-report',

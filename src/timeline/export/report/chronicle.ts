@@ -1,12 +1,15 @@
 import type { RequestEvent, RequestOutcome } from '../../../kv/client-message.ts';
 import type { Operation } from '../../../kv/command.ts';
 import type { Entry, NodeId } from '../../../raft/types.ts';
+import type { EventBody } from '../../events/event.ts';
 import type { Origin } from '../../events/origin.ts';
 import type { Action } from '../../run/action.ts';
+import { leadershipEvents } from '../../view/fold.ts';
+import { firstWhere } from '../../view/outline.ts';
 import { isNoise } from '../../view/step.ts';
 import { entryAt, type View } from '../../view/view.ts';
 import { type Excerpt, type Row, rowsOf } from '../excerpt.ts';
-import { type Cut, EpisodeCutter } from './episode-cuts.ts';
+import { type Cut, EpisodeCutter, type Start } from './episode-cuts.ts';
 
 /** The place of an event in the timeline. */
 export interface Noted {
@@ -42,6 +45,8 @@ export interface Candidacy extends Noted {
   readonly node: NodeId;
   readonly term: number;
   readonly isPreVote: boolean;
+  /** How often it did so, until a leader was elected or the next episode began. */
+  times: number;
 }
 
 export interface NotedRequest extends Stretch {
@@ -81,7 +86,7 @@ export interface Chronicle {
   readonly repairs: Repair[];
   /** The entries that nodes have applied, by index. More than one means that Raft's safety is broken. */
   readonly applied: Map<number, Entry[]>;
-  readonly cuts: readonly Cut[];
+  readonly cuts: Cut[];
   /** The view after the last event. */
   after: View;
   /** The number of events that the filter leaves out only because they are heartbeats. */
@@ -92,26 +97,35 @@ export interface Chronicle {
 export function* readChronicle(excerpt: Excerpt): Generator<string, Chronicle, void> {
   const { filter } = excerpt;
   const writer = new ChronicleWriter(excerpt);
+  const { chronicle } = writer;
   for (const rows of rowsOf({ ...excerpt, filter: { ...filter, heartbeats: true } })) {
-    for (const row of rows) writer.see(row, filter.heartbeats === true);
+    for (const row of rows) {
+      const isQuiet = isNoise(row.event.event, row.before);
+      const isLeftOut = row.isExported && isQuiet && filter.heartbeats !== true;
+      if (isLeftOut) chronicle.heartbeats += 1;
+      else writer.see(row, isQuiet);
+      chronicle.after = row.after;
+    }
     yield '';
   }
-  return writer.chronicle;
+  return chronicle;
 }
 
-class ChronicleWriter {
+/** It reads the views of a row only at the few events that need them, because a live reader has to fold them first. */
+export class ChronicleWriter {
   readonly chronicle: Chronicle;
   readonly #origin: Origin;
   readonly #cutter: EpisodeCutter;
   readonly #openRequests = new Map<string, NotedRequest>();
   readonly #openStops = new Map<NodeId, Stop>();
   readonly #unreachable = new Set<NodeId>();
-  /** The commands that a leader appended during an outage, with the number of that outage. */
-  readonly #appendedDuring = new Map<string, number>();
+  /** The commands that a leader appended during each outage. */
+  readonly #appendedDuring = new WeakMap<Outage, Set<string>>();
   /** The last index of the newest leader's log when it was elected. */
   #electedAfter = 0;
+  #hasLoad = false;
 
-  constructor(excerpt: Excerpt) {
+  constructor(excerpt: Start) {
     const { before, firstIndex, fromUs } = excerpt;
     this.#origin = excerpt.provenance.origin;
     this.#cutter = new EpisodeCutter(excerpt);
@@ -149,29 +163,52 @@ class ChronicleWriter {
     }
   }
 
-  see(row: Row, exportsHeartbeats: boolean): void {
-    const { chronicle } = this;
-    const { index, event, before, after } = row;
-    const isQuiet = isNoise(event.event, before);
-    const isLeftOut = row.isExported && isQuiet && !exportsHeartbeats;
-    if (isLeftOut) chronicle.heartbeats += 1;
-    chronicle.after = after;
-    const noted = { index, atUs: event.atUs };
-    const hadOutage = isOpen(chronicle.outages);
-    if (!isQuiet) {
-      this.#note(row, noted);
-      follow(chronicle.outages, this.#hasOutage(after), noted);
+  see(row: Row, isQuiet: boolean): void {
+    const { outages } = this.chronicle;
+    const { atUs, actor, event } = row.event;
+    const noted = { index: row.index, atUs };
+    const hadOutage = isOpen(outages);
+    if (!isQuiet) this.#note(row, noted);
+    if (canChangeOutage(event, hadOutage)) follow(outages, this.#hasOutage(row.after), noted);
+    this.#cutter.see(row, { isQuiet, hadOutage, hasOutage: isOpen(outages), hasLoad: this.#hasLoad });
+    if (event.type === 'became-candidate' || event.type === 'became-pre-candidate') {
+      const isPreVote = event.type === 'became-pre-candidate';
+      this.#noteCandidacy({ ...noted, node: actor, term: event.term, isPreVote, times: 1 });
     }
-    this.#cutter.see(row, {
-      isQuiet,
-      isExported: row.isExported && !isLeftOut,
-      hadOutage,
-      hasOutage: isOpen(chronicle.outages),
-    });
   }
 
-  #note({ event: { actor, event }, before, after }: Row, noted: Noted): void {
+  /** Removes all that was over before that event. */
+  forgetBefore(index: number): void {
+    const { actions, elections, candidacies, repairs, cuts, requests, outages, stops, partitions } = this.chronicle;
+    for (const list of [actions, elections, candidacies, repairs, cuts]) {
+      takeWhere<{ readonly index: number }>(list, (one) => one.index < index);
+    }
+    const isOver = ({ end }: Stretch): boolean => end !== undefined && end.index < index;
+    for (const list of [requests, stops, partitions]) takeWhere<Stretch>(list, isOver);
+    // The last outage goes on if another one begins at the moment of its end.
+    outages.splice(0, outages.length - 2);
+  }
+
+  /** Removes and returns the requests that have ended, but the first few. Also forgets the entries that were applied. */
+  takeAnswered(kept: number): readonly NotedRequest[] {
+    this.chronicle.applied.clear();
+    let count = 0;
+    return takeWhere(this.chronicle.requests, ({ end }) => end !== undefined && (count += 1) > kept);
+  }
+
+  /** A node that is cut off campaigns without end, so its repeats are only counted. */
+  #noteCandidacy(candidacy: Candidacy): void {
+    const { candidacies, cuts, elections } = this.chronicle;
+    const fromIndex = Math.max(cuts.at(-1)?.index ?? 0, elections.at(-1)?.index ?? 0);
+    const recent = candidacies.slice(firstWhere(candidacies.length, (at) => (candidacies[at]?.index ?? 0) >= fromIndex));
+    const same = recent.find(({ node, isPreVote }) => node === candidacy.node && isPreVote === candidacy.isPreVote);
+    if (same === undefined) candidacies.push(candidacy);
+    else same.times += 1;
+  }
+
+  #note(row: Row, noted: Noted): void {
     const { chronicle } = this;
+    const { actor, event } = row.event;
     switch (event.type) {
       case 'action': {
         if (event.action.type === 'request') return;
@@ -179,26 +216,18 @@ class ChronicleWriter {
         const isSilent = event.action.type === 'crash' && this.#origin === 'real';
         const action = isSilent ? { ...event.action, isUnreachable: true as const } : event.action;
         if (action.type === 'crash' && action.isUnreachable === true) this.#unreachable.add(action.node);
-        chronicle.actions.push({ ...noted, action, before });
-        this.#followWorld(after, noted);
+        chronicle.actions.push({ ...noted, action, before: row.before });
+        this.#followWorld(row.after, noted);
         return;
       }
       case 'started':
       case 'halted':
       case 'state-report':
       case 'node-left':
-        this.#followWorld(after, noted);
-        return;
-      case 'became-candidate':
-      case 'became-pre-candidate':
-        chronicle.candidacies.push({
-          ...noted,
-          node: actor,
-          term: event.term,
-          isPreVote: event.type === 'became-pre-candidate',
-        });
+        this.#followWorld(row.after, noted);
         return;
       case 'became-leader': {
+const { after } = row;
         const votes = Object.entries(after.nodes[actor]?.votes ?? {});
         const voters = votes.flatMap(([id, isGranted]) => (isGranted && id !== actor ? [id] : []));
         if (after.leaderChanges.at(-1)?.leader === actor) this.#electedAfter = event.lastIndex;
@@ -214,15 +243,18 @@ class ChronicleWriter {
       case 'snapshot-installed':
         if (!event.keepsLog) chronicle.repairs.push({ ...noted, node: actor, type: 'installed', entries: event.index });
         return;
-      case 'entries-appended':
-        if (event.from !== undefined || !isOpen(chronicle.outages)) return;
-        for (const { type, index, term } of event.entries) {
-          if (type === 'command') this.#appendedDuring.set(`${index}/${term}`, chronicle.outages.length);
-        }
+      case 'entries-appended': {
+        const outage = chronicle.outages.at(-1);
+        if (event.from !== undefined || outage === undefined || outage.end !== undefined) return;
+        const appended = this.#appendedDuring.get(outage) ?? new Set<string>();
+        for (const { type, index, term } of event.entries) if (type === 'command') appended.add(`${index}/${term}`);
+        this.#appendedDuring.set(outage, appended);
         return;
+      }
       case 'applied': {
         const { index, term } = event.entry;
-        if (this.#appendedDuring.get(`${index}/${term}`) === chronicle.outages.length) this.#interruptOutage(noted);
+        const outage = chronicle.outages.at(-1);
+        if (outage !== undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true) this.#interruptOutage(noted);
         const known = chronicle.applied.get(index) ?? [];
         if (!known.some((one) => one.term === term)) chronicle.applied.set(index, [...known, event.entry]);
         return;
@@ -280,6 +312,7 @@ class ChronicleWriter {
   }
 
   #followWorld(view: View, noted: Noted): void {
+    this.#hasLoad = view.world.load !== undefined;
     follow(this.chronicle.partitions, view.world.cuts.size > 0, noted);
     for (const node of new Set([...view.world.nodes, ...this.#openStops.keys()])) {
       const state = this.#stateOf(view, node);
@@ -315,6 +348,21 @@ class ChronicleWriter {
     const first = entryAt(leader, this.#electedAfter + 1);
     return first?.type === 'no-op' && leader.commitIndex < first.index;
   }
+}
+
+/** An outage depends on the leadership, and on the no-op of a new leader. */
+function canChangeOutage(event: EventBody, hasOutage: boolean): boolean {
+  if (event.type === 'entries-appended') return event.entries.some(({ type }) => type === 'no-op');
+  if (event.type === 'commit-advanced') return hasOutage;
+  if (event.type === 'action') return event.action.type !== 'request';
+  return event.type === 'node-left' || leadershipEvents.has(event.type);
+}
+
+/** Removes items from the list, and returns them. */
+function takeWhere<Item>(list: Item[], isTaken: (item: Item) => boolean): readonly Item[] {
+  const taken: Item[] = [];
+  for (const item of list.splice(0)) (isTaken(item) ? taken : list).push(item);
+  return taken;
 }
 
 function isOpen(stretches: readonly Stretch[]): boolean {

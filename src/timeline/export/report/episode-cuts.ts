@@ -1,4 +1,5 @@
 import { canTalk } from '../../account/network.ts';
+import type { EventBody } from '../../events/event.ts';
 import { workingLeader } from '../../view/membership.ts';
 import type { View } from '../../view/view.ts';
 import type { Excerpt, Row } from '../excerpt.ts';
@@ -12,15 +13,20 @@ export interface Cut {
   readonly before: View;
   /** The time of its last event that is no heartbeat. */
   toUs: number;
+  /** The time of its last progress. Retries and elections that fail can go on long after it. */
+  settledUs: number;
   /** The number of its events that the export contains. */
   events: number;
   /** The number of outages that began in it, or that it inherited. */
   outages: number;
 }
 
+/** Where the reading of events begins. */
+export type Start = Pick<Excerpt, 'before' | 'firstIndex' | 'fromUs' | 'config' | 'provenance'>;
+
 interface Seen {
   readonly isQuiet: boolean;
-  readonly isExported: boolean;
+  readonly hasLoad: boolean;
   readonly hadOutage: boolean;
   readonly hasOutage: boolean;
 }
@@ -30,36 +36,41 @@ const BURST_US = 5_000;
 /** An election this many timeouts after an action is no longer told as its consequence. */
 const CONSEQUENCE_TIMEOUTS = 4;
 
+const progressEvents: ReadonlySet<EventBody['type']> = new Set(['action','started','halted','became-leader','entries-appended','entries-truncated','snapshot-installed','commit-advanced','request-submitted','request-ended']);
+
 /** Decides at which events episodes start: at an action, at a request to a calm cluster, and at an election without a cause. */
 export class EpisodeCutter {
   readonly cuts: Cut[];
   #current: Cut;
   readonly #consequenceUs: number;
 
-  constructor({ before, firstIndex: index, fromUs, config }: Excerpt) {
+  constructor({ before, firstIndex: index, fromUs, config }: Start) {
     const outages = before.leadership.lostUs === undefined ? 0 : 1;
-    this.#current = { cause: 'start', index, fromUs, before, toUs: fromUs, events: 0, outages };
+    this.#current = { cause: 'start', index, fromUs, before, toUs: fromUs, settledUs: fromUs, events: 0, outages };
     this.cuts = [this.#current];
     this.#consequenceUs = CONSEQUENCE_TIMEOUTS * config.electionTimeoutMs.max * 1_000;
   }
 
   see(row: Row, seen: Seen): void {
-    const { index, event, before } = row;
+    const { index, event } = row;
     const cause = seen.isQuiet ? undefined : this.#findCause(row, seen);
     if (cause !== undefined) {
       const outages = seen.hadOutage ? 1 : 0;
       // An excerpt can begin with an action, and then has no episode before it.
       if (this.#current.index === index) this.cuts.pop();
-      this.#current = { cause, index, fromUs: event.atUs, before, toUs: event.atUs, events: 0, outages };
+      const fromUs = event.atUs;
+this.#current = { cause, index, fromUs, before: row.before, toUs: fromUs, settledUs: fromUs, events: 0, outages };
       this.cuts.push(this.#current);
     }
     const current = this.#current;
     if (!seen.isQuiet) current.toUs = event.atUs;
-    if (seen.isExported) current.events += 1;
+    if (progressEvents.has(event.event.type)) current.settledUs = event.atUs;
+if (row.isExported) current.events += 1;
     if (seen.hasOutage && !seen.hadOutage) current.outages += 1;
   }
 
-  #findCause({ event: { atUs, actor, event }, before }: Row, { hadOutage, hasOutage }: Seen): Cut['cause'] | undefined {
+  #findCause(row: Row, { hadOutage, hasOutage, hasLoad }: Seen): Cut['cause'] | undefined {
+const { atUs, actor, event } = row.event;
     const { cause, fromUs, outages } = this.#current;
     const sinceUs = atUs - fromUs;
     if (event.type === 'action' && event.action.type !== 'request') {
@@ -68,10 +79,10 @@ export class EpisodeCutter {
     }
     if (hadOutage) return undefined;
     if (event.type === 'action' || event.type === 'request-submitted') {
-      const isBusy = before.world.load !== undefined || before.traffic.pending > 0;
+      const isBusy = hasLoad || row.before.traffic.pending > 0;
       return isBusy || (cause === 'request' && sinceUs === 0) ? undefined : 'request';
     }
-    if (!hasOutage && !(event.type === 'became-candidate' && reachesLeader(before, actor))) return undefined;
+    if (!hasOutage && !(event.type === 'became-candidate' && reachesLeader(row.before, actor))) return undefined;
     const isExpected = (cause === 'action' || cause === 'election') && outages === 0 && sinceUs < this.#consequenceUs;
     // An election can end an outage for no time, before its leader appends the no-op.
     return isExpected || event.type === 'entries-appended' ? undefined : 'election';

@@ -1,14 +1,15 @@
 import { capitalize, countOf, durationOf, listed, oneLine, pluralize } from '../../../base/text.ts';
 import type { NodeId } from '../../../raft/types.ts';
 import { runningAmong } from '../../account/network.ts';
+import { isReload, nameAsOne } from '../../describe/action-groups.ts';
 import { explainAction } from '../../describe/describe-action.ts';
 import { workingLeader } from '../../view/membership.ts';
 import { nodesOf } from '../../view/selectors.ts';
-import { lastIndexOf, termAt } from '../../view/view.ts';
+import { lastIndexOf, termAt, type View } from '../../view/view.ts';
 import type { Excerpt } from '../excerpt.ts';
 import { commandOf, labelOf, wordsOf } from './action-words.ts';
 import { type Election, lengthOf, type NotedAction, type NotedRequest } from './chronicle.ts';
-import type { Episode } from './episodes.ts';
+import { type Episode, MAX_NAMED_REQUESTS } from './episodes.ts';
 import { inOrder, listedFew, nameLeaderless, nameRequest, stopsWrites } from './fact-words.ts';
 import { isByMachine } from '../../run/action.ts';
 
@@ -20,39 +21,47 @@ export interface EpisodeWords {
   readonly sentences: readonly string[];
 }
 
+/** What the words need to know about the events around an episode. */
+interface EpisodeContext extends Pick<Excerpt, 'provenance' | 'config' | 'knowsRoles' | 'toUs'> {
+  /** The index after the last event. */
+  readonly endIndex: number;
+  /** The episode has not ended, so what is open in it can still succeed. */
+  readonly isOngoing: boolean;
+}
+
 const MAX_SENTENCES = 3;
 const MAX_LABEL_LENGTH = 18;
 const MAX_TITLE_COMMAND_LENGTH = 70;
 
-export function tellEpisode(episode: Episode, excerpt: Excerpt): EpisodeWords {
+export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeWords {
   // In the order of the story. If there are too many, those with the highest rank stay.
   const told: readonly (readonly [rank: number, sentence: string | undefined])[] = [
-    [episode.actions.length > 1 ? 11 : 3, tellActions(episode, excerpt)],
+    [episode.actions.length > 1 ? 11 : 3, tellActions(episode, context)],
     [10, tellHalts(episode)],
-    [1, tellFirstCandidate(episode, excerpt)],
-    [episode.elections.length > 0 ? 9 : 5, tellElections(episode)],
-    [8, excerpt.knowsRoles ? tellOutage(episode, excerpt) : undefined],
+    [1, tellFirstCandidate(episode, context)],
+    [episode.elections.length > 0 ? 9 : 5, tellElections(episode, context)],
+    [8, context.knowsRoles ? tellOutage(episode, context) : undefined],
     [6, tellRepairs(episode)],
-    [7, tellRequests(episode)],
-    [2, tellCopies(episode)],
+    [7, tellRequests(episode, context)],
+    [2, tellCopies(episode, context)],
     [4, tellCatchUp(episode)],
-    [12, tellViolation(episode, excerpt)],
-    [0, excerpt.knowsRoles ? tellLeader(episode, excerpt) : 'The file does not say which nodes led.'],
+    [12, tellViolation(episode, context)],
+    [0, context.knowsRoles ? tellLeader(episode, context) : 'The file does not say which nodes led.'],
   ];
   const known = told.flatMap(([rank, sentence]) => (sentence === undefined ? [] : [{ rank, sentence }]));
   const kept = [...known].sort((one, other) => other.rank - one.rank).slice(0, MAX_SENTENCES);
   const sentences = known.filter((one) => kept.includes(one)).map(({ sentence }) => sentence);
   return {
-    title: titleOf(episode, excerpt),
+    title: titleOf(episode, context),
     label: oneLine(labelEpisode(episode), MAX_LABEL_LENGTH),
-    sentences: sentences.length > 1 ? sentences : [...sentences, tellRunning(episode, excerpt)],
+    sentences: sentences.length > 1 ? sentences : [...sentences, tellRunning(episode, context)],
   };
 }
 
-function titleOf(episode: Episode, excerpt: Excerpt): string {
+function titleOf(episode: Episode, context: EpisodeContext): string {
   const { actions, elections, requests, violations } = episode;
   const [first] = actions;
-  const outcome = violations.length > 0 ? 'safety is violated' : nameOutcome(episode, excerpt);
+  const outcome = violations.length > 0 ? 'safety is violated' : nameOutcome(episode, context);
   if (first !== undefined) {
     const clause = nameActions(actions);
     if (clause === undefined) {
@@ -60,7 +69,7 @@ function titleOf(episode: Episode, excerpt: Excerpt): string {
       const named = actions.filter(({ action }) => action.type !== 'start-node');
       const main = named.find((one) => wordsOf(one).fault !== undefined) ?? named[0] ?? first;
       const more = named.length > 1 ? `, and ${pluralize(named.length - 1, 'more action')}` : '';
-      const command = capitalize(oneLine(commandOf(main), MAX_TITLE_COMMAND_LENGTH)) + more;
+      const command = nameAsOne(actions) ?? capitalize(oneLine(commandOf(main), MAX_TITLE_COMMAND_LENGTH)) + more;
       return outcome === undefined ? command : `${command}: ${outcome}`;
     }
     const isWinner = first.action.type === 'time-out-now' && first.action.node === elections.at(-1)?.leader;
@@ -79,17 +88,18 @@ function titleOf(episode: Episode, excerpt: Excerpt): string {
 function nameActions(actions: readonly NotedAction[]): string | undefined {
   const [first] = actions;
   if (first !== undefined && actions.length === 1) return wordsOf(first).clause;
+  if (isReload(actions)) return 'The page reloads';
   const nodes = actions.flatMap(({ action }) => ('node' in action ? [action.node] : []));
   const areAll = (type: string): boolean => actions.every(({ action }) => action.type === type);
   if (areAll('kill') && new Set(nodes).size === nodes.length) return `${listedFew(inOrder(nodes), 4)} are killed`;
   if (areAll('revive') && new Set(nodes).size === nodes.length) return `${listedFew(inOrder(nodes), 4)} return`;
-  const isReload = actions.map(({ action }) => action.type).join() === 'power-failure,power-return';
-  return isReload && actions.every(({ action }) => isByMachine(action)) ? 'The power fails and returns' : undefined;
+  const isPowerCycle = actions.map(({ action }) => action.type).join() === 'power-failure,power-return';
+  return isPowerCycle && actions.every(({ action }) => isByMachine(action)) ? 'The power fails and returns' : undefined;
 }
 
 function nameOutcome(
   { elections, before, after, outages, candidacies }: Episode,
-  { provenance }: Excerpt,
+  { provenance, isOngoing }: EpisodeContext,
 ): string | undefined {
   const last = elections.at(-1);
   if (elections.length > 2) return `${countOf(elections.length)} leaders are elected`;
@@ -98,7 +108,8 @@ function nameOutcome(
     if (after.leadership.state === 'no-quorum') {
       return provenance.origin === 'real' ? 'no majority is in reach' : 'no majority is left';
     }
-    return after.leadership.state === 'leader' || candidacies.length === 0 ? undefined : 'no node wins an election';
+    if (after.leadership.state === 'leader' || candidacies.length === 0) return undefined;
+return isOngoing ? 'an election begins' : 'no node wins an election';
   }
   const previous = elections.at(-2)?.leader ?? before.leaderChanges.at(-1)?.leader ?? workingLeader(before)?.id;
   if (previous === undefined) {
@@ -108,29 +119,16 @@ function nameOutcome(
   return previous === last.leader ? `${last.leader} is elected again` : `${last.leader} takes over`;
 }
 
-function hasEnded({ endIndex }: Episode, { end }: NotedRequest): boolean {
-  return end !== undefined && end.index < endIndex;
-}
-
-/** The request changed or read the store as its client asked. */
-function hasSucceeded(episode: Episode, request: NotedRequest): boolean {
-  const { outcome } = request;
-  return hasEnded(episode, request) && outcome?.type === 'committed' && outcome.result.type === 'ok';
-}
-
-function countRequests(requests: readonly NotedRequest[]): string {
-  const reads = requests.filter(({ operation }) => operation.type === 'get').length;
-  return pluralize(requests.length, reads === 0 ? 'write' : reads === requests.length ? 'read' : 'request');
+function nameCount({ counts: { all, reads } }: Episode): string {
+  return pluralize(all, reads === 0 ? 'write' : reads === all ? 'read' : 'request');
 }
 
 function nameRequests(episode: Episode): string | undefined {
-  const { requests } = episode;
-  const [first] = requests;
+  const { all, reads, succeeded } = episode.counts;
+  const [first] = episode.requests;
   if (first === undefined) return undefined;
-  const haveSucceeded = requests.every((one) => hasSucceeded(episode, one));
-  const verb = requests.some(({ operation }) => operation.type === 'get') ? 'answered' : 'committed';
-  if (requests.length > 1) return `${countRequests(requests)} are ${haveSucceeded ? verb : 'sent'}`;
-  return `${nameRequest(first.operation)} is ${haveSucceeded ? verb : 'sent'}`;
+  const verb = succeeded < all ? 'sent' : reads > 0 ? 'answered' : 'committed';
+  return all > 1 ? `${nameCount(episode)} are ${verb}` : `${nameRequest(first.operation)} is ${verb}`;
 }
 
 function labelEpisode(episode: Episode): string {
@@ -138,17 +136,18 @@ function labelEpisode(episode: Episode): string {
   const [action] = actions;
   const [request] = requests;
   if (violations.length > 0) return 'Violation';
-  if (action !== undefined) return actions.length > 1 ? pluralize(actions.length, 'action') : labelOf(action);
+  if (action !== undefined) return actions.length > 1 ? (nameAsOne(actions) ?? pluralize(actions.length, 'action')) : labelOf(action);
   if (elections.length > 0 || (candidacies.length > 0 && request === undefined)) return 'Election';
   const hasOutage = outages.some(({ isFirstWait }) => isFirstWait !== true);
   if (request === undefined) return hasOutage && firstIndex > 0 ? 'Outage' : 'Start';
-  if (requests.length > 1) return countRequests(requests);
-  return request.operation.type === 'set' ? nameRequest(request.operation) : countRequests(requests);
+  if (requests.length > 1) return nameCount(episode);
+  return request.operation.type === 'set' ? nameRequest(request.operation) : nameCount(episode);
 }
 
-function tellActions({ actions }: Episode, { provenance }: Excerpt): string | undefined {
+function tellActions({ actions }: Episode, { provenance }: EpisodeContext): string | undefined {
   const [first] = actions;
   if (first === undefined) return undefined;
+  if (isReload(actions)) return 'The running nodes lost power, and started again from their disks.';
   if (actions.length > 1) {
     const commands = actions.slice(0, 4).map((one) => oneLine(commandOf(one), MAX_TITLE_COMMAND_LENGTH));
     const more = actions.length > 4 ? `; and ${countOf(actions.length - 4)} more` : '';
@@ -186,7 +185,7 @@ function tellHalts({ stops, after }: Episode): string | undefined {
   return reason === undefined ? `${names} halted.` : `${node} halted: ${oneLine(reason).replace(/\.$/, '')}.`;
 }
 
-function tellFirstCandidate({ candidacies, actions, elections }: Episode, { provenance }: Excerpt): string | undefined {
+function tellFirstCandidate({ candidacies, actions, elections }: Episode, { provenance }: EpisodeContext): string | undefined {
   const [first] = candidacies;
   // An action or another program can start an election without a timer.
   if (first === undefined || actions.length > 0 || elections.length === 0) return undefined;
@@ -195,7 +194,7 @@ function tellFirstCandidate({ candidacies, actions, elections }: Episode, { prov
     : `${first.node} started an election.`;
 }
 
-function tellElections({ elections, candidacies }: Episode): string | undefined {
+function tellElections({ elections, candidacies }: Episode, { isOngoing }: EpisodeContext): string | undefined {
   const last = elections.at(-1);
   if (last !== undefined) {
     const won = `${last.leader} won term ${last.term}${tellVotes(last)}`;
@@ -209,25 +208,27 @@ function tellElections({ elections, candidacies }: Episode): string | undefined 
   if (candidacies.length === 0) return undefined;
   const real = candidacies.filter(({ isPreVote }) => !isPreVote);
   const nodes = listedFew(inOrder((real.length > 0 ? real : candidacies).map(({ node }) => node)), 4);
-  if (real.length === 0) return `${nodes} asked for pre-votes, but started no election.`;
-  return real.length === 1
-    ? `${nodes} started an election, and had not won it by the end.`
-    : `${nodes} started ${countOf(real.length)} elections, and won none.`;
+  const times = real.reduce((sum, one) => sum + one.times, 0);
+  const soFar = isOngoing ? ' so far' : '';
+  if (times === 0) return `${nodes} asked for pre-votes, but started no election${soFar}.`;
+  if (times > 1) return `${nodes} started ${countOf(times)} elections, and won none${soFar}.`;
+  return `${nodes} started an election, and ${isOngoing ? 'has not won it so far' : 'had not won it by the end'}.`;
 }
 
 function tellVotes({ voters }: Election): string {
   return voters.length === 0 ? '' : ` with the ${voters.length === 1 ? 'vote' : 'votes'} of ${listedFew(voters, 5)}`;
 }
 
-function tellOutage({ outages, endIndex, after, before }: Episode, excerpt: Excerpt): string | undefined {
+function tellOutage({ outages, endIndex, after, before }: Episode, context: EpisodeContext): string | undefined {
   const last = outages.at(-1);
   if (last === undefined) return undefined;
   const isOver = (end: typeof last.end): boolean => end !== undefined && end.index < endIndex;
-  const isPlain = stopsWrites(excerpt);
+  const isPlain = stopsWrites(context);
   if (!isOver(last.end)) {
-    if (excerpt.provenance.origin === 'real') return `${nameLeaderless(excerpt)} at the end.`;
+if (context.isOngoing) return tellOngoingOutage(after, context);
+    if (context.provenance.origin === 'real') return `${nameLeaderless(context)} at the end.`;
     if (after.leadership.state === 'no-quorum') {
-      if (excerpt.provenance.origin !== 'simulator') return 'No node was known to reach a majority of the voters.';
+      if (context.provenance.origin !== 'simulator') return 'No node was known to reach a majority of the voters.';
       return `No node reached a majority of the voters${isPlain ? ', so no new write could commit' : ''}.`;
     }
     if (after.leadership.state !== 'leader') return 'At the end, no leader had a majority.';
@@ -237,10 +238,20 @@ function tellOutage({ outages, endIndex, after, before }: Episode, excerpt: Exce
   const later = outages.filter(({ isFirstWait }) => isFirstWait !== true || before.leaderChanges.length > 0);
   if (later.length === 0) return undefined;
   const total = durationOf(later.reduce((sum, one) => sum + lengthOf(one, 0), 0));
-  const subject = isPlain ? 'No new write could commit' : nameLeaderless(excerpt);
+  const subject = isPlain ? 'No new write could commit' : nameLeaderless(context);
   return later.length === 1
     ? `${subject} for ${total}.`
     : `${subject} during ${pluralize(later.length, 'outage')}, of ${total} in total.`;
+}
+
+function tellOngoingOutage({ leadership: { state } }: View, context: EpisodeContext): string | undefined {
+  const { origin } = context.provenance;
+  const isPlain = stopsWrites(context);
+  if (origin === 'real') return 'The page sees no working leader.';
+  if (state === 'leader') return isPlain ? 'The leader cannot commit new writes yet.' : undefined;
+  if (state !== 'no-quorum') return 'No leader has a majority now.';
+  if (origin !== 'simulator') return 'No node is known to reach a majority of the voters.';
+  return `No node reaches a majority of the voters${isPlain ? ', so no new write can commit' : ''}.`;
 }
 
 function tellRepairs({ repairs }: Episode): string | undefined {
@@ -253,35 +264,35 @@ function tellRepairs({ repairs }: Episode): string | undefined {
   return `${nodesIn(truncated)} deleted ${pluralize(entries, 'entry', 'entries')} that conflicted with the leader’s log.`;
 }
 
-function tellRequests(episode: Episode): string | undefined {
+function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string | undefined {
   const { requests } = episode;
+  const { all: total, ended, succeeded, unknown, slowestUs } = episode.counts;
   const [first] = requests;
   if (first === undefined) return undefined;
-  if (requests.length === 1) return tellRequest(episode, first);
-  const ended = requests.filter((one) => hasEnded(episode, one));
-  const succeeded = ended.filter((one) => hasSucceeded(episode, one));
-  const unknown = ended.filter(({ outcome }) => outcome?.type === 'unknown').length;
-  const slowestUs = succeeded.reduce((most, one) => Math.max(most, lengthOf(one, 0)), 0);
-  const all = countRequests(requests);
-  if (succeeded.length === requests.length) {
-    const names = requests.length <= 3 ? listed(requests.map(({ operation }) => nameRequest(operation))) : `All ${all}`;
+  if (total === 1) return tellRequest(episode, first, isOngoing);
+  const all = nameCount(episode);
+  if (succeeded === total) {
+    const names = total <= MAX_NAMED_REQUESTS ? listed(requests.map(({ operation }) => nameRequest(operation))) : `All ${all}`;
     return `${names} succeeded, the slowest after ${durationOf(slowestUs)}.`;
   }
+  const waiting = total - ended;
   const counts: readonly (readonly [number, string])[] = [
-    [succeeded.length, 'succeeded'],
-    [ended.length - succeeded.length - unknown, 'changed nothing'],
+    [succeeded, 'succeeded'],
+    [ended - succeeded - unknown, 'changed nothing'],
     [unknown, 'got no answer in time'],
-    [requests.length - ended.length, 'still waited at the end'],
+    [waiting, isOngoing ? `${waiting === 1 ? 'has' : 'have'} no answer yet` : 'still waited at the end'],
   ];
-  const whole = counts.find(([count]) => count === requests.length);
+  const whole = counts.find(([count]) => count === total);
   if (whole !== undefined) return `All ${all} ${whole[1]}.`;
   return `Of ${all}, ${listed(counts.flatMap(([count, what]) => (count === 0 ? [] : [`${countOf(count)} ${what}`])))}.`;
 }
 
-function tellRequest(episode: Episode, request: NotedRequest): string {
+function tellRequest({ counts }: Episode, request: NotedRequest, isOngoing: boolean): string {
   const { operation, outcome, firstNode, lastNode, attempts } = request;
   const name = nameRequest(operation);
-  if (outcome === undefined || !hasEnded(episode, request)) return `${name} had no answer by the end of this episode.`;
+  if (outcome === undefined || counts.ended === 0) {
+return `${name} ${isOngoing ? 'has no answer yet' : 'had no answer by the end of this episode'}.`;
+}
   const time = durationOf(lengthOf(request, 0));
   if (outcome.type === 'failed') return `${name} failed after ${time}, and was never applied.`;
   if (outcome.type === 'unknown') {
@@ -296,16 +307,17 @@ function tellRequest(episode: Episode, request: NotedRequest): string {
 }
 
 /** Counts the logs that hold the entry of the only write. */
-function tellCopies(episode: Episode): string | undefined {
+function tellCopies(episode: Episode, { isOngoing }: EpisodeContext): string | undefined {
   const [request, other] = episode.requests;
-  if (request === undefined || other !== undefined || !hasSucceeded(episode, request)) return undefined;
+  if (request === undefined || other !== undefined || episode.counts.succeeded === 0) return undefined;
   if (request.operation.type === 'get' || request.outcome?.type !== 'committed') return undefined;
   const { index } = request.outcome;
   const term = episode.after.committed.find(({ from, to }) => from <= index && index <= to)?.term;
   const nodes = nodesOf(episode.after);
   const count = nodes.filter((node) => index <= node.base.index || termAt(node, index) === term).length;
   if (term === undefined || count === 0 || nodes.length === 1) return undefined;
-  return `At the end, ${count === nodes.length ? 'all' : `${count} of`} ${nodes.length} nodes had that entry.`;
+  const holders = `${count === nodes.length ? 'all' : `${count} of`} ${nodes.length} nodes`;
+return isOngoing ? `That entry is on ${holders}.` : `At the end, ${holders} had that entry.`;
 }
 
 /** The nodes that were stopped or cut off and lacked committed entries, and that have them at the end, with their number. */
@@ -333,17 +345,17 @@ function tellCatchUp(episode: Episode): string | undefined {
   return `${first[0]} received the ${first[1] === 1 ? 'entry' : `${countOf(first[1])} entries`} that it had missed.`;
 }
 
-function tellViolation({ violations: [first], endIndex }: Episode, excerpt: Excerpt): string | undefined {
+function tellViolation({ violations: [first], endIndex }: Episode, context: EpisodeContext): string | undefined {
   // A run of the exam ends with its failure.
-  const { examFailure } = excerpt.provenance;
-  const isLast = endIndex === excerpt.firstIndex + excerpt.events.length;
-  if (isLast && examFailure !== undefined && examFailure.atUs <= excerpt.toUs) {
+  const { examFailure } = context.provenance;
+  const isLast = endIndex === context.endIndex;
+  if (isLast && examFailure !== undefined && examFailure.atUs <= context.toUs) {
     return `The exam has found: ${examFailure.what}`;
   }
   return first && `The check “${first.property}” failed: ${first.description}`;
 }
 
-function tellLeader({ before, after, outages, elections }: Episode, { provenance }: Excerpt): string | undefined {
+function tellLeader({ before, after, outages, elections }: Episode, { provenance, isOngoing }: EpisodeContext): string | undefined {
   const leader = workingLeader(after);
   if (leader === undefined || after.leadership.state !== 'leader') return undefined;
   if (outages.length === 0 && workingLeader(before)?.term === leader.term) {
@@ -352,11 +364,14 @@ function tellLeader({ before, after, outages, elections }: Episode, { provenance
   const [elected] = elections;
   const isFirst = elected !== undefined && before.leaderChanges.length === 0 && provenance.origin === 'simulator';
   if (isFirst) return `The cluster had its first leader after ${durationOf(elected.atUs)}.`;
+  if (isOngoing) return `${leader.id} is the leader of term ${leader.term}.`;
   return `At the end, ${leader.id} was the leader of term ${leader.term}.`;
 }
 
-function tellRunning({ after }: Episode, { provenance }: Excerpt): string {
+function tellRunning({ after }: Episode, { provenance, isOngoing }: EpisodeContext): string {
   const { nodes } = after.world;
   const count = runningAmong(after, nodes).length;
-  return `${count} of ${pluralize(nodes.length, 'node')} ${provenance.origin === 'simulator' ? 'ran' : 'seemed to run'}.`;
+  const present = count === 1 ? ['runs', 'seems to run'] : ['run', 'seem to run'];
+  const [known, assumed] = isOngoing ? present : ['ran', 'seemed to run'];
+  return `${count} of ${pluralize(nodes.length, 'node')} ${provenance.origin === 'simulator' ? known : assumed}.`;
 }

@@ -5,6 +5,8 @@ import { hasBrokenRules } from '../../account/situation.ts';
 import type { Excerpt } from '../excerpt.ts';
 import { nameOperation } from '../../describe/name-operation.ts';
 
+type Source = Pick<Excerpt, 'provenance' | 'config'>;
+
 export function nameRequest(operation: Operation): string {
   return nameOperation(operation, shown);
 }
@@ -30,18 +32,18 @@ export function momentOf(us: number): string {
  * Returns true if a cluster without a working leader is known to commit nothing. With a broken rule a minority may commit, another
  * program has rules of its own, and a real leader can work where the page does not see it.
  */
-export function stopsWrites({ provenance, config }: Excerpt): boolean {
+export function stopsWrites({ provenance, config }: Source): boolean {
   return provenance.origin === 'simulator' && !hasBrokenRules({ config });
 }
 
 /** Names an outage that is not known to stop all writes. */
-export function nameLeaderless(excerpt: Excerpt): string {
+export function nameLeaderless(excerpt: Source): string {
   if (excerpt.provenance.origin === 'real') return 'The page saw no working leader';
   return `No leader was ready with a ${nameQuorum(excerpt)}`;
 }
 
 /** A broken rule can let a leader work without a majority. */
-export function nameQuorum(excerpt: Excerpt): string {
+export function nameQuorum(excerpt: Source): string {
   return hasBrokenRules(excerpt) ? 'quorum' : 'majority';
 }
 

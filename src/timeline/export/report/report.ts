@@ -31,8 +31,9 @@ export interface ToldEpisode extends Episode, EpisodeWords {
 export function* createReport(excerpt: Excerpt): Generator<string, Report, void> {
   const chronicle = yield* readChronicle(excerpt);
   const episodes: ToldEpisode[] = [];
+  const context = { ...excerpt, endIndex: excerpt.firstIndex + excerpt.events.length, isOngoing: false };
   for (const episode of findEpisodes(chronicle, excerpt)) {
-    episodes.push({ ...episode, ...tellEpisode(episode, excerpt), time: describeTime(episode) });
+    episodes.push({ ...episode, ...tellEpisode(episode, context), time: describeTime(episode) });
     yield '';
   }
   const { seed, nodes, fromUs, toUs, provenance } = excerpt;
