@@ -5,7 +5,7 @@ import { createReport, type Report } from '../../src/timeline/export/report/repo
 import type { Run } from '../../src/timeline/run/run.ts';
 import { Timeline } from '../../src/timeline/timeline.ts';
 
-function finish<Result>(steps: Generator<unknown, Result, void>): Result {
+export function finish<Result>(steps: Generator<unknown, Result, void>): Result {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;

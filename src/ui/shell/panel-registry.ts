@@ -72,6 +72,13 @@ const eventsPanel: Panel = {
   Content: lazyPart('The events', async () => (await import('../views/events/events-panel.tsx')).EventsPanel),
 };
 
+const timelinePanel: Panel = {
+  ...eventsPanel,
+  title: 'Timeline',
+  Content: lazyPart('The timeline', async () => (await import('../views/timeline/timeline-panel.tsx')).TimelinePanel),
+  request: 'timeline',
+};
+
 export const diagramPanel: Panel = {
   id: DIAGRAM_ID,
   title: 'Diagram',
@@ -109,7 +116,7 @@ const runsPanel: Panel = {
 
 /** The tabs beside the stage. */
 export const sideTabs: readonly [Panel, ...Panel[]] = [
-  eventsPanel,
+  timelinePanel,
   statePanel,
   latencyPanel,
   loadPanel,

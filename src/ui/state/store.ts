@@ -257,6 +257,7 @@ export type ScreenRequest =
   | 'invariants'
   | 'changes'
   | 'diagram'
+  | 'timeline'
   | 'client'
   | 'runs'
   | 'help'

@@ -200,7 +200,9 @@ export class ChronicleWriter {
   #noteCandidacy(candidacy: Candidacy): void {
     const { candidacies, cuts, elections } = this.chronicle;
     const fromIndex = Math.max(cuts.at(-1)?.index ?? 0, elections.at(-1)?.index ?? 0);
-    const recent = candidacies.slice(firstWhere(candidacies.length, (at) => (candidacies[at]?.index ?? 0) >= fromIndex));
+    const recent = candidacies.slice(
+      firstWhere(candidacies.length, (at) => (candidacies[at]?.index ?? 0) >= fromIndex),
+    );
     const same = recent.find(({ node, isPreVote }) => node === candidacy.node && isPreVote === candidacy.isPreVote);
     if (same === undefined) candidacies.push(candidacy);
     else same.times += 1;
@@ -227,7 +229,7 @@ export class ChronicleWriter {
         this.#followWorld(row.after, noted);
         return;
       case 'became-leader': {
-const { after } = row;
+        const { after } = row;
         const votes = Object.entries(after.nodes[actor]?.votes ?? {});
         const voters = votes.flatMap(([id, isGranted]) => (isGranted && id !== actor ? [id] : []));
         if (after.leaderChanges.at(-1)?.leader === actor) this.#electedAfter = event.lastIndex;
@@ -254,7 +256,8 @@ const { after } = row;
       case 'applied': {
         const { index, term } = event.entry;
         const outage = chronicle.outages.at(-1);
-        if (outage !== undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true) this.#interruptOutage(noted);
+        if (outage !== undefined && this.#appendedDuring.get(outage)?.has(`${index}/${term}`) === true)
+          this.#interruptOutage(noted);
         const known = chronicle.applied.get(index) ?? [];
         if (!known.some((one) => one.term === term)) chronicle.applied.set(index, [...known, event.entry]);
         return;

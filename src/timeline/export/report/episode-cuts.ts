@@ -36,7 +36,18 @@ const BURST_US = 5_000;
 /** An election this many timeouts after an action is no longer told as its consequence. */
 const CONSEQUENCE_TIMEOUTS = 4;
 
-const progressEvents: ReadonlySet<EventBody['type']> = new Set(['action','started','halted','became-leader','entries-appended','entries-truncated','snapshot-installed','commit-advanced','request-submitted','request-ended']);
+const progressEvents: ReadonlySet<EventBody['type']> = new Set([
+  'action',
+  'started',
+  'halted',
+  'became-leader',
+  'entries-appended',
+  'entries-truncated',
+  'snapshot-installed',
+  'commit-advanced',
+  'request-submitted',
+  'request-ended',
+]);
 
 /** Decides at which events episodes start: at an action, at a request to a calm cluster, and at an election without a cause. */
 export class EpisodeCutter {
@@ -59,18 +70,18 @@ export class EpisodeCutter {
       // An excerpt can begin with an action, and then has no episode before it.
       if (this.#current.index === index) this.cuts.pop();
       const fromUs = event.atUs;
-this.#current = { cause, index, fromUs, before: row.before, toUs: fromUs, settledUs: fromUs, events: 0, outages };
+      this.#current = { cause, index, fromUs, before: row.before, toUs: fromUs, settledUs: fromUs, events: 0, outages };
       this.cuts.push(this.#current);
     }
     const current = this.#current;
     if (!seen.isQuiet) current.toUs = event.atUs;
     if (progressEvents.has(event.event.type)) current.settledUs = event.atUs;
-if (row.isExported) current.events += 1;
+    if (row.isExported) current.events += 1;
     if (seen.hasOutage && !seen.hadOutage) current.outages += 1;
   }
 
   #findCause(row: Row, { hadOutage, hasOutage, hasLoad }: Seen): Cut['cause'] | undefined {
-const { atUs, actor, event } = row.event;
+    const { atUs, actor, event } = row.event;
     const { cause, fromUs, outages } = this.#current;
     const sinceUs = atUs - fromUs;
     if (event.type === 'action' && event.action.type !== 'request') {

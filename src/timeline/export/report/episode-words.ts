@@ -109,7 +109,7 @@ function nameOutcome(
       return provenance.origin === 'real' ? 'no majority is in reach' : 'no majority is left';
     }
     if (after.leadership.state === 'leader' || candidacies.length === 0) return undefined;
-return isOngoing ? 'an election begins' : 'no node wins an election';
+    return isOngoing ? 'an election begins' : 'no node wins an election';
   }
   const previous = elections.at(-2)?.leader ?? before.leaderChanges.at(-1)?.leader ?? workingLeader(before)?.id;
   if (previous === undefined) {
@@ -136,7 +136,8 @@ function labelEpisode(episode: Episode): string {
   const [action] = actions;
   const [request] = requests;
   if (violations.length > 0) return 'Violation';
-  if (action !== undefined) return actions.length > 1 ? (nameAsOne(actions) ?? pluralize(actions.length, 'action')) : labelOf(action);
+  if (action !== undefined)
+    return actions.length > 1 ? (nameAsOne(actions) ?? pluralize(actions.length, 'action')) : labelOf(action);
   if (elections.length > 0 || (candidacies.length > 0 && request === undefined)) return 'Election';
   const hasOutage = outages.some(({ isFirstWait }) => isFirstWait !== true);
   if (request === undefined) return hasOutage && firstIndex > 0 ? 'Outage' : 'Start';
@@ -185,7 +186,10 @@ function tellHalts({ stops, after }: Episode): string | undefined {
   return reason === undefined ? `${names} halted.` : `${node} halted: ${oneLine(reason).replace(/\.$/, '')}.`;
 }
 
-function tellFirstCandidate({ candidacies, actions, elections }: Episode, { provenance }: EpisodeContext): string | undefined {
+function tellFirstCandidate(
+  { candidacies, actions, elections }: Episode,
+  { provenance }: EpisodeContext,
+): string | undefined {
   const [first] = candidacies;
   // An action or another program can start an election without a timer.
   if (first === undefined || actions.length > 0 || elections.length === 0) return undefined;
@@ -225,7 +229,7 @@ function tellOutage({ outages, endIndex, after, before }: Episode, context: Epis
   const isOver = (end: typeof last.end): boolean => end !== undefined && end.index < endIndex;
   const isPlain = stopsWrites(context);
   if (!isOver(last.end)) {
-if (context.isOngoing) return tellOngoingOutage(after, context);
+    if (context.isOngoing) return tellOngoingOutage(after, context);
     if (context.provenance.origin === 'real') return `${nameLeaderless(context)} at the end.`;
     if (after.leadership.state === 'no-quorum') {
       if (context.provenance.origin !== 'simulator') return 'No node was known to reach a majority of the voters.';
@@ -272,7 +276,8 @@ function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string |
   if (total === 1) return tellRequest(episode, first, isOngoing);
   const all = nameCount(episode);
   if (succeeded === total) {
-    const names = total <= MAX_NAMED_REQUESTS ? listed(requests.map(({ operation }) => nameRequest(operation))) : `All ${all}`;
+    const names =
+      total <= MAX_NAMED_REQUESTS ? listed(requests.map(({ operation }) => nameRequest(operation))) : `All ${all}`;
     return `${names} succeeded, the slowest after ${durationOf(slowestUs)}.`;
   }
   const waiting = total - ended;
@@ -291,8 +296,8 @@ function tellRequest({ counts }: Episode, request: NotedRequest, isOngoing: bool
   const { operation, outcome, firstNode, lastNode, attempts } = request;
   const name = nameRequest(operation);
   if (outcome === undefined || counts.ended === 0) {
-return `${name} ${isOngoing ? 'has no answer yet' : 'had no answer by the end of this episode'}.`;
-}
+    return `${name} ${isOngoing ? 'has no answer yet' : 'had no answer by the end of this episode'}.`;
+  }
   const time = durationOf(lengthOf(request, 0));
   if (outcome.type === 'failed') return `${name} failed after ${time}, and was never applied.`;
   if (outcome.type === 'unknown') {
@@ -317,7 +322,7 @@ function tellCopies(episode: Episode, { isOngoing }: EpisodeContext): string | u
   const count = nodes.filter((node) => index <= node.base.index || termAt(node, index) === term).length;
   if (term === undefined || count === 0 || nodes.length === 1) return undefined;
   const holders = `${count === nodes.length ? 'all' : `${count} of`} ${nodes.length} nodes`;
-return isOngoing ? `That entry is on ${holders}.` : `At the end, ${holders} had that entry.`;
+  return isOngoing ? `That entry is on ${holders}.` : `At the end, ${holders} had that entry.`;
 }
 
 /** The nodes that were stopped or cut off and lacked committed entries, and that have them at the end, with their number. */
@@ -355,7 +360,10 @@ function tellViolation({ violations: [first], endIndex }: Episode, context: Epis
   return first && `The check “${first.property}” failed: ${first.description}`;
 }
 
-function tellLeader({ before, after, outages, elections }: Episode, { provenance, isOngoing }: EpisodeContext): string | undefined {
+function tellLeader(
+  { before, after, outages, elections }: Episode,
+  { provenance, isOngoing }: EpisodeContext,
+): string | undefined {
   const leader = workingLeader(after);
   if (leader === undefined || after.leadership.state !== 'leader') return undefined;
   if (outages.length === 0 && workingLeader(before)?.term === leader.term) {

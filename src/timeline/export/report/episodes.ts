@@ -72,35 +72,44 @@ export function findEpisodes(chronicle: Chronicle, excerpt: Excerpt, most = MAX_
   return groups.map((group, place) => episodeOf(chronicle, group, groups[place + 1]?.first ?? end, excerpt.violations));
 }
 
-export function episodeOf(chronicle: Chronicle, { first, last, events, weight }: Group, next: EpisodeEnd, violations: readonly ViolationMark[]): Episode {
+export function episodeOf(
+  chronicle: Chronicle,
+  { first, last, events, weight }: Group,
+  next: EpisodeEnd,
+  violations: readonly ViolationMark[],
+): Episode {
   const [firstIndex, endIndex] = [first.index, next.index];
-    const isInside = (noted: Noted | undefined): boolean =>
-      noted !== undefined && noted.index >= firstIndex && noted.index < endIndex;
-    const inside = <One extends Noted>(all: readonly One[]): readonly One[] => {
-      const placeOf = (index: number): number => firstWhere(all.length, (at) => (all[at]?.index ?? 0) >= index);
-      return all.slice(placeOf(firstIndex), placeOf(endIndex));
-    };
-const requests = chronicle.requests.filter(({ start, end }) => isInside(start) || isInside(end));
-    return {
-cause: first.cause, isCalm: weight === 0, firstIndex,
-      endIndex,
-      fromUs: first.fromUs,
-      toUs: last.toUs,
-      settledUs: last.settledUs, untilUs: next.fromUs,
-      events,
-      before: first.before,
-      after: next.before,
-      actions: inside(chronicle.actions),
-      elections: inside(chronicle.elections),
-      candidacies: inside(chronicle.candidacies),
-      repairs: inside(chronicle.repairs),
-      violations: violations.filter(isInside),
-      requests: requests.slice(0, MAX_NAMED_REQUESTS), counts: countRequests(requests, endIndex),
-      outages: chronicle.outages.filter(
-        ({ start, end }) => start.index < endIndex && (end === undefined || end.index >= firstIndex),
-      ),
-      stops: chronicle.stops.filter(({ start }) => isInside(start)),
-};
+  const isInside = (noted: Noted | undefined): boolean =>
+    noted !== undefined && noted.index >= firstIndex && noted.index < endIndex;
+  const inside = <One extends Noted>(all: readonly One[]): readonly One[] => {
+    const placeOf = (index: number): number => firstWhere(all.length, (at) => (all[at]?.index ?? 0) >= index);
+    return all.slice(placeOf(firstIndex), placeOf(endIndex));
+  };
+  const requests = chronicle.requests.filter(({ start, end }) => isInside(start) || isInside(end));
+  return {
+    cause: first.cause,
+    isCalm: weight === 0,
+    firstIndex,
+    endIndex,
+    fromUs: first.fromUs,
+    toUs: last.toUs,
+    settledUs: last.settledUs,
+    untilUs: next.fromUs,
+    events,
+    before: first.before,
+    after: next.before,
+    actions: inside(chronicle.actions),
+    elections: inside(chronicle.elections),
+    candidacies: inside(chronicle.candidacies),
+    repairs: inside(chronicle.repairs),
+    violations: violations.filter(isInside),
+    requests: requests.slice(0, MAX_NAMED_REQUESTS),
+    counts: countRequests(requests, endIndex),
+    outages: chronicle.outages.filter(
+      ({ start, end }) => start.index < endIndex && (end === undefined || end.index >= firstIndex),
+    ),
+    stops: chronicle.stops.filter(({ start }) => isInside(start)),
+  };
 }
 
 /** Two calm neighbours as one. They share no request, because a request begins an episode only if none is pending. */

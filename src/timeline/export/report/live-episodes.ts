@@ -7,7 +7,15 @@ import type { Provenance } from '../provenance.ts';
 import { ChronicleWriter } from './chronicle.ts';
 import type { Cut } from './episode-cuts.ts';
 import { type EpisodeWords, tellEpisode } from './episode-words.ts';
-import { type Episode, episodeOf, type EpisodeEnd, groupOf, joinEpisodes, MAX_NAMED_REQUESTS, MAX_SINGLE_EPISODES } from './episodes.ts';
+import {
+  type Episode,
+  episodeOf,
+  type EpisodeEnd,
+  groupOf,
+  joinEpisodes,
+  MAX_NAMED_REQUESTS,
+  MAX_SINGLE_EPISODES,
+} from './episodes.ts';
 import { addCounts, countRequests, noRequests, type RequestCounts } from './request-counts.ts';
 import { LazyRow, ViewFinder } from './view-finder.ts';
 
@@ -33,7 +41,7 @@ export class LiveEpisodes {
   constructor(timeline: Timeline, provenance: Provenance) {
     this.#timeline = timeline;
     this.#provenance = provenance;
- this.#views = new ViewFinder(timeline);
+    this.#views = new ViewFinder(timeline);
     this.#reading = this.#startReading();
   }
 
@@ -65,12 +73,12 @@ export class LiveEpisodes {
     }
     while (this.isBehind) {
       const { index } = this.#reading;
-for (const event of this.#timeline.slice(index, index + SLICE_EVENTS)) this.#read(event);
+      for (const event of this.#timeline.slice(index, index + SLICE_EVENTS)) this.#read(event);
       this.#forgetAnswered();
       if (!hasTime()) break;
     }
     // The next view is then folded from here.
-if (this.#reading.index === this.#timeline.length) this.#views.findBefore(this.#reading.index);
+    if (this.#reading.index === this.#timeline.length) this.#views.findBefore(this.#reading.index);
   }
 
   /** The episodes that have been read. A finished one stays the same object. */
@@ -78,26 +86,40 @@ if (this.#reading.index === this.#timeline.length) this.#views.findBefore(this.#
     const { finished, writer, index } = this.#reading;
     const cut = writer.chronicle.cuts.at(-1);
     if (cut === undefined || cut.index === index) return [...finished];
-const before = this.#views.findBefore(index);
+    const before = this.#views.findBefore(index);
     return [...finished, this.#episodeOf(cut, { index, fromUs: before.atUs, before })];
   }
 
-  /** `isOngoing`: more can happen in the episode. Violations are added here, because the checks find them later. */
+  /** They are not part of the episodes, because the checks can find them later. */
+  findViolations({ firstIndex, endIndex }: Episode): Episode['violations'] {
+    return this.#timeline.outline.violations
+      .filter(({ index }) => index >= firstIndex && index < endIndex)
+      .sort((one, other) => one.index - other.index);
+  }
+
+  /** `isOngoing`: more can happen in the episode. */
   tell(episode: Episode, isOngoing: boolean): EpisodeWords {
     const { config, outline, length, view } = this.#timeline;
-    const violations = outline.violations
-      .filter(({ index }) => index >= episode.firstIndex && index < episode.endIndex)
-      .sort((one, other) => one.index - other.index);
+    const violations = this.findViolations(episode);
     const { knowsRoles } = outline;
     const provenance = this.#provenance;
     const toUs = Math.max(view.atUs, provenance.examFailure?.atUs ?? 0);
-    return tellEpisode({ ...episode, violations }, { config, provenance, knowsRoles, endIndex: length, toUs, isOngoing });
+    return tellEpisode(
+      { ...episode, violations },
+      { config, provenance, knowsRoles, endIndex: length, toUs, isOngoing },
+    );
   }
 
   #startReading(): Reading {
     const { config, first: firstIndex } = this.#timeline;
     const before = this.#views.findBefore(firstIndex);
-    const writer = new ChronicleWriter({ config, provenance: this.#provenance, before, firstIndex, fromUs: before.atUs });
+    const writer = new ChronicleWriter({
+      config,
+      provenance: this.#provenance,
+      before,
+      firstIndex,
+      fromUs: before.atUs,
+    });
     return { index: firstIndex, writer, finished: [], finishedCuts: 0, firstNumber: 1, forgotten: noRequests };
   }
 
@@ -147,7 +169,7 @@ const before = this.#views.findBefore(index);
 /** The state of a pass over events without a gap. */
 interface Reading {
   /** The next event to read. */
-index: number;
+  index: number;
   readonly writer: ChronicleWriter;
   readonly finished: Episode[];
   finishedCuts: number;
@@ -159,6 +181,8 @@ index: number;
 /** Messages and requests take most of the memory of a view, and only an action on a message is told with them. */
 function withoutTraffic(episode: Episode): Episode {
   const strip = (view: View): View => ({ ...view, messages: noMessages, requests: view.requests.clear() });
-  const actions = episode.actions.map((one) => one.action.type === 'change-message' ? one : { ...one, before: strip(one.before) });
+  const actions = episode.actions.map((one) =>
+    one.action.type === 'change-message' ? one : { ...one, before: strip(one.before) },
+  );
   return { ...episode, actions, before: strip(episode.before), after: strip(episode.after) };
 }

@@ -20,8 +20,12 @@ export class ViewFinder {
     const timeline = this.#timeline;
     const known = this.#known;
     if (known?.index === index) return known.view;
-    const isNear = known !== undefined && known.index < index && known.index >= Math.max(timeline.first, index - MAX_FOLDED_EVENTS);
-    const view = isNear && index < timeline.length ? fold(known.view, timeline.slice(known.index, index)) : timeline.viewAfter(index - 1);
+    const isNear =
+      known !== undefined && known.index < index && known.index >= Math.max(timeline.first, index - MAX_FOLDED_EVENTS);
+    const view =
+      isNear && index < timeline.length
+        ? fold(known.view, timeline.slice(known.index, index))
+        : timeline.viewAfter(index - 1);
     this.#known = { index, view };
     return view;
   }

@@ -6,8 +6,9 @@ import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { Segmented } from '../../widgets/segmented.tsx';
 import { useTheme } from '../../widgets/theme.ts';
+import { findAnimatedStretch } from './default-stretches.ts';
 import { createDrawer, type Stretch } from './draw-picture.tsx';
-import { NO_STRETCH, stretchBefore, StretchFields, ThemeOption } from './picture-options.tsx';
+import { NO_STRETCH, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { secondsOf } from '../../../base/text.ts';
@@ -18,8 +19,8 @@ const speeds = [
   { value: '1', label: 'Real time' },
 ] as const;
 
-/** The stretch of time that is offered at first. */
-const STRETCH_US = 500_000;
+/** The longest animation that is offered at first, in real microseconds. */
+const OFFERED_US = 10_000_000;
 /** How much an animation of a failover shows before and after it. */
 const MARGIN_US = 80_000;
 
@@ -27,9 +28,14 @@ export function AnimationSection({ playground }: SectionProps) {
   const context = use(PlaygroundContext);
   const { seed, shownUs, clock } = playground;
   // Each offer replaces the fields, with what a person has typed into them.
-  const [{ initial, offers }, setOffer] = useState({ initial: stretchBefore(shownUs, STRETCH_US), offers: 0 });
+  const [{ initial, offers }, setOffer] = useState(() => ({
+    initial: findAnimatedStretch(playground, OFFERED_US),
+    offers: 0,
+  }));
   const [stretch, setStretch] = useState<Stretch | undefined>(initial);
-  const [speed, setSpeed] = useState<(typeof speeds)[number]['value']>('0.1');
+  const [speed, setSpeed] = useState<(typeof speeds)[number]['value']>(
+    (initial.toUs - initial.fromUs) * 10 <= OFFERED_US ? '0.1' : '1',
+  );
   const [theme, setTheme] = useState(useTheme().theme);
   const [share, setShare] = useState<number>();
   const cancellation = useRef<AbortController>(undefined);

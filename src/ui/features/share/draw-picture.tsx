@@ -2,6 +2,8 @@ import type { ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { drawDiagram } from '../../views/diagram/draw.ts';
+import { drawEpisodes } from '../../views/diagram/draw-episodes.ts';
+import { runEpisodesOf } from '../../views/timeline/run-episodes.ts';
 import { EventTables } from '../../views/diagram/event-tables.ts';
 import { layOutLanes } from '../../views/diagram/lanes.ts';
 import { readPalette, scaleOf, Targets } from '../../views/diagram/pen.ts';
@@ -89,18 +91,18 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     return network + marks.markup + nodes + drawWords(playground, WIDTH, HEIGHT, ink);
   };
 
-  const drawStretch = ({ timeline, cursor, shownUs }: Playground, { fromUs, toUs }: Stretch): string => {
+  const drawStretch = (playground: Playground, { fromUs, toUs }: Stretch): string => {
+    const { timeline, cursor, shownUs } = playground;
     const tables = new EventTables(timeline);
     tables.advance(Infinity, () => 0);
-    const lanes = layOutLanes(tables, WIDTH - 24, HEIGHT - 20);
+    const lanes = layOutLanes(tables, WIDTH - 24, HEIGHT - 20, { hasEpisodes: true });
     const window = { fromUs, toUs, follows: false };
     const marks = new SvgContext();
     marks.translate(12, 16);
-    const pen = { tables, window, lanes, palette: readPalette(box), targets: new Targets(), isFaint: false };
-    drawDiagram(
-      { ...pen, context: marks, endUs: toUs, x: scaleOf(window, lanes) },
-      { shownUs: cursor === undefined ? undefined : shownUs, trace: undefined, found: undefined },
-    );
+    const tools = { tables, window, lanes, palette: readPalette(box), targets: new Targets(), isFaint: false };
+    const pen = { ...tools, context: marks, endUs: toUs, x: scaleOf(window, lanes) };
+    drawDiagram(pen, { shownUs: cursor === undefined ? undefined : shownUs, trace: undefined, found: undefined });
+    drawEpisodes(pen, { ...runEpisodesOf(playground).readAll(playground), openPlace: undefined });
     return marks.markup;
   };
 

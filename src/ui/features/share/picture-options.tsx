@@ -14,11 +14,6 @@ export function ThemeOption({ theme, onChange }: { readonly theme: Theme; readon
   return <Segmented label="Colours" choices={themes} value={theme} onChange={onChange} />;
 }
 
-/** The stretch of that length that ends at `toUs`, or as much of it as the run has. */
-export function stretchBefore(toUs: number, lengthUs: number): Stretch {
-  return { fromUs: Math.max(0, toUs - lengthUs), toUs };
-}
-
 interface StretchFieldsProps {
   readonly initial: Stretch;
   /** The end of the run so far. */

@@ -3,8 +3,9 @@ import { useState } from 'react';
 import { type Picture, savePicture } from '../../widgets/picture.ts';
 import { Segmented } from '../../widgets/segmented.tsx';
 import { useTheme } from '../../widgets/theme.ts';
+import { findDiagramStretch } from './default-stretches.ts';
 import type { Stretch, Subject } from './draw-picture.tsx';
-import { NO_STRETCH, stretchBefore, StretchFields, ThemeOption } from './picture-options.tsx';
+import { NO_STRETCH, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { secondsOf } from '../../../base/text.ts';
@@ -22,13 +23,12 @@ const formats = [
 
 const remarks = { png: 'Sharp on slides and in chats.', svg: 'For print and drawing programs.' };
 
-/** The stretch of time that the diagram shows at first. */
-const DIAGRAM_US = 3_000_000;
-
 export function PictureSection({ playground }: SectionProps) {
   const { seed, shownUs, clock } = playground;
-  const initial = stretchBefore(shownUs, DIAGRAM_US);
-  const [subject, setSubject] = useState<Subject>('ring');
+  const [initial] = useState(() => findDiagramStretch(playground));
+  const [subject, setSubject] = useState<Subject>(
+    subjects.find(({ value }) => value === playground.maximized)?.value ?? 'ring',
+  );
   const [format, setFormat] = useState<'png' | 'svg'>('png');
   const [theme, setTheme] = useState(useTheme().theme);
   const [stretch, setStretch] = useState<Stretch | undefined>(initial);

@@ -1,9 +1,12 @@
 import type { EventTrace } from '../../../timeline/analysis/causes.ts';
+import type { LiveEpisodes } from '../../../timeline/export/report/live-episodes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { presentingStore } from '../../state/presenting.ts';
 import { themeStore } from '../../widgets/theme.ts';
 import type { EventIndex } from '../events/event-index.ts';
 import { isBusy } from '../../state/busy.ts';
+import type { NumberedEpisodes } from '../timeline/run-episodes.ts';
+import { drawEpisodes, type EpisodeBadge } from './draw-episodes.ts';
 import { momentsOf, type NumberedSteps } from './draw-numbered.ts';
 import { drawOverview, OVERVIEW_PX } from './draw-overview.ts';
 import { drawDiagram } from './draw.ts';
@@ -30,6 +33,12 @@ interface DiagramState {
   readonly trace: EventTrace | undefined;
   readonly found: EventIndex | undefined;
   readonly numbered?: NumberedSteps | undefined;
+  readonly episodes?: DiagramEpisodes | undefined;
+}
+
+/** The episodes whose numbers a diagram carries. */
+export interface DiagramEpisodes extends NumberedEpisodes {
+  readonly reader: LiveEpisodes;
 }
 
 /** The elements of a diagram. `box` contains the others. */
@@ -82,6 +91,7 @@ export class DiagramCanvas {
   #palette: Palette | undefined;
   #drawn: Drawn | undefined;
   #labels: readonly Label[] = [];
+  #badges: readonly EpisodeBadge[] = [];
   /** When the window last made room for the run. */
   #followedMs = -Infinity;
   #glide: { readonly from: TimeWindow; readonly to: TimeWindow; readonly startMs: number } | undefined;
@@ -136,6 +146,7 @@ export class DiagramCanvas {
     const before = this.#state;
     this.#state = state;
     const parts = ['width', 'height', 'trace', 'found', 'numbered'] as const;
+    if (keyOf(before?.episodes) !== keyOf(state.episodes)) this.#drawn = undefined;
     // A search adds to what it has found.
     if (state.found !== undefined || parts.some((part) => before?.[part] !== state[part])) this.#drawn = undefined;
   }
@@ -143,6 +154,12 @@ export class DiagramCanvas {
   /** The index of the event whose mark is near that place. */
   find(x: number, y: number, reachPx: number): number | undefined {
     return this.#targets.find(x, y, reachPx);
+  }
+
+  /** The number of an episode at that place. */
+  findBadge(x: number, y: number): EpisodeBadge | undefined {
+    if (y > (this.lanes?.labelsTop ?? 0)) return undefined;
+    return this.#badges.find((badge) => Math.abs(badge.x - x) <= badge.width / 2 + 1);
   }
 
   /** The marks that share a label with the mark of that event, itself included. Undefined if it has its own label, or none. */
@@ -200,7 +217,9 @@ export class DiagramCanvas {
     intervalMs: number,
   ): TimeWindow {
     const window = this.#window.getState();
-    const wanted = this.#heldUs === undefined ? followEnd(window, endUs, isRunning) : window;
+    const reader = this.#state?.episodes?.reader;
+    const settledUs = reader?.isBehind === false ? reader.settledUs : undefined;
+    const wanted = this.#heldUs === undefined ? followEnd(window, endUs, isRunning, settledUs) : window;
     const sinceMs = frameMs - this.#followedMs;
     const slides = wanted.fromUs > window.fromUs;
     // A fast run would move the window in every frame. A playhead in the past stays in sight.
@@ -233,11 +252,14 @@ export class DiagramCanvas {
 
   #draw(state: DiagramState, drawn: Drawn): void {
     const { box, canvas, overview } = this.#elements;
-    const { width, height, trace, found, numbered } = state;
+    const { width, height, trace, found, numbered, episodes } = state;
     const { window, endUs, isAhead } = drawn;
     const tables = this.#read(state, window);
     this.#drawn = tables.isComplete ? drawn : undefined;
-    const plain = layOutLanes(tables, width, height, numbered !== undefined);
+    const plain = layOutLanes(tables, width, height, {
+      hasOnlyNodes: numbered !== undefined,
+      hasEpisodes: episodes !== undefined,
+    });
     const lanes = numbered === undefined ? plain : { ...plain, moments: momentsOf(tables.timeline, numbered) };
     this.lanes = lanes;
     setStyle(box, '--lanes-top', `${lanes.top}px`);
@@ -254,6 +276,7 @@ export class DiagramCanvas {
     const x = scaleOf(window, lanes);
     const pen = { context, tables, window, lanes, palette, targets: this.#targets, endUs, x, isFaint, isAhead };
     this.#labels = drawDiagram(pen, { shownUs: undefined, trace, found, numbered });
+    this.#badges = episodes === undefined ? [] : drawEpisodes(pen, episodes);
     const strip = isPartial(window) ? contextOf(overview, width, OVERVIEW_PX) : undefined;
     if (strip !== undefined) drawOverview({ ...pen, context: strip });
   }
@@ -279,6 +302,11 @@ export class DiagramCanvas {
 /** Changes with each election, action and violation. */
 export function countMilestones({ outline: { leaders, actions, violations } }: Timeline): number {
   return leaders.length + actions.length + violations.length;
+}
+
+/** Changes with the numbers, but not with the progress of the last episode. */
+function keyOf(numbered: NumberedEpisodes | undefined): string {
+  return [numbered?.episodes.length, numbered?.episodes.at(-1)?.firstIndex, numbered?.openPlace].join();
 }
 
 function setStyle({ style }: HTMLElement, name: string, value: string): void {

@@ -8,6 +8,7 @@ import { BreakMenu } from '../actions/action-menu.tsx';
 import { type EventFilter, everything } from '../events/event-index.ts';
 import { eventBreakpoints } from '../events/event-list.tsx';
 import { useEventIndex } from '../events/use-event-index.ts';
+import { useEpisodes } from '../timeline/run-episodes.ts';
 import { Diagram } from './diagram.tsx';
 import type { NumberedSteps } from './draw-numbered.ts';
 import type { Mark } from './marks.ts';
@@ -35,6 +36,7 @@ export function DiagramPanel({ numbered }: { readonly numbered?: NumberedSteps }
   const isRunning = usePlayground(({ clock }) => clock.playing);
   const comparedUs = usePlayground(({ marked }) => marked?.atUs);
   const { timeWindow, search } = useRunDiagram();
+  const { run, ...episodes } = useEpisodes();
   const isSearching = useStore(search, ({ isOpen }) => isOpen);
   const panel = useRef<HTMLElement>(null);
   const [chosen, setChosen] = useState<Choice>();
@@ -96,6 +98,11 @@ export function DiagramPanel({ numbered }: { readonly numbered?: NumberedSteps }
             trace={trace}
             found={found}
             numbered={numbered}
+            episodes={numbered === undefined ? { ...episodes, reader: run.reader } : undefined}
+            onEpisode={(episode) => {
+              run.open(episode, store.getState());
+              actions.show('timeline');
+            }}
             onSelect={select}
             onMenu={(event) => {
               pointed.current = event;

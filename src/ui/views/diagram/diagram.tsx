@@ -1,10 +1,11 @@
 import { type KeyboardEvent, type MouseEvent, type PointerEvent, useEffect, useRef } from 'react';
 import type { EventTrace } from '../../../timeline/analysis/causes.ts';
+import type { Episode } from '../../../timeline/export/report/episodes.ts';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { useScheduler } from '../../state/hooks.ts';
 import { Tip } from '../../widgets/explained-text.tsx';
 import type { EventIndex } from '../events/event-index.ts';
-import { DiagramCanvas } from './diagram-canvas.ts';
+import { DiagramCanvas, type DiagramEpisodes } from './diagram-canvas.ts';
 import type { NumberedSteps } from './draw-numbered.ts';
 import { panWindow, type TimeWindow, type TimeWindowStore, wholeRun, zoomAround } from './time-window.ts';
 import { REACH_PX, usePointing } from './use-pointing.tsx';
@@ -40,6 +41,9 @@ interface DiagramProps {
   /** The events that a search found. Left out: there is no search. */
   readonly found?: EventIndex | undefined;
   readonly numbered?: NumberedSteps | undefined;
+  readonly episodes?: DiagramEpisodes | undefined;
+  /** Called when a person clicks the number of an episode. */
+  readonly onEpisode?: (episode: Episode) => void;
   /**
    * Called with the index of the event that a person chose; undefined if a click beside all marks ends the choice. `merged` are
    * the marks that share its label.
@@ -62,13 +66,15 @@ const TOUCH_REACH_PX = 14;
 export function Diagram(props: DiagramProps) {
   const { timeline, whole = timeline, timeWindow, shownUs, compared, trace, onSelect, onMoment, label } = props;
   const { drawing, box, canvas, overview, playhead, comparedMark } = useDrawing(props);
-  const pointing = usePointing(timeline, whole, drawing);
+  const pointing = usePointing(timeline, whole, drawing, props.episodes);
   const scrubbing = useScrubbing(drawing, onMoment);
   const reachPx = useRef(REACH_PX);
   const onClick = ({ nativeEvent: { offsetX, offsetY } }: MouseEvent): void => {
     if (scrubbing.wasDragged() || drawing.current === undefined) return;
     const index = drawing.current.find(offsetX, offsetY, reachPx.current);
-    if (index !== undefined || trace !== undefined) onSelect(index, drawing.current.findMerged(index ?? -1));
+    const badge = drawing.current.findBadge(offsetX, offsetY);
+    if (badge !== undefined) props.onEpisode?.(badge.episode);
+    else if (index !== undefined || trace !== undefined) onSelect(index, drawing.current.findMerged(index ?? -1));
     else onMoment(drawing.current.momentAt(offsetX), false);
   };
   const moveCompared = ({ clientX, buttons }: PointerEvent): void => {
@@ -193,7 +199,7 @@ function useDrawing(props: DiagramProps) {
     };
   }, [timeline, whole, timeWindow, scheduler]);
   useEffect(() => {
-    const { readShownUs = () => shownUs, isRunning = false, numbered } = props;
+    const { readShownUs = () => shownUs, isRunning = false, numbered, episodes } = props;
     const comparedUs = compared?.atUs;
     drawing.current?.update({
       width,
@@ -203,6 +209,7 @@ function useDrawing(props: DiagramProps) {
       trace,
       found,
       numbered,
+      episodes,
       endUs,
       isRunning,
     });

@@ -65,12 +65,14 @@ export function drawMarks(pen: Pen): void {
   for (let row = first; row < end; row += 1) {
     const node = columns.node[row] ?? 0;
     const lane = places.get(node);
-    if (lane === undefined || lane.height < 12) continue;
-    const markX = x(columns.atUs[row] ?? 0);
     const isOverwritten = columns.kind[row] === markKinds.overwritten;
+    if (lane === undefined || (lane.height < 12 && !isOverwritten)) continue;
+    const markX = x(columns.atUs[row] ?? 0);
     if (!isOverwritten && markX < (lastX.get(node) ?? -Infinity) + MARK_PX) continue;
     lastX.set(node, markX);
-    const top = lane.y + thicknessOf(lane) / 2 + 2;
+    // Below a thin lane, the mark would touch the next one. A node that overwrites entries has no leader's bar to avoid.
+    const isOnLine = isOverwritten && !hasRoom;
+    const top = isOnLine ? lane.y - 4 : lane.y + thicknessOf(lane) / 2 + 2;
     const index = columns.index[row] ?? 0;
     (isOverwritten ? overwritten : committed).push(markX, top);
     targets.add(index, markX, top + 2);
@@ -86,20 +88,20 @@ export function drawMarks(pen: Pen): void {
     }
   }
   context.fillStyle = palette.inkSoft;
-  fillTriangles(context, committed);
+  fillTriangles(context, committed, 4);
   context.fillStyle = palette.broken;
-  fillTriangles(context, overwritten);
+  fillTriangles(context, overwritten, 7);
   context.globalAlpha = 1;
 }
 
 /** Draws all of them at once, which is much faster. `tops` has their upper corners: x, y, and so on. */
-function fillTriangles(context: DrawingContext, tops: readonly number[]): void {
+function fillTriangles(context: DrawingContext, tops: readonly number[], height: number): void {
   context.beginPath();
   for (let at = 0; at < tops.length; at += 2) {
     const [x = 0, y = 0] = [tops[at], tops[at + 1]];
     context.moveTo(x, y);
-    context.lineTo(x + 2.5, y + 4);
-    context.lineTo(x - 2.5, y + 4);
+    context.lineTo(x + 0.625 * height, y + height);
+    context.lineTo(x - 0.625 * height, y + height);
   }
   context.fill();
 }

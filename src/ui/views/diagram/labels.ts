@@ -161,7 +161,7 @@ export function placeNames(
   labels: readonly Label[],
 ): readonly { readonly text: string; readonly fromX: number }[] {
   const { context, lanes, palette } = pen;
-  const counted = labels.filter(({ marks }) => nameMarks(marks).length < marks.length);
+  const counted = labels.filter(({ marks }) => nameMarks(marks).some(({ isCount }) => isCount));
   context.font = palette.font;
   let freeX = 0;
   return counted.map((label, position) => {
@@ -178,5 +178,5 @@ export function placeNames(
 
 /** The middle of a line of labels. The first line is nearest to the lanes. */
 export function heightOfLine({ lanes }: Pen, line: number): number {
-  return (lanes.labelLines - line - 0.5) * LABEL_LINE_PX;
+  return lanes.labelsTop + (lanes.labelLines - line - 0.5) * LABEL_LINE_PX;
 }

@@ -13,7 +13,7 @@ export interface ActorLane extends Lane {
   readonly actor: ActorId;
 }
 
-/** Where everything is, in CSS pixels. From the top: labels, clients, nodes, commits and the axis. */
+/** Where everything is, in CSS pixels. From the top: episodes, labels, clients, nodes, commits and the axis. */
 export interface Lanes {
   /** Where time begins and ends. The names of the lanes are left of it. */
   readonly left: number;
@@ -23,6 +23,8 @@ export interface Lanes {
   /** The borders of the lanes of clients, nodes and commits. */
   readonly top: number;
   readonly bottom: number;
+  /** The labels begin below the numbers of the episodes. It is 0 without those. */
+  readonly labelsTop: number;
   /** How many lines the labels of faults and other actions have. */
   readonly labelLines: number;
   readonly clients: readonly ActorLane[];
@@ -36,6 +38,10 @@ export interface Lanes {
 export const TALL_PX = 260;
 /** The height of a line of labels. */
 export const LABEL_LINE_PX = 18;
+/** The height of the numbers of the episodes. */
+export const EPISODES_PX = 18;
+/** A lower diagram needs that room for its lanes. */
+const MIN_NUMBERED_PX = 104;
 /** The room of the playhead's knob, below the labels. */
 const KNOB_PX = 6;
 const AXIS_PX = 26;
@@ -46,14 +52,20 @@ const MIN_NODE_PX = 14;
 /** More clients than that share no room with the nodes. */
 const MAX_CLIENTS = 4;
 
-export function layOutLanes(tables: EventTables, width: number, height: number, hasOnlyNodes = false): Lanes {
+export function layOutLanes(
+  tables: EventTables,
+  width: number,
+  height: number,
+  { hasOnlyNodes = false, hasEpisodes = false } = {},
+): Lanes {
   const ids = [...tables.whole.outline.nodes.keys()].sort((one, other) => numberOf(one) - numberOf(other));
   const present = tables.actors.filter((actor) => actor.startsWith('c') || actor === LOAD_LANE);
   // Its lane is there before its first request, so that nothing jumps.
   const clientIds = [...new Set(['c1', ...present])].sort().slice(0, MAX_CLIENTS);
   const isTall = height >= TALL_PX && !hasOnlyNodes;
   const labelLines = isTall ? 2 : 1;
-  const top = labelLines * LABEL_LINE_PX + KNOB_PX;
+  const labelsTop = hasEpisodes && height >= MIN_NUMBERED_PX ? EPISODES_PX : 0;
+  const top = labelsTop + labelLines * LABEL_LINE_PX + KNOB_PX;
   const bottom = height - AXIS_PX;
   const commitsHeight = isTall ? 20 : 8;
   let y = top;
@@ -73,5 +85,5 @@ export function layOutLanes(tables: EventTables, width: number, height: number, 
   const isNarrow = width < NARROW_PX;
   const commits = row(isTall && !isNarrow ? 'commits' : '', commitsHeight);
   const [left, right] = isNarrow ? [48, width - 12] : [76, width - 16];
-  return { left, right, width, height, top, bottom, labelLines, clients, nodes, commits };
+  return { left, right, width, height, top, bottom, labelsTop, labelLines, clients, nodes, commits };
 }

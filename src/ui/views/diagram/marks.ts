@@ -1,3 +1,4 @@
+import { nameAsOne } from '../../../timeline/describe/action-groups.ts';
 import { describeAction } from '../../../timeline/describe/describe-action.ts';
 import { type ActionMark, firstWhere, type OutlineMark, type ViolationMark } from '../../../timeline/view/outline.ts';
 import type { EventTables, WriteMark } from './event-tables.ts';
@@ -35,18 +36,16 @@ function within<Found extends OutlineMark>(marks: readonly Found[], { fromUs, to
 }
 
 /** Names marks kind by kind, with the first mark of each kind: `3 actions`, or `Kill n5` and `2 writes`. */
-export function nameMarks(marks: readonly Mark[]): readonly { readonly name: string; readonly first: Mark }[] {
+export function nameMarks(
+  marks: readonly Mark[],
+): readonly { readonly name: string; readonly first: Mark; readonly isCount: boolean }[] {
   return kinds.flatMap((kind) => {
     const same = marks.filter((mark) => kindOfMark(mark) === kind);
     const [first] = same;
     if (first === undefined) return [];
-    return [
-      {
-        name:
-          same.length === 1 ? nameMark(first) : pluralize(same.length, kind, kind === 'crash' ? 'crashes' : undefined),
-        first,
-      },
-    ];
+    const name = same.length === 1 ? nameMark(first) : nameAsOne(same.filter((mark) => 'action' in mark));
+    const count = pluralize(same.length, kind, kind === 'crash' ? 'crashes' : undefined);
+    return [{ name: name ?? count, first, isCount: name === undefined }];
   });
 }
 
@@ -63,7 +62,7 @@ export function nameMark(mark: Mark): string {
   }
   if (action.type === 'heal' && action.links === undefined) return 'Heal';
   if (action.type === 'set-load') return action.load === undefined ? 'Stop the load' : 'Start a load';
-  return describeMarkedAction(action);
+  return nameAsOne([mark]) ?? describeMarkedAction(action);
 }
 
 /** The words for a crash also hold for a real node, which may only be out of the page's reach. */

@@ -1,6 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Timeline } from '../../../timeline/timeline.ts';
 import { usePlayground } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
 import { createTimeWindow, defaultWindow, type TimeWindowStore, wholeRun } from './time-window.ts';
 
 /** How the diagram shows a run. The diagram and the tools of the clock share it. */
@@ -13,8 +14,11 @@ const diagrams = new WeakMap<Timeline, RunDiagram>();
 
 /** The state of the diagram of the run on the screen. Another run starts with its own. A file starts as a whole. */
 export function useRunDiagram(): RunDiagram {
-  const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
-  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  return usePlayground(runDiagramOf);
+}
+
+export function runDiagramOf({ liveTimeline: timeline, clock }: Playground): RunDiagram {
+  const isFile = clock.file !== undefined;
   const known = diagrams.get(timeline) ?? {
     timeWindow: createTimeWindow((isFile ? wholeRun : defaultWindow)(timeline.view.atUs)),
     search: createStore(() => ({ isOpen: false })),

@@ -24,7 +24,7 @@ const AHEAD = 0.2;
 const FIRST_WINDOW_US = 1_000_000;
 /** The length of the window that {@link latest} returns. */
 const LATEST_US = 3_000_000;
-/** The longest default window. An election is still wide enough to be seen in it. */
+/** The length of the default window of a long run. An election is still wide enough to be seen in it. */
 export const RECENT_US = 10_000_000;
 
 export function createTimeWindow(window: Partial<TimeWindow> = {}): TimeWindowStore {
@@ -50,11 +50,24 @@ export function wholeRun(endUs: number): TimeWindow {
   return { fromUs: 0, toUs: Math.max(endUs / (1 - MARGIN), FIRST_WINDOW_US), follows: true, isDefault: false };
 }
 
-/** The whole of a short run, and the last seconds of a longer one. */
-export function defaultWindow(endUs: number, isRunning = false): TimeWindow {
+/** A default window does not move on beyond this moment, so that a quiet stretch does not push the last episode out of sight. */
+function findKeptUs(settledUs: number): number {
+  return Math.max(0, settledUs - RECENT_US * (1 - AHEAD));
+}
+
+/** The whole of a short run, and the last seconds of a longer one. The time after the last progress, at `settledUs`, is added to them. */
+export function defaultWindow(endUs: number, isRunning = false, settledUs = Infinity): TimeWindow {
   const whole = wholeRun(endUs);
   if (!isRunning && whole.toUs <= RECENT_US) return { ...whole, isDefault: true };
-  return limitWindow({ fromUs: endUs, toUs: endUs + RECENT_US, isDefault: true }, endUs);
+  const recent = limitWindow({ fromUs: endUs, toUs: endUs + RECENT_US, isDefault: true }, endUs);
+  const fromUs = findKeptUs(settledUs);
+  return fromUs >= recent.fromUs ? recent : { ...recent, fromUs, toUs: fromUs + (endUs - fromUs) / (1 - AHEAD) };
+}
+
+/** True if a default window has moved on too far, or is still long although a quiet stretch has ended. */
+function isMisplaced({ fromUs, toUs }: TimeWindow, settledUs: number): boolean {
+  const keptUs = findKeptUs(settledUs);
+  return fromUs > keptUs || (toUs - fromUs > 2 * RECENT_US && keptUs > fromUs);
 }
 
 /** True if it leaves out a part of the run. */
@@ -95,10 +108,12 @@ export function latest(endUs: number): TimeWindow {
  * Makes room when the run reaches the border of a window that follows it. A window that begins at the start of the run grows, a
  * default one only up to its limit. Any other window keeps its length and moves on. A run whose clock stands still gets the whole width.
  */
-export function followEnd(window: TimeWindow, endUs: number, isRunning: boolean): TimeWindow {
+export function followEnd(window: TimeWindow, endUs: number, isRunning: boolean, settledUs = Infinity): TimeWindow {
   const { fromUs, toUs, follows } = window;
+  if (follows && window.isDefault === true && isMisplaced(window, settledUs))
+    return defaultWindow(endUs, isRunning, settledUs);
   if (!follows || endUs <= toUs - (toUs - fromUs) * MARGIN + 1) return window;
-  if (window.isDefault === true) return defaultWindow(endUs, isRunning);
+  if (window.isDefault === true) return defaultWindow(endUs, isRunning, settledUs);
   if (fromUs > 0) return panWindow(window, endUs, endUs);
   return isRunning ? limitWindow({ fromUs, toUs: Infinity }, endUs) : wholeRun(endUs);
 }

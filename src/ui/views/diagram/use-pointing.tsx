@@ -7,7 +7,7 @@ import type { TipContent } from '../../widgets/explained-text.tsx';
 import { explainEvent } from '../events/explain-event.tsx';
 import { LeaderChangeCost } from '../events/leader-change.tsx';
 import { describePlace } from './describe-window.ts';
-import type { DiagramCanvas } from './diagram-canvas.ts';
+import type { DiagramCanvas, DiagramEpisodes } from './diagram-canvas.ts';
 import { MergedMarksTip } from './merged-marks.tsx';
 import { countOf, secondsOf } from '../../../base/text.ts';
 
@@ -18,7 +18,12 @@ const TIP_DELAY_MS = 120;
 const MAX_LISTED = 4;
 
 /** Explains the mark, the lane or the moment under the pointer. */
-export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObject<DiagramCanvas | undefined>) {
+export function usePointing(
+  timeline: Timeline,
+  whole: Timeline,
+  drawing: RefObject<DiagramCanvas | undefined>,
+  episodes: DiagramEpisodes | undefined,
+) {
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const knowsRoles = !usePlayground(hasOnlyMessages);
@@ -36,12 +41,15 @@ export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObj
     if (buttons > 0 || pointerType === 'touch' || canvas === undefined) return;
     const { offsetX: x, offsetY: y } = nativeEvent;
     const index = canvas.find(x, y, REACH_PX);
-    currentTarget.toggleAttribute('data-on-mark', index !== undefined);
+    const badge = canvas.findBadge(x, y);
+    currentTarget.toggleAttribute('data-on-mark', index !== undefined || badge !== undefined);
     waiting.current = setTimeout(() => {
       const content =
-        index === undefined
-          ? explainPlace(whole, canvas, x, y, knowsRoles)
-          : explainMark({ timeline, whole, canvas, isFile, isReal }, index, x, y);
+        badge !== undefined && episodes !== undefined
+          ? nameEpisode(episodes, badge.number, isFile)
+          : index === undefined
+            ? explainPlace(whole, canvas, x, y, knowsRoles)
+            : explainMark({ timeline, whole, canvas, isFile, isReal }, index, x, y);
       if (content === undefined) return;
       // Above the lanes, unless they are so tall that the tip would be far from the pointer.
       const top = y < 160 ? clientY - y : clientY - 4;
@@ -49,6 +57,11 @@ export function usePointing(timeline: Timeline, whole: Timeline, drawing: RefObj
     }, TIP_DELAY_MS);
   };
   return { tip, hide, onPointerMove };
+}
+
+function nameEpisode({ reader, episodes, firstNumber }: DiagramEpisodes, number: number, isFile: boolean): ReactNode {
+  const episode = episodes[number - firstNumber];
+  return episode && <strong>{reader.tell(episode, episode === episodes.at(-1) && !isFile).title}</strong>;
 }
 
 interface Pointed {

@@ -1,5 +1,5 @@
-import { Download } from 'lucide-react';
-import { memo, useMemo, useState } from 'react';
+import { ArrowLeft, Download } from 'lucide-react';
+import { memo, useEffect, useMemo, useRef, useState } from 'react';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
@@ -8,23 +8,31 @@ import { type EventFilter, everything, foldsDetails } from './event-index.ts';
 import { EventList } from './event-list.tsx';
 import { OWN_CLIENT } from '../../narration/event-words.ts';
 import { SelectedEvent } from './selected-event.tsx';
-import { useEventIndex } from './use-event-index.ts';
+import { type EventRange, useEventIndex } from './use-event-index.ts';
 import { countOf } from '../../../base/text.ts';
 import './events.css';
 
+interface EventsPanelProps {
+  /** Left out: all events. */
+  readonly range?: EventRange | undefined;
+  /** The way back to the episodes, whose tab has its own export. */
+  readonly back?: { readonly title: string; readonly onClick: () => void };
+}
+
 /** Lists the events with their reasons. It opens on elections, faults, requests and commits. */
-export function EventsPanel() {
+export function EventsPanel({ range, back }: EventsPanelProps) {
   const [filter, setFilter] = useState<EventFilter>({ ...everything, details: false });
   const nodes = usePlayground((playground) => playground.view.world.nodes);
   const client = usePlayground((playground) => playground.view.requests.last()?.client ?? OWN_CLIENT);
   const actors = useMemo(() => [...new Set([...nodes, OWN_CLIENT, client, 'cluster'])], [nodes, client]);
-  const index = useEventIndex(filter);
+  const index = useEventIndex(filter, range);
   return (
     <section className="panel events-panel" aria-label="Events">
       <div className="events-layout">
         <div className="events-tools">
+          {back && <BackButton {...back} />}
           <EventFilters filter={filter} actors={actors} setFilter={setFilter} />
-          <ExportButton />
+          {back === undefined && <ExportButton />}
         </div>
         <EventList index={index} />
         <SelectedEvent index={index} />
@@ -47,6 +55,24 @@ export function EventsPanel() {
         </div>
       </div>
     </section>
+  );
+}
+
+/** It takes the focus, because the button that opened the list is gone. */
+function BackButton({ title, onClick }: NonNullable<EventsPanelProps['back']>) {
+  const button = useRef<HTMLButtonElement>(null);
+  useEffect(() => button.current?.focus({ preventScroll: true }), []);
+  return (
+    <Button
+      ref={button}
+      className="events-back"
+      look="quiet"
+      icon={ArrowLeft}
+      title="Back to the episodes"
+      onClick={onClick}
+    >
+      {title}
+    </Button>
   );
 }
 

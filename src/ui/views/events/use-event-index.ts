@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useReducer } from 'react';
+import type { Timeline } from '../../../timeline/timeline.ts';
 import { usePlayground, useScheduler } from '../../state/hooks.ts';
 import { type EventFilter, EventIndex, type EventSource } from './event-index.ts';
 
@@ -7,15 +8,44 @@ const BUDGET_MS = 3;
 
 const wallMs = (): number => performance.now();
 
+/** The events from the index `from` up to but not including `to`. */
+export interface EventRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+function limitTo(timeline: Timeline, { from, to }: EventRange): EventSource {
+  if (from === 0 && to === Infinity) return timeline;
+  return {
+    get first() {
+      return Math.max(from, timeline.first);
+    },
+    get length() {
+      return Math.min(to, timeline.length);
+    },
+    get view() {
+      return timeline.view;
+    },
+    at: (index) => timeline.at(index),
+    viewAfter: (index) => timeline.viewAfter(index),
+  };
+}
+
 /** Searches the timeline in the background, a part in each frame. New events are drawn with the other panels. */
-export function useEventIndex(filter: EventFilter): EventIndex;
+export function useEventIndex(filter: EventFilter, range?: EventRange): EventIndex;
 export function useEventIndex(filter: EventFilter | undefined): EventIndex | undefined;
-export function useEventIndex(filter: EventFilter | undefined): EventIndex | undefined {
+export function useEventIndex(
+  filter: EventFilter | undefined,
+  { from, to }: EventRange = { from: 0, to: Infinity },
+): EventIndex | undefined {
   const timeline = usePlayground((playground) => playground.timeline);
   usePlayground(({ revision }) => filter && revision);
   const scheduler = useScheduler();
   const [, drawAgain] = useReducer((count: number) => count + 1, 0);
-  const index = useMemo(() => filter && startIndex(timeline, filter), [timeline, filter]);
+  const index = useMemo(
+    () => filter && startIndex(limitTo(timeline, { from, to }), filter),
+    [timeline, filter, from, to],
+  );
   useEffect(() => {
     if (index === undefined) return undefined;
     let isBehind = !index.complete;

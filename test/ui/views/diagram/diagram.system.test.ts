@@ -465,3 +465,47 @@ describe('The window of time', () => {
     expect(summarizeWindow(timeline.outline, shown, electedUs)).toContain('2 leaders');
   });
 });
+
+it('A quiet stretch does not push the last episode out of the default window, and the next episode shortens it again', () => {
+  let shown = defaultWindow(0);
+  for (let endUs = 0; endUs <= 90_000_000; endUs += 500_000)
+    shown = followEnd(shown, endUs, true, Math.min(endUs, 20_000_000));
+  expect(shown.fromUs).toBe(12_000_000);
+  expect(shown.toUs).toBeGreaterThan(90_000_000);
+  expect(followEnd(shown, 90_000_000, true, 20_000_000)).toBe(shown);
+  expect(followEnd(shown, 90_000_000, true, 90_000_000)).toMatchObject({ fromUs: 82_000_000, toUs: 92_000_000 });
+});
+
+it('The mark of overwritten entries is on the lane of their node, also if lanes are thin', () => {
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  simulator.advance(500_000);
+  simulator.act({ type: 'isolate', node: 'n5' });
+  simulator.act({
+    type: 'request',
+    client: 'c1',
+    requestId: 'r1',
+    node: 'n5',
+    operation: { type: 'set', key: 'x', value: '5' },
+  });
+  simulator.advance(1_500_000);
+  simulator.act({ type: 'heal' });
+  simulator.advance(2_000_000);
+  const events = simulator.takeEvents();
+  const index = events.findIndex(({ event }) => event.type === 'entries-truncated');
+  const { lanes, find } = draw(events, 2_000_000, { isSummary: true, height: 128 });
+  expect(find(events[index]?.atUs ?? 0, (lanes.nodes[4]?.y ?? 0) - 2, 1)).toBe(index);
+});
+
+it('One label names a reload, and one the nodes that were added together', () => {
+  const simulator = new Simulator({ seed: 5, config: defaultRunConfig });
+  simulator.advance(500_000);
+  for (const node of ['n6', 'n7', 'n8', 'n9']) {
+    simulator.act({ type: 'start-node', node });
+    simulator.act({ type: 'change-membership', from: 'n5', change: { type: 'add-voter', node } });
+  }
+  simulator.advance(1_500_000);
+  const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
+  simulator.act({ type: 'power-failure', nodes, clients: true });
+  simulator.act({ type: 'power-return', nodes });
+  expect(draw(simulator.takeEvents(), 2_000_000).placed.map(({ text }) => text)).toEqual(['Add n6 to n9', 'Reload']);
+});

@@ -1,0 +1,59 @@
+import { Play } from 'lucide-react';
+import { hasRun, MAX_SPEED, MIN_SPEED } from '../../../cluster/cluster-control.ts';
+import type { Episode } from '../../../timeline/export/report/episodes.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { stretchOfEpisode } from './episode-stretch.ts';
+import type { RunEpisodes } from './run-episodes.ts';
+
+/** About how long a replay at a fixed speed takes, in real microseconds. */
+const REPLAY_US = 5_000_000;
+
+interface EpisodeActionsProps {
+  readonly run: RunEpisodes;
+  readonly episode: Episode;
+  readonly next: Episode | undefined;
+  readonly onEvents: (episode?: Episode) => void;
+}
+
+export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsProps) {
+  const store = usePlaygroundStore();
+  const { playback, rewind } = useActions();
+  const endIndex = next?.firstIndex ?? Infinity;
+  // The simulator can play dropped events again. Those of a real cluster are gone.
+  const canReplay = usePlayground(
+    ({ clock, liveTimeline }) => hasRun(clock) || episode.firstIndex >= liveTimeline.first,
+  );
+  const hasEvents = usePlayground(({ clock, liveTimeline }) => hasRun(clock) || endIndex > liveTimeline.first);
+  const replay = (): void => {
+    const playground = store.getState();
+    const { fromUs, toUs: untilUs } = stretchOfEpisode(episode, next, playground);
+    const speed = Math.min(MAX_SPEED, Math.max(MIN_SPEED, Number(((untilUs - fromUs) / REPLAY_US).toPrecision(1))));
+    run.openUntil(episode, untilUs);
+    playback.watch({ fromUs, untilUs, speed });
+  };
+  const showEvents = (): void => {
+    const { timeline } = store.getState();
+    if (endIndex <= timeline.first || episode.firstIndex >= timeline.length) rewind(episode.firstIndex);
+    onEvents(episode);
+  };
+  return (
+    <div className="episode-actions">
+      {canReplay && (
+        <Button look="link" icon={Play} onClick={replay}>
+          Replay
+        </Button>
+      )}
+      {hasEvents ? (
+        <Button look="link" onClick={showEvents}>
+          Its events
+        </Button>
+      ) : (
+        <span className="note">Its events are no longer kept.</span>
+      )}
+      <Button look="link" className="episode-all" onClick={() => onEvents()}>
+        All events
+      </Button>
+    </div>
+  );
+}

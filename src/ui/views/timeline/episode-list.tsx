@@ -1,0 +1,153 @@
+import { memo, type ReactNode, useEffect, useRef, useState } from 'react';
+import { pluralize } from '../../../base/text.ts';
+import type { Episode } from '../../../timeline/export/report/episodes.ts';
+import { momentOf } from '../../../timeline/export/report/fact-words.ts';
+import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { Button } from '../../widgets/button.tsx';
+import { EpisodeActions } from './episode-actions.tsx';
+import { findPlace, type NumberedEpisodes, type RunEpisodes } from './run-episodes.ts';
+
+/** How many episodes are drawn on each side of the open one, and how many more on request. */
+const PAGE = 25;
+
+interface EpisodeListProps extends NumberedEpisodes {
+  readonly run: RunEpisodes;
+  /** The list replaces the button that had the focus. */
+  readonly takesFocus: boolean;
+  /** Shows the events of an episode, or all events. */
+  readonly onEvents: (episode?: Episode) => void;
+}
+
+/** A line for each episode. The one that the person looks at is open, and stays in sight. */
+export function EpisodeList({ run, episodes, firstNumber, openPlace, takesFocus, onEvents }: EpisodeListProps) {
+  const shownPlace = usePlayground(({ cursor }) => findPlace(episodes, cursor));
+  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const [reach, setReach] = useState(PAGE);
+  const from = Math.max(0, (openPlace ?? 0) - reach);
+  const to = Math.min(episodes.length, (openPlace ?? 0) + reach + 1);
+  const box = useOpenRowInSight(episodes[openPlace ?? -1]?.firstIndex, takesFocus);
+  const [first] = episodes;
+  const offerMore = (count: number, noun: string): ReactNode =>
+    count > 0 && (
+      <p className="episodes-note">
+        <Button
+          look="link"
+          onClick={() => setReach(2 * reach)}
+        >{`Show ${pluralize(Math.min(count, reach), noun)}`}</Button>
+      </p>
+    );
+  return (
+    <section ref={box} className="episodes" aria-label="Episodes">
+      {first === undefined && (
+        <p className="episodes-note">{run.reader.isBehind ? 'Reading the events…' : 'Nothing has happened yet.'}</p>
+      )}
+      {first !== undefined && first.firstIndex > 0 && from === 0 && (
+        <p className="episodes-note">{`The episodes before ${momentOf(first.fromUs)} are not kept.`}</p>
+      )}
+      {offerMore(from, 'earlier episode')}
+      <ol>
+        {episodes.slice(from, to).map((episode, offset) => {
+          const place = from + offset;
+          const next = episodes[place + 1];
+          return (
+            <EpisodeRow
+              key={episode.firstIndex}
+              run={run}
+              episode={episode}
+              number={firstNumber + place}
+              isOngoing={next === undefined && !isFile}
+              isLater={place > shownPlace}
+              violations={run.reader.findViolations(episode).length}
+            >
+              {place === openPlace && <EpisodeActions run={run} episode={episode} next={next} onEvents={onEvents} />}
+            </EpisodeRow>
+          );
+        })}
+      </ol>
+      {offerMore(episodes.length - to, 'later episode')}
+      {openPlace === undefined && (
+        <p className="episodes-note">
+          <Button look="link" onClick={() => onEvents()}>
+            All events
+          </Button>
+        </p>
+      )}
+    </section>
+  );
+}
+
+interface EpisodeRowProps {
+  readonly run: RunEpisodes;
+  readonly episode: Episode;
+  readonly number: number;
+  readonly isOngoing: boolean;
+  /** It begins after the moment shown. */
+  readonly isLater: boolean;
+  /** The checks can find a violation after its episode has ended. */
+  readonly violations: number;
+  /** The actions of an open row. */
+  readonly children: ReactNode;
+}
+
+const EpisodeRow = memo(function EpisodeRow({
+  run,
+  episode,
+  number,
+  isOngoing,
+  isLater,
+  violations,
+  children,
+}: EpisodeRowProps) {
+  const store = usePlaygroundStore();
+  const { title, sentences } = run.reader.tell(episode, isOngoing);
+  const isOpen = children !== false;
+  return (
+    <li
+      className="episode"
+      data-open={isOpen ? '' : undefined}
+      data-later={isLater ? '' : undefined}
+      data-broken={violations > 0 ? '' : undefined}
+    >
+      <button
+        type="button"
+        className="episode-head"
+        aria-expanded={isOpen}
+        onClick={() => run.open(episode, store.getState())}
+      >
+        <span className="episode-number">{number}</span> <span className="episode-title">{title}</span>{' '}
+        <span className="episode-time">{momentOf(episode.fromUs)}</span>
+      </button>
+      {isOpen && <p className="episode-words">{sentences.join(' ')}</p>}
+      {children}
+    </li>
+  );
+});
+
+/** Room between the open row and the border of the list, in pixels. */
+const MARGIN_PX = 6;
+
+/** Scrolls to the open row when another one opens. It follows a growing row, unless the person has scrolled away. */
+function useOpenRowInSight(openIndex: number | undefined, takesFocus: boolean) {
+  const box = useRef<HTMLElement>(null);
+  useEffect(() => {
+    const list = box.current;
+    const row = list?.querySelector<HTMLElement>('[data-open]');
+    if (!list || !row) return undefined;
+    let placedTop: number | undefined;
+    // An observer measures after the layout of the frame, and so forces none.
+    const observer = new ResizeObserver(() => {
+      const lastTop = list.scrollHeight - list.clientHeight;
+      if (placedTop !== undefined && list.scrollTop < Math.min(placedTop, lastTop) - MARGIN_PX) return;
+      const top = Math.max(list.scrollTop, row.offsetTop + row.offsetHeight + MARGIN_PX - list.clientHeight);
+      list.scrollTop = Math.min(row.offsetTop, top);
+      placedTop = list.scrollTop;
+    });
+    observer.observe(row);
+    observer.observe(list);
+    return () => observer.disconnect();
+  }, [openIndex]);
+  useEffect(() => {
+    if (takesFocus) box.current?.querySelector<HTMLElement>('[data-open] button')?.focus({ preventScroll: true });
+  }, [takesFocus]);
+  return box;
+}
