@@ -10,6 +10,7 @@ import { MAX_NODES } from '../src/timeline/run/run-schema.ts';
 import { countFrames, openPage, readMainThread, readMetric, recordLongTasks, traceTasks } from './page-probe.ts';
 import { withBuiltSite } from './page-site.ts';
 import type { Report } from './report.ts';
+import { measureUndo } from './page-undo.ts';
 
 /** Real minutes of play at full speed. The first two are a warm-up. Set PAGE_MINUTES to a smaller number for a quick run. */
 const MINUTES = Number(process.env['PAGE_MINUTES'] ?? 10);
@@ -27,6 +28,7 @@ export function run(report: Report): Promise<void> {
     logs: measureLogScrolling,
     busy: measureBusyClusters,
     branch: measureBranch,
+    undo: measureUndo,
   };
   const wanted = process.env['PAGE_CASES']?.split(',');
   return withBuiltSite(async (browser, url) => {

@@ -30,6 +30,7 @@ import { forScripts } from './state/scripted-control.ts';
 import { restoreSpeed, storeSpeed } from './state/stored-speed.ts';
 import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './state/frame-scheduler.ts';
+import { takeIsBesideOtherTab } from '../cluster/workers/node-database.ts';
 
 // Before anything else can read the address.
 takeTokenFromAddress();
@@ -61,11 +62,10 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     if (kept === control && options.isNew === true) return;
     if (shouldPause) attempt(() => kept.pause());
     attempt(async () => {
-      if (placeInAddress() === 'build' || (await kept.run()).actions.at(-1)?.action.type !== 'power-return') return;
-      notify(
-        'info',
-        'Reloading or leaving the page is a power failure for your cluster. Its nodes restart from their disks.',
-      );
+      // Only a cluster that has started has a slot.
+      await kept.run();
+      if (placeInAddress() !== 'play' || !takeIsBesideOtherTab()) return;
+      notify('info', 'Each tab has its own cluster. Your other cluster is in another tab.');
     });
   };
   const playground: WiredPlayground = wirePlayground(control, createFrameScheduler(), {
@@ -97,7 +97,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   let savedActions = 0;
   playground.store.subscribe(({ opened, clock, liveTimeline }) => {
     const { length } = liveTimeline.outline.actions;
-    if (opened === undefined || clock.replay !== undefined || length === savedActions) return;
+    if (opened === undefined || (clock.replay ?? clock.task) !== undefined || length === savedActions) return;
     savedActions = length;
     // When this tab is closed, only the list of saved runs still has the person's changes.
     playground.actions.attempt(async () =>
@@ -115,7 +115,8 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     if (location.hash === '' && !recall('story', 'sessionStorage')) return;
     playground.actions.attempt(async () => (await import('./shell/open-link.ts')).openLink(playground));
   };
-  addEventListener('hashchange', openLink);
+  // After Back has closed a dialog, the address is no longer the one of the event.
+  addEventListener('hashchange', ({ newURL }) => newURL === location.href && openLink());
   openLink();
   // As a transition it is drawn in short tasks.
   startTransition(() =>
@@ -209,7 +210,8 @@ async function startPage(): Promise<void> {
   else if (location.hash.startsWith('#run=')) await startLinked('address');
   else if (recall('challenge', 'sessionStorage') && !location.hash.startsWith('#story=')) {
     await startLinked('challenge');
-  } else if (openedBefore !== '') start(createWorkerCluster('last'), { opened: openedBefore });
+  } else if (recall('shared-link', 'sessionStorage')) await startLinked('address');
+  else if (openedBefore !== '') start(createWorkerCluster('last'), { opened: openedBefore });
   else start(createWorkerCluster());
 }
 

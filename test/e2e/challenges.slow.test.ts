@@ -76,7 +76,7 @@ it('takes moves back, survives a reload unchanged, and does not count another cl
   await runCommand(page, 'reset nodes 3');
   await card.getByRole('button', { name: 'Try again' }).click();
   await waitForStart(page);
-  await page.getByRole('button', { name: 'Back to my cluster' }).click();
+  await page.getByRole('button', { name: /my (own )?cluster$/ }).click();
   await card.waitFor({ state: 'detached' });
   expect(pageErrors).toEqual([]);
 });

@@ -129,7 +129,7 @@ describe('A frame', () => {
     const opening = context.waitForEvent('page');
     await link.click();
     const playground = await opening;
-    await playground.getByRole('button', { name: 'Back to my cluster' }).waitFor();
+    await playground.getByRole('button', { name: /my (own )?cluster$/ }).waitFor();
     await expect.poll(() => playground.locator('.clock-time').textContent()).toBe(moment);
   });
 });

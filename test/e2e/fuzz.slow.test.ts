@@ -63,7 +63,7 @@ describe('A link with a run', () => {
       location.hash = hash;
     }, link);
     await expect.poll(async () => (await getRun(page)).seed).toBe(found?.seed);
-    expect(new URL(page.url()).hash).toBe('');
+    expect(new URL(page.url()).hash).toBe(`#${link}`);
     await page.evaluate(
       (hash) => {
         location.hash = hash;

@@ -50,7 +50,7 @@ describe('A copied link', () => {
 
     // A reload keeps the run that was opened.
     await shared.reload();
-    await shared.getByText('Another run').waitFor();
+    await shared.getByRole('button', { name: 'Back to live' }).click();
     await shared.getByRole('button', { name: 'Play', exact: true }).click();
     await waitForStatus(shared, 'x is restored', ({ nodes }) => nodes.some(({ store }) => store['x'] === '5'));
 
@@ -61,7 +61,7 @@ describe('A copied link', () => {
     await waitForStatus(shared, 'the own cluster is restored', ({ seed, nodes }) =>
       nodes.some(({ store }) => seed === 4_711 && store['mine'] === 'kept'),
     );
-    await expect.poll(() => shared.getByText(/is a power failure/).count()).toBeGreaterThan(0);
+    expect((await getRun(shared)).actions.at(-1)?.action.type).toBe('power-return');
   });
 
   it('is selected in its field if the browser has no clipboard', async () => {
@@ -84,6 +84,7 @@ describe('A copied link', () => {
     const { page } = await open(openPlayground({ path: link, viewport: wide }));
     await waitForStatus(page, 'the run is at its end', ({ clock }) => clock.nowUs >= 500_000);
     await page.evaluate(() => whitewater.kill('n2'));
+    await expect.poll(() => new URL(page.url()).hash).toBe('');
     await page.evaluate((hash) => {
       location.hash = hash;
     }, link);

@@ -63,7 +63,8 @@ describe('A reload of the page', () => {
       await page.reload();
       await page.waitForFunction(() => 'whitewater' in globalThis);
       expect((await getStatus(page)).clock.playing).toBe(isPlaying);
-      await page.locator('.notice').getByText('is a power failure').waitFor();
+      await page.getByText('like a power failure').first().waitFor();
+      expect(await page.locator('.notice').count()).toBe(0);
       await page.evaluate(() => whitewater.play());
     }
   });
@@ -74,6 +75,7 @@ describe('A reload of the page', () => {
     await playUntil(page, (now) => now.leader !== undefined, 'a node leads');
     await writeKey(page, 'mine', '1');
     const second = await openPlayground({ context });
+    await second.page.getByText('Your other cluster is in another tab.').waitFor();
     const there = await getStatus(second.page);
     expect(there.nodes.every((node) => node.store['mine'] === undefined)).toBe(true);
     await reloadPage(page);

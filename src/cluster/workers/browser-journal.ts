@@ -4,9 +4,19 @@ import { ChunkLoadError, loadChunk } from '../cluster-control.ts';
 import type { RecordedAction } from '../run/action-log.ts';
 import { keyOf, RECORDING_KEY, RUN_KEY, type RunJournal, type RunStart, unreadable } from '../run/journal.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { slotsOfPage } from './node-database.ts';
 
 /** The most actions that one write stores before the page can draw again. */
 const ACTIONS_PER_WRITE = 500;
+
+function clockKeyOf(slot: string): string {
+  return `whitewater/${slot}/nowUs`;
+}
+
+/** False for a visitor who has only opened links so far. */
+export function hasOwnCluster(): boolean {
+  return slotsOfPage.has('slot') || readItem('localStorage', clockKeyOf('slot-1')) !== undefined;
+}
 
 /**
  * The journal of one slot, in its own IndexedDB database. The clock is in localStorage, which is written synchronously,
@@ -20,7 +30,7 @@ export class BrowserJournal implements RunJournal {
   constructor(slot: Promise<string | undefined>) {
     this.#opened = slot.then((name) => {
       if (name === undefined) return undefined;
-      this.#clockKey = `whitewater/${name}/nowUs`;
+      this.#clockKey = clockKeyOf(name);
       return createStore(`whitewater/journal/${name}`, 'journal');
     });
     // Each method rejects with the error. Until one is called, that is no unhandled rejection.

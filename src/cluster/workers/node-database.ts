@@ -144,6 +144,15 @@ const taken = new Map<SlotKind, Promise<string>>();
 /** The slots that this page has, by kind. */
 export const slotsOfPage = new Map<SlotKind, string>();
 
+let isBesideOtherTab = false;
+
+/** Returns true, once, if this tab is new and an open tab has the first cluster of this browser. */
+export function takeIsBesideOtherTab(): boolean {
+  const wasBeside = isBesideOtherTab;
+  isBesideOtherTab = false;
+  return wasBeside;
+}
+
 /**
  * Takes a slot, which names the journal of this page, so that two tabs never share one. A reloaded tab gets its own
  * slot again, and a new tab gets the first free one. The page keeps its slot until it is closed.
@@ -165,6 +174,7 @@ async function findSlot(kind: SlotKind): Promise<string> {
     const slot = `${kind}-${number}`;
     if ((await takeLock(`whitewater/${slot}`)) === undefined) continue;
     writeItem('sessionStorage', key, slot);
+    if (kind === 'slot') isBesideOtherTab = number > 1;
     return slot;
   }
   throw new ClusterError(`${MAX_SLOTS} playgrounds are open already: close one of them.`);

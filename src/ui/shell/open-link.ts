@@ -1,13 +1,16 @@
 import { errorMessage } from '../../base/errors.ts';
-import { type ClusterControl, ClusterError } from '../../cluster/cluster-control.ts';
+import { type ClusterControl, ClusterError, loadChunk } from '../../cluster/cluster-control.ts';
 import { decodeLink, type LinkedRun, STORY_PREFIX } from '../../cluster/run/run-link.ts';
 import { createWorkerCluster } from '../../cluster/workers/worker-cluster.ts';
 import { placeInAddress } from '../state/places.ts';
 import { InvariantWatcher, loadChallengeOpener, loadStoryOpener } from './registry.ts';
 import { recall, remember } from '../widgets/memory.ts';
 import type { WiredPlayground } from '../state/playground.ts';
-import { savedRunsOf, UNNAMED } from '../state/runs/saved-runs.ts';
+import { savedRunsOf, SHARED } from '../state/runs/saved-runs.ts';
 import { showBeside, showLinked } from '../state/runs/links.ts';
+import { dropLink, keepLink } from '../state/runs/keep-link.ts';
+import { sharedLinkStore } from '../state/shared-link.ts';
+import { replaceAddress } from '../widgets/browser-history.ts';
 
 /** `#rule=figure-8` shows the harm of a broken rule. */
 const RULE_PREFIX = '#rule=';
@@ -16,21 +19,20 @@ const RULE_PREFIX = '#rule=';
 type StartPage = (control: ClusterControl, title: string) => WiredPlayground;
 
 /**
- * Opens the run in the page's address, if there is one, beside the page's own cluster, which is only paused. Removes the run from the
- * address, so that a reload keeps what a person has done in it. Rejects if the run cannot be read. `page` is the playground, or
- * starts it.
+ * Opens the run in the page's address, if there is one, beside the page's own cluster, which is only paused. Rejects if the run
+ * cannot be read. `page` is the playground, or starts it.
  */
 export async function openLink(page: WiredPlayground | StartPage): Promise<void> {
   const { hash } = location;
-  const reloadedStory = recall('story', 'sessionStorage') ?? '';
-  remember('story', '', 'sessionStorage');
   if (typeof page !== 'function') {
+    const reloadedStory = recall('story', 'sessionStorage') ?? '';
+    remember('story', '', 'sessionStorage');
     if (hash.startsWith(`#${STORY_PREFIX}`)) {
       await openLinkedStory(page);
       return;
     }
     if (hash.startsWith(RULE_PREFIX)) {
-      history.replaceState(history.state, '', location.pathname + location.search);
+      replaceAddress(location.pathname + location.search);
       await (await import('../state/runs/show-harm.ts')).showHarm(page, hash.slice(RULE_PREFIX.length));
       return;
     }
@@ -41,18 +43,37 @@ export async function openLink(page: WiredPlayground | StartPage): Promise<void>
       return;
     }
   }
+  if (hash.startsWith('#run=')) remember('story', '', 'sessionStorage');
+  const kept = typeof page === 'function' ? recall('shared-link', 'sessionStorage') : undefined;
+  const link = hash.startsWith('#run=') ? hash : kept;
+  if (link !== undefined && link !== sharedLinkStore.getState()?.hash) await openLinkedRun(page, link);
+}
+
+async function openLinkedRun(page: WiredPlayground | StartPage, hash: string): Promise<void> {
   const linked = await decodeLink(hash);
   if (linked === undefined) return;
-  history.replaceState(history.state, '', location.pathname + location.search);
+  // A challenge restores itself after a reload.
+  const isKept = !('error' in linked) && linked.challenge === undefined;
+  if (isKept) sharedLinkStore.setState({ hash }, true);
+  else dropLink(hash);
+  if (isKept || typeof page === 'function') remember('shared-link', '', 'sessionStorage');
   if ('error' in linked) throw new ClusterError(linked.error);
-  const title = linked.name ?? UNNAMED;
+  const title = linked.name ?? SHARED;
   const playground = typeof page === 'function' ? page(createWorkerCluster(linked.run), title) : page;
   await playground.actions.outOfSight(async () => {
     if (typeof page === 'function') remember('link', title, 'sessionStorage');
     else await showBeside(page, linked.run, title);
     remember('link-run', hash, 'sessionStorage');
+    const { control } = playground.store.getState();
+    if (isKept) keepLink(playground, control, hash);
     await playLinked(playground, linked);
   });
+  const shown = playground.store.getState();
+  const isPlayed = sharedLinkStore.getState()?.hash === hash && shown.clock.nowUs >= linked.run.untilUs;
+  if (!isPlayed || linked.name !== undefined) return;
+  const { findReportTitle } = await loadChunk(import('../state/runs/report-title.ts'));
+  const found = await findReportTitle(shown);
+  sharedLinkStore.setState((shared) => (shared?.hash === hash ? { hash, title: found } : shared), true);
 }
 
 async function playLinked(playground: WiredPlayground, linked: LinkedRun): Promise<void> {
@@ -75,6 +96,6 @@ async function playLinked(playground: WiredPlayground, linked: LinkedRun): Promi
 
 async function openLinkedStory(page: WiredPlayground): Promise<void> {
   const { hash } = location;
-  history.replaceState(history.state, '', location.pathname + location.search);
+  replaceAddress(location.pathname + location.search);
   await (await loadStoryOpener()).openStoryLink(page, hash);
 }

@@ -1,4 +1,5 @@
-import { ArrowLeft } from 'lucide-react';
+import { ArrowLeft, Play, Plus } from 'lucide-react';
+import { useStore } from 'zustand';
 import { pluralize } from '../../base/text.ts';
 import { countDevices } from '../narration/devices.ts';
 import { Button } from '../widgets/button.tsx';
@@ -6,10 +7,13 @@ import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts
 import { openPlace, useIsEditingLogs, usePlace } from '../state/places.ts';
 import { SabotageMark } from './registry.ts';
 import { returnToOwnCluster } from '../state/runs/own-cluster.ts';
+import { hasOwnCluster } from '../../cluster/workers/browser-journal.ts';
+import { sharedLinkStore } from '../state/shared-link.ts';
 
 /** Describes the page, or what is special about the cluster: it is from a link, a story, a file or a program, it is real, or it breaks rules. */
 export function Tagline() {
-  const title = usePlayground(
+  const shared = useStore(sharedLinkStore);
+  const name = usePlayground(
     ({ opened, challenge, view, clock: { file, real, program } }) =>
       // Alone, a title such as "No leader" would read as the state of the cluster.
       (opened !== undefined && challenge !== undefined ? `Challenge: ${opened}` : opened) ??
@@ -17,6 +21,7 @@ export function Tagline() {
       (real?.hosted && `A real cluster on ${pluralize(countDevices(real.hosted, view.world.nodes), 'device')}`) ??
       (real && `Real cluster at ${real.address.replace(/^wss?:\/\//, '')}`),
   );
+  const title = shared?.title ?? name;
   const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
   // A guest of a hosted cluster has no cluster of its own to go back to. The card of the cluster has Detach.
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
@@ -24,8 +29,8 @@ export function Tagline() {
   const showsHarm = usePlayground(({ harm }) => harm?.hasRule === false);
   const place = usePlace();
   const isEditingLogs = useIsEditingLogs();
-  // Learn, Build, Lab and the editor of logs show other clusters than that of Play.
-  if (isEditingLogs || (place !== 'play' && place !== 'inspect') || (title === undefined && sabotages.length === 0)) {
+  // The other places and the editor of logs show other clusters than that of Play.
+  if (isEditingLogs || place !== 'play' || (title === undefined && sabotages.length === 0)) {
     return (
       <p className="header-tagline">
         <span>
@@ -35,7 +40,7 @@ export function Tagline() {
     );
   }
   return (
-    <p className="header-tagline" data-special="">
+    <p className="header-tagline" data-special="" data-shared={shared && ''}>
       {title !== undefined && !showsHarm && (
         <span className="header-title one-line" title={title}>
           {title}
@@ -46,12 +51,32 @@ export function Tagline() {
           <SabotageMark names={sabotages} placeholder={<span className="one-line">Broken on purpose</span>} />
         </span>
       )}
+      {shared !== undefined && <WatchButton />}
       {title !== undefined && !isHosted && <BackButton />}
     </p>
   );
 }
 
+function WatchButton() {
+  const { playback } = useActions();
+  return (
+    <Button
+      look="quiet"
+      className="header-watch"
+      icon={Play}
+      aria-label="Watch from the start"
+      onClick={() => playback.watch({ fromUs: 0, speed: 'auto' })}
+    >
+      <span>
+        Watch<span className="header-detail"> from the start</span>
+      </span>
+    </Button>
+  );
+}
+
 function BackButton() {
+  const isFirstVisit = usePlayground(({ opened }) => opened !== undefined) && !hasOwnCluster();
+  const label = isFirstVisit ? 'Start my own cluster' : 'Back to my cluster';
   const actions = useActions();
   const store = usePlaygroundStore();
   const goBack = async (): Promise<void> => {
@@ -62,11 +87,14 @@ function BackButton() {
     <Button
       look="quiet"
       className="header-back"
-      icon={ArrowLeft}
-      title="If this page was closed or reloaded, that cluster restarts as after a power failure."
+      icon={isFirstVisit ? Plus : ArrowLeft}
+      aria-label={label}
+      title={
+        isFirstVisit ? label : `${label}. If this page was closed or reloaded, it restarts as after a power failure.`
+      }
       onClick={() => actions.attempt(goBack)}
     >
-      Back to my cluster
+      <span className="header-detail">{label}</span>
     </Button>
   );
 }

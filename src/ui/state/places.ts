@@ -1,6 +1,8 @@
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import type { ScreenRequest } from './store.ts';
+import { pushAddress, replaceAddress, startBrowserHistory } from '../widgets/browser-history.ts';
+import { sharedLinkStore } from './shared-link.ts';
 
 /** The pages of the site, in the order of the header. */
 export const places = [
@@ -78,8 +80,13 @@ function showPlace(place: PlaceId): void {
 export function startPlaces(): void {
   const follow = (): void => showPlace(placeInAddress());
   follow();
+  startBrowserHistory();
   addEventListener('popstate', follow);
   addEventListener('hashchange', follow);
+}
+
+function addressWithLink(place: PlaceId): string {
+  return addressOf(place) + (place === 'play' ? (sharedLinkStore.getState()?.hash ?? '') : '');
 }
 
 /** Shows a place. The browser's Back button returns to the present one. */
@@ -89,9 +96,9 @@ export function openPlace(place: PlaceId): void {
   const { pathname, search } = location;
   // An experiment that was put into the address moves on to the lab. Otherwise Back would open the lab again.
   if (place === 'lab' && logsStore.getState() === undefined) {
-    history.replaceState(history.state, '', addressOf(present));
+    replaceAddress(addressWithLink(present));
   }
-  history.pushState(null, '', place === 'lab' ? `${pathname}${search}#/lab` : addressOf(place));
+  pushAddress(place === 'lab' ? `${pathname}${search}#/lab` : addressWithLink(place));
   showPlace(place);
   scrollTo(0, 0);
 }
@@ -99,14 +106,14 @@ export function openPlace(place: PlaceId): void {
 /** Shows a story in Learn, or without an id the course. With `replace` the browser's Back button skips the present address. */
 export function openChapter(id: string | undefined, entry: 'push' | 'replace' = 'push'): void {
   const address = id === undefined ? addressOf('learn') : addressOfChapter(id);
-  if (entry === 'push' && id !== chapterInAddress()) history.pushState(null, '', address);
-  else history.replaceState(null, '', address);
+  if (entry === 'push' && id !== chapterInAddress()) pushAddress(address);
+  else replaceAddress(address);
   showPlace('learn');
 }
 
 /** Shows the editor of logs with this text. The browser's Back button returns to the present address. */
 export function openLogs(text: string): void {
-  history.pushState(null, '', addressOfLogs(text));
+  pushAddress(addressOfLogs(text));
   showPlace('play');
   scrollTo(0, 0);
 }
@@ -115,7 +122,7 @@ export function openLogs(text: string): void {
 export function replaceLogs(text: string): void {
   logsStore.setState(text, true);
   try {
-    history.replaceState(null, '', addressOfLogs(text));
+    replaceAddress(addressOfLogs(text));
   } catch {
     // Safari refuses more than 100 addresses within seconds. The next change brings the address up to date.
   }

@@ -1,6 +1,7 @@
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { recall, remember } from '../widgets/memory.ts';
+import { replaceAddress } from '../widgets/browser-history.ts';
 
 /** Code that draws on a canvas subscribes to this store. */
 export const presentingStore = createStore<boolean>()(() => false);
@@ -22,7 +23,7 @@ export function setPresenting(isOn: boolean): void {
   const url = new URL(location.href);
   if (!isOn && url.searchParams.has('present')) {
     url.searchParams.delete('present');
-    history.replaceState(history.state, '', url);
+    replaceAddress(url);
   }
   applyPresenting(isOn);
 }

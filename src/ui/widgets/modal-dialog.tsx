@@ -2,6 +2,7 @@ import { X } from 'lucide-react';
 import { Dialog } from 'radix-ui';
 import type { ReactNode } from 'react';
 import { IconButton } from './button.tsx';
+import { useCloseOnBack } from './use-close-on-back.ts';
 
 interface ModalDialogProps {
   readonly isOpen: boolean;
@@ -13,6 +14,7 @@ interface ModalDialogProps {
 }
 
 export function ModalDialog({ isOpen, setOpen, title, lead, children }: ModalDialogProps) {
+  useCloseOnBack(isOpen, () => setOpen(false));
   return (
     <Dialog.Root open={isOpen} onOpenChange={setOpen}>
       <Dialog.Portal>

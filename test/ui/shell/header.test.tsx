@@ -40,12 +40,12 @@ test('the header names the run of a link and its broken rules, and leads back to
   expect(drawn.playground.store.getState().control).toBe(drawn.control);
 });
 
-test('the header does not name the cluster of Play above a story, Build or Lab', async () => {
+test('the header does not name the cluster of Play above a story, Build, Lab or Inspect', async () => {
   drawn = await drawScreen(<Header />);
   await act(() => drawn.playground.actions.clusters.showFile(createSimulatedCluster({ seed: 3 }), 'No leader'));
   await drawn.until(() => drawn.root.querySelector('.header-title'));
   onTestFinished(() => openPlace('play'));
-  for (const place of ['learn', 'build', 'lab'] as const) {
+  for (const place of ['learn', 'build', 'lab', 'inspect'] as const) {
     await act(() => openPlace(place));
     expect(drawn.text('.header-tagline')).toBe(SENTENCE);
   }

@@ -208,16 +208,16 @@ describe('While a run is rebuilt', () => {
     expect([...moments]).toEqual([600_000]);
   });
 
-  it('input waits for the end of a shared run, whose reader gets the logs in place of Runs', async () => {
+  it('input waits for the end of a shared run, whose reader does not get the tab Runs', async () => {
     const page = await open();
     const run = await page.control.run();
     await page.control.load(run);
-    const linked = { run, moment: { atUs: run.untilUs }, panels: ['runs', 'events', 'logs'] };
+    const linked = { run, moment: { atUs: run.untilUs }, panels: ['runs', 'timeline'] };
     void page.actions.outOfSight(() => showLinked(page, linked));
     page.actions.act({ type: 'isolate', node: 'n2' });
     void page.type(write).catch(() => undefined);
     expect(await page.readRun()).toEqual(['700 kill', '900 isolate', '900 request']);
-    expect(page.store.getState().panels).toEqual(['logs', 'events']);
+    expect(page.store.getState().panels).toEqual(['timeline']);
   });
 
   it('input beyond the maximum is refused with a reason', async () => {

@@ -19,6 +19,8 @@ import {
 import { Select } from '../../widgets/select.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useMedia } from '../../widgets/use-media.ts';
+import { replaceAddress } from '../../widgets/browser-history.ts';
+import { useCloseOnBack } from '../../widgets/use-close-on-back.ts';
 
 interface FormProps {
   readonly onDone: () => void;
@@ -57,6 +59,7 @@ export function FaultForms() {
   useShown('network', () => show(forms.network));
   useShown('disk', () => show(forms.disk));
   useShown('timing', () => show(forms.timing));
+  useCloseOnBack(open !== undefined, () => setOpen(undefined));
   return (
     <Popover.Root open={open !== undefined} onOpenChange={() => setOpen(undefined)}>
       <Popover.Anchor ref={anchor} className="fault-form-anchor" />
@@ -217,7 +220,7 @@ function TimingForm({ onDone }: FormProps) {
     const all = { ...settings, sync: config.disk.meanMs, timeout: `${min}-${max}`, heartbeat: present.heartbeatMs };
     // The lab reads its settings from the address.
     for (const [name, value] of Object.entries(all)) address.searchParams.set(name, String(value));
-    history.replaceState(history.state, '', address);
+    replaceAddress(address);
     onDone();
     show('lab');
   };

@@ -24,6 +24,7 @@ import { LabShareDialog } from './lab-share-dialog.tsx';
 import { takeMapRegions, useMapRegions } from './map-regions.ts';
 import { RegionResults } from './region-results.tsx';
 import { Results } from './results.tsx';
+import { replaceAddress } from '../../widgets/browser-history.ts';
 import './lab.css';
 
 /** Counts the measurements that did not come from the form, so that the form starts anew with their settings. */
@@ -41,7 +42,7 @@ export function LabPage() {
   useEffect(() => enter(), []);
   const address = session && labAddress(session);
   useEffect(() => {
-    if (address !== undefined) history.replaceState(history.state, '', address);
+    if (address !== undefined) replaceAddress(address);
   }, [address]);
   return (
     <Page guide="measure" title="Lab" lead="Measure simulated Raft clusters, many times faster than real time.">

@@ -41,9 +41,9 @@ interface LegendLayout {
   readonly height: number;
 }
 
-/** Breaks the names into lines that fit the width. */
-function layOutLegend(names: readonly string[], width: number): LegendLayout {
-  let [x, line] = [0, 0];
+/** Breaks the names into lines that fit the width, after the room for a title. */
+function layOutLegend(names: readonly string[], width: number, title?: string): LegendLayout {
+  let [x, line] = [title === undefined ? 0 : (title.length + 1) * CHARACTER_WIDTH, 0];
   const items = names.map((name) => {
     const itemWidth = 40 + name.length * CHARACTER_WIDTH;
     if (x > 0 && x + itemWidth - 20 > width) [x, line] = [0, line + 1];
@@ -75,6 +75,7 @@ interface FailoverPlotProps {
   readonly samples: readonly (readonly LabSample[])[];
   /** Draws the figures of the paper, too. */
   readonly hasPublishedTimes: boolean;
+  readonly legendTitle: string | undefined;
   readonly onOpen: (place: number, sample: LabSample | undefined) => void;
 }
 
@@ -82,13 +83,22 @@ interface FailoverPlotProps {
 const BARS_WIDTH = 80;
 
 /** Shows the share of crashed leaders that have a successor, over the time since the crash. */
-export function FailoverPlot({ width, height, summaries, samples, hasPublishedTimes, onOpen }: FailoverPlotProps) {
+export function FailoverPlot({
+  width,
+  height,
+  summaries,
+  samples,
+  hasPublishedTimes,
+  legendTitle,
+  onOpen,
+}: FailoverPlotProps) {
   const [pointedMs, setPointedMs] = useState<number>();
   const all = summaries.filter((summary): summary is Failovers => summary.type === 'failover');
   const barsLeft = width - BARS_WIDTH;
   const legend = layOutLegend(
     all.map(({ series }) => series),
     width,
+    legendTitle,
   );
   const plotHeight = height - legend.height;
   const bottom = plotHeight - AXIS_HEIGHT;
@@ -126,7 +136,13 @@ export function FailoverPlot({ width, height, summaries, samples, hasPublishedTi
         }}
       >
         <Legend items={legend.items} />
+        <text className="lab-name" y={LEGEND_LINE_HEIGHT / 2} dy="0.35em">
+          {legendTitle}
+        </text>
         <g transform={`translate(0 ${legend.height})`}>
+          <text className="lab-tick" x={LEFT} y={TOP - 9}>
+            share of crashes with a next leader
+          </text>
           {[0, 0.25, 0.5, 0.75, 1].map((share) => (
             <g key={share} transform={`translate(0 ${y(share)})`}>
               <line className="lab-grid" x1={LEFT} x2={barsLeft - 12} />

@@ -114,6 +114,7 @@ export function Results({ session }: { readonly session: LabSession }) {
             summaries={summaries}
             samples={samples}
             hasPublishedTimes={hasPublishedTimes}
+            legendTitle={name === 'timeouts' || name === 'thesis' ? 'Election timeout:' : undefined}
             onOpen={open}
           />
         ) : (

@@ -6,6 +6,7 @@ import { describeLoadFailure } from '../../state/load-failure.ts';
 import { openPlace } from '../../state/places.ts';
 import { glossary } from '../../widgets/explained-text.tsx';
 import { findItems, type PaletteItem, paletteItems } from './palette-items.ts';
+import { useCloseOnBack } from '../../widgets/use-close-on-back.ts';
 import './palette.css';
 
 interface CommandPaletteProps {
@@ -17,6 +18,7 @@ interface CommandPaletteProps {
 
 /** Finds every action by name, and the chapters, challenges, examples, rules and pages of the manual on a topic. */
 export function CommandPalette({ isOpen, setOpen, takeTyped }: CommandPaletteProps) {
+  useCloseOnBack(isOpen, () => setOpen(false));
   return (
     <Dialog.Root open={isOpen} onOpenChange={setOpen}>
       <Dialog.Portal>

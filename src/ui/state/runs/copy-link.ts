@@ -4,8 +4,9 @@ import { chapterInAddress, logsInAddress, placeInAddress } from '../places.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { drawnViewOf } from '../stage-view.ts';
 import { saveRun } from './files.ts';
-import { savedRunsOf, UNNAMED } from './saved-runs.ts';
+import { nameInTitle, savedRunsOf } from './saved-runs.ts';
 import { countOf, secondsOf } from '../../../base/text.ts';
+import { replaceAddress } from '../../widgets/browser-history.ts';
 
 /** The longest message that Discord takes, in characters. Other chat tools take at least 4,000. */
 const SHORT_MESSAGE = 2_000;
@@ -72,14 +73,14 @@ async function copyText(
     return true;
   } catch {
     // Browsers also forbid it on pages from other machines without HTTPS.
-    history.replaceState(history.state, '', `#${link}`);
+    replaceAddress(`#${link}`);
     notify('info', 'The browser does not let this page copy. The link is in the address bar now.');
     // A reload after the next action must not open the link.
     const { actions } = store.getState().liveTimeline.outline;
     const unsubscribe = store.subscribe(({ liveTimeline }) => {
       if (liveTimeline.outline.actions.length === actions.length) return;
       unsubscribe();
-      if (location.hash === `#${link}`) history.replaceState(history.state, '', location.pathname + location.search);
+      if (location.hash === `#${link}`) replaceAddress(location.pathname + location.search);
     });
     return false;
   }
@@ -91,7 +92,7 @@ export async function nameOfRun(store: PlaygroundStore, actions: PlaygroundActio
   const saved = savedRunsOf(store, actions);
   const { runs } = saved.presentId === undefined ? { runs: [] } : await saved.list.read();
   const name = runs.find(({ id }) => id === saved.presentId)?.name ?? opened;
-  return name === UNNAMED ? undefined : name;
+  return nameInTitle(name);
 }
 
 /** The part after the `#` of a link to what the screen shows. Resolves to undefined if it is too long. */

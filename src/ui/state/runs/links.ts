@@ -12,12 +12,8 @@ import type { PlaygroundContextValue } from '../hooks.ts';
 
 type SavingActions = Parameters<typeof savedRunsOf>[1];
 
-/** This panel lists the runs in the sender's browser, so the reader of a link gets the logs in its place, unless it was maximised. */
+/** This panel lists the runs in the sender's browser, so a link opens it only if it was maximised. */
 const OWN_PANEL = 'runs';
-
-function isFirst(id: string, place: number, ids: readonly string[]): boolean {
-  return ids.indexOf(id) === place;
-}
 
 /** Plays the run that the page has just opened to the moment of the link, or from its start if the link has none. Call it out of sight. */
 export async function showLinked(
@@ -25,11 +21,10 @@ export async function showLinked(
   { run, remark, moment, panels, maximized, stage }: LinkedRun,
 ): Promise<void> {
   const { control } = store.getState();
-  const choosePanel = (id: string): string => (id === OWN_PANEL && id !== maximized ? 'logs' : id);
   store.setState({
     maximized,
     stageChoice: stage && { view: stage, placement: placementOf(run.config) },
-    ...(panels !== undefined && { panels: panels.map(choosePanel).filter(isFirst) }),
+    ...(panels !== undefined && { panels: panels.filter((id) => id !== OWN_PANEL || id === maximized) }),
   });
   if (remark !== undefined) actions.notify('info', remark);
   if (moment === undefined) {
@@ -92,7 +87,8 @@ export async function saveChanges(store: PlaygroundStore, actions: SavingActions
   return true;
 }
 
-async function hasChanged(run: Run): Promise<boolean> {
+/** True if the run differs from that of the link by what a person did. */
+export async function hasChanged(run: Run): Promise<boolean> {
   const linked = await decodeLink(recall('link-run', 'sessionStorage') ?? '');
   // Other runs beside the page's own cluster are not from a link.
   if (linked === undefined || 'error' in linked) return false;

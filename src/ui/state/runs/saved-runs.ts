@@ -25,6 +25,13 @@ import { errorMessage } from '../../../base/errors.ts';
 
 /** The title of a run without a name that the page shows beside its own cluster. */
 export const UNNAMED = 'Another run';
+/** The same for the run of a link. */
+export const SHARED = 'Shared run';
+
+/** The name of a run with that title, if it has one. */
+export function nameInTitle(title: string | undefined): string | undefined {
+  return title === UNNAMED || title === SHARED ? undefined : title;
+}
 
 /** The number of events before a branch that are compared with its parent. An earlier difference changes these, too. */
 const COMPARED_EVENTS = 2_000;
@@ -166,7 +173,7 @@ export class SavedRuns {
   /** The name of the run that the page shows beside its own cluster, if it has one. */
   get #title(): string | undefined {
     const { opened } = this.#options.store.getState();
-    return opened === UNNAMED ? undefined : opened;
+    return nameInTitle(opened);
   }
 
   /** True if the page shows an opened file, a program or a run from a link beside its own cluster. */

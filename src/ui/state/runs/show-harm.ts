@@ -40,7 +40,7 @@ export async function showHarm(
   await actions.whenShown(() =>
     actions.outOfSight(async () => {
       // Set first, so that the card and its focus stay while the switch changes the run.
-      store.setState(({ panels }) => ({ harm, panels: [...new Set(['logs', ...panels])] }));
+      store.setState({ harm });
       try {
         const control = await showBeside(page, run, hasRule ? 'With the rule' : 'The harm');
         // What a person adds to the run is saved, as for a link.

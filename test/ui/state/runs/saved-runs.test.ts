@@ -99,3 +99,20 @@ it('a new cluster beside the own one does not keep the title of the run from a l
   await saved.savePresent();
   expect((await list.read()).runs.map(({ name }) => name)).toEqual(['Kill n3', 'My colleague’s run']);
 });
+
+it('Undo of the first action of a branch leaves only the run before it, and Redo lists the branch again', async () => {
+  const { control, store, saved, list, frame } = open();
+  await control.advanceTo(800);
+  frame();
+  await saved.branch({ index: store.getState().timeline.indexAt(400_000), atUs: 400_000 });
+  await control.kill('n1');
+  const readList = async () => {
+    await saved.savePresent();
+    const { runs } = await list.read();
+    return [runs.length, runs.find(({ id }) => id === saved.presentId)?.name];
+  };
+  await control.takeBack();
+  expect(await readList()).toEqual([1, '5 nodes, seed 77']);
+  await control.redo();
+  expect(await readList()).toEqual([2, expect.stringMatching(/^Branch at 0\.400/)]);
+});
