@@ -1,0 +1,31 @@
+import { checkTimeline } from '../../../check/check-timeline.ts';
+import { provenanceOf } from '../../../check/run-checker.ts';
+import { yieldToEventLoop } from '../../../cluster/run/engine.ts';
+import { excerptOf } from '../../../timeline/export/excerpt.ts';
+import { createReport } from '../../../timeline/export/report/report.ts';
+import type { Playground } from '../store.ts';
+
+/** How long the page cannot draw, in milliseconds. */
+const SLICE_MS = 8;
+
+/** The title of the report on the run so far. The checks run first, because the title tells of a violation. */
+export async function findReportTitle({
+  liveTimeline,
+  seed,
+  clock,
+}: Pick<Playground, 'liveTimeline' | 'seed' | 'clock'>): Promise<string> {
+  const checked = await finishInSlices(checkTimeline(liveTimeline, clock));
+  const context = { seed, provenance: provenanceOf(clock), untilUs: clock.nowUs, checked };
+  return (await finishInSlices(createReport(excerptOf(liveTimeline, {}, context)))).title;
+}
+
+async function finishInSlices<Result>(steps: Generator<unknown, Result, void>): Promise<Result> {
+  let untilMs = performance.now() + SLICE_MS;
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    if (performance.now() < untilMs) continue;
+    await yieldToEventLoop();
+    untilMs = performance.now() + SLICE_MS;
+  }
+}
