@@ -20,13 +20,13 @@ it('plots how long there is no leader after a crash, and opens a run that shows 
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 
-it('keeps the focus on the button that stops and starts an experiment', async () => {
+it('moves the focus from Stop to Measure, and keeps it there', async () => {
   const { page, consoleErrors, pageErrors } = await openPlayground({
     path: '?lab=size&nodes=5&latency=0.5&sync=0.2',
     viewport: { width: 1440, height: 900 },
   });
   await page.getByRole('button', { name: 'Stop', exact: true }).focus();
-  for (const next of ['Measure', 'Stop', 'Measure']) {
+  for (const next of ['Measure', 'Measuring']) {
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: next, exact: true }).waitFor();
     expect(await page.evaluate(() => document.activeElement?.textContent)).toBe(next);

@@ -140,7 +140,7 @@ describe('The screen', () => {
     await page.mouse.click(at.x, at.y);
     await page.getByRole('button', { name: 'More actions' }).click();
     const menu = page.getByRole('menu');
-    await menu.getByRole('menuitem', { name: 'Pause when' }).waitFor();
+    await menu.getByRole('menuitem', { name: 'More' }).waitFor();
     expect(await menu.evaluate((element) => element.scrollHeight - element.clientHeight)).toBe(0);
     await page.keyboard.press('Escape');
   });
@@ -148,6 +148,7 @@ describe('The screen', () => {
   it('slows a clock with the context menu, and marks the node', async () => {
     const at = await findCenter(page, 'n3');
     await page.mouse.click(at.x, at.y, { button: 'right' });
+    await page.getByRole('menuitem', { name: 'More', exact: true }).click();
     await page.getByRole('menuitem', { name: 'Clock' }).click();
     await page.getByRole('menuitem', { name: 'Run 10 % slow' }).click();
     await expect.poll(() => page.locator('.stage [data-node=n3] .clock-mark[data-clock=slow]').count()).toBe(1);

@@ -109,6 +109,7 @@ describe('Snapshots in the browser', () => {
       await node.focus();
       await page.keyboard.press('Enter');
       await page.getByRole('button', { name: 'More actions' }).click();
+      await page.getByRole('menuitem', { name: 'More', exact: true }).click();
     };
     await openMenu();
     await page.getByRole('menuitem', { name: /^Snapshot/ }).click();

@@ -116,7 +116,7 @@ export function splitSeparators(words: readonly Word[]): readonly string[] {
   );
 }
 
-function nodeList(given: Arguments, words: readonly Word[]): readonly NodeId[] {
+export function nodeList(given: Arguments, words: readonly Word[]): readonly NodeId[] {
   return [...new Set(splitSeparators(words).map((part) => findNode(given, part)))];
 }
 

@@ -9,6 +9,8 @@ import type { RunConfig } from '../../timeline/run/run.ts';
 export type Command =
   | { readonly type: 'operation'; readonly operation: Operation }
   | { readonly type: 'action'; readonly action: Action }
+  /** One action for each node. `all`: each node that is not in that state yet. */
+  | { readonly type: 'several-nodes'; readonly verb: 'kill' | 'revive'; readonly nodes: readonly NodeId[] | 'all' }
   | { readonly type: 'transfer'; readonly to: NodeId }
   /** `node` undefined: a new node. */
   | { readonly type: 'add-node'; readonly node: NodeId | undefined; readonly voter: boolean; readonly force?: true }

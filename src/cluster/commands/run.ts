@@ -1,4 +1,5 @@
-import { capitalize } from '../../base/text.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { capitalize, listed } from '../../base/text.ts';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import { isSentOnce, type Operation, type OperationResult } from '../../kv/command.ts';
 import { assertUnreachable } from '../../raft/types.ts';
@@ -15,6 +16,7 @@ import { quoteWord } from './arguments.ts';
 import { commandRecords, groupCommands } from './catalog.ts';
 import type { Command } from './command.ts';
 import { nameOf } from './print.ts';
+import { planSeveral, type SeveralNodes } from './several-nodes.ts';
 import { printText } from './records/data.ts';
 import { type ClusterControl, ClusterError, speedInWords, type ClusterSwitcher } from '../cluster-control.ts';
 
@@ -40,6 +42,8 @@ export async function runCommand(
       await control.act(command.action);
       return `Done: ${describeAction(command.action)}.${isReplacing ? ' It replaces the earlier cuts.' : ''}${await warningAfter(control, command.action)}`;
     }
+    case 'several-nodes':
+      return runOnSeveral(control, command);
     case 'transfer':
       await control.transfer(command.to);
       return `Leadership transfer to ${command.to} started.${await warnOfTarget(control, command.to)}`;
@@ -103,6 +107,29 @@ export async function runCommand(
     default:
       return assertUnreachable(command);
   }
+}
+
+/** A node that refuses does not stop the others. The error then says what was done. */
+async function runOnSeveral(control: ClusterControl, command: SeveralNodes): Promise<string> {
+  const { nodes, clock } = await control.status();
+  const removed = new Set(clock.real?.nodes.filter(({ isRemoved }) => isRemoved).map(({ id }) => id));
+  const actions = planSeveral(
+    command,
+    nodes.filter(({ id }) => !removed.has(id)),
+  );
+  if ('error' in actions) throw new ClusterError(actions.error);
+  const attempts: Promise<string | undefined>[] = [];
+  for (const action of actions) {
+    // In a simulation no time passes between calls that are made together. A real cluster needs a running node for each call.
+    if (clock.real !== undefined) await attempts.at(-1);
+    attempts.push(control.act(action).then(() => undefined, errorMessage));
+  }
+  const refusals = await Promise.all(attempts);
+  const done = actions.filter((_, at) => refusals[at] === undefined).map(({ node }) => node);
+  const said = done.length === 0 ? undefined : `Done: ${command.verb} ${listed(done)}.`;
+  const text = [said, ...new Set(refusals)].filter((part) => part !== undefined).join(' ');
+  if (done.length < actions.length) throw new ClusterError(text);
+  return text;
 }
 
 /** Actions that change timeouts or latencies can make elections fail. */

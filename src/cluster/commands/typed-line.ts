@@ -31,7 +31,7 @@ export function parseTypedLine<Parsed extends ParsedLine>(
   if (first === undefined) return parsed;
   if (second !== undefined) {
     const write = quoteRestOfLine(line, split.words);
-    return write === undefined ? parsed : parse(write);
+    return write === undefined ? (refuseSpacedKey(line, first, prompt) ?? parsed) : parse(write);
   }
   const read = `get ${quoteWord(first.text)}`;
   if (first.quoted) return parse(read);
@@ -43,6 +43,26 @@ export function parseTypedLine<Parsed extends ParsedLine>(
   const meant = isKey ? undefined : closestWord(first.text, [...listVerbs(), ...prompt.ownVerbs]);
   if (meant === undefined) return parse(read);
   return { error: `Unknown command “${truncate(first.text)}”. Did you mean ${meant}? ${toRead}` };
+}
+
+/** `my key=1` is a write whose key lacks its quotes, unless it starts with a verb or a mistyped `set`. */
+function refuseSpacedKey(line: string, first: Word, { ownVerbs }: Prompt): { readonly error: string } | undefined {
+  const equals = line.indexOf('=');
+  const key = line.slice(0, Math.max(0, equals)).trim();
+  const isVerb = findCommand(first.text) !== undefined || closestWord(first.text, ['set', ...ownVerbs]) !== undefined;
+  if (first.quoted || isVerb || !/\s/.test(key)) return undefined;
+  return {
+    error: `A key with spaces needs quotes. Type ${truncate(`${quoteWord(key)}${line.slice(equals).trimEnd()}`)}.`,
+  };
+}
+
+/** In `note=only once`, a person can have meant the option as a part of the value. Undefined for any other line. */
+export function describeOptionInText(line: string): string | undefined {
+  const [, key, word, option] = /^\s*([^\s=]+)\s*=\s*(\p{L}{2,})\s+(once)\s*$/iu.exec(line) ?? [];
+  return (
+    key &&
+    `The value is “${word}”, because “${option}” means without retries. For both words, type ${key}="${word} ${option}".`
+  );
 }
 
 /** Returns an assignment with its value in quotes, or undefined for any other line. */

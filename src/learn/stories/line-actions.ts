@@ -1,4 +1,5 @@
 import { findMessageAction } from '../../cluster/commands/message-change.ts';
+import { listNodeStates, planSeveral } from '../../cluster/commands/several-nodes.ts';
 import type { MembershipChange } from '../../raft/membership-change.ts';
 import { planCutsOfNewNodes } from '../../timeline/run/region-actions.ts';
 import type { Action } from '../../timeline/run/action.ts';
@@ -35,6 +36,7 @@ function planCommand(
   const wanted = parseScenarioCommand(command, view.world.nodes, leader, follower, view.world);
   if ('error' in wanted) return wanted;
   if (wanted.type === 'action') return [wanted.action];
+  if (wanted.type === 'several-nodes') return planSeveral(wanted, listNodeStates(view.world));
   if (wanted.type === 'operation') return [{ type: 'request', client, requestId, operation: wanted.operation }];
   if (wanted.type === 'transfer') return [{ type: 'transfer', from: leader ?? 'n1', to: wanted.to }];
   if (wanted.type === 'membership') return planChange(wanted.change, view);

@@ -81,7 +81,7 @@ function parseAction(json: string): ScenarioLine | { readonly error: string } {
   return error === undefined ? { type: 'action', action: read.output } : { error };
 }
 
-const playableTypes = ['action', 'transfer', 'add-node', 'membership', 'operation'] as const;
+const playableTypes = ['action', 'several-nodes', 'transfer', 'add-node', 'membership', 'operation'] as const;
 
 /** The commands that act on a cluster. The others control the page. */
 type ScenarioCommand = Extract<Command, { readonly type: (typeof playableTypes)[number] }>;

@@ -156,6 +156,15 @@ describe('whitewater cluster', () => {
     expect(processes.out).toContain('Done: revive n1.');
   });
 
+  it('kills and revives several nodes in the shell, but keeps the last one', async () => {
+    const shell = (input: string) => runWhitewater(['shell', '--url', urls.join(',')], {}, input);
+    expect((await shell('kill all\n')).note).toMatch(/^Done: kill n1 and n2\. n3 is the last running node\./);
+    expect(await shell('revive all\nkill 2 3\nrevive 2 3\n')).toMatchObject({
+      code: 0,
+      out: 'Done: revive n1 and n2.\nDone: kill n2 and n3.\nDone: revive n2 and n3.\n',
+    });
+  });
+
   it('prints one line of JSON per shell command with --json', async () => {
     const shell = async (
       ...lines: readonly string[]

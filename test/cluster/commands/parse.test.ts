@@ -332,7 +332,8 @@ describe('the command language', () => {
     ['kill', 'kill needs a node, for example kill 3.'],
     ['kill 9', 'There is no node “9”: the nodes are n1 to n5.'],
     ['kill constructor', 'There is no node “constructor”: the nodes are n1 to n5.'],
-    ['kill 1 2', 'kill takes only one node, not “2”.'],
+    ['restart 1 2', 'restart takes only one node, not “2”.'],
+    ['kill all 2', 'kill takes either “all” or nodes, for example kill 3.'],
     ['cut 1', 'cut needs two nodes, for example cut 1 2.'],
     ['cut 1 1', 'A node has no link to itself. Type two different nodes.'],
     ['cut 1 2 3', 'cut takes two nodes, with > between them for one direction, for example cut 1 2.'],
@@ -469,7 +470,7 @@ describe('completion', () => {
   });
 
   test('commands that take a node complete nodes and leader', () => {
-    expect(lines('kill ')).toEqual(['kill 1', 'kill 2', 'kill 3', 'kill 4', 'kill 5']);
+    expect(lines('kill ')).toEqual(['kill 1', 'kill 2', 'kill 3', 'kill 4', 'kill 5', 'kill all']);
     expect(lines('kill l', { leader: 'n4' })[0]).toBe('kill leader');
     expect(lines('cut 1 ')).toEqual(['cut 1 2', 'cut 1 3', 'cut 1 4', 'cut 1 5']);
     expect(lines('damage 3 s')).toEqual(['damage 3 state', 'damage 3 snapshot']);

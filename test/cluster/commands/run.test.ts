@@ -174,3 +174,27 @@ test('a split says that it replaces earlier cuts', async () => {
   expect(first).not.toContain('earlier');
   expect(second).toMatch(/ It replaces the earlier cuts\.$/);
 });
+
+test('kill and revive take several nodes or all, and say what they did', async () => {
+  expect(
+    await transcript([
+      'revive all',
+      'kill 1 9',
+      'kill 1, n4',
+      'kill 1 2',
+      'kill all',
+      'kill all',
+      'revive 2 3',
+      'revive ALL',
+    ]),
+  ).toEqual([
+    '! No node is down.',
+    'There is no node “9”: the nodes are n1 to n5.',
+    'Done: kill n1 and n4.',
+    expect.stringMatching(/^! Done: kill n2\. n1 is /),
+    'Done: kill n3 and n5.',
+    '! All nodes are down already.',
+    'Done: revive n2 and n3.',
+    'Done: revive n1, n4 and n5.',
+  ]);
+});

@@ -2,8 +2,9 @@ import { Map as ImmutableMap } from 'immutable';
 import { describe, expect, it } from 'vitest';
 import { commandRecords } from '../../../src/cluster/commands/catalog.ts';
 import { parseCommandLine } from '../../../src/cluster/commands/parse.ts';
-import { parseBoxLine } from '../../../src/cluster/commands/typed-line.ts';
+import { describeOptionInText, parseBoxLine } from '../../../src/cluster/commands/typed-line.ts';
 import { parseScenarioCommand, parseScenarioLine } from '../../../src/learn/stories/scenario-line.ts';
+import { planActions } from '../../../src/learn/stories/line-actions.ts';
 import { Simulator } from '../../../src/sim/simulator.ts';
 import { defaultRunConfig as config } from '../../../src/timeline/run/run.ts';
 import { fold, initialView } from '../../../src/timeline/view/fold.ts';
@@ -48,6 +49,7 @@ describe('A line in the write box', () => {
 
   it.each([
     ['hael', 'Unknown command “hael”. Did you mean heal? To read the key, type get hael.'],
+    ['my key=1', 'A key with spaces needs quotes. Type "my key"=1.'],
     ['kil 3', 'Unknown command “kil”. Did you mean kill?'],
     ['kill', 'kill needs a node, for example kill 3.'],
     ['speed', 'speed needs a number or a fraction, for example speed 1/10. To read the key, type get speed.'],
@@ -88,6 +90,19 @@ describe('A line in the write box', () => {
       error: 'No vote from n1 to n2 is in flight. That link carries request-vote.',
     });
   });
+});
+
+it('an option that reads like a part of the value gets a note', () => {
+  expect(describeOptionInText('note=only once')).toContain('type note="only once"');
+  for (const line of ['x = 5 once', 'note="only" once', 'note="only once"'])
+    expect(describeOptionInText(line)).toBeUndefined();
+});
+
+it('a story kills several nodes in one line', () => {
+  const plan = (command: string) => planActions({ type: 'command', client: 'c1', command }, empty, 'r1');
+  expect(plan('kill follower 4')).toEqual(['n1', 'n4'].map((node) => ({ type: 'kill', node })));
+  expect(plan('kill all')).toHaveLength(5);
+  expect(plan('revive all')).toEqual({ error: 'No node is down.' });
 });
 
 it('a story refuses a bare word and a value with spaces', () => {

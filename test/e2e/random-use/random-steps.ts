@@ -117,7 +117,12 @@ function clickInClock(name: RegExp, times: number): Step {
 }
 
 function pressOnPlayhead(keys: string): Step {
-  const perform = (page: Page): Promise<void> => page.getByRole('slider', { name: 'Moment shown' }).press(keys);
+  const perform = async (page: Page): Promise<void> => {
+    // After a click, a letter would start a write.
+    const playhead = page.getByRole('slider', { name: 'Moment shown' });
+    await playhead.press('Tab');
+    await playhead.press(keys);
+  };
   return { name: `press ${keys}`, kind: 'moves', perform };
 }
 

@@ -1,7 +1,9 @@
 import * as v from 'valibot';
+import { listed } from '../../../base/text.ts';
 import { ClusterError } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { parseWithNote } from '../../../cluster/commands/parse.ts';
+import { planSeveral, type SeveralNodes } from '../../../cluster/commands/several-nodes.ts';
 import { parseTypedLine } from '../../../cluster/commands/typed-line.ts';
 import { isSentOnce, type Operation } from '../../../kv/command.ts';
 import type { NodeId } from '../../../raft/types.ts';
@@ -85,6 +87,8 @@ async function runCommand(command: Command, context: ShellContext): Promise<numb
     }
     case 'action':
       return runAction(command.action, context);
+    case 'several-nodes':
+      return runOnSeveral(command, context);
     case 'transfer': {
       const request = { method: 'POST', path: '/transfer', body: JSON.stringify({ to: command.to }) };
       return runRequest(context, request, `Leadership is being transferred to ${command.to}.`);
@@ -180,15 +184,46 @@ async function runOperation(operation: Operation, context: ShellContext): Promis
   }
 }
 
+const processesSchema = v.looseObject({ processes: v.array(v.looseObject({ node: v.string(), status: v.string() })) });
+
+/** Prints one result for all nodes. It stops at the first node that is refused, and says what was done until then. */
+async function runOnSeveral(command: SeveralNodes, context: ShellContext): Promise<number> {
+  const { client, terminal, flags, members } = context;
+  let { body } = await requireSuccess(client, { method: 'GET', path: '/processes' });
+  const states = parseBody(processesSchema, body).processes.map(({ node, status }) => ({ id: node, status }));
+  const actions = planSeveral(
+    command,
+    states.filter(({ id }) => nodesOf(members).includes(id)),
+  );
+  if ('error' in actions) throw new CommandError(actions.error, EXIT.no);
+  const done: NodeId[] = [];
+  const describeDone = (): string => `Done: ${command.verb} ${listed(done)}.`;
+  for (const { node } of actions) {
+    ({ body } = await changeProcess(command.verb, node, context).catch((error: unknown) => {
+      if (!(error instanceof CommandError) || done.length === 0) throw error;
+      throw new CommandError(`${describeDone()} ${error.message}`, error.code);
+    }));
+    done.push(node);
+  }
+  printResult(terminal, flags, parseBody(v.unknown(), body), `${describeDone()}\n`);
+  return EXIT.ok;
+}
+
+async function changeProcess(verb: string, node: NodeId, context: ShellContext): ReturnType<typeof requireSuccess> {
+  // A node that is killed or paused does not answer, so another one takes the request if it can.
+  const { members } = context.members;
+  const asked = [...members.filter((one) => one.node !== node), ...members.filter((one) => one.node === node)];
+  const urls = [...asked.flatMap((member) => memberUrls(context.flags, member)), context.client.url];
+  const client = await connect(context.flags, urls);
+  return requireSuccess(client, { method: 'POST', path: `/processes/${node}/${verb}` }).finally(() => client.close());
+}
+
 async function runAction(action: Action, context: ShellContext): Promise<number> {
   if (isProcessAction(action)) {
     const { node, type } = action;
-    // A node that is killed or paused does not answer, so another one takes the request.
-    const others = context.members.members.filter((member) => member.node !== node);
-    const urls = [...others.flatMap((member) => memberUrls(context.flags, member)), context.client.url];
-    const client = await connect(context.flags, urls);
-    const request = { method: 'POST', path: `/processes/${node}/${type}` };
-    return runRequest({ ...context, client }, request, `Done: ${type} ${node}.`).finally(() => client.close());
+    const { body } = await changeProcess(type, node, context);
+    printResult(context.terminal, context.flags, parseBody(v.unknown(), body), `Done: ${type} ${node}.\n`);
+    return EXIT.ok;
   }
   switch (action.type) {
     case 'snapshot':

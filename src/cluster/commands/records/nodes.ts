@@ -1,8 +1,8 @@
 import { failRegion, reviveRegion } from '../../../timeline/run/region-actions.ts';
-import { parseNode, quoteWord } from '../arguments.ts';
-import { actionCommand } from '../command.ts';
+import { type Arguments, isWord, nodeList, usageError, parseNode, quoteWord } from '../arguments.ts';
+import { actionCommand, type Command } from '../command.ts';
 import { type CommandRecord, everywhere } from '../command-record.ts';
-import { type Completion, offerOneNode, offerUsedRegions, type Typing } from '../offers.ts';
+import { type Completion, offerNodes, offerOneNode, offerUsedRegions, offerWords, type Typing } from '../offers.ts';
 import { findRegionAction } from '../parse-regions.ts';
 import { printAction, printType } from '../printed-words.ts';
 
@@ -25,25 +25,29 @@ export const nodeCommands: readonly CommandRecord[] = [
     name: 'kill',
     usage: 'kill NODE',
     example: 'kill 3',
-    summary: 'stop a node; state that is not on its disk is lost',
+    summary: 'stop one or more nodes, or all; state that is not on disk is lost',
+    options: [
+      ['kill 1 4', 'several nodes'],
+      ['kill all', 'every node that is not down'],
+    ],
     ...common,
-    parse: (given) => actionCommand(findRegionAction(given, failRegion) ?? { type: 'kill', node: parseNode(given) }),
-    print: printAction('kill', ({ node }) => [node]),
+    parse: (given) => parseTargets('kill', given),
+    print: (command) => printTargets('kill', command),
     complete: offerNodeOrRegion,
   },
   {
     name: 'revive',
     usage: 'revive NODE',
     example: 'revive 3',
-    summary: 'start a killed node again from its disk',
+    summary: 'start one or more killed nodes, or all, from their disks',
+    options: [
+      ['revive 1 4', 'several nodes'],
+      ['revive all', 'every node that is down'],
+    ],
     aliases: ['start'],
     ...common,
-    parse: (given) =>
-      actionCommand(findRegionAction(given, reviveRegion) ?? { type: 'revive', node: parseNode(given) }),
-    print: printType('action', ({ action }) => {
-      if (action.type === 'revive') return [action.node];
-      return action.type === 'power-return' && action.region !== undefined ? [quoteWord(action.region)] : undefined;
-    }),
+    parse: (given) => parseTargets('revive', given),
+    print: (command) => printTargets('revive', command),
     complete: offerNodeOrRegion,
   },
   {
@@ -104,6 +108,31 @@ export const nodeCommands: readonly CommandRecord[] = [
   },
 ];
 
+/** A region, one node, several nodes, or `all`. */
+function parseTargets(verb: 'kill' | 'revive', given: Arguments): Command {
+  const onRegion = findRegionAction(given, verb === 'kill' ? failRegion : reviveRegion);
+  if (onRegion !== undefined) return actionCommand(onRegion);
+  if (given.words.some(isWord('all'))) {
+    if (given.words.length > 1) throw usageError(given, 'takes either “all” or nodes');
+    return { type: 'several-nodes', verb, nodes: 'all' };
+  }
+  const nodes = nodeList(given, given.words);
+  const [node] = nodes;
+  if (node === undefined) throw usageError(given, 'needs a node');
+  return nodes.length === 1 ? actionCommand({ type: verb, node }) : { type: 'several-nodes', verb, nodes };
+}
+
+function printTargets(verb: 'kill' | 'revive', command: Command): readonly string[] | undefined {
+  if (command.type === 'several-nodes' && command.verb === verb) return [command.nodes].flat();
+  if (command.type !== 'action') return undefined;
+  const { action } = command;
+  if (action.type === verb) return [action.node];
+  const region = verb === 'revive' && action.type === 'power-return' ? action.region : undefined;
+  return region === undefined ? undefined : [quoteWord(region)];
+}
+
 function offerNodeOrRegion(typing: Typing): readonly Completion[] {
-  return [...offerOneNode(typing), ...offerUsedRegions(typing, 'nodes')];
+  const [first] = typing.named;
+  if (first !== undefined) return /^(n?\d+|leader)$/.test(first) ? offerNodes(typing) : [];
+  return [...offerNodes(typing), ...offerWords(typing, [['all', 'all nodes']]), ...offerUsedRegions(typing, 'nodes')];
 }

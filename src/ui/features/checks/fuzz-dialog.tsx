@@ -85,16 +85,12 @@ function FuzzForm({ close }: { readonly close: () => void }) {
             Replay
           </Button>
         )}
-        {/* Two buttons with keys, because the click that stops would otherwise also submit. */}
-        {isRunning ? (
-          <Button key="stop" onClick={stopFuzzing}>
-            Stop
-          </Button>
-        ) : (
-          <Button key="start" type="submit" look={session.type === 'found' ? undefined : 'primary'}>
-            Start
-          </Button>
-        )}
+        <Button disabled={!isRunning} onClick={stopFuzzing}>
+          Stop
+        </Button>
+        <Button type="submit" disabled={isRunning} look={session.type === 'found' ? undefined : 'primary'}>
+          Start
+        </Button>
       </div>
     </form>
   );

@@ -7,7 +7,14 @@ import { defaultLoad } from '../../../timeline/run/load.ts';
 import { leaderOf } from '../../../timeline/view/selectors.ts';
 import type { View } from '../../../timeline/view/view.ts';
 import type { Playground } from '../../state/store.ts';
-import { actionItem, clusterActions, halves, reviveItem, withLimits } from '../../views/actions/cluster-actions.ts';
+import {
+  actionItem,
+  canReviveSeveral,
+  clusterActions,
+  halves,
+  reviveItem,
+  withLimits,
+} from '../../views/actions/cluster-actions.ts';
 import { orderSides } from '../../views/side-order.ts';
 
 /** A line that the write box offers. */
@@ -88,6 +95,7 @@ function suggestFaults({ view, clock }: Playground): readonly Suggestion[] {
       'Start it again',
       revive === undefined ? 'No node is down.' : revive.reason,
     ),
+    ...(canReviveSeveral(view, clock) ? [fault('revive all', 'Start all nodes that are down', undefined)] : []),
     fault(`split ${groups.join(' | ')}`, 'Split in two', split?.reason),
     fault(
       'heal',

@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { nameOf } from '../../../cluster/commands/print.ts';
-import { parseBoxLine } from '../../../cluster/commands/typed-line.ts';
+import { describeOptionInText, parseBoxLine } from '../../../cluster/commands/typed-line.ts';
 import { isSameData } from '../../../timeline/run/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';
@@ -77,6 +77,8 @@ export function useCommands(onRun: (command: Command) => void): Commands {
     const mine = latest.current;
     setAnswer('error' in parsed ? { tone: 'problem', text: parsed.error } : undefined);
     if ('error' in parsed) return false;
+    const note = describeOptionInText(line);
+    if (note !== undefined) actions.notify('info', note);
     onRun(parsed.command);
     run(parsed.command, (next) => latest.current === mine && setAnswer(next));
     return true;

@@ -146,17 +146,16 @@ function Jumps() {
       {jumpKinds.map(({ id, label, key }) => (
         <div key={id} className="time-tools-row">
           <span>{label}</span>
-          <kbd>{key}</kbd>
           <IconButton
             icon={ChevronLeft}
             label={`Previous ${id}`}
-            title={`Previous ${id} (Shift ${key})`}
+            title={`Previous ${id} (Shift ${key}, after Tab to the playhead)`}
             onClick={() => playback.jump(id, -1)}
           />
           <IconButton
             icon={ChevronRight}
             label={`Next ${id}`}
-            title={`Next ${id} (${key})`}
+            title={`Next ${id} (${key}, after Tab to the playhead)`}
             onClick={() => playback.jump(id, 1)}
           />
         </div>

@@ -13,18 +13,17 @@ import './help.css';
 const gestures: readonly (readonly [gesture: string, effect: string])[] = [
   ['Click', 'Kill, revive, isolate or pause a node'],
   ['Right click', 'Show all actions on a node or a link'],
-  ['Drag', 'Drag a line across the stage to cut the network'],
+  ['Drag', 'Drag a line across the stage to partition the network'],
 ];
 
 const pageKeys: readonly (readonly [key: string, effect: string])[] = [
   ['Space', 'Play or pause'],
   [', and .', 'Step back or forward by one event'],
-  ...jumpKinds.map(({ key, label }) => [key, `Show the next ${label.toLowerCase()}`] as const),
-  ['Shift', 'With these letters: show the previous one'],
+  ['A letter', 'Start a write or a command'],
   [commandKey('K'), 'Find an action or a topic'],
   [commandKey('Z'), 'Undo'],
   [commandKey('Shift Z'), 'Redo; also with Ctrl Y'],
-  ['Esc', 'Close a menu, or return to live from the event list'],
+  ['Esc', 'Close a menu, leave the write box, or return to live from the event list'],
   ['Arrow keys', 'Move between nodes, entries, keys or events'],
   ['Enter', 'Show the actions on the focused node'],
   ['?', 'Show this list'],
@@ -33,6 +32,8 @@ const pageKeys: readonly (readonly [key: string, effect: string])[] = [
 const diagramKeys: readonly (readonly [key: string, effect: string])[] = [
   ['← and →', 'Move the playhead; with Shift, move the diagram'],
   ['↑ and ↓', 'Show the next or previous event'],
+  ...jumpKinds.map(({ key, label }) => [key, `Show the next ${label.toLowerCase()}`] as const),
+  ['Shift', 'With these letters: show the previous one'],
   ['Home, End', 'Go to the start, or back to live'],
   ['+ and -', 'Zoom in or out'],
   ['0', 'Show the whole run'],
@@ -63,7 +64,7 @@ export function HelpDialog() {
       isOpen={isOpen}
       setOpen={setOpen}
       title="Shortcuts and glossary"
-      lead="The keys work everywhere except in text fields."
+      lead="The keys work everywhere except in text fields. The empty write box passes on Space, Undo and Redo."
     >
       <div className="help">
         <section>
@@ -75,9 +76,9 @@ export function HelpDialog() {
           <KeyList keys={presentingKeys} />
         </section>
         <section>
-          <h3>While a node has the focus</h3>
+          <h3>After Tab to a node</h3>
           <KeyList keys={nodeKeys()} />
-          <h3>While the playhead has the focus</h3>
+          <h3>After Tab to the playhead</h3>
           <KeyList keys={diagramKeys} />
         </section>
         <section className="help-words">

@@ -5,7 +5,8 @@ import type { HostedStatus } from '../../../cluster/cluster-control.ts';
 import { presentConfiguration } from '../../../timeline/view/membership.ts';
 import { copyField } from '../../state/copy-field.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
-import { Button, IconButton } from '../../widgets/button.tsx';
+import { IconButton } from '../../widgets/button.tsx';
+import { Checkbox } from '../../widgets/checkbox.tsx';
 import { countDevices } from '../../narration/devices.ts';
 import { hostedScreen, useHosted } from './hosted-state.ts';
 import { countParticipants, explainNoJoins } from './hosted-words.ts';
@@ -61,9 +62,9 @@ function OpenPanel({ hosted }: { readonly hosted: HostedStatus }) {
       <div className="invite-foot">
         <p>{counts}</p>
         {isHost && (
-          <Button onClick={() => attempt(() => clusters.hosted().setClosed(!isClosed))}>
-            {isClosed ? 'Allow joins' : 'Stop further joins'}
-          </Button>
+          <Checkbox checked={isClosed} onChange={(isChecked) => attempt(() => clusters.hosted().setClosed(isChecked))}>
+            Stop further joins
+          </Checkbox>
         )}
         {(isHost || isStartingOver) && <StartOverButton />}
       </div>

@@ -1,4 +1,3 @@
-import { Bandage, Play, Power, Unplug } from 'lucide-react';
 import { type CSSProperties, type ReactNode, useId, useRef } from 'react';
 import type { HostedStatus } from '../../../cluster/cluster-control.ts';
 import { runCommand } from '../../../cluster/commands/run.ts';
@@ -105,7 +104,8 @@ function OwnLog({ id }: { readonly id: NodeId }) {
   );
 }
 
-const icons = { Kill: Power, Revive: Power, Isolate: Unplug, Reconnect: Bandage, Pause: Play, Resume: Play };
+/** Each has its own place, so that none becomes its opposite under a finger. */
+const faultButtons = ['Kill', 'Revive', 'Isolate', 'Reconnect', 'Resume'] as const;
 
 function FaultButtons({ id }: { readonly id: NodeId }) {
   const actions = useActions();
@@ -117,20 +117,24 @@ function FaultButtons({ id }: { readonly id: NodeId }) {
     if (item?.reason !== undefined) actions.notify('info', item.reason);
     else if (item !== undefined) actions.act(item.action);
   };
-  const buttons = listNodeButtons({ world }, id).filter(({ label }) => label !== 'Pause');
+  const buttons = listNodeButtons({ world }, id);
   return (
     <div className="own-faults large-buttons">
-      {buttons.map(({ key, label }, place) => (
-        // The key stays when the label changes, so that the button keeps the focus.
-        <Button
-          key={'KIP'[place]}
-          icon={icons[label]}
-          className={label === 'Kill' ? 'harmful' : ''}
-          onClick={() => act(key)}
-        >
-          {label === 'Reconnect' ? 'Heal' : label}
-        </Button>
-      ))}
+      {faultButtons.map((label) => {
+        const key = buttons.find((button) => button.label === label)?.key;
+        // Only another device can pause this node.
+        if (label === 'Resume' && key === undefined) return null;
+        return (
+          <Button
+            key={label}
+            className={label === 'Kill' && key !== undefined ? 'harmful' : ''}
+            aria-disabled={key === undefined}
+            onClick={() => key !== undefined && act(key)}
+          >
+            {label === 'Reconnect' ? 'Heal' : label}
+          </Button>
+        );
+      })}
     </div>
   );
 }

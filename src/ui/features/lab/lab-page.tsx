@@ -1,4 +1,4 @@
-import { type SyntheticEvent, useEffect, useEffectEvent, useState } from 'react';
+import { type SyntheticEvent, useEffect, useEffectEvent, useRef, useState } from 'react';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { findOwnError, findOwnWarnings } from '../../../lab/conditions.ts';
@@ -118,10 +118,12 @@ interface LabFormProps {
 function LabForm({ session, isEdited, setEdited }: LabFormProps) {
   const { name, settings, isRunning } = session;
   const [regions, setRegions] = useState(settings.regions);
+  const measure = useRef<HTMLButtonElement>(null);
   // New settings replace a running measurement in one step.
   const offersStop = isRunning && !isEdited;
   const submit = (event: SyntheticEvent<HTMLFormElement>): void => {
     event.preventDefault();
+    if (offersStop) return;
     const valueOf = numbersOf(event.currentTarget);
     const [min, max] = [valueOf('min'), valueOf('max')];
     const ownTimeoutMs = min !== undefined && max !== undefined && timeoutRange(min, max);
@@ -163,18 +165,18 @@ function LabForm({ session, isEdited, setEdited }: LabFormProps) {
         <NumberField name="sync" label="Disk sync (ms)" initial={settings.syncMs} min={0} max={1_000} />
         {(name === 'timeouts' || name === 'regions') && <OwnTiming settings={settings} />}
       </div>
-      {/* One button, so that it keeps the focus. */}
-      <Button
-        type={offersStop ? 'button' : 'submit'}
-        look={offersStop ? undefined : 'primary'}
-        onClick={(event) => {
-          if (!offersStop) return;
-          // React makes this a submit button before the browser acts on the click.
-          event.preventDefault();
-          stopExperiment();
-        }}
-      >
-        {offersStop ? 'Stop' : 'Measure'}
+      {offersStop && (
+        <Button
+          onClick={() => {
+            stopExperiment();
+            measure.current?.focus({ preventScroll: true });
+          }}
+        >
+          Stop
+        </Button>
+      )}
+      <Button ref={measure} type="submit" look="primary" aria-disabled={offersStop}>
+        {offersStop ? 'Measuring' : 'Measure'}
       </Button>
     </form>
   );

@@ -150,6 +150,7 @@ function Steps({
           ref={nextButton}
           look={isAsking ? undefined : 'primary'}
           className="story-next"
+          data-repeats={phase === 'ended' || isAsking ? undefined : ''}
           aria-describedby="story-text"
           onClick={next.go}
         >

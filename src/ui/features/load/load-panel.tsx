@@ -34,10 +34,10 @@ function LoadForm({ load }: { readonly load: Load | undefined }) {
     setLast(load);
     setEdited(false);
   }
-  const offersStop = load !== undefined && !isEdited;
+  const isUnchanged = load !== undefined && !isEdited;
   const submit = (event: SyntheticEvent<HTMLFormElement>): void => {
     event.preventDefault();
-    if (offersStop) return act({ type: 'set-load' });
+    if (isUnchanged) return;
     const valueOf = numbersOf(event.currentTarget);
     const next = {
       ...last,
@@ -62,8 +62,12 @@ function LoadForm({ load }: { readonly load: Load | undefined }) {
           max={100}
         />
       </div>
-      {/* One button, so that it keeps the focus. */}
-      <Button type="submit">{offersStop ? 'Stop' : load === undefined ? 'Start' : 'Change'}</Button>
+      <Button type="submit" aria-disabled={isUnchanged}>
+        {load === undefined ? 'Start' : 'Change'}
+      </Button>
+      <Button aria-disabled={load === undefined} onClick={() => load && act({ type: 'set-load' })}>
+        Stop
+      </Button>
     </form>
   );
 }

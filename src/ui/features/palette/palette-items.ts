@@ -8,6 +8,7 @@ import {
 } from '../../../exam/browser/program-limits.ts';
 import { hasRun } from '../../../cluster/cluster-control.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
+import { reviveAll } from '../../../cluster/commands/several-nodes.ts';
 import { parseCommandLine } from '../../../cluster/commands/parse.ts';
 import { defaultLoad } from '../../../timeline/run/load.ts';
 import { validateAction } from '../../../timeline/input/validate-action.ts';
@@ -27,7 +28,7 @@ import type {
 } from '../../state/store.ts';
 import { addInTurn } from '../../views/actions/addition-queue.ts';
 import { addNodeItems, leaveJointAction, nodeActions } from '../../views/actions/action-list.ts';
-import { type ActionItem, clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
+import { type ActionItem, canReviveSeveral, clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
 import { chooseTheme, themeChoices } from '../../widgets/theme.ts';
 import { describeRedo, describeUndo } from '../../state/undo-labels.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
@@ -175,6 +176,7 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       reason: redo === undefined ? 'There is nothing to redo.' : undefined,
     },
     ...withLimits(clusterActions(view), clock).map((item) => actionItem('Network', item.label, item)),
+    ...(canReviveSeveral(view, clock) ? [commandItem('Cluster', 'Revive all', reviveAll)] : []),
     ...withLimits([electionsItem(view)], clock).map((item) => actionItem('Cluster', item.label, item)),
     view.world.load === undefined
       ? commandItem(

@@ -4,6 +4,7 @@ import {
   NO_LEADER_TO_CHANGE,
   NO_LEADER_TO_TRANSFER,
 } from '../../../cluster/cluster-control.ts';
+import { listNodeStates, planSeveral } from '../../../cluster/commands/several-nodes.ts';
 import type { Command } from '../../../cluster/commands/command.ts';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { branchFrom, type BranchPoint, nameBranch } from '../../../timeline/analysis/branch.ts';
@@ -74,6 +75,11 @@ function actionOf(command: Command, view: View): Action | undefined {
   switch (command.type) {
     case 'action':
       return command.action;
+    case 'several-nodes': {
+      const actions = planSeveral(command, listNodeStates(view.world));
+      if ('error' in actions) throw new ClusterError(actions.error);
+      return actions[0];
+    }
     case 'operation':
       return { type: 'request', client: 'c1', requestId: '', operation: command.operation };
     case 'transfer':

@@ -30,7 +30,7 @@ import {
 import { mustWaitToAdd } from './addition-queue.ts';
 import { countOf } from '../../../base/text.ts';
 
-/** Lists all actions on a node, in the order of its menu. */
+/** Lists all actions on a node, in the order of its menu. The last group has the rare ones. */
 export function nodeActions(view: View, node: NodeId): ActionGroups {
   const status = view.world.machines[node]?.status;
   const one = (label: string, action: Action, key?: string): ActionItem => actionItem(view, label, action, key);
@@ -46,9 +46,9 @@ export function nodeActions(view: View, node: NodeId): ActionGroups {
       one('Isolate', { type: 'isolate', node }, 'I'),
       healItem(view, node),
       ...(view.world.nodes.length > 1 ? [linkSubmenu(view, node)] : []),
+      { type: 'submenu', label: 'Membership', items: membershipActions(view, node) },
     ],
     [
-      { type: 'submenu', label: 'Membership', items: membershipActions(view, node) },
       one('Snapshot', { type: 'snapshot', node }, 'S'),
       { type: 'submenu', label: 'Disk', items: diskItems(view, node) },
       handlingSubmenu(view, node),

@@ -74,6 +74,11 @@ export function reviveItem(view: View, limits: Limits): ActionItem | undefined {
   return limited.find(({ reason }) => reason === undefined) ?? limited[0];
 }
 
+export function canReviveSeveral({ world }: View, limits: Limits): boolean {
+  const down = world.nodes.filter((id) => world.machines[id]?.status === 'down');
+  return down.filter((node) => limitOf({ type: 'revive', node }, limits) === undefined).length > 1;
+}
+
 /** A cluster that the page shows in place of its own. It supports only some actions, or none. */
 export type Limits = Pick<ClockStatus, 'real' | 'file' | 'program'>;
 

@@ -14,6 +14,7 @@ import { addNodeItems, leaveJointAction } from './action-list.ts';
 import { addInTurn } from './addition-queue.ts';
 import { ActionMenu, MenuFold } from './action-menu.tsx';
 import { clusterActions, limitOf, withLimits } from './cluster-actions.ts';
+import { useReviveAll } from './use-revive-all.ts';
 import { percent, pluralize } from '../../../base/text.ts';
 
 /** The menu items that change which nodes there are. */
@@ -91,6 +92,7 @@ export function FaultItems() {
   const lease = usePlayground(({ view: { world }, config }) =>
     world.leaseMs === config.leases?.durationMs ? undefined : `${world.leaseMs} ms lease`,
   );
+  const reviveAll = useReviveAll();
   const { load } = view.world;
   const noLoad = limitOf({ type: 'set-load', load: defaultLoad }, clock);
   const timing = timeout ?? (heartbeat && `${heartbeat} heartbeat`) ?? lease;
@@ -122,6 +124,7 @@ export function FaultItems() {
       <ManualElectionsItem />
       <DropdownMenu.Separator className="menu-separator" />
       <ActionMenu groups={[withLimits(clusterActions(view), clock)]} onChoose={actions.act} />
+      {reviveAll && <Item label="Revive all" onSelect={reviveAll} />}
     </>
   );
 }

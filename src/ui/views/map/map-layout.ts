@@ -98,7 +98,8 @@ export function layOutMap(nodes: readonly NodeId[], regions: Regions, { room, wi
   ];
   const area = {
     ...room.clear,
-    width: width - room.clear.x - 12,
+    // A phone has the switch to the ring at that side.
+    width: room.isCompact === true ? room.clear.width : width - room.clear.x - 12,
     height: room.clear.height - NOTE_HEIGHT * notes.length,
   };
   const all = tableOf(regions).regions;

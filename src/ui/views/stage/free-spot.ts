@@ -31,7 +31,7 @@ const EDGE = 6;
 
 /** Returns the box of a node's toolbar: above or below the node, else beside it, else beyond all nodes. */
 export function placeToolbar(scene: Scene, node: NodeId, size: Size, stage: Size): Box | undefined {
-  const place = scene.places.get(node);
+  const place = scene.nodes.find(({ id }) => id === node);
   if (place === undefined) return undefined;
   const { width, height } = size;
   const reach = scene.nodeRadius + GAP;
@@ -44,6 +44,7 @@ export function placeToolbar(scene: Scene, node: NodeId, size: Size, stage: Size
     ]),
     { x: place.x - reach - width, y: place.y - height / 2 },
     { x: place.x + reach, y: place.y - height / 2 },
+    { x: centered, y: place.y + reach + labelBox(place, scene).height },
     ...[Math.min(...levels) - reach - height, Math.max(...levels) + reach]
       .sort((one, other) => Math.abs(one - place.y) - Math.abs(other - place.y))
       .map((y) => ({ x: centered, y })),

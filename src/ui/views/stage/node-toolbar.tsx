@@ -7,6 +7,7 @@ import type { Playground } from '../../state/store.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { itemOfKey } from '../actions/action-list.ts';
+import { useReviveAll } from '../actions/use-revive-all.ts';
 import { listNodeButtons } from './click-hints.ts';
 import { placeToolbar } from './free-spot.ts';
 import type { Point, Scene } from './geometry.ts';
@@ -39,7 +40,11 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
   const world = usePlayground(({ view }) => view.world);
   const view = useThrottledSelector((playground) => playground.view, 250, selectWorld);
   const clock = useThrottledSelector((playground) => playground.clock, 250);
-  const buttons = [...(world.manualElections === true ? [startElection] : []), ...listNodeButtons({ world }, node)];
+  const reviveAll = useReviveAll();
+  const offersAll = reviveAll !== undefined && world.machines[node]?.status === 'down';
+  const buttons = [...(world.manualElections === true ? [startElection] : []), ...listNodeButtons({ world }, node)]
+    // "Revive all" takes the place of Pause, which a node that is down does not need.
+    .filter(({ key }) => !offersAll || key !== 'P');
   // The labels decide the width.
   const labels = buttons.map(({ label }) => label).join();
 
@@ -77,6 +82,7 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
 
   return (
     <Toolbar.Root ref={bar} className="node-toolbar floating" aria-label={`Actions on ${node}`}>
+      <b>{node}</b>
       {buttons.map(({ key, label }) => {
         const item = itemOfKey(view, node, key, clock);
         return (
@@ -99,6 +105,19 @@ export function NodeToolbar({ node, scene, onMore, onClose }: NodeToolbarProps) 
           </Toolbar.Button>
         );
       })}
+      {offersAll && (
+        <Toolbar.Button asChild>
+          <Button
+            look="quiet"
+            onClick={() => {
+              reviveAll();
+              onClose(!isFocusByPointer());
+            }}
+          >
+            Revive all
+          </Button>
+        </Toolbar.Button>
+      )}
       <Toolbar.Button asChild>
         <IconButton
           icon={Ellipsis}

@@ -6,12 +6,12 @@ export type StageShape = 'wide' | 'narrow' | 'low';
 
 export function stageShapeOf(width: number, height: number): StageShape {
   if (width < 600 && height >= 200) return 'narrow';
-  return isShort(height) ? 'low' : 'wide';
+  return height < 330 ? 'low' : 'wide';
 }
 
-/** True if the headline has no room for its second line. */
+/** True if a narrow stage has no room for labels, or for the second line of its headline. */
 export function isShort(stageHeight: number): boolean {
-  return stageHeight < 330;
+  return stageHeight < 380;
 }
 
 /** The sizes of what stands around the nodes, in pixels. stage.css has the same. */

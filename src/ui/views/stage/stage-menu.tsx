@@ -6,7 +6,7 @@ import { nameMessage } from '../../../timeline/describe/describe-message.ts';
 import { linkActions, messageActions, nodeActions } from '../actions/action-list.ts';
 import { type ActionGroups, withLimits } from '../actions/cluster-actions.ts';
 import { FaultItems, MemberItems } from '../actions/cluster-items.tsx';
-import { ActionMenu, NodeBreakItems } from '../actions/action-menu.tsx';
+import { ActionMenu, MenuFold, NodeBreakItems } from '../actions/action-menu.tsx';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { MessageFields } from '../message-fields.tsx';
 import { clientItems, moveItems, regionItems } from './region-items.ts';
@@ -68,9 +68,9 @@ export function StageMenu({ request, onClose, onReturnFocus, onMessages }: Stage
 /** Chooses the line that shows the pressed key. */
 function chooseByKey(event: KeyboardEvent<HTMLElement>): void {
   // React also passes on the keys of an open submenu.
-  const isOwn = event.target instanceof Element && event.target.closest('[role=menu]') === event.currentTarget;
-  if (!isOwn || event.ctrlKey || event.metaKey || event.altKey) return;
-  const keys = event.currentTarget.querySelectorAll('[role=menuitem]:not([data-disabled]) > kbd');
+  const menu = event.target instanceof Element ? event.target.closest('[role=menu]') : null;
+  if (menu === null || event.ctrlKey || event.metaKey || event.altKey) return;
+  const keys = menu.querySelectorAll('[role=menuitem]:not([data-disabled]) > kbd');
   const chosen = [...keys].find(({ textContent }) => textContent.toLowerCase() === event.key.toLowerCase());
   if (!(chosen?.parentElement instanceof HTMLElement)) return;
   event.preventDefault();
@@ -103,29 +103,7 @@ function StageMenuItems({ target, onMessages }: { readonly target: Target } & Pi
       />
     );
   }
-  if (target?.type === 'node') {
-    const moves: ActionGroups =
-      regions !== undefined ? [[{ type: 'submenu', label: 'Move to', items: moveItems(view, target.node) }]] : [];
-    return (
-      <>
-        <ActionMenu
-          title={target.node}
-          groups={limited([...nodeActions(view, target.node), ...moves])}
-          onChoose={actions.act}
-        />
-        <DropdownMenu.Separator className="menu-separator" />
-        <DropdownMenu.Item className="menu-item" onSelect={() => actions.draft(writeLineFor(target.node))}>
-          <span className="menu-item-label">Write here…</span>
-          <kbd aria-hidden="true">{WRITE_KEY}</kbd>
-        </DropdownMenu.Item>
-        <DropdownMenu.Item className="menu-item" onSelect={() => onMessages(target.node)}>
-          <span className="menu-item-label">Messages in flight…</span>
-          <kbd aria-hidden="true">{MESSAGE_KEY}</kbd>
-        </DropdownMenu.Item>
-        <NodeBreakItems node={target.node} />
-      </>
-    );
-  }
+  if (target?.type === 'node') return <NodeMenuItems node={target.node} onMessages={onMessages} />;
   if (target?.type === 'message') return <MessageMenuItems messageId={target.messageId} />;
   if (target?.type === 'link') {
     const title = `Link between ${target.link.from} and ${target.link.to}`;
@@ -136,6 +114,47 @@ function StageMenuItems({ target, onMessages }: { readonly target: Target } & Pi
       <MemberItems />
       <DropdownMenu.Separator className="menu-separator" />
       <FaultItems />
+    </>
+  );
+}
+
+/** The common actions that are possible on a node. The rare ones are in a submenu. */
+function NodeMenuItems({ node, onMessages }: { readonly node: NodeId } & Pick<StageMenuProps, 'onMessages'>) {
+  const actions = useActions();
+  const view = usePlayground((playground) => playground.view);
+  const clock = usePlayground((playground) => playground.clock);
+  const groups = nodeActions(view, node).map((group) => withLimits(group, clock));
+  const moves: ActionGroups =
+    view.world.regions === undefined
+      ? []
+      : [withLimits([{ type: 'submenu', label: 'Move to', items: moveItems(view, node) }], clock)];
+  // Chosen once, so that no line moves under the pointer. Kill stays, because its reason says why a node cannot be changed.
+  const [leftOut] = useState(() =>
+    groups
+      .flat()
+      .flatMap((entry) =>
+        entry.type === 'item' && entry.reason !== undefined && entry.key !== 'K' ? [entry.key] : [],
+      ),
+  );
+  const common = groups
+    .slice(0, -1)
+    .map((group) => group.filter((entry) => entry.type !== 'item' || !leftOut.includes(entry.key)));
+  return (
+    <>
+      <ActionMenu title={node} groups={[...common, ...moves]} onChoose={actions.act} />
+      <DropdownMenu.Separator className="menu-separator" />
+      <DropdownMenu.Item className="menu-item" onSelect={() => actions.draft(writeLineFor(node))}>
+        <span className="menu-item-label">Write here…</span>
+        <kbd aria-hidden="true">{WRITE_KEY}</kbd>
+      </DropdownMenu.Item>
+      <MenuFold label="More">
+        <ActionMenu groups={groups.slice(-1)} onChoose={actions.act} />
+        <DropdownMenu.Item className="menu-item" onSelect={() => onMessages(node)}>
+          <span className="menu-item-label">Messages in flight…</span>
+          <kbd aria-hidden="true">{MESSAGE_KEY}</kbd>
+        </DropdownMenu.Item>
+        <NodeBreakItems node={node} />
+      </MenuFold>
     </>
   );
 }

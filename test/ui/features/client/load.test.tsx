@@ -49,8 +49,8 @@ test('the tab of the load starts it, counts the requests that fail without a maj
   for (const node of drawn.playground.store.getState().view.world.nodes) await drawn.control.kill(node);
   await drawn.playTo(12_000);
   expect(drawn.text('.load-figures')).toMatch(/answered 0.*failed or unknown [1-9]/);
-  expect(drawn.text('.load-form > button')).toBe('Stop');
-  await drawn.click(drawn.root.querySelector('.load-form > button'));
+  expect(drawn.text('.load-form > button + button')).toBe('Stop');
+  await drawn.click(drawn.root.querySelector('.load-form > button + button'));
   expect(loadNow()).toBeUndefined();
 });
 
